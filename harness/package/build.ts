@@ -10,10 +10,9 @@ import { pageFile } from '../report/shipped-bundle.ts';
 import { currentBundle } from '../support/clone-bundle.ts';
 import { root } from '../support/installation.ts';
 import { buildRecord, commitOfClone } from '../support/version.ts';
-import { codeSplitting } from './chunks.ts';
 import { writeDeclarations } from './declarations.ts';
 import { licensesOf } from './licenses.ts';
-import { bundlerOptions } from './options.ts';
+import { bundlerOptions, outputOptions } from './options.ts';
 import { programs } from './programs.ts';
 
 const directory = join(root, 'dist');
@@ -46,12 +45,7 @@ async function build(): Promise<void> {
     },
   });
   rmSync(directory, { recursive: true, force: true });
-  const { output } = await bundle.write({
-    dir: directory,
-    format: 'esm',
-    chunkFileNames: '[name]-[hash].js',
-    codeSplitting: codeSplitting(),
-  });
+  const { output } = await bundle.write({ ...outputOptions(directory), chunkFileNames: '[name]-[hash].js' });
   const modules = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
   for (const page of pageNames) {
     const { js, css, modules: ofPage } = await loadBundle(page);

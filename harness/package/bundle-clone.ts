@@ -2,8 +2,7 @@
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
-import { codeSplitting } from './chunks.ts';
-import { bundlerOptions, isExternal } from './options.ts';
+import { bundlerOptions, isExternal, outputOptions } from './options.ts';
 import { programs } from './programs.ts';
 
 const directory = process.argv[2]!;
@@ -14,13 +13,7 @@ const bundle = await rolldown({
   external: (id) => isExternal(id) || ['mysql2', 'pg'].includes(id),
   input: { main: 'harness/cli/main.ts', index: 'harness/api/index.ts', checkers: 'checkers/index.ts', ...programs() },
 });
-await bundle.write({
-  dir: directory,
-  format: 'esm',
-  entryFileNames: '[name].js',
-  comments: false,
-  codeSplitting: codeSplitting(),
-});
+await bundle.write({ ...outputOptions(directory), entryFileNames: '[name].js' });
 await writeFile(join(directory, 'package.json'), '{ "type": "module" }');
 // Nodes may run as another user, and a temporary directory is private.
 await chmod(directory, 0o755);

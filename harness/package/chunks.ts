@@ -9,12 +9,12 @@ import { root } from '../support/installation.ts';
 const main = 'harness/cli/main.ts';
 const check = ['harness/cli/check/check.ts', 'checkers/sequential/stale-but-ordered.ts'];
 
-/** Nodes and their supervisors import these, and nothing else of the layers. */
+/** Nodes and their supervisors import these and the bundler's helpers, and nothing else of the layers. */
 const basics = ['harness/package/group-by.ts', 'checkers/history/tables/exact-number.ts'];
 
 /** A layer imports only earlier ones. It also gets those of its dependencies that are in no earlier layer. */
 const layers: Readonly<Record<string, (path: string, isInEveryCommand: boolean) => boolean>> = {
-  basics: (path) => basics.includes(path),
+  basics: (path) => basics.includes(path) || path.includes('@oxc-project+runtime'),
   support: (path, isInEveryCommand) =>
     path.startsWith('harness/support/') || (isInEveryCommand && /^(nemesis|harness(?!\/cli))\//.test(path)),
   'checkers-core': (path) => path.startsWith('checkers/'),

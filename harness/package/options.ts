@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import type { InputOptions } from 'rolldown';
+import type { InputOptions, OutputOptions } from 'rolldown';
 import { root } from '../support/installation.ts';
+import { codeSplitting } from './chunks.ts';
 import { withBundledPrograms } from './programs.ts';
 
 /**
@@ -30,3 +31,13 @@ export const bundlerOptions: InputOptions = {
   },
   plugins: [{ name: 'programs', transform: (code, file) => withBundledPrograms(code, file) }],
 };
+
+/** Names and line breaks stay, for stack traces. */
+export const outputOptions = (directory: string): OutputOptions => ({
+  dir: directory,
+  format: 'esm',
+  codeSplitting: codeSplitting(),
+  comments: { jsdoc: false },
+  // A single character outside ASCII makes Node decode the whole file into two bytes per character.
+  minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+});

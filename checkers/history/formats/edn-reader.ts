@@ -1,10 +1,16 @@
 import type { Value } from '../operation.ts';
 import { canonical } from '../tables/values.ts';
-import { atomOf, symbolicValue } from './edn-atoms.ts';
+import { atomOf, detached, symbolicValue } from './edn-atoms.ts';
 import { EdnScanner } from './edn-text.ts';
 
 const MAX_DEPTH = 500;
 const closers: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
+
+/**
+ * Most entries of an event: a keyword, then a keyword, a string without escapes, a small integer or nil, on one line. A
+ * regular expression runs as machine code at once, while a file of a megabyte ends before the parser is optimised.
+ */
+const plainEntry = /[ ,]*:([a-z][\w-]*) (?::([a-z][\w-]*)|"([^"\\\n]*)"|(0|[1-9]\d{0,14})|nil)(?=[ ,}])/y;
 
 /**
  * Parses EDN (Clojure's data notation: github.com/edn-format/edn) into history values, one form at a time.
@@ -102,6 +108,7 @@ export class EdnParser extends EdnScanner {
     const fields: Record<string, Value> = {};
     this.at++;
     for (;;) {
+      if (namespace === '' && depth < MAX_DEPTH) this.plainEntries(fields);
       this.skip(depth);
       if (this.peek() === '}') break;
       const isKeyword = this.peek() === ':';
@@ -118,6 +125,20 @@ export class EdnParser extends EdnScanner {
     }
     this.at++;
     return fields;
+  }
+
+  /** Reads entries for as long as they match `plainEntry` and have new keys. */
+  private plainEntries(fields: Record<string, Value>): void {
+    plainEntry.lastIndex = this.at;
+    for (;;) {
+      const match = plainEntry.exec(this.text);
+      if (match === null || fields[match[1]!] !== undefined) return;
+      const text = match[2] ?? match[3];
+      const digits = match[4];
+      if (text !== undefined) fields[match[1]!] = detached(text);
+      else fields[match[1]!] = digits === undefined ? null : Number(digits);
+      this.at = plainEntry.lastIndex;
+    }
   }
 
   private dispatch(depth: number): Value {
