@@ -26,7 +26,7 @@ export const appendMonitor: Procedure = {
       if (i % readsPerCheckpoint === 0) checkpoint();
       last = chains.add(reads[i]!);
     }
-    const blocks = blocksOf(chains, chains.observations.length);
+    const blocks = blocksOf(chains, chains.observations.length, checkpoint);
     const conflict = conflictIn(operations, blocks);
     if (conflict !== undefined) return earliest(chains, conflict, checkpoint);
     if (last === 'ambiguous') return undefined;
@@ -42,9 +42,8 @@ function earliest(chains: Chains, ofAll: Conflict, checkpoint: () => void) {
   let legal = 0;
   let illegal = chains.observations.length;
   while (illegal - legal > 1) {
-    checkpoint();
     const count = (legal + illegal) >>> 1;
-    const found = conflictIn(chains.operations, blocksOf(chains, count));
+    const found = conflictIn(chains.operations, blocksOf(chains, count, checkpoint));
     if (found === undefined) legal = count;
     else illegal = count;
     conflict = found ?? conflict;

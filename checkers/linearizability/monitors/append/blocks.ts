@@ -1,3 +1,4 @@
+import { checkpointMask } from '../evidence.ts';
 import type { Chain, Chains, Observation } from './chains.ts';
 import type { Operations } from './operations.ts';
 
@@ -22,15 +23,17 @@ export type Conflict =
   | { readonly kind: 'overlap'; readonly outer: Block; readonly inner: Block };
 
 /** The blocks up to the first `count` reads, in an order that respects real time if any does. O(n log n). */
-export function blocksOf({ operations, observations, linkOf }: Chains, count: number): Block[] {
+export function blocksOf({ operations, observations, linkOf }: Chains, count: number, checkpoint: () => void): Block[] {
   const readsOf = new Map<Chain, Observation[]>();
   for (let i = 0; i < count; i++) {
+    if ((i & checkpointMask) === 0) checkpoint();
     const seen = observations[i]!;
     if (readsOf.get(seen.chain)?.push(seen) === undefined) readsOf.set(seen.chain, [seen]);
   }
   const blocks: Block[] = [];
   const readWrites = new Set<number>();
   for (const [chain, reads] of readsOf) {
+    if ((blocks.length & checkpointMask) === 0) checkpoint();
     readWrites.add(chain.write);
     blocks.push(blockOf(operations, chain, reads));
   }
@@ -41,6 +44,7 @@ export function blocksOf({ operations, observations, linkOf }: Chains, count: nu
     const link = linkOf.get(op);
     const isRead = link === undefined ? readWrites.has(op) : operations.ret(link.seenBy.read) <= end;
     if (isRead) continue;
+    if ((blocks.length & checkpointMask) === 0) checkpoint();
     blocks.push({ chain: undefined, ops: [op], firstReturned: op, lastInvoked: op, start: operations.call(op) });
   }
   return blocks.sort((a, b) => a.start - b.start);
