@@ -41,10 +41,13 @@ export interface LinearizabilityOptions extends LimitOptions {
   /**
    * How many violations are shrunk and explained in full; the others are explained in brief. Default: 20.
    *
+   * `verdict` gives the same verdict, operations and text as the default, but explains only the key that the verdict
+   * describes. `affected` is missing, and so are `shrunk`, `prefix` and the states unless the text needs them.
+   *
    * `false` is the fastest: the verdict is the same, each violation has only one sentence, and `affected` is missing.
    * The `operation` of a brief explanation may be later than the first one that no order explains.
    */
-  readonly explain?: number | false;
+  readonly explain?: number | false | 'verdict';
   /** The maximum number of operations that `affected` lists per kind of anomaly. Default: 10 000. */
   readonly affectedMax?: number;
   /** Decide every key by search, even if a faster procedure applies. Useful for comparing the two. */
@@ -211,7 +214,7 @@ export function* conclude(running: RunningCheck): InSteps<LinearizabilityResult>
       firstResult !== undefined && attempt === first ? firstResult : yield* resultOf(attempt, explainer, options);
     const problem = result.kind === 'pass' ? unrecognized.get(attempt.subproblem.part.key) : undefined;
     perKey.push(problem === undefined ? result : asUndecided(result, problem));
-    if (result.kind === 'violation' && options.explain !== false)
+    if (result.kind === 'violation' && options.explain !== false && options.explain !== 'verdict')
       anomalies.add(attempt.subproblem, result.explanation.operation);
   }
   const legal = perKey.every(({ kind }) => kind === 'pass');

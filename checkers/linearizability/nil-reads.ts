@@ -43,13 +43,13 @@ const timeShare = 0.2;
  */
 export function* restsOnNilReads(
   { subproblem, procedures }: Attempt,
-  { shrunk }: Explanation,
+  { proof, shrunk }: Explanation,
   { limits }: CheckContext,
 ): InSteps<boolean> {
   const { model, history, part } = subproblem;
   const isNil = nilReadsIn(model, history);
   // A contradiction without a read of nil does not depend on how such reads are interpreted.
-  if (isNil === undefined || shrunk === undefined || !shrunk.core.some(isNil)) return false;
+  if (isNil === undefined || !(proof ?? shrunk?.core)?.some(isNil)) return false;
   const ms = Math.min(maxMs, limits.msLeft * timeShare);
   const decider = new Decider(subproblem, procedures, limits, { steps: maxSteps, ms });
   const fate = Uint8Array.from(part.ops, (op) => (isNil(op) ? MAYBE : KEPT));

@@ -41,6 +41,8 @@ export type Decision =
 export interface Procedure {
   /** For reports: `zones`, `fifo-queue`, ... */
   readonly name: string;
+  /** Its illegal decisions have an `anomaly`. */
+  readonly namesAnomalies?: true;
   /**
    * Returns `undefined` if the precondition does not hold; the next procedure is then tried, and finally the search.
    * Must call `checkpoint` at least every 2^18 steps of work, which throws when the check has to stop.

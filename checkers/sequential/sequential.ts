@@ -1,6 +1,6 @@
 import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
-import { describe } from '../linearizability/explain/explanation.ts';
+import { describe } from '../linearizability/explain/describe.ts';
 import { interpret, refusalOfOptions } from '../linearizability/interpret.ts';
 import { type LimitOptions, Limits } from '../linearizability/limits.ts';
 import { type NilReads, nilReadsIn } from '../linearizability/nil-reads.ts';

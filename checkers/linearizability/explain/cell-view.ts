@@ -53,6 +53,12 @@ export class CellView {
     return to === this.half(op, 0) ? NO_VALUE : to;
   }
 
+  /** The value that a compare-and-set needs in order to take effect, whatever its outcome. */
+  expects(own: number): number {
+    const op = this.part.ops[own]!;
+    return this.role(op) === 'cas' ? this.half(op, 0) : NO_VALUE;
+  }
+
   /** The expected value of a failed compare-and-set, which the register therefore did not hold. */
   denies(own: number): number {
     const op = this.part.ops[own]!;

@@ -108,6 +108,15 @@ export class Decider {
     return end === 'stuck' ? [] : undefined;
   }
 
+  /** The decision of a procedure that proves the subproblem illegal and names the anomaly. Does not search. */
+  *namedAnomaly(subproblem: Subproblem): InSteps<Extract<Decision, { kind: 'illegal' }> | undefined> {
+    const decision = yield* this.byProcedure(
+      subproblem,
+      this.procedures.filter(({ namesAnomalies }) => namesAnomalies),
+    );
+    return decision !== 'limit' && decision?.kind === 'illegal' ? decision : undefined;
+  }
+
   *search(prepared: PreparedSearch, { end, reductions, budget }: SearchOptions = {}): InSteps<SearchResult> {
     const { window, classes, transitions } = prepared;
     const search = new Search(window, classes, transitions, end, reductions);
@@ -144,11 +153,11 @@ export class Decider {
     return prepared && (yield* this.search(prepared)).end;
   }
 
-  private *byProcedure(subproblem: Subproblem): InSteps<Decision | 'limit' | undefined> {
+  private *byProcedure(subproblem: Subproblem, procedures = this.procedures): InSteps<Decision | 'limit' | undefined> {
     if (subproblem.model !== this.original.model) return undefined;
     yield;
     try {
-      for (const procedure of this.procedures) {
+      for (const procedure of procedures) {
         // On short shrink candidates the search is faster: the beam tries every subset of the indeterminate operations.
         if (procedure === registerBeam && subproblem.classes !== undefined) continue;
         const decision = procedure.decide(subproblem, this.limits.checkpoint);

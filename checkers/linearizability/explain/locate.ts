@@ -5,7 +5,7 @@ import { indexInPart, upTo } from './cuts.ts';
 import type { Decider } from './decider.ts';
 import { failuresBefore, withFailures } from './failures.ts';
 import { firstProof, type StartHint } from './first-proof.ts';
-import { operationsCitedBy, returnedBefore, valueReason } from './value-reason.ts';
+import { operationsCitedBy, valueReason } from './value-reason.ts';
 
 /** The location of a violation. Operations are identified by their number in the history. */
 export interface ViolationLocation {
@@ -79,6 +79,6 @@ function startHintOf({ subproblem, stuck }: Attempt, core: readonly number[]): S
   const { part } = subproblem;
   const near = part.events.indexOf(2 * window.ops[window.events[search.refutedAt]! >>> 1]! + 1);
   const illegalPrefix = upTo(subproblem, near + 1);
-  const reason = valueReason(illegalPrefix, returnedBefore(illegalPrefix), subproblem);
+  const reason = valueReason(illegalPrefix, subproblem);
   return reason === undefined ? { near } : { core: operationsCitedBy(reason).map((op) => indexInPart(part, op)) };
 }

@@ -1,4 +1,4 @@
-import { ABSENT, OK } from '../../history/history.ts';
+import { ABSENT, type History, OK } from '../../history/history.ts';
 import type { AnyModel, Recorded } from '../../models/model.ts';
 import { models } from '../../models/models.ts';
 import { withOwnOutcomes } from '../interpret.ts';
@@ -8,6 +8,7 @@ import type { InSteps } from '../turns.ts';
 import { CellView, NO_VALUE } from './cell-view.ts';
 import { indexInPart } from './cuts.ts';
 import type { Decider } from './decider.ts';
+import { describeInvocation, listed } from './describe.ts';
 import { failuresBefore, withFailures } from './failures.ts';
 
 /** Larger subproblems are not checked again. */
@@ -17,7 +18,7 @@ const maxOperations = 200_000;
  * Up to this size, candidates are tested against the whole subproblem. The shrunk one may lack the write that a
  * compare-and-set needs in order to take effect.
  */
-const maxOpsForWhole = 2000;
+export const maxOpsForWhole = 2000;
 
 /** Caps the failed operations that are tried individually. */
 const maxTried = 16;
@@ -47,6 +48,12 @@ export function* misreported(subproblem: Subproblem, small: Subproblem, decider:
   const order = yield* decider.order(withIndeterminate(subproblem, failures));
   const used = failures.filter((op) => order?.includes(op));
   return used.length > 0 && used.length <= maxTried && (yield* isPlausible(subproblem, used, decider)) ? used : [];
+}
+
+/** The history cannot show whether the object or the report of a failure is wrong, so this is only an alternative. */
+export function misreportedClause(history: History, failures: readonly number[]): string {
+  const names = listed(failures.map((op) => describeInvocation(history, op)));
+  return `alternatively, ${names} ${failures.length > 1 ? 'were' : 'was'} reported as failed but took effect`;
 }
 
 /**

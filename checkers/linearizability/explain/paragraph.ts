@@ -1,16 +1,17 @@
 import { type History, OK } from '../../history/history.ts';
-import { isPlaceholder } from '../../history/placeholders.ts';
 import { show } from '../../models/value.ts';
 import type { Subproblem } from '../procedure.ts';
 import { eventPositions } from './cuts.ts';
 import type { DeadEnd } from './dead-end.ts';
-import { capitalised, describeInvocation, describeWithTimes, listed, mention } from './describe.ts';
+import { capitalised, describeWithTimes, listed, mention } from './describe.ts';
 import type { Shrunk } from './shrink.ts';
 import type { Source } from './sources.ts';
-import type { ValueReason } from './value-reason.ts';
 
 /** If a shrunk history has more definite operations than this, only the last ones are described. */
 const maxDescribed = 12;
+
+/** From this length on, operations that do not overlap are listed in one sentence. */
+const minSequence = 4;
 
 /** The facts about a violation. Every sentence must be true of the whole history, or of the operations shown. */
 export interface Findings {
@@ -21,78 +22,24 @@ export interface Findings {
   readonly end: DeadEnd | undefined;
   /** `end` belongs to the whole history, because the shrunk one has states that the whole one rules out. */
   readonly endIsOfWhole: boolean;
-  readonly reason: ValueReason | undefined;
-  readonly misreported: readonly number[];
   readonly sources: readonly Source[];
 }
 
-/** The contradiction in English, for a reader who knows the object and not the checker. */
-export function paragraph(findings: Findings): string {
-  const { history, reason, shrunk } = findings;
-  const main =
-    reason === undefined
-      ? [...start(shrunk), ...story(shrunk), ...describeSources(findings), ...ending(findings), ...others(findings)]
-      : byValue(history, reason);
-  const placeholder =
-    findings.misreported.length > 0 ? [] : placeholderClause(reason).map((text) => `${capitalised(text)}.`);
-  return [...main, ...describeOtherResult(findings), ...describeMisreported(findings), ...placeholder].join(' ');
+/** The sentences that describe the contradiction, for a reader who knows the object and not the checker. */
+export function describeContradiction(findings: Findings): string[] {
+  return [
+    ...start(findings.shrunk),
+    ...story(findings.shrunk),
+    ...describeSources(findings),
+    ...ending(findings),
+    ...others(findings),
+    ...describeOtherResult(findings),
+  ];
 }
 
 function describeOtherResult({ history, ruledOutByResult }: Findings): string[] {
   if (ruledOutByResult === undefined) return [];
   return [`${capitalised(describeWithTimes(history, ruledOutByResult))} would explain that with a different result.`];
-}
-
-function describeMisreported({ history, misreported }: Findings): string[] {
-  if (misreported.length === 0) return [];
-  return [`${capitalised(misreportedClause(history, misreported))}.`];
-}
-
-/** The history cannot show whether the object or the report of a failure is wrong, so this is only an alternative. */
-export function misreportedClause(history: History, misreported: readonly number[]): string {
-  const names = listed(misreported.map((op) => describeInvocation(history, op)));
-  return `alternatively, ${names} ${misreported.length > 1 ? 'were' : 'was'} reported as failed but took effect`;
-}
-
-/** For a value that nothing wrote and that is a common way to record "no value". */
-export function placeholderClause(reason: ValueReason | undefined): string[] {
-  if (reason?.kind !== 'unwritten' || reason.later !== undefined) return [];
-  const { value } = reason;
-  if (!(value === 0 || value === false || value === '' || (typeof value === 'string' && isPlaceholder(value))))
-    return [];
-  return [
-    `if ${show(value)} means "no value", record null instead, or make it the initial value (faultline check FILE --model NAME --initial VALUE)`,
-  ];
-}
-
-/** Why a register cannot have held the value that was found. */
-function byValue(history: History, reason: ValueReason): string[] {
-  const value = show(reason.value);
-  const named = new Set<number>();
-  const name = (op: number): string => {
-    const known = named.has(op);
-    named.add(op);
-    return known ? mention(history, op) : describeWithTimes(history, op);
-  };
-  const found = `${capitalised(name(reason.finder))} found ${value}`;
-  if (reason.kind === 'unwritten') {
-    const { later } = reason;
-    const after = later === undefined ? [] : [`${capitalised(name(later))} began only later.`];
-    return [`${found}, but nothing had written it by then.`, ...after];
-  }
-  const { finder, by, writer, initial, seen } = reason;
-  const before = (first: string): string =>
-    `${first} before ${name(by)} began, and ${name(by)} returned before ${name(finder)} began.`;
-  const replaced = `So ${value} had already been replaced.`;
-  if (initial) {
-    const until = `${capitalised(name(by))} returned before ${name(finder)} began.`;
-    return [`${found}, the initial value, which nothing had written since.`, until, replaced];
-  }
-  if (writer === undefined)
-    return [`${found}.`, before(`Every operation that had written ${value} by then had returned`), replaced];
-  const only = `${found}, which only ${name(writer)} had written by then.`;
-  if (seen === undefined) return [only, before(`${capitalised(name(writer))} returned`), replaced];
-  return [only, before(`${capitalised(name(seen))} had also found it, and returned`), replaced];
 }
 
 function start({ subproblem, anchor, anchored, facets }: Shrunk): string[] {
@@ -156,6 +103,11 @@ function story({ subproblem, anchor }: Shrunk): string[] {
   const definite = [...part.ops.keys()].filter((op) => part.definite[op] === 1);
   const listedOps = definite.slice(-maxDescribed);
   const { invoked, returned } = eventPositions(part);
+  const isSequence = listedOps.every((op, i) => i === 0 || returned[listedOps[i - 1]!]! < invoked[op]!);
+  if (isSequence && definite.length >= minSequence && definite.length === listedOps.length) {
+    const names = listedOps.map((op) => mention(history, part.ops[op]!));
+    return [`These ran one after another: ${listed(names)}.`];
+  }
   const sentences = listedOps.map((op, i) => {
     const name = capitalised(describeWithTimes(history, part.ops[op]!));
     const open = listedOps.slice(0, i).filter((other) => returned[other]! > invoked[op]!);

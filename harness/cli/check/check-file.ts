@@ -53,13 +53,16 @@ export interface FileRequest {
   readonly path: string;
   readonly reading: ReadSettings;
   readonly properties: readonly PropertyCheck[];
-  /** Whether violations of linearizability are explained in full. Default: true. */
-  readonly explain?: boolean;
+  /** Default: `all`. */
+  readonly explain?: ExplainedKeys;
 }
+
+/** Which violations of linearizability are explained: all, only the one that the verdict describes, or none. */
+export type ExplainedKeys = 'all' | 'verdict' | false;
 
 /** Reads a file and checks all requested properties. @throws UsageError if the file cannot be read or is malformed */
 export async function checkFile(
-  { file, path, reading: readOptions, properties, explain = true }: FileRequest,
+  { file, path, reading: readOptions, properties, explain = 'all' }: FileRequest,
   limits: FileLimits,
 ): Promise<CheckedFile> {
   const budget = new Budget(limits);
@@ -100,7 +103,7 @@ async function checkProperty(
   property: PropertyCheck,
   history: History,
   budget: Budget,
-  explain: boolean,
+  explain: ExplainedKeys,
 ): Promise<PropertyResult> {
   switch (property.kind) {
     case 'linearizable':
@@ -150,12 +153,12 @@ async function linearizability(
   { checker, modelUrl }: Extract<PropertyCheck, { kind: 'linearizable' }>,
   history: History,
   budget: Budget,
-  explain: boolean,
+  explain: ExplainedKeys,
 ): Promise<PropertyResult> {
   const { model, ...options } = checker.asks;
   const { verdict, perKey } = await check(model, history, {
     ...options,
-    ...(explain ? {} : { explain }),
+    ...(explain === 'all' ? {} : { explain }),
     timeLimitMs: budget.msLeft,
     memoryLimitBytes: budget.limits.memoryBytes,
     signal: budget.limits.signal,

@@ -212,6 +212,8 @@ async function requestOf(file: string, property: PropertyCheck | undefined, args
     throw new UsageError('standard input requires --model; see faultline models');
   const properties = property === undefined ? await checksWithoutModel(path, args) : [property];
   warnIgnoredChecks(args, displayPath(file), properties);
-  const explain = args.explain !== false;
+  // The diagnosis of a stored run reads the explanations of all keys.
+  const printsAllKeys = flag(args, 'per-key') || text(args, 'report') !== undefined || property === undefined;
+  const explain = args.explain !== false && (printsAllKeys ? 'all' : 'verdict');
   return { file: displayPath(file), path, reading: readingOf(args, property), properties, explain };
 }

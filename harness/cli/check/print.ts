@@ -66,7 +66,9 @@ function jsonOf({ file, verdict, results, history, parseMs, checkMs }: CheckedFi
 /** For a linearizability violation, the offending operation, which is one of `indexes`. */
 function jsonOfOperation(results: readonly PropertyResult[], history: History | undefined): object {
   const primary = history && results.map(({ perKey }) => headline(history, violationsOf(perKey))).find(Boolean);
-  return primary === undefined ? {} : { operation: history!.index(primary.explanation.operation) };
+  if (primary === undefined) return {};
+  const { operation, anomaly } = primary.explanation;
+  return { operation: history!.index(operation), anomaly };
 }
 
 const violationsOf = (perKey: readonly KeyResult[]) => perKey.filter((key) => key.kind === 'violation');
@@ -101,9 +103,9 @@ function jsonOfKey(result: KeyResult, history: History): object {
 
 /** Operations are identified by their index in the file. */
 function jsonOfExplanation(explanation: Explanation, history: History): object {
-  const { why, paragraph, operation, involved, shrunk } = explanation;
+  const { why, paragraph, operation, anomaly, involved, shrunk } = explanation;
   const indexes = (ops: readonly number[]) => ops.map((op) => history.index(op));
-  const common = { why, paragraph, indexes: indexes(involved), operation: history.index(operation) };
+  const common = { why, paragraph, indexes: indexes(involved), operation: history.index(operation), anomaly };
   if (shrunk === undefined) return common;
   const { core, maybe, anchor } = shrunk;
   const named = anchor === undefined ? {} : { anchor: history.index(anchor) };
@@ -167,7 +169,8 @@ function resultLines({ verdict, perKey, weaker, isolation, unexplained }: Violat
   const { explanation } = primary;
   const ops = listedOperations(explanation);
   const others = violated.length - 1;
-  const maybe = explanation.shrunk?.maybe.filter((op) => !explanation.sources?.includes(op)) ?? [];
+  const shrunk = explanation.proof === undefined ? explanation.shrunk : undefined;
+  const maybe = shrunk?.maybe.filter((op) => !explanation.sources?.includes(op)) ?? [];
   const values = ops.map((op) => history.operation(op)).map(({ input, output }) => input ?? output ?? null);
   return [
     ...wrapped(explanation.paragraph),
@@ -190,7 +193,9 @@ const weakerOutcome = (op: number, history: History): string =>
   history.outcome[op] === UNKNOWN ? ' (maybe)' : ' (at any time)';
 
 /** The conflicting operations, the offending operation, and the misreported operations that explain it. */
-function listedOperations({ shrunk, involved, operation, misreported, sources = [] }: Explanation): readonly number[] {
+function listedOperations(explanation: Explanation): readonly number[] {
+  const { proof, shrunk, involved, operation, misreported, sources = [] } = explanation;
+  if (proof !== undefined) return involved.slice(-maxListedOperations);
   const ops = (shrunk?.core ?? involved).slice(-maxListedOperations);
   return [...new Set([...ops, operation, ...misreported, ...sources])].sort((a, b) => a - b);
 }

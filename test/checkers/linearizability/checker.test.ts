@@ -29,7 +29,7 @@ test('checks a run and explains the keys that did not pass as plain JSON', () =>
     },
   });
   expect(JSON.parse(JSON.stringify(finding!.details)).keysExplained[0].explanation.why).toBe(
-    'no order explains read of "x" -> 2 by process 1 (index 2): it read 2 while the value was 1',
+    'no order explains read of "x" -> 2 by process 1 (index 2): unwritten value; nothing had written 2 by then',
   );
 });
 

@@ -189,7 +189,7 @@ describe('the explanation of a violation', () => {
       kind: 'violation',
       why:
         'not linearizable: no order explains read -> 1 by process 3 (index 5): ' +
-        'it read 1 while the value was 2; or it read 1 while the value was 3',
+        'stale read; 1 had been replaced by the time write 2 (index 2) returned',
       operations: [0, 2, 5],
     });
   });

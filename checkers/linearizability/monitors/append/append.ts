@@ -16,6 +16,7 @@ const readsPerCheckpoint = 64;
  */
 export const appendMonitor: Procedure = {
   name: 'append',
+  namesAnomalies: true,
   decide(subproblem, checkpoint) {
     const operations = Operations.of(subproblem, checkpoint);
     if (operations === undefined) return undefined;

@@ -17,6 +17,8 @@ interface Case {
   /** The calls on the object that had started when the unexplained one returned, with their final outcomes. */
   readonly known: readonly Call[];
   readonly all: readonly Call[];
+  /** The unexplained call. */
+  readonly finder: Call;
   /** The call whose event has this index. */
   at(index: string): Call;
   /** The state in which orders end, and whether some order explains such calls. */
@@ -45,7 +47,7 @@ const sentence = (text: string) => new RegExp(`^${text.replaceAll('OP', op).repl
 /** Every sentence that an explanation of a register may contain, with a check of its truth. */
 const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][] = [
   [
-    sentence('OP found VALUE, but nothing had written it by then'),
+    sentence('Unwritten value: OP found VALUE, but nothing had written it by then'),
     ({ at, known }, a, value) => found(at(a!)) === value && !others(known, at(a!)).some(writes(value!)),
   ],
   [
@@ -53,18 +55,73 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
     ({ at, explanation, all }, a) => at(a!).invokedAt > inOrder(all)[explanation.unexplained]!.returnedAt,
   ],
   [
-    sentence('OP found VALUE, the initial value, which nothing had written since'),
-    ({ at, known }, a, value) =>
-      value === 'null' && found(at(a!)) === value && !others(known, at(a!)).some(writes(value)),
+    sentence(
+      'Stale (read|compare-and-set): OP found VALUE, which had (?:already been replaced|been replaced in every order that explains the rest)',
+    ),
+    ({ at, known, explanation }, kind, a, value) =>
+      at(a!).f === (kind === 'read' ? 'read' : 'cas') &&
+      found(at(a!)) === value &&
+      (value === 'null' || others(known, at(a!)).some(writes(value!))) &&
+      !explanation.states.includes(value!),
   ],
   [
-    sentence('OP found VALUE, which only OP had written by then'),
-    ({ at, known }, a, value, b) =>
-      found(at(a!)) === value &&
-      writes(value!)(at(b!)) &&
-      others(known, at(a!), at(b!)).filter(writes(value!)).length === 0,
+    sentence('It is the initial value, and nothing had written it since'),
+    ({ known, finder }) => found(finder) === 'null' && !others(known, finder).some(writes('null')),
   ],
-  [sentence('OP found VALUE'), ({ at }, a, value) => found(at(a!)) === value],
+  [
+    sentence('Only OP had written it by then'),
+    ({ at, known, finder }, a) =>
+      writes(found(finder))(at(a!)) && !others(known, finder, at(a!)).some(writes(found(finder))),
+  ],
+  [
+    sentence('Only OP can explain the earlier OP, since it followed OP'),
+    ({ at, known, finder, ends }, writer, seen, after) =>
+      at(after!).returnedAt < at(seen!).invokedAt &&
+      found(at(seen!)) === found(finder) &&
+      ends(others(knownBy(known, at(seen!).returnedAt, true), at(writer!))).size === 0,
+  ],
+  [
+    sentence('Only OP can explain the earlier OP'),
+    ({ at, known, finder }, writer, seen) =>
+      found(at(seen!)) === found(finder) &&
+      others(known, at(writer!), finder)
+        .filter(writes(found(finder)))
+        .every(({ invokedAt }) => invokedAt > at(seen!).returnedAt),
+  ],
+  [
+    sentence('OP and every other writer of VALUE had returned before OP began, and OP returned before OP began'),
+    ({ at, known, finder }, seen, value, b, c, d) =>
+      at(seen!).returnedAt < at(b!).invokedAt &&
+      others(known, finder).filter((call) => writes(value!)(call) && call.returnedAt > at(b!).invokedAt).length === 1 &&
+      b === c &&
+      at(c!).returnedAt < at(d!).invokedAt,
+  ],
+  [
+    sentence('OP cannot have restored VALUE: it needs VALUE, which the register cannot have held after OP'),
+    ({ at, orders }, a, value, needed, by) => {
+      let isHeld = false;
+      orders((order, states) => {
+        const place = order.findIndex(({ invokedAt }) => invokedAt === at(by!).invokedAt);
+        isHeld ||= states.slice(place + 1).some((state) => JSON.stringify(state) === needed);
+      });
+      return writes(value!)(at(a!)) && found(at(a!)) === needed && !isHeld;
+    },
+  ],
+  [
+    sentence('Nothing else could have restored VALUE'),
+    ({ at, known, finder, explanation }, value) => {
+      const by = at(/ cannot have held after .+? \(index (\d+)\)/.exec(explanation.paragraph)![1]!);
+      const late = others(known, finder).filter((call) => writes(value!)(call) && call.returnedAt > by.invokedAt);
+      return late.length === explanation.paragraph.split('cannot have restored').length - 1;
+    },
+  ],
+  [
+    sentence('These ran one after another: (.+)'),
+    ({ at }, text) => {
+      const calls = [...text!.matchAll(/\(index (\d+)\)/g)].map(([, index]) => at(index!));
+      return calls.slice(1).every(({ invokedAt }, i) => calls[i]!.returnedAt < invokedAt);
+    },
+  ],
   [sentence('OP returned before OP began'), ({ at }, a, b) => at(a!).returnedAt < at(b!).invokedAt],
   [
     sentence('OP returned before OP began, and OP returned before OP began'),
@@ -88,7 +145,6 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
       return over && b === c && at(c!).returnedAt < at(d!).invokedAt;
     },
   ],
-  [sentence('So VALUE had already been replaced'), ({ explanation }, value) => !explanation.states.includes(value!)],
   [
     // earliest.long.test.ts verifies that the history was legal before this point.
     sentence('OP would explain that with a different result'),
@@ -284,7 +340,7 @@ test.each(['register', 'cas-register', 'counter', 'fifo-queue'])('every sentence
         const claim = claims.find(([pattern]) => pattern.test(text));
         if (claim === undefined) throw new Error(`no claim matches "${text}"; ${context}`);
         const [, ...groups] = claim[0].exec(text)!;
-        if (!claim[1]({ known, all: calls, at, ends, explanation, orders }, ...groups)) {
+        if (!claim[1]({ known, all: calls, finder: last, at, ends, explanation, orders }, ...groups)) {
           throw new Error(`"${text}" is wrong; ${context}`);
         }
         said.set(claim[0], said.get(claim[0])! + 1);

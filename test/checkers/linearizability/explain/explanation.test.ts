@@ -105,7 +105,9 @@ describe('illegal histories of different models shrink to the relevant operation
     const reads = [read(100.6, 101), read(200.6, 201), read(300.6, 301, 150)];
     const { shrunk, paragraph } = explained('kv', [...appends, ...reads]);
     expect(shrunk).toMatchObject({ core: [202, 303], anchor: 202, maybe: [], before: 403, after: 2, minimal: true });
-    expect(paragraph).toMatch(/^It begins with read .* In the whole history, it read \[…,148,149,151,.*\.$/);
+    expect(paragraph).toMatch(
+      /^Lost append: the read .* has 151 in place of 150, which the read .* had already returned\.$/,
+    );
   });
 
   test('counter, multi-register and locks', () => {
@@ -137,7 +139,7 @@ describe('illegal histories of different models shrink to the relevant operation
       each.f === 'read' ? { ...each, output: values.slice(0, i).findLast((value) => value !== undefined)! } : each,
     );
     const { shrunk } = explained('register', [...right, write(7, 1, 2), read(0, 3, 4)]);
-    expect(shrunk).toMatchObject({ core: [300, 301], anchor: 300, maybe: [], before: 302, after: 2 });
+    expect(shrunk).toMatchObject({ core: [298, 300, 301], anchor: 298, maybe: [], before: 302, after: 3 });
   });
 });
 
@@ -146,9 +148,10 @@ describe('the contradiction in prose', () => {
 
   test('describes a replaced value with a single writer', () => {
     expect(prose('register', [write(3, 0, 1), write(5, 2, 3), read(3, 4, 5)])).toBe(
-      'Read -> 3 by process 2 (index 4) found 3, which only write 3 by process 0 (index 0) had written by then. ' +
+      'Stale read: read -> 3 by process 2 (index 4) found 3, which had already been replaced. ' +
+        'Only write 3 by process 0 (index 0) had written it by then. ' +
         'Write 3 (index 0) returned before write 5 by process 1 (index 2) began, ' +
-        'and write 5 (index 2) returned before read -> 3 (index 4) began. So 3 had already been replaced.',
+        'and write 5 (index 2) returned before read -> 3 (index 4) began.',
     );
   });
 
@@ -163,6 +166,25 @@ describe('the contradiction in prose', () => {
     expect(states).toEqual(['3']);
   });
 
+  test('a write that timed out explains only one of two reads', () => {
+    const first = [write(3, 0, 1), write(3, 2, never), write(4, 3, 4), read(3, 5, 6)];
+    const { anomaly, proof, paragraph } = explained('register', [...first, write(5, 7, 8), read(3, 9, 10)]);
+    expect({ anomaly, proof }).toEqual({ anomaly: 'stale read', proof: [0, 1, 2, 3, 4, 5] });
+    expect(paragraph).toContain(
+      'Only write 3 (unknown) by process 1 (index 2) can explain the earlier read -> 3 by process 3 (index 5), ' +
+        'since it followed write 4',
+    );
+  });
+
+  test('a compare-and-set that timed out cannot restore a value without the one that it expects', () => {
+    const swap = call('cas', 2, never, { input: [7, 3] });
+    const { proof, paragraph } = explained('cas-register', [write(3, 0, 1), swap, write(4, 3, 4), read(3, 5, 6)]);
+    expect(proof).toEqual([0, 1, 2, 3]);
+    expect(paragraph).toContain(
+      'cannot have restored 3: it needs 7, which the register cannot have held after write 4',
+    );
+  });
+
   test('does not name an uncertain writer of a rewritten value', () => {
     const calls = [write(0, 0, 1), write(1, 2, 3), write(0, 4, 8), read(0, 5, 6), read(1, 7, 9)];
     expect(prose('register', calls)).not.toContain('write 0');
@@ -170,7 +192,7 @@ describe('the contradiction in prose', () => {
 
   test('describes a value that was never written, or written only later', () => {
     expect(prose('register', [write(3, 0, 1), read(7, 4, 5)])).toBe(
-      'Read -> 7 by process 1 (index 2) found 7, but nothing had written it by then.',
+      'Unwritten value: read -> 7 by process 1 (index 2) found 7, but nothing had written it by then.',
     );
     expect(prose('register', [read(7, 0, 1), write(7, 2, 3)])).toMatch(/ Write 7 .* began only later\.$/);
   });
@@ -179,7 +201,7 @@ describe('the contradiction in prose', () => {
     const failed: Call = { f: 'write', input: 5, outcome: 'failed', invokedAt: 2, returnedAt: 3 };
     const { why, paragraph, misreported, involved } = explained('register', [write(1, 0, 1), failed, read(5, 4, 5)]);
     expect(why).toBe(
-      'no order explains read -> 5 by process 2 (index 4): it read 5 while the value was 1; ' +
+      'no order explains read -> 5 by process 2 (index 4): unwritten value; nothing had written 5 by then; ' +
         'alternatively, write 5 by process 1 (index 2) was reported as failed but took effect',
     );
     expect(paragraph).toContain(
@@ -195,7 +217,7 @@ describe('the contradiction in prose', () => {
   });
 
   test('describes a stale read of the initial value', () => {
-    expect(prose('register', [write(3, 0, 1), read(null, 4, 5)])).toContain('found null, the initial value');
+    expect(prose('register', [write(3, 0, 1), read(null, 4, 5)])).toContain('It is the initial value');
   });
 
   test('lists the possible states', () => {

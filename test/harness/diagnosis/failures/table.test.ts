@@ -572,7 +572,7 @@ describe('failures of small histories', () => {
       ]),
     );
     const finding = findingRecord(linearizable('cas-register').check(history, unlimited));
-    expect(JSON.stringify(finding)).toMatch(/The source of 10 is cas .*, an acknowledged swap of 8 for 10/);
+    expect(JSON.stringify(finding)).toMatch(/Cas .* cannot have restored 10: it needs 8, /);
     expect(JSON.stringify(finding)).not.toContain('took effect or not');
     expect(failureOf(finding, history)!.operations.map(({ operation }) => operation)).toEqual([0, 2, 3, 6]);
   });
