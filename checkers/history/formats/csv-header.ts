@@ -83,16 +83,25 @@ export interface Header {
   readonly separator: string;
 }
 
-const countColumns = (names: readonly string[]): number =>
-  new Set(names.filter((name) => !/[{}]/.test(name)).flatMap((name) => headingOf(name).column ?? [])).size;
+/** Whether the cells name at least three columns. `known` caches the columns, since cells recur in a file without a header. */
+function isHeader(cells: readonly string[], known = new Map<string, Column | undefined>()): boolean {
+  const found = new Set<Column | undefined>();
+  for (const cell of cells) {
+    if (!known.has(cell)) known.set(cell, /[{}]/.test(cell) ? undefined : headingOf(cell).column);
+    found.add(known.get(cell));
+  }
+  found.delete(undefined);
+  return found.size >= 3;
+}
 
 /** The first line that names three columns of a history, and its separator. */
 export function findHeader(prefix: string): Header | undefined {
   const lines = prefix.split(/\r\n?|\n/, maxHeaderLine);
   const declared = /^"?sep=(.)/i.exec(lines[0] ?? '')?.[1];
+  const known = new Map<string, Column | undefined>();
   for (const [at, line] of lines.entries()) {
     const separator = (declared === undefined ? separators : [declared, ...separators]).find(
-      (each) => line.length < 4096 && line.includes(each) && countColumns(line.split(each)) >= 3,
+      (each) => line.length < 4096 && line.includes(each) && isHeader(line.split(each), known),
     );
     if (separator !== undefined) return { line: at + 1, separator };
   }
@@ -101,6 +110,6 @@ export function findHeader(prefix: string): Header | undefined {
 
 /** True if the first line is a header whose columns are separated only by spaces. */
 export const isSpaceAligned = (prefix: string): boolean =>
-  /^[\w ]+$/.test(firstLine(prefix)) && countColumns(firstLine(prefix).split(/ +/)) >= 3;
+  /^[\w ]+$/.test(firstLine(prefix)) && isHeader(firstLine(prefix).split(/ +/));
 
 export const firstLine = (text: string): string => /\S[^\r\n]*/.exec(text)?.[0] ?? '';

@@ -1,6 +1,7 @@
 import { asEvent, RecordError } from '../event.ts';
 import type { EventType, Value } from '../operation.ts';
 import { previewJson } from '../record-error.ts';
+import { detached } from './edn-atoms.ts';
 import { EdnParser } from './edn-reader.ts';
 import { EdnError } from './edn-text.ts';
 import { type EventReader, type EventSink, LineSplitter, reportRecordError } from './jsonl.ts';
@@ -66,14 +67,22 @@ export class JepsenLogReader implements EventReader {
   }
 }
 
+/** The commonest forms. They need no parser, which would take half the time of reading a short file. */
+const plainKeyword = /^:[a-z][\w-]*$/;
+const plainValue = /^(?:nil|0|[1-9]\d{0,14})$/;
+
 function record([, process, type, f, rest]: RegExpExecArray, line: number): unknown {
   const isClient = !process!.startsWith(':');
   const base = {
     process: isClient ? Number(process) : process!.slice(1),
     type: type as EventType,
-    f: new EdnParser(f!, line).next(),
+    f: plainKeyword.test(f!) ? detached(f!.slice(1)) : new EdnParser(f!, line).next(),
   };
   const content = rest ?? '';
+  if (plainValue.test(content)) {
+    const value: Value = content === 'nil' ? null : Number(content);
+    return { process: base.process, type: base.type, f: base.f, value };
+  }
   const forms = new EdnParser(content, line);
   if (!forms.more()) return base;
   const mayBeError = (type === 'info' || type === 'fail') && isClient && forms.peek() === ':';
