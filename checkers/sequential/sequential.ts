@@ -37,6 +37,8 @@ export interface SequentialOptions extends LimitOptions {
   readonly initial?: Value;
   /** Checks the operations on this key only. A violation is then one of the whole history too; a pass is not. */
   readonly key?: Value;
+  /** The verdict is `undecided` once the search has reached more distinct states than this. Default: no limit. */
+  readonly stateLimit?: number;
 }
 
 /** The verdict, and the order that explains a pass. */
@@ -93,7 +95,7 @@ const reservedShare = 0.05;
 export function checkSequential(model: AnyModel, history: History, options: SequentialOptions = {}): SequentialResult {
   const prepared = begin(model, history, options);
   if ('why' in prepared) return { verdict: undecided(prepared.why), configurations: 0, operations: 0 };
-  const { whole, keys, limits, refusal, vacuity } = prepared;
+  const { whole, keys, transitions, limits, refusal, vacuity } = prepared;
   const { search, programs } = whole;
   const finished = (verdict: Verdict): SequentialResult => ({
     verdict,
@@ -105,6 +107,7 @@ export function checkSequential(model: AnyModel, history: History, options: Sequ
   for (;;) {
     const why = limits.exceeded();
     if (why !== undefined) return gaveUp(why);
+    if (transitions.stateCount > (options.stateLimit ?? Number.POSITIVE_INFINITY)) return gaveUp('too many states');
     const isFull = search.bytes > limits.memoryBytes;
     if (isFull && keys.done) return gaveUp('out of memory');
     const progress = isFull ? 'paused' : search.run(slice);
@@ -147,7 +150,7 @@ function begin(model: AnyModel, given: History, options: SequentialOptions) {
     });
     // All parts were classified above, so none is refused.
     const ofKey = (part: Part) => searchOf(programsOf(client, [part], classes) as Programs);
-    return { whole: searchOf(programs), keys: new KeySearches(parts.length > 1 ? parts : [], ofKey) };
+    return { whole: searchOf(programs), keys: new KeySearches(parts.length > 1 ? parts : [], ofKey), transitions };
   };
 
   const plain = refusalOfKeyless(model, history, all) ?? prepare(model, start.state, selected);

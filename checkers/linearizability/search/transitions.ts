@@ -51,6 +51,10 @@ export class Transitions {
     return rows + this.pairs.bytes + this.successors.length * 4 + this.stateBytes;
   }
 
+  get stateCount(): number {
+    return this.states.length;
+  }
+
   state(number: number): unknown {
     return this.states[number];
   }

@@ -179,7 +179,11 @@ async function linearizability(
   if (violated === undefined) return propertyResult;
   if (!explain) return { ...propertyResult, unexplained: true, details: { notes: [unexplainedNote] } };
   const { staleButOrdered } = await import('../../../checkers/sequential/stale-but-ordered.ts');
-  const limits = { now: monotonicMs, timeLimitMs: Math.min(budget.msLeft, maxWeakerCheckMs) };
+  const limits = {
+    now: monotonicMs,
+    timeLimitMs: Math.min(budget.msLeft, maxWeakerCheckMs),
+    ...(explain === 'verdict' && { stateLimit: maxWeakerCheckStates }),
+  };
   const guard = models.get(model.name) === model ? 'sure to end' : 'guarded';
   const weakerCheck = budget.within(
     () => staleButOrdered(model, history, violated.key, { ...options, ...limits }),
@@ -192,6 +196,9 @@ async function linearizability(
 
 /** Time limit for deciding whether a violation is "stale but ordered". */
 const maxWeakerCheckMs = 500;
+
+/** Every order of appends gives another state, so an unlimited search would take far longer than the check itself. */
+const maxWeakerCheckStates = 2000;
 
 async function sequential(
   { model, url, ...options }: Extract<PropertyCheck, { kind: 'sequential' }>,
