@@ -7,12 +7,20 @@ import type { Block, Conflict } from './blocks.ts';
 import type { Chains, Link, Misfit, Observation } from './chains.ts';
 import { INITIAL, type Operations } from './operations.ts';
 
+const initialAdvice =
+  'an append to an absent key starts a list, so if keys start as empty strings, set the initial value ' +
+  `(faultline check FILE --model kv --initial '""')`;
+
+const repetitionNote =
+  'the same value was appended more than once, and no other assignment of these appends fits either';
+
 /** Names the anomaly that the return of one read proves, and collects the operations of the proof. */
 export class Anomalies {
   private readonly chains: Chains;
   private readonly operations: Operations;
   private readonly lastRead: number;
   private readonly core: number[] = [];
+  private namesRepeatedAppend = false;
 
   constructor(chains: Chains, lastRead: number) {
     this.chains = chains;
@@ -27,8 +35,9 @@ export class Anomalies {
         const { from } = misfit;
         const rest = typeof value === 'string' ? value.slice(from) : isList(value) ? value[from] : value;
         const found = from === 0 ? show(value) : `a value that continues with ${show(rest)}`;
-        const text = `${this.name(misfit.read)} returned ${found}, which no writes and appends can produce`;
-        return this.decision('unwritten value', text);
+        const text = `${this.name(misfit.read)} returned ${found}, which the writes and appends until then cannot produce`;
+        const lacksInitial = typeof value === 'string' && this.operations.value(INITIAL) === null;
+        return this.decision('unwritten value', lacksInitial ? `${text}; ${initialAdvice}` : text);
       }
       case 'future': {
         this.core.push(...misfit.witnesses);
@@ -38,7 +47,7 @@ export class Anomalies {
       case 'repeated': {
         this.core.push(...misfit.witnesses);
         const value = show(this.operations.value(misfit.group[0]!));
-        const text = `${this.cite(misfit.seen)} contains ${value} more often than it was appended`;
+        const text = `${this.cite(misfit.seen)} contains ${value} more often than it had been appended by then`;
         return this.decision('duplicated append', text);
       }
       case 'reapplied': {
@@ -53,7 +62,10 @@ export class Anomalies {
   }
 
   ofConflict(conflict: Conflict): Illegal {
-    if (conflict.kind === 'overlap') return this.overlap(conflict.outer, conflict.inner);
+    if (conflict.kind === 'overlap') {
+      const { outer, inner } = conflict;
+      return this.isOlder(inner, outer) ? this.overlap(inner, outer) : this.overlap(outer, inner);
+    }
     const { operations } = this;
     const { block, early, late } = conflict;
     if (operations.is('read', early)) {
@@ -89,6 +101,13 @@ export class Anomalies {
       return this.decision('lost append', text);
     }
     return this.decision('divergent reads', `${read} has ${own} where ${otherRead} has ${expected}`);
+  }
+
+  /** Of two chains that each precede the other, the older one is described as replaced. */
+  private isOlder({ chain, ops }: Block, other: Block): boolean {
+    if (chain === undefined || other.chain === undefined) return false;
+    if (this.operations.precedes(other.chain.write, chain.write)) return false;
+    return this.operations.precedes(chain.write, other.chain.write) || ops.includes(this.lastRead);
   }
 
   /** `inner` took effect after the write of `outer`, and before an operation that continues `outer`. */
@@ -157,6 +176,8 @@ export class Anomalies {
     this.core.push(op, ...(link?.witnesses ?? []));
     const index = `(index ${history.index(part.ops[op]!)})`;
     if (!operations.is('read', op)) {
+      if (operations.is('append', op) && operations.appends.get(operations.value(op))?.length !== 1)
+        this.namesRepeatedAppend = true;
       return `the ${operations.is('write', op) ? 'write' : 'append'} of ${show(operations.value(op))} ${index}`;
     }
     const key = keyOfPart(history, part);
@@ -167,6 +188,7 @@ export class Anomalies {
   /** An operation that returns after the last read contributes only its invocation, so it is not in the core. */
   private decision(anomaly: string, text: string): Illegal {
     const core = this.core.filter((op) => this.isKnown(op));
-    return { ...contradiction(core, `${anomaly}: ${text}`), anomaly };
+    const note = this.namesRepeatedAppend ? `; ${repetitionNote}` : '';
+    return { ...contradiction(core, `${anomaly}: ${text}${note}`), anomaly };
   }
 }

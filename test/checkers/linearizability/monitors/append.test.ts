@@ -43,3 +43,29 @@ test.each(['+a ?a +a ?aa', '+a =b +a ?ba', '=a +b ?ab =c =a ?a', '+a ?a =b =a ?a
 test.each(['+a|+a ?aa', '+a|+b|+ab ?ab', '+a|=a|?a', '+a + ?a', '=a ?a'])('%s is left to others', (steps) =>
   expect(decisionOn(steps)).toBeUndefined(),
 );
+
+test('a slow read of a replaced value is blamed, not a correct read that overlaps it', () => {
+  const at = (invokedAt: number, returnedAt: number) => ({ outcome: 'ok', invokedAt, returnedAt }) as const;
+  const calls: Call[] = [
+    { f: 'append', input: 'a', ...at(0, 1) },
+    { f: 'write', input: 'b', ...at(2, 3) },
+    { f: 'read', output: 'a', ...at(4, 9) },
+    { f: 'append', input: 'c', ...at(5, 6) },
+    { f: 'read', output: 'bc', ...at(7, 8) },
+  ];
+  expect(decide({ monitor: appendMonitor, object, calls, initial: '' })).toMatchObject({
+    anomaly: 'stale read',
+    core: [1, 2],
+  });
+});
+
+test('the reason mentions repeated values and a missing initial value', () => {
+  expect(decisionOn('+b +c +b ?cb')).toMatchObject({ why: expect.stringContaining('appended more than once') });
+  const calls: Call[] = [
+    { f: 'append', input: 'a', outcome: 'ok', invokedAt: 0, returnedAt: 1 },
+    { f: 'read', output: 'a', outcome: 'ok', invokedAt: 2, returnedAt: 3 },
+  ];
+  expect(decide({ monitor: appendMonitor, object, calls })).toMatchObject({
+    why: expect.stringContaining(`--initial '""'`),
+  });
+});
