@@ -104,7 +104,9 @@ export async function race(given: RaceOptions): Promise<RaceResult> {
   const { results, notes } = record;
   return {
     verdict: mostSevere(results.map(({ verdict }) => verdict)) as RaceResult['verdict'],
-    ...{ races: results, dir: directory, report },
+    races: results,
+    dir: directory,
+    report,
     explanation: [...results.flatMap((result) => raceLines(result)), ...notes, '', `report  ${report}`].join('\n'),
   };
 }

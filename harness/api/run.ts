@@ -120,7 +120,11 @@ export function settingsOf(
 ): Partial<RunRequest> & Pick<RunRequest, 'system' | 'bugs' | 'options'> {
   const { system, workload, nemesis, nodes, concurrency, rate, timeLimit, isolation, bugs = [], options = {} } = given;
   const optional = {
-    ...{ workload, nodes, rate, timeLimit, isolation },
+    workload,
+    nodes,
+    rate,
+    timeLimit,
+    isolation,
     nemesis: nemesis === undefined ? undefined : asList(nemesis).join(',') || defaults.nemesis,
     concurrency: concurrency?.toString(),
     requestTimeout: given.requestTimeout,

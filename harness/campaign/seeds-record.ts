@@ -50,7 +50,12 @@ export async function writeShardRecord(store: string, simulated: SimulatedShard)
   await writeSeedsRecord(store, {
     version: 1,
     id: `${compactTime(startedAt)}-shard${shard.index}`,
-    ...{ system, question, title, from, to, wallSeconds },
+    system,
+    question,
+    title,
+    from,
+    to,
+    wallSeconds,
     of: shard.of,
     here: [shard.index],
     reports: [...reports],

@@ -109,17 +109,14 @@ export const race: Command = {
   run(args) {
     if (flag(args, 'session')) return serveSession().then(() => exitCodes.pass);
     const request = {
-      ...{
-        system: text(args, 'system') ?? defaultSystem(),
-        environment: text(args, 'environment')!,
-        options: givenOptions(args),
-      },
-      ...{
-        nemesis: text(args, 'nemesis')!,
-        preemptions: number(args, 'preemptions'),
-        timeLimit: text(args, 'time-limit'),
-      },
-      ...{ reduces: !flag(args, 'all-orders'), strict: flag(args, 'strict') },
+      system: text(args, 'system') ?? defaultSystem(),
+      environment: text(args, 'environment')!,
+      options: givenOptions(args),
+      nemesis: text(args, 'nemesis')!,
+      preemptions: number(args, 'preemptions'),
+      timeLimit: text(args, 'time-limit'),
+      reduces: !flag(args, 'all-orders'),
+      strict: flag(args, 'strict'),
       requestTimeout: text(args, 'request-timeout'),
       recording: withAccepted({
         record: text(args, 'record'),

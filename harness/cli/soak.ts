@@ -66,7 +66,11 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
       : `resuming after ${counted(record.totals.seeds, 'seed')}, with ${left} left`,
   );
   await soak({
-    ...{ record, executor, requestOf, stopAfter, signal },
+    record,
+    executor,
+    requestOf,
+    stopAfter,
+    signal,
     isLocal: queueUrl(args) === undefined,
     shrink: flag(args, 'shrink') ? shrinkInThread(shrinkProgram, store, settings.shrinkRuns) : undefined,
     time: realTime(),
@@ -103,7 +107,10 @@ async function openSoak(
   const systems = [system, text(args, 'workload') ?? ''];
   const head = {
     id: `${compactTime(startedAt)}-${randomBytes(4).toString('hex')}`,
-    ...{ system, title, question: JSON.stringify([question, given]), code: codeVersion(systems) },
+    system,
+    title,
+    question: JSON.stringify([question, given]),
+    code: codeVersion(systems),
     submitter: { host: hostname(), pid: process.pid },
     startedAt: startedAt.toISOString(),
     durationMs: durationMs(text(args, 'for')!, '--for'),

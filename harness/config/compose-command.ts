@@ -24,7 +24,9 @@ interface Exited {
 
 export const runSync = (program: string, args: readonly string[], call?: ComposeCall): Exited =>
   spawnSync(program, args, {
-    ...{ encoding: 'utf8', timeout: timeoutMs, maxBuffer: 2 ** 27 },
+    encoding: 'utf8',
+    timeout: timeoutMs,
+    maxBuffer: 2 ** 27,
     ...(call && { cwd: call.directory, env: { ...process.env, ...call.variables } }),
   });
 

@@ -89,8 +89,16 @@ export function resolveCompose(
   const requested = given.prefixKeys === true ? 'compose.prefixKeys is set' : undefined;
   const olderData = isRunning ? 'the project is already running' : (shared[0]?.description ?? requested);
   return {
-    ...{ project, call: isRunning ? undefined : call, definition, otherFiles, olderData },
-    ...{ jobs, nodes, roles, clientsUse: served.name, nemesis },
+    project,
+    call: isRunning ? undefined : call,
+    definition,
+    otherFiles,
+    olderData,
+    jobs,
+    nodes,
+    roles,
+    clientsUse: served.name,
+    nemesis,
   };
 }
 
@@ -223,12 +231,12 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
       const bootstrap = same?.bootstrap ?? (name === clientsUse ? system.bootstrap : undefined);
       const afterStart = same?.afterStart ?? (name === clientsUse ? system.afterStart : undefined);
       return {
-        ...{ name, nodes: nodes.map((node) => node.name), dependsOn },
-        ...{
-          listens: name === clientsUse || same?.service !== undefined,
-          hasPeerPort: false,
-          hasPeers: same?.hasPeers ?? nodes.length > 1,
-        },
+        name,
+        nodes: nodes.map((node) => node.name),
+        dependsOn,
+        listens: name === clientsUse || same?.service !== undefined,
+        hasPeerPort: false,
+        hasPeers: same?.hasPeers ?? nodes.length > 1,
         ...(same?.service && { service: same.service }),
         ...(same?.isReady && { isReady: same.isReady }),
         ...(bootstrap && { bootstrap }),

@@ -83,7 +83,10 @@ export class HostLoadMonitor {
       const durationMs = Math.max(1, lastMs - startMs);
       const { operation, wait, done } = this.#steps;
       return {
-        ...{ durationMs, meanDelayMs: sumMs / samples, maxDelayMs, stalledMs },
+        durationMs,
+        meanDelayMs: sumMs / samples,
+        maxDelayMs,
+        stalledMs,
         loopBusyShare: Math.min(1, used('loopBusyMs') / durationMs),
         harnessCpuShare: used('harnessCpuMs') / durationMs,
         hostCpuShare: used('hostBusyMs') / Math.max(1, used('hostBusyMs') + used('hostIdleMs')),

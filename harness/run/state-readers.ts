@@ -110,7 +110,9 @@ export function openReaders(
   }
 
   return {
-    ...{ query, http, calls },
+    query,
+    http,
+    calls,
     async refuseUnusedRoles() {
       isAfterLoad = true;
       usedNodes = await connectedNodes();

@@ -36,14 +36,31 @@ function viewOf(record: SoakRecord): SoakView {
   const { id, system, title, startedAt, updatedAt, durationMs, elapsedMs, workers, machineFailures } = record;
   const { seeds, failed } = record.totals;
   return {
-    ...{ id, system, title, startedAt, updatedAt, durationMs, elapsedMs, workers, machineFailures, seeds, failed },
+    id,
+    system,
+    title,
+    startedAt,
+    updatedAt,
+    durationMs,
+    elapsedMs,
+    workers,
+    machineFailures,
+    seeds,
+    failed,
     state: isSilent(record, now()) ? 'silent' : record.state,
     verdict: soakVerdict(record),
     seedsPerMinute: isActive(record) ? record.seedsPerMinute : Math.round((60_000 * seeds) / Math.max(1, elapsedMs)),
     groups: mostFrequentFirst(record.groups).map(({ workload, checker, kind, count, firstSeeds, example }) => {
       const { seed, headline, command, shrunk } = example;
       return {
-        ...{ workload, checker, kind, count, firstSeeds, seed, headline, command },
+        workload,
+        checker,
+        kind,
+        count,
+        firstSeeds,
+        seed,
+        headline,
+        command,
         shrunk: shrunk && {
           run: shrunk.run,
           size: formatSize(shrunk.size),

@@ -82,7 +82,9 @@ function recordingCluster(cluster: Cluster, recorderOf: RecorderOf): Cluster {
     ),
   ]);
   return {
-    ...{ nodes, clients, leader: () => cluster.leader() },
+    nodes,
+    clients,
+    leader: () => cluster.leader(),
     ...(links === undefined ? {} : { links }),
     ...(roles === undefined ? {} : { roles }),
     ...(hits === undefined ? {} : { hits }),

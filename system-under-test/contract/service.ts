@@ -94,8 +94,11 @@ export function parseServiceUrl(
   if (overriding !== undefined)
     throw new Error(`the parameter '${overriding}' would override the URL that faultline builds; remove it`);
   return {
-    ...{ host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || standardPorts[kind]) },
-    ...{ user: decodeURIComponent(url.username), password: decodeURIComponent(url.password) },
-    ...{ database: decodeURIComponent(url.pathname.slice(1)), search: url.search },
+    host: url.hostname.replace(/^\[|\]$/g, ''),
+    port: Number(url.port || standardPorts[kind]),
+    user: decodeURIComponent(url.username),
+    password: decodeURIComponent(url.password),
+    database: decodeURIComponent(url.pathname.slice(1)),
+    search: url.search,
   };
 }

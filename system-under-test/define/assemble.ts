@@ -78,7 +78,10 @@ export function assemble(
     const { operations, setUp, ...application } = applicationFor(globals, setting.scope, redact);
     const health = topology === undefined ? clients.health : healthWithRoles(clients.health, topology);
     const system: System = {
-      ...{ name, summary, options, bugs: [] },
+      name,
+      summary,
+      options,
+      bugs: [],
       ...clients,
       operations: { ...clients.operations, ...operations },
       ...application,

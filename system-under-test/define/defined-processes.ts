@@ -216,26 +216,41 @@ function launchOf(launch: FullLaunch, options: Globals['options']): RoleLaunch &
     addresses: launch.addresses[name] ?? {},
   })) as unknown as Launch['nodes'];
   return {
-    ...{ node: id, host, port: clientPort, peerPort, directory: dataDirectory, cluster, options, nodes },
+    node: id,
+    host,
+    port: clientPort,
+    peerPort,
+    directory: dataDirectory,
+    cluster,
+    options,
+    nodes,
     ...resourcesOf(launch),
     address: peers[id]!,
     joins: launch.generation > 1,
     peers: nodes.filter(({ name }) => name !== id).map(({ address }) => address),
     addresses: dependencies as RoleLaunch['addresses'],
-    ...{ urls: launch.urls ?? {}, services: launch.services ?? {} },
+    urls: launch.urls ?? {},
+    services: launch.services ?? {},
   };
 }
 
 function variablesOf(launch: FullLaunch): Context {
   const { id, generation, members, peers, host, clientPort, peerPort, addresses } = launch;
   return {
-    ...{ node: id, host, clientPort, peerPort, cluster: launch.cluster, directory: launch.dataDirectory },
+    node: id,
+    host,
+    clientPort,
+    peerPort,
+    cluster: launch.cluster,
+    directory: launch.dataDirectory,
     ...resourcesOf(launch),
     peer: peers[id]!,
     address: peers[id]!.replace(/:\d+$/, ''),
     nodes: members.map((name) => ({ name, peer: peers[name]!, addresses: addresses[name] ?? {} })),
     joins: generation > 1,
     package: launch.packageFolder,
-    ...{ addresses: launch.dependencies, urls: launch.urls, services: launch.services },
+    addresses: launch.dependencies,
+    urls: launch.urls,
+    services: launch.services,
   };
 }

@@ -151,7 +151,9 @@ export function dependencyVariables(
   roles: Roles,
 ): Pick<RoleLaunch, 'urls' | 'services'> {
   const all = Object.entries(dependencies).map(([name, [address]]) => ({
-    ...{ name, address: address!, kind: roles[name]?.service },
+    name,
+    address: address!,
+    kind: roles[name]?.service,
     login: logins[name] ?? noLogin,
   }));
   const urls = all.map(({ name, address, kind, login }) => [

@@ -9,7 +9,14 @@ const isSmall = process.argv.includes('small');
 
 const requestOf = (system: string, seed: number, timeLimit: string): RunRequest => ({
   ...defaults,
-  ...{ system, seed, timeLimit, workload: 'register', nodes: 3, rate: 50, bugs: [], options: {} },
+  system,
+  seed,
+  timeLimit,
+  workload: 'register',
+  nodes: 3,
+  rate: 50,
+  bugs: [],
+  options: {},
   // Without faults no node crashes, so every virtual second has the full load.
   nemesis: timeLimit === '30s' ? 'none' : 'kill',
 });

@@ -46,8 +46,14 @@ interface NodeState {
 }
 
 const trueTime = {
-  ...{ wallOffsetMs: 0, monotonicMs: 0, rate: 1, bentAtMs: 0 },
-  ...{ syncMs: 0.5, cpuShare: 1, flipped: false, empty: false },
+  wallOffsetMs: 0,
+  monotonicMs: 0,
+  rate: 1,
+  bentAtMs: 0,
+  syncMs: 0.5,
+  cpuShare: 1,
+  flipped: false,
+  empty: false,
 };
 const nameOf = ({ from, to }: Link): string => `${from}>${to}`;
 

@@ -61,7 +61,11 @@ describe('interrupted-transfer', () => {
     const { voters, replace, add, handOver, order } = fake.membership;
     const { nodes, clients, partitioning, processes } = fake;
     const withTransfers = (transfers: object): Cluster => ({
-      ...{ nodes, clients, partitioning, processes, leader: () => fake.leader() },
+      nodes,
+      clients,
+      partitioning,
+      processes,
+      leader: () => fake.leader(),
       membership: { voters, replace, add, ...transfers },
     });
     expect(faultOf(interruptedTransfer).possible(withTransfers({ handOver, order }))).toBe(true);

@@ -28,7 +28,11 @@ async function targetsOf(name: string, nodesIn: (nowMs: number) => readonly stri
   };
   const cluster: Cluster = Object.assign(fake, { roles });
   const work = runFaults({
-    ...{ cluster, faults, schedule: schedule(faults, limitMs, 1), time, random: stream(1, 'nemesis') },
+    cluster,
+    faults,
+    schedule: schedule(faults, limitMs, 1),
+    time,
+    random: stream(1, 'nemesis'),
     note: () => undefined,
     signal: new AbortController().signal,
   });

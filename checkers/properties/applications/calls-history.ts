@@ -157,7 +157,9 @@ function parseResponse(context: ParseContext, op: number): CallResponse {
   const [node, epoch, turn] = (['node', 'epoch', 'turn'] as const).map((name) => optionalField(context, op, name));
   const isRouted = typeof node === 'string' && typeof epoch === 'number';
   return {
-    ...{ op, call: nameOf(call as Value), backend },
+    op,
+    call: nameOf(call as Value),
+    backend,
     ...(isRouted && { route: { node, epoch } }),
     ...(typeof turn === 'number' && { turn }),
   };

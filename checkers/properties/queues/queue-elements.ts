@@ -179,7 +179,11 @@ export class QueueElements {
     const id = this.table.intern(value);
     this.elements[id] ??= {
       name: `element ${canonical(value)}${ofKey(this.history, this.key)}`,
-      ...{ enqueue: ABSENT, hasCopies: false, deliveries: [], acknowledgements: [], confirmed: ABSENT },
+      enqueue: ABSENT,
+      hasCopies: false,
+      deliveries: [],
+      acknowledgements: [],
+      confirmed: ABSENT,
     };
     return this.elements[id];
   }

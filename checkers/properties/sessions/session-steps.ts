@@ -86,7 +86,12 @@ function transactionSteps(history: History, { skipped }: Evidence): SessionSteps
     const { op, key, keys, value, atoms } = micro;
     const mayHaveChanged = unknownChanges(micro);
     return {
-      ...{ history, op, key, keys, value, atoms },
+      history,
+      op,
+      key,
+      keys,
+      value,
+      atoms,
       isWrite: (row) => micro.isWrite(row),
       isAppend: () => micro.notation.readsLists,
       keyName: (number) => micro.keyName(number),
@@ -138,7 +143,12 @@ function plainSteps(history: History, { skipped, skippedWrites }: Evidence, init
     const value = parsed.map((id, op) => (isRegister[key[op]!] === registers ? id : ABSENT));
     if (value.every((id) => id === ABSENT)) return undefined;
     return {
-      ...{ history, op: ops, key, keys: keys.size + 1, value, atoms: values },
+      history,
+      op: ops,
+      key,
+      keys: keys.size + 1,
+      value,
+      atoms: values,
       isWrite: (op) => value[op] !== ABSENT && f[op] !== read,
       isAppend: (op) => f[op] === append,
       keyName: (number) => (number > 0 ? canonical(keys.get(number - 1)) : registers ? 'the register' : 'the set'),

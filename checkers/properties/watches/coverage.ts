@@ -41,8 +41,11 @@ export class Coverage {
     const { subscription, delivered, establishedAt } = delivery;
     const { prefix, after, end } = subscription;
     const watcher = getOrAdd(this.watchers, subscription.watcher, () => ({
-      ...{ subscriptions: [], hasEvents: false },
-      ...{ hasFinalWrite: false, awaitsFinalWrite: false, isEstablished: false },
+      subscriptions: [],
+      hasEvents: false,
+      hasFinalWrite: false,
+      awaitsFinalWrite: false,
+      isEstablished: false,
     }));
     watcher.subscriptions.push(subscription);
     watcher.hasEvents ||= delivered.size > 0;

@@ -31,19 +31,27 @@ const snapshots = 'lets each transaction read one snapshot, and commit before an
  */
 const requirements: readonly OrderRequirement[] = [
   {
-    ...{ anomaly: 'fractured-read', rule: 'atomic', form: '' },
+    anomaly: 'fractured-read',
+    rule: 'atomic',
+    form: '',
     description: 'lets every transaction that sees one write of another see all of them',
   },
   {
-    ...{ anomaly: 'lost-update', rule: 'cursor', form: '' },
+    anomaly: 'lost-update',
+    rule: 'cursor',
+    form: '',
     description: 'lets each write replace the value that its transaction had read',
   },
   {
-    ...{ anomaly: 'write-conflict', rule: 'update', form: '' },
+    anomaly: 'write-conflict',
+    rule: 'update',
+    form: '',
     description: 'lets the later of two writers of a key see the earlier write',
   },
   {
-    ...{ anomaly: 'no-view-order', rule: 'view', form: '' },
+    anomaly: 'no-view-order',
+    rule: 'view',
+    form: '',
     description: 'lets each transaction see everything that came before what it saw',
   },
   ...cycleForms.map((form): OrderRequirement => {

@@ -43,7 +43,12 @@ export function subhistoryOf({ micro, source, readKind }: ReadSources, ops: Int3
   }
   const { key, kind, previous } = part;
   const rows = {
-    ...{ history: timesOf(micro.history, ops), first, key, kind, previous, keys: keys.size },
+    history: timesOf(micro.history, ops),
+    first,
+    key,
+    kind,
+    previous,
+    keys: keys.size,
     isWrite: (row: number) => (kind[row]! & WRITE) !== 0,
     isUpdated: (row: number) => (kind[row]! & UPDATED) !== 0,
   };

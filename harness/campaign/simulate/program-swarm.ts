@@ -60,7 +60,13 @@ function supportedWorkloads(system: System): string[] {
 function drawFaults(random: Random, { topology, health }: System, nodes: number): string {
   const linkEnds = topology ? new Set(routesOf(topology, true).flatMap(({ from, to }) => [from, to])).size : nodes;
   const features: Features = {
-    ...{ processes: true, durability: true, power: true, clocks: true, disks: true, space: true, connections: true },
+    processes: true,
+    durability: true,
+    power: true,
+    clocks: true,
+    disks: true,
+    space: true,
+    connections: true,
     ...linksBetween(linkEnds),
     leader: health.hasLeader === true && health.roles?.leader !== undefined && Math.min(nodes, linkEnds) >= 3,
   };

@@ -61,8 +61,13 @@ function drawForReference(
   const nodes = fixed.nodes ?? Number(pickWeighted(random, { 3: 8, 5: 8, 4: 1, 7: 2 }));
   const nemesis = drawMixture(random, nodes, {
     // Without `power`, because a kill already is a power loss.
-    ...{ processes: true, durability: true, clocks: true, disks: true, space: true },
-    ...{ partitioning: true, linkQualities: true },
+    processes: true,
+    durability: true,
+    clocks: true,
+    disks: true,
+    space: true,
+    partitioning: true,
+    linkQualities: true,
     clientProcesses: workloadNamed(workload).clients === 'processes',
     membership: system.members !== undefined,
     administration: system.admin !== undefined,

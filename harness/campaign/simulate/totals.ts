@@ -27,7 +27,12 @@ export const totalsSchema = z.object({
 export type Totals = z.infer<typeof totalsSchema>;
 
 export const noTotals = (): Totals => ({
-  ...{ seeds: 0, failed: 0, undecided: 0, nondeterministic: 0, events: 0, virtualSeconds: 0 },
+  seeds: 0,
+  failed: 0,
+  undecided: 0,
+  nondeterministic: 0,
+  events: 0,
+  virtualSeconds: 0,
   coverage: {},
   reached: {},
 });

@@ -110,10 +110,22 @@ type Head = 'id' | 'system' | 'title' | 'question' | 'code' | 'submitter' | 'sta
 export const newSoakRecord = (head: Pick<SoakRecord, Head>): SoakRecord => ({
   version: 1,
   ...head,
-  ...{ state: 'running', updatedAt: head.startedAt, elapsedMs: 0, shrinkingMs: 0 },
-  ...{ nextSeed: head.firstSeed, pending: [], totals: noTotals(), seedsPerMinute: 0 },
-  ...{ groups: [], undecided: [], nondeterministic: [], firstMisses: {}, errors: { count: 0, first: [] } },
-  ...{ givenUp: 0, machineFailures: { count: 0, latest: [] }, workers: [] },
+  state: 'running',
+  updatedAt: head.startedAt,
+  elapsedMs: 0,
+  shrinkingMs: 0,
+  nextSeed: head.firstSeed,
+  pending: [],
+  totals: noTotals(),
+  seedsPerMinute: 0,
+  groups: [],
+  undecided: [],
+  nondeterministic: [],
+  firstMisses: {},
+  errors: { count: 0, first: [] },
+  givenUp: 0,
+  machineFailures: { count: 0, latest: [] },
+  workers: [],
 });
 
 export const soakPath = (store: string, id: string): string => join(store, soaksDirectoryName, `${id}.json`);

@@ -47,7 +47,9 @@ export async function soak(options: SoakOptions): Promise<void> {
     end = resolve;
   });
   const feeder = new SeedFeeder({
-    ...{ record, executor, requestOf },
+    record,
+    executor,
+    requestOf,
     onSettled(created) {
       if (created !== undefined) options.onGroup?.(created);
       advance();

@@ -27,7 +27,11 @@ export function soakJson(record: SoakRecord): object {
   const listed = (count: number, first: readonly ListedSeed[]) => ({ count, first: first.map(withReplay) });
   return {
     verdict: soakVerdict(record),
-    ...{ id, state, firstSeed, seeds: totals.seeds, failed: totals.failed },
+    id,
+    state,
+    firstSeed,
+    seeds: totals.seeds,
+    failed: totals.failed,
     groups: mostFrequentFirst(record.groups).map(({ candidate: _, example, ...group }) => ({
       ...group,
       example: withReplay(example),
@@ -37,7 +41,10 @@ export function soakJson(record: SoakRecord): object {
     errors: listed(errors.count, errors.first),
     ...(totals.notes && { notes: totals.notes }),
     ...(totals.skippedFaults?.length ? { skippedFaults: totals.skippedFaults } : {}),
-    ...{ givenUp, machineFailures, notShown: unmetRequirements(totals), reached: reachedBy(totals, record.system) },
+    givenUp,
+    machineFailures,
+    notShown: unmetRequirements(totals),
+    reached: reachedBy(totals, record.system),
     virtualSeconds: Math.round(totals.virtualSeconds),
     wallSeconds: record.elapsedMs / 1000,
     events: totals.events,
@@ -72,7 +79,9 @@ function problemOfGroup(group: SoakGroup): CiProblem {
 export function doubtsOf(record: SoakRecord): CiProblem[] {
   const { totals, errors, givenUp, firstMisses } = record;
   const ofSeed = (title: string, { seed, why, command }: ListedSeed, verdict: CiProblem['verdict']): CiProblem => ({
-    ...{ verdict, title, text: `seed ${seed}: ${why}` },
+    verdict,
+    title,
+    text: `seed ${seed}: ${why}`,
     ...(command && { repeat: shellCommand(command) }),
   });
   const note = (title: string, text: string): CiProblem => ({ verdict: 'undecided', title, text });
@@ -127,14 +136,19 @@ export function resultsOfSoak(record: SoakRecord): CiResults {
   const verdict = soakVerdict(record);
   const group = `${system}.soak`;
   const whole: CiCase = {
-    ...{ group, name: title, seconds: record.elapsedMs / 1000 },
+    group,
+    name: title,
+    seconds: record.elapsedMs / 1000,
     verdict: verdict !== 'violation' && record.errors.count > 0 ? 'error' : verdict,
     headline: verdict === 'pass' ? '' : tallyOf(record),
     details: doubts.flatMap((doubt) => [doubt.title, ...linesOf(doubt)]),
   };
   const ofGroups = failures.map(
     (problem): CiCase => ({
-      ...{ group, name: `${title}: ${problem.title}`, verdict: 'violation', seconds: 0 },
+      group,
+      name: `${title}: ${problem.title}`,
+      verdict: 'violation',
+      seconds: 0,
       headline: linesOf(problem)[0]!,
       details: linesOf(problem).slice(1),
     }),

@@ -90,8 +90,18 @@ async function nodePrograms(
       const role = roleOf(topology, id);
       if ((role?.service ?? role?.recordedCalls) !== undefined) continue;
       const launch: NodeLaunch = {
-        ...{ id, host, members, peers, addresses, options, ...portsOf(id) },
-        ...{ generation: 1, cluster: 'fingerprint', seed: 0, bugs: [], testHooks: false },
+        id,
+        host,
+        members,
+        peers,
+        addresses,
+        options,
+        ...portsOf(id),
+        generation: 1,
+        cluster: 'fingerprint',
+        seed: 0,
+        bugs: [],
+        testHooks: false,
         dependencies: dependencyAddresses(topology, id, (to) => `${host}:${portsOf(to).clientPort}`),
         dataDirectory: join(scratch, id),
         // The system names the package's exact version.

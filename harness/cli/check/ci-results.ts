@@ -20,7 +20,10 @@ export const caseOfFile = (
 });
 
 export const caseOfInvalidFile = (file: string): CiCase => ({
-  ...{ group, name: file, seconds: 0, details: [] },
+  group,
+  name: file,
+  seconds: 0,
+  details: [],
   verdict: 'error',
   headline: 'the file cannot be read; see standard error for details',
 });

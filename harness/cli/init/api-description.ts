@@ -69,7 +69,10 @@ export class ApiDescription {
     const response = this.resolve(success?.[1]);
     const security = list(operation.security ?? this.#root.security);
     return {
-      ...{ id: string(operation.operationId), method: method.toUpperCase(), path, parameters },
+      id: string(operation.operationId),
+      method: method.toUpperCase(),
+      path,
+      parameters,
       body: this.#body(operation, parameters),
       response: response.schema ?? schemaFor(response, /json/),
       needsAuthentication: security.length > 0 && security.every((one) => Object.keys(mapping(one)).length > 0),

@@ -6,9 +6,22 @@ import { meaningOf } from './variable-names.ts';
 
 /** The keys of Prisma, Drizzle, Knex and the Node.js drivers, and Django's in upper case. */
 const partOfKey: Readonly<Record<string, Part>> = {
-  ...{ url: 'url', directUrl: 'url', connection: 'url', connectionString: 'url', host: 'host', port: 'port' },
-  ...{ user: 'user', username: 'user', password: 'password', database: 'database', filename: 'database' },
-  ...{ HOST: 'host', PORT: 'port', USER: 'user', PASSWORD: 'password', NAME: 'database' },
+  url: 'url',
+  directUrl: 'url',
+  connection: 'url',
+  connectionString: 'url',
+  host: 'host',
+  port: 'port',
+  user: 'user',
+  username: 'user',
+  password: 'password',
+  database: 'database',
+  filename: 'database',
+  HOST: 'host',
+  PORT: 'port',
+  USER: 'user',
+  PASSWORD: 'password',
+  NAME: 'database',
 };
 
 const keys = Object.keys(partOfKey).join('|');

@@ -102,6 +102,14 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
     test: testCommand(project, mapping(node?.content.scripts), node?.dependencies),
     lacksPackages: node !== undefined && lacksPackages(project, node),
     portVariables: framework === undefined && ports.length === 0 ? ['PORT'] : ports,
-    ...{ services, environment, migrate, app, workers, requests, tables, build, notes: project.notes },
+    services,
+    environment,
+    migrate,
+    app,
+    workers,
+    requests,
+    tables,
+    build,
+    notes: project.notes,
   };
 }

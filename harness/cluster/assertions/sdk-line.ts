@@ -67,7 +67,10 @@ function assertionOf(given: z.infer<typeof assertion>): SdkAssertion {
   const details = JSON.stringify(given.details ?? {});
   const isTrue = given.assert_type === 'reachability' ? kind === 'reachable' : condition;
   return {
-    ...{ type: 'assertion', kind, id: id ?? message, message },
+    type: 'assertion',
+    kind,
+    id: id ?? message,
+    message,
     held: hit ? isTrue : undefined,
     file: location?.file ?? '',
     line: location?.begin_line ?? 0,

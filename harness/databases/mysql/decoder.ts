@@ -26,8 +26,20 @@ interface Command extends Call {
 }
 
 const commands = {
-  ...{ quit: 1, use: 2, query: 3, fieldList: 4, changeUser: 0x11, binlog: 0x12, prepare: 0x16, execute: 0x17 },
-  ...{ longData: 0x18, close: 0x19, reset: 0x1a, fetch: 0x1c, binlogByGtid: 0x1e, bulk: 0xfa },
+  quit: 1,
+  use: 2,
+  query: 3,
+  fieldList: 4,
+  changeUser: 0x11,
+  binlog: 0x12,
+  prepare: 0x16,
+  execute: 0x17,
+  longData: 0x18,
+  close: 0x19,
+  reset: 0x1a,
+  fetch: 0x1c,
+  binlogByGtid: 0x1e,
+  bulk: 0xfa,
 };
 const capabilities = {
   mysql: 1,

@@ -32,8 +32,17 @@ export const open: Driver['open'] = async (target, signal) => {
   const { host, port, user, password, database, search, multipleStatements = false } = target;
   const ssl = tlsOf(search);
   const connection = mysql.createConnection({
-    ...{ host, user, password, database, ...(ssl && { ssl }), allowPublicKeyRetrieval: mayRetrieveKey(host, search) },
-    ...{ rowsAsArray: true, dateStrings: true, supportBigNumbers: true, bigNumberStrings: true, multipleStatements },
+    host,
+    user,
+    password,
+    database,
+    ...(ssl && { ssl }),
+    allowPublicKeyRetrieval: mayRetrieveKey(host, search),
+    rowsAsArray: true,
+    dateStrings: true,
+    supportBigNumbers: true,
+    bigNumberStrings: true,
+    multipleStatements,
     // On Node 20, the library rounds large integers in JSON.
     jsonStrings: true,
     stream: connect({ host, port, signal, noDelay: true }),

@@ -53,7 +53,12 @@ const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL DateSt
 
 export const open: Driver['open'] = async ({ host, port, user, password, database, search }, signal) => {
   const client = new pg.Client({
-    ...{ host, port, user, database, application_name: 'faultline', ssl: tlsOf(search) ?? false },
+    host,
+    port,
+    user,
+    database,
+    application_name: 'faultline',
+    ssl: tlsOf(search) ?? false,
     // Unlike an empty text, a function does not fall back on PGPASSWORD and ~/.pgpass.
     password: () => password,
     stream: () => new Socket({ signal }),

@@ -8,9 +8,17 @@ const harmless = ['ping', 'info', 'time', 'config|get'];
 
 export const open: Driver['open'] = async ({ host, port, user, password, database }, signal) => {
   const client = new Redis({
-    ...{ host, port, password, ...(user === '' || user === 'default' ? {} : { username: user }) },
-    ...{ lazyConnect: true, retryStrategy: null, enableOfflineQueue: false, enableReadyCheck: false },
-    ...{ disconnectTimeout: 0, protocol: 2, stringNumbers: true },
+    host,
+    port,
+    password,
+    ...(user === '' || user === 'default' ? {} : { username: user }),
+    lazyConnect: true,
+    retryStrategy: null,
+    enableOfflineQueue: false,
+    enableReadyCheck: false,
+    disconnectTimeout: 0,
+    protocol: 2,
+    stringNumbers: true,
   });
   // The pending command only reports that the connection is closed.
   const lost = new Promise<never>((_, reject) => void client.on('error', reject));

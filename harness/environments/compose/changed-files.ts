@@ -73,7 +73,8 @@ export function changedSourceOf(build: Build, sinceMs: number, store: string): s
   const isIgnored = (path: string): boolean =>
     rules.findLast(({ pattern }) => pattern.test(path))?.isException === false;
   return changedFileIn(build.context, {
-    ...{ sinceMs, store },
+    sinceMs,
+    store,
     counts: (file) => sources.some((source) => source.test(file)) && !isIgnored(file),
     enters: (directory) => !isIgnored(directory) || rules.some(({ isException }) => isException),
   });

@@ -93,14 +93,12 @@ class ComposeCluster implements RunningCluster {
     this.#engine = engine;
     this.#notify = notify;
     this.#nodes = new ProjectNodes({
-      ...{
-        plan,
-        time,
-        engine,
-        notify,
-        limitMs: descriptor.readyTimeoutMs!(plan.system),
-        signal: this.#stopping.signal,
-      },
+      plan,
+      time,
+      engine,
+      notify,
+      limitMs: descriptor.readyTimeoutMs!(plan.system),
+      signal: this.#stopping.signal,
       restarted: async (node, ...rest) => {
         this.#control.steps.started(node);
         await this.#network?.reattach(node, ...rest);
@@ -112,7 +110,12 @@ class ComposeCluster implements RunningCluster {
       this.#clusterId,
     );
     this.#control = new NodeControl({
-      ...{ system: plan.system, cluster: this.#clusterId, nodes: plan.nodes, time, wallMs: Date.now, samples: 3 },
+      system: plan.system,
+      cluster: this.#clusterId,
+      nodes: plan.nodes,
+      time,
+      wallMs: Date.now,
+      samples: 3,
       transport: () => this.transport(),
       // The readiness check of a role that clients do not use needs no port, unless the system defines one.
       addressOf: (node) => addressOf(node) ?? (this.#nodes.get(node).route ? undefined : { host: '', port: 0 }),
@@ -166,8 +169,12 @@ class ComposeCluster implements RunningCluster {
     const clients = this.#liveNodes.filter((node) => !databases.includes(node));
     const image = await ensureImage(this.#engine, this.#notify);
     this.#interception = new Interception({
-      ...{ engine: this.#engine, cluster: this.#clusterId, image },
-      ...{ nodes: this.#nodes, clients, intercept: intercept! },
+      engine: this.#engine,
+      cluster: this.#clusterId,
+      image,
+      nodes: this.#nodes,
+      clients,
+      intercept: intercept!,
     });
     for (const node of databases) await this.#interception.attach(node);
     this.#notify(`restarting ${clients.join(', ')}, so that every connection to a database passes through the proxy`);
@@ -241,7 +248,11 @@ class ComposeCluster implements RunningCluster {
     const containers = new Map(nodes.map((node) => [node, this.#nodes.get(node).inspection.Id]));
     const starts = nodes.map(startOf);
     const network = await NetworkFaults.attach({
-      ...{ engine: this.#engine, cluster: this.#clusterId, seed, containers, notify: this.#notify },
+      engine: this.#engine,
+      cluster: this.#clusterId,
+      seed,
+      containers,
+      notify: this.#notify,
       usesProxies: proxiesNodes,
       declared: routesOf(system.topology!, false),
       state: (node) => this.#nodes.get(node).state,
@@ -265,7 +276,10 @@ class ComposeCluster implements RunningCluster {
       ...this.#control.roles,
       ...this.#control.administration,
       processes: {
-        ...{ kill: on('kill'), start: (node) => this.#startNode(node), pause: on('pause'), resume: on('resume') },
+        kill: on('kill'),
+        start: (node) => this.#startNode(node),
+        pause: on('pause'),
+        resume: on('resume'),
         state: (node) => this.#nodes.get(node).refresh(),
       },
       ...capabilities,

@@ -36,11 +36,17 @@ export class NetworkHelper extends ContainerRpc<Namespace, TunnelMessage | RpcRe
     if (node.isHost) throw new Error("the container uses the host's network");
     const container = await engine.createContainer({
       name: `faultline-network-${randomUUID()}`,
-      ...{ Image: image, Cmd: [networkHelperProgram], User: `0:${helperGid}`, Labels: labelsOf(cluster) },
-      ...{ OpenStdin: true, StdinOnce: true },
+      Image: image,
+      Cmd: [networkHelperProgram],
+      User: `0:${helperGid}`,
+      Labels: labelsOf(cluster),
+      OpenStdin: true,
+      StdinOnce: true,
       HostConfig: {
-        ...{ AutoRemove: true, NetworkMode: `container:${node.container}` },
-        ...{ CapDrop: ['ALL'], CapAdd: [...linuxCapabilities] },
+        AutoRemove: true,
+        NetworkMode: `container:${node.container}`,
+        CapDrop: ['ALL'],
+        CapAdd: [...linuxCapabilities],
         // Its output may carry the traffic of a database.
         LogConfig: { Type: 'none', Config: {} },
       },

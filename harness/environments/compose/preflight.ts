@@ -16,7 +16,9 @@ import { containerOf } from './project.ts';
 async function canChangeFirewalls(engine: Docker): Promise<boolean> {
   const container = await engine.createContainer({
     Image: await ensureImage(engine, (line) => void process.stderr.write(`${line}\n`)),
-    ...{ User: 'root', Entrypoint: ['iptables', '--new-chain', 'FAULTLINE'], Labels: labelsOf('doctor') },
+    User: 'root',
+    Entrypoint: ['iptables', '--new-chain', 'FAULTLINE'],
+    Labels: labelsOf('doctor'),
     HostConfig: { NetworkMode: 'none', CapDrop: ['ALL'], CapAdd: ['NET_ADMIN'] },
   });
   try {

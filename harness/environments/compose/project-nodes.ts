@@ -88,7 +88,10 @@ export class ProjectNodes {
     for (const node of nodes) {
       const container = engine.getContainer(await containerOf(engine, project.name, node));
       const options = {
-        ...{ container, file: project.file, logPath: this.#logOf(node.name), since },
+        container,
+        file: project.file,
+        logPath: this.#logOf(node.name),
+        since,
         exited: (exitCode: number, tail: () => string) => this.#onExit(node, exitCode, tail),
         restarted: () => restarted(node.name, container.id),
       };
@@ -161,12 +164,10 @@ export class ProjectNodes {
     const { endpoint, inspection } = this.get(name);
     const uptimeMs = this.#msSince(inspection.State.StartedAt);
     const starting = {
-      ...{
-        service,
-        mayComplete: this.#mayComplete(name),
-        hasRestartPolicy: this.#hasPolicy(name),
-        servesClients: role.listens,
-      },
+      service,
+      mayComplete: this.#mayComplete(name),
+      hasRestartPolicy: this.#hasPolicy(name),
+      servesClients: role.listens,
       isAwaited: endpoint !== undefined && topology!.roles.some(({ dependsOn }) => dependsOn.includes(role.name)),
       longestAttemptMs: inspection.RestartCount > 0 ? (this.#longestAttemptsMs.get(name) ?? 0) : undefined,
     };

@@ -73,8 +73,10 @@ export class Project {
   ): Promise<void> {
     signal.throwIfAborted();
     const child = spawn(program, [...first, `--project-name=${this.name}`, ...args], {
-      ...{ cwd: directory, env: { ...process.env, ...variables } },
-      ...{ detached: true, stdio: ['ignore', 'pipe', 'pipe'] },
+      cwd: directory,
+      env: { ...process.env, ...variables },
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
     });
     createInterface({ input: child.stdout! }).on('line', onLine);
     const abort = (): void => void (child.pid !== undefined && send(-child.pid, 'SIGKILL'));

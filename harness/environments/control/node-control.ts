@@ -95,7 +95,9 @@ export class NodeControl {
   get #adminContext() {
     const { time, nodes, transport } = this.#env;
     return {
-      ...{ time, nodes, transport },
+      time,
+      nodes,
+      transport,
       status: (node: NodeName) => this.status(node, readTimeoutMs),
       leaderStatus: () => this.#leaderStatus(),
       operator: {

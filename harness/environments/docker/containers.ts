@@ -14,7 +14,9 @@ export async function createNetwork(engine: Docker, cluster: string): Promise<st
   const name = `faultline-${cluster}`;
   // Partitions use IPv4 rules, and an engine may be configured to enable IPv6 by default.
   const network = await engine.createNetwork({
-    ...{ Name: name, Driver: 'bridge', EnableIPv6: false },
+    Name: name,
+    Driver: 'bridge',
+    EnableIPv6: false,
     Labels: labelsOf(cluster),
   });
   const { EnableIPv6 } = (await network.inspect()) as { readonly EnableIPv6?: boolean };

@@ -213,7 +213,12 @@ class DockerCluster implements RunningCluster {
       nodes.map(async (node, index) => {
         const port = plan.basePort === undefined ? undefined : plan.basePort + index;
         const spec = {
-          ...{ cluster: this.#clusterId, node, image, network, port, memoryBytes: memoryOf(system) },
+          cluster: this.#clusterId,
+          node,
+          image,
+          network,
+          port,
+          memoryBytes: memoryOf(system),
           mounts: {
             [systemDirectory]: system.processes?.folder,
             [packageHome]: plan.npmPackage?.home,
@@ -295,7 +300,8 @@ class DockerCluster implements RunningCluster {
       state: (node) => this.#hostOf(node).nodeState.state,
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
-        ...{ name, ...this.#addresses.get(name)! },
+        name,
+        ...this.#addresses.get(name)!,
         addresses: this.#extraAddresses[name],
         address: peerAddressOf(system, name, { peers: this.#peers, addresses: this.#extraAddresses }),
       }),
@@ -347,10 +353,19 @@ class DockerCluster implements RunningCluster {
     const joinState = this.#joinStates.get(id) ?? { generation: 1, members: nodes };
     return system.processes!.command({
       ...(npmPackage === undefined ? {} : { packageFolder: `${home}/${npmPackage.path}` }),
-      ...{ id, ...joinState, peers: this.#peers, host: '0.0.0.0', ...this.#ports, dataDirectory },
+      id,
+      ...joinState,
+      peers: this.#peers,
+      host: '0.0.0.0',
+      ...this.#ports,
+      dataDirectory,
       addresses: this.#extraAddresses,
       dependencies: dependencyAddresses(system.topology, id, (to) => this.#peers[to]!),
-      ...{ cluster: this.#clusterId, seed, options, bugs, testHooks: false },
+      cluster: this.#clusterId,
+      seed,
+      options,
+      bugs,
+      testHooks: false,
     });
   }
 

@@ -163,11 +163,19 @@ export class ServiceContainer implements LocalNode {
       throw cannot(`the image ${image} is not available: try docker pull ${image}`);
     const port = `${standardPorts[service.kind]}/tcp`;
     this.#container = await docker.createContainer({
-      ...{ name: `faultline-${cluster}-${this.name}`, Image: image, Labels: labelsOf(cluster) },
-      ...{ User: 'root', Entrypoint: ['/bin/sh', '-c', 'read -r _'], Cmd: [], Healthcheck: { Test: ['NONE'] } },
-      ...{ OpenStdin: true, StdinOnce: true, ExposedPorts: { [port]: {} } },
+      name: `faultline-${cluster}-${this.name}`,
+      Image: image,
+      Labels: labelsOf(cluster),
+      User: 'root',
+      Entrypoint: ['/bin/sh', '-c', 'read -r _'],
+      Cmd: [],
+      Healthcheck: { Test: ['NONE'] },
+      OpenStdin: true,
+      StdinOnce: true,
+      ExposedPorts: { [port]: {} },
       HostConfig: {
-        ...{ AutoRemove: true, Init: true },
+        AutoRemove: true,
+        Init: true,
         PortBindings: { [port]: [{ HostIp: this.#node.host, HostPort: String(this.#node.ports!().clientPort) }] },
       },
     });
@@ -190,7 +198,11 @@ export class ServiceContainer implements LocalNode {
   ): Promise<{ readonly exitCode: Promise<number> }> {
     const container = this.#container!;
     const execution = await container.exec({
-      ...{ Cmd: command, User: user, WorkingDir: '/', AttachStdout: true, AttachStderr: true },
+      Cmd: command,
+      User: user,
+      WorkingDir: '/',
+      AttachStdout: true,
+      AttachStderr: true,
       Env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
     });
     const stream = await execution.start({});

@@ -275,7 +275,12 @@ class ExternalCluster implements RunningCluster {
     const log = openSync(path, 'w');
     try {
       const child = execa(command, {
-        ...{ shell: true, reject: false, detached: true, stdin: 'ignore', stdout: 'ignore', stderr: log as 3 },
+        shell: true,
+        reject: false,
+        detached: true,
+        stdin: 'ignore',
+        stdout: 'ignore',
+        stderr: log as 3,
         ...(folder === undefined ? {} : { cwd: folder }),
       });
       let timedOut = false;

@@ -347,13 +347,17 @@ export class LocalCluster implements RunningCluster {
       untilListening: (group) => portCheck.untilListening(group),
       runOnce: (role) =>
         runOnceRole(role, this.#processOf(role.nodes[0]!), {
-          ...{ plan: this.#plan, time: this.#time },
-          ...{ notify: this.#notify, signal: this.#stopping.signal },
+          plan: this.#plan,
+          time: this.#time,
+          notify: this.#notify,
+          signal: this.#stopping.signal,
         }).then(() => this.#assertContained()),
       state: (node) => (crashPoints?.isRestarting ? 'running' : this.#nodeOf(node).state),
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
-        ...{ name, host, port: portOf(name) },
+        name,
+        host,
+        port: portOf(name),
         addresses: this.#addresses.furtherAddresses()[name],
         address: peerAddressOf(system, name, {
           peers: this.#addresses.peersOf(name),
@@ -378,7 +382,11 @@ export class LocalCluster implements RunningCluster {
   #portCheck(): PortCheck {
     const endpointOf = (node: NodeName): Endpoint => ({ host, port: this.#addresses.ports.get(node)!.clientPort });
     return new PortCheck({
-      ...{ plan: this.#plan, time: this.#time, notify: this.#notify, signal: this.#stopping.signal, endpointOf },
+      plan: this.#plan,
+      time: this.#time,
+      notify: this.#notify,
+      signal: this.#stopping.signal,
+      endpointOf,
       commandOf: (node) => this.#processOf(node).command,
       firstCrash: () => this.#crashes[0],
       responds: async (node) =>
@@ -632,7 +640,8 @@ export class LocalCluster implements RunningCluster {
           peers: { ...this.#addresses.peersOf(name), ...(!nodes.includes(name) && { [name]: `${host}:0` }) },
           host,
           clientPort: basePort === undefined ? 0 : basePort + index,
-          ...{ peerPort: 0, ports: {} },
+          peerPort: 0,
+          ports: {},
           ...this.#addresses.ports.get(name),
           addresses: this.#addresses.furtherAddresses(),
           dependencies,

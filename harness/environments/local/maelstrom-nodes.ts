@@ -51,7 +51,13 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
   mkdirSync(plan.runDirectory, { recursive: true });
   const supervising = SupervisorHandle.start(
     {
-      ...{ cluster, dataDirectory, seed: plan.seed, host: '127.0.0.1', links: [], gates: [], harnessPid: process.pid },
+      cluster,
+      dataDirectory,
+      seed: plan.seed,
+      host: '127.0.0.1',
+      links: [],
+      gates: [],
+      harnessPid: process.pid,
       livePath: livePath(liveDirectoryOf(plan.storeDirectory), cluster),
     },
     join(plan.runDirectory, 'supervisor.log'),
@@ -92,7 +98,10 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
     const logPath = join(plan.runDirectory, files.nodeLog(name));
     let wasSpawned = false;
     return new NodeProcess({
-      ...{ name, logPath, host: '', usesStdio: true },
+      name,
+      logPath,
+      host: '',
+      usesStdio: true,
       command: async () => ({ program: path, arguments: args }),
       spawn() {
         wasSpawned = false;

@@ -22,7 +22,12 @@ export class JournalWriter {
   add({ id, src, dest, sentNs, body, text }: SentMessage, fate: MessageFate, endNs: number): void {
     const { type, msg_id: msgId, in_reply_to: inReplyTo } = body;
     const entry: JournalEntry = {
-      ...{ id, src, dest, sentNs, endNs, fate },
+      id,
+      src,
+      dest,
+      sentNs,
+      endNs,
+      fate,
       type: typeof type === 'string' ? type.slice(0, maxJournalText) : '',
       ...(typeof msgId === 'number' && { msgId }),
       ...(typeof inReplyTo === 'number' && { inReplyTo }),

@@ -71,7 +71,13 @@ function simulatedHost(plan: ClusterPlan, { simulation, runtime, command }: Host
     const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
     if (system.maelstrom!.settings.logs.stderr) log.onText = (text) => print(`${name}: ${text.trimEnd()}`);
     return new ProgramNode(name, {
-      ...{ simulation, runtime, network, log, command, directory, listens: false },
+      simulation,
+      runtime,
+      network,
+      log,
+      command,
+      directory,
+      listens: false,
       volume: new Volume({ simulation, seed, name, sync: latencyProfile.sync, directory }),
       // As an event of its own, so that the harness's code never runs as part of the node.
       onMessages: (text) => void simulation.after(0, () => events.onOutput(name, text)),

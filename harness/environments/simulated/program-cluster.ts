@@ -89,7 +89,10 @@ export class ProgramCluster implements RunningCluster {
       log.flush();
     }
     this.#control = new NodeControl({
-      ...{ system, nodes, time: simulation, samples: 1 },
+      system,
+      nodes,
+      time: simulation,
+      samples: 1,
       cluster: launches.get(nodes[0]!)!.launch.cluster,
       wallMs: () => epochMs + simulation.nowMs(),
       transport: () => this.transport(),
@@ -139,7 +142,10 @@ export class ProgramCluster implements RunningCluster {
     const { system, nodes } = this.#plan;
     const time = this.#simulation;
     return new DirectPerformer({
-      ...{ system, time, transport: this.transport(), limit: new TimeLimit(time) },
+      system,
+      time,
+      transport: this.transport(),
+      limit: new TimeLimit(time),
       nodes: clientNodes(system.topology, nodes),
       pause: (ms) => sleep(time, ms),
     });

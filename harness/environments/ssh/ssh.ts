@@ -67,7 +67,12 @@ class SshCluster implements RunningCluster {
       cluster,
     );
     this.#control = new NodeControl({
-      ...{ system: plan.system, cluster, nodes: plan.nodes, time, wallMs: () => Date.now(), samples: 3 },
+      system: plan.system,
+      cluster,
+      nodes: plan.nodes,
+      time,
+      wallMs: () => Date.now(),
+      samples: 3,
       transport: () => this.transport(),
       addressOf: this.#addressOf,
       state: (node) => this.#hostOf(node).state,
@@ -181,7 +186,10 @@ class SshCluster implements RunningCluster {
       addressOf: this.#addressOf,
       ...this.#control.roles,
       processes: {
-        ...{ kill: act('kill'), start, pause: act('pause'), resume: act('resume') },
+        kill: act('kill'),
+        start,
+        pause: act('pause'),
+        resume: act('resume'),
         state: (node) => this.#hostOf(node).act('state'),
       },
       ...this.#capabilities,

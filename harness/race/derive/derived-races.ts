@@ -322,7 +322,8 @@ export class DerivedRaces {
     });
     const faults = task.race.requests.length === 1 ? settings.faults : [];
     const decision = await decide(task, {
-      ...{ ...this.#options, signal },
+      ...this.#options,
+      signal,
       settings: { ...settings, faults, ...(task.orders === undefined && { timeLimitMs: raceLimitMs(settings) }) },
       onProgress: (text) => onProgress(`${progress}; ${text}`),
     });

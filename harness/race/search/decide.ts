@@ -108,14 +108,18 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     ...(noted.length > 0 && { noted }),
     ...(work.raced.length > 0 && { racedWork: work.raced.map(redact) }),
     ...(violation === undefined && { notRaced: work.notRaced.map(redact) }),
-    ...{ findings, evidence: doubt?.evidence, notes },
+    findings,
+    evidence: doubt?.evidence,
+    notes,
     limits: [
       ...policy.notes,
       ...limits,
 
       ...unseen.map((title) => `in 'accept', but not found: ${title}`),
     ],
-    ...{ restarts: policy.restarts, executions, faults },
+    restarts: policy.restarts,
+    executions,
+    faults,
     orders: { executed: counts.executed, skipped: counts.skipped },
     seconds: Math.round(nowMs(testbed.time) - startMs) / 1000,
   };

@@ -70,21 +70,36 @@ function storyOf({ headline, sentence, story, window }: Diagnosis): Slice[] {
   return [
     whole,
     ...story.map(({ atNs, text, ...args }) => ({
-      ...{ track: 'story', name: text, category: 'violation', fromNs: atNs, toNs: atNs, args },
+      track: 'story',
+      name: text,
+      category: 'violation',
+      fromNs: atNs,
+      toNs: atNs,
+      args,
     })),
   ];
 }
 
 const faultsOf = ({ notes, endNs }: RunFacts): Slice[] =>
   injectionsOf(notes).map(({ fault, fromNs, toNs, target }) => ({
-    ...{ track: fault, name: fault, category: 'fault', fromNs, toNs: toNs ?? endNs, args: { target } },
+    track: fault,
+    name: fault,
+    category: 'fault',
+    fromNs,
+    toNs: toNs ?? endNs,
+    args: { target },
   }));
 
 const statesOf = (node: string, facts: RunFacts): Slice[] =>
   nodeSpans(facts)
     .filter((span) => span.node === node)
     .map(({ state, text, fromNs, toNs }) => ({
-      ...{ track: state, name: text, category: 'node', fromNs, toNs, args: {} },
+      track: state,
+      name: text,
+      category: 'node',
+      fromNs,
+      toNs,
+      args: {},
     }));
 
 /** A client that times out continues as a new process but stays on the same track. */

@@ -11,7 +11,15 @@ export function dotOf(id: string, run: RunHead, verdict: VerdictSummary | undefi
   const { ok, failed, unknown } = totalOf(run);
   const failedRace = run.races?.find((race) => race.verdict === 'violation');
   return {
-    ...{ id, system, workload, nemesis, environment, bugs, seed, startedAt, command },
+    id,
+    system,
+    workload,
+    nemesis,
+    environment,
+    bugs,
+    seed,
+    startedAt,
+    command,
     ...outcomeOf(verdict),
     ...(run.races && { races: run.races }),
     ...(failedRace && { kind: kindOf(failedRace) }),

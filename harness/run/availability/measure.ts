@@ -69,7 +69,8 @@ function longestOutage(
   if (longest === undefined) return undefined;
   const { fromNs, toNs, isOpen, span } = longest;
   return {
-    ...{ fromNs, toNs },
+    fromNs,
+    toNs,
     healthy: [...span.periods.find((period) => period.toNs > fromNs)!.healthy],
     unsuccessful: kind.unsuccessfulIn(longest).length,
     ...(isOpen && mayStayOpen(span) && { isOpen }),

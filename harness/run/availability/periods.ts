@@ -55,8 +55,11 @@ export function periodsOf(load: Interval, { facts, requirement, crashes, leaders
     ...episodes.flatMap((episode) => disturbancesOf(episode, facts.nodes)),
     // A fault that leaves no record may have hit any node.
     ...unrecordedOf(facts, episodes).map(({ fault, fromNs, toNs = never }) => ({
-      ...{ fault, fromNs, toNs },
-      ...{ nodes: facts.nodes, links: [] },
+      fault,
+      fromNs,
+      toNs,
+      nodes: facts.nodes,
+      links: [],
     })),
     ...crashes.map(({ node, atNs }) => ({ fromNs: atNs, toNs: never, nodes: [node], links: [] })),
   ];

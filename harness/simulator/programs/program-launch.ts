@@ -53,7 +53,15 @@ export async function programLaunches(plan: ClusterPlan, signal: AbortSignal): P
   const launches = new Map<NodeName, ProgramLaunch>();
   for (const [index, id] of all.entries()) {
     const launch: NodeLaunch = {
-      ...{ id, host, peers, addresses, options, bugs, generation: 1, members: nodes, testHooks: false },
+      id,
+      host,
+      peers,
+      addresses,
+      options,
+      bugs,
+      generation: 1,
+      members: nodes,
+      testHooks: false,
       ...portsOf(id),
       dependencies: dependencyAddresses(topology, id, (to) => `${host}:${portsOf(to).clientPort}`),
       dataDirectory: `/faultline/${id}`,

@@ -55,7 +55,10 @@ export function compileApplication(
 
   return (globals, prefix, redact) => {
     const newScope = (): RunScope => ({
-      ...{ globals, prefix, session: new HttpSession(), redaction: new Redaction(redact) },
+      globals,
+      prefix,
+      session: new HttpSession(),
+      redaction: new Redaction(redact),
       responses: new Responses(names.requests, keepsResponses),
     });
     const scope = newScope();

@@ -50,7 +50,8 @@ export function compileInvariant(
   return {
     mayReadResponses,
     inRun: (scope) => ({
-      ...{ name, place: compiler.placeOf(field) },
+      name,
+      place: compiler.placeOf(field),
       ...(source !== undefined && { source }),
       ...(given.within !== undefined && { withinMs: parseDurationMs(given.within)! }),
       async evaluate(readers, isLast) {

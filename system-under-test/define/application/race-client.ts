@@ -97,6 +97,8 @@ async function sample(load: readonly CompiledRequest[], scope: RunScope, http: H
 }
 
 const exchangeOf = ({ request, status, headers, body }: AppResponse, setupName?: string): HttpExchange => ({
-  ...{ request: encode(request), response: { status, headers, body } },
-  ...{ client: request.client, setupName },
+  request: encode(request),
+  response: { status, headers, body },
+  client: request.client,
+  setupName,
 });

@@ -63,7 +63,9 @@ export function compileLoadRequest(
   }
   const { needs, build } = compileRequest(compiler, field, given, names);
   return {
-    ...{ ...common, needs, isFunction: false },
+    ...common,
+    needs,
+    isFunction: false,
     async prepare(scope, choice) {
       const built = await build(scope, randomValues(choice, scope.prefix));
       return {
@@ -195,7 +197,10 @@ export class LoadRequest {
     if (!this.#compiled.isFunction) return { status, body: redaction.value(body) };
     return {
       exchanges: exchanges.map(({ request: { method = 'GET', path, body: sent, text, form }, status, body }) => ({
-        ...{ method, path: redaction.text(path), status, response: redaction.value(body) },
+        method,
+        path: redaction.text(path),
+        status,
+        response: redaction.value(body),
         ...((sent ?? text ?? form) !== undefined && { body: redaction.value(sent ?? text ?? form) }),
       })),
     };

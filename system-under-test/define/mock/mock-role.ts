@@ -16,8 +16,13 @@ export function mockStarter(
   const usesSecrets = /\bsecrets\b/.test(JSON.stringify(routes));
   return async ({ cluster, host, clientPort, dataDirectory, dependencies = {} }, { options, secrets }) => {
     const config: MockConfig = {
-      ...{ routes, globals: { options, ...(usesSecrets && { secrets }) } },
-      ...{ run: cluster, host, port: clientPort, directory: dataDirectory, addresses: dependencies },
+      routes,
+      globals: { options, ...(usesSecrets && { secrets }) },
+      run: cluster,
+      host,
+      port: clientPort,
+      directory: dataDirectory,
+      addresses: dependencies,
     };
     return {
       program: process.execPath,

@@ -24,7 +24,8 @@ const callNames = ['call', 'params', 'query', 'headers', 'body'];
 /** A value that the request lacks is left out of the result. @throws the source's error for an invalid template */
 export const compileRoutes = (field: Field, routes: MockRoutes, compiler: Compiler): CompiledRoute[] =>
   Object.entries(routes).map(([name, { body = {}, webhook, ...route }]) => ({
-    ...{ name, ...route },
+    name,
+    ...route,
     body: compiler.template([...field, name, 'body'], body, callNames),
     webhook: webhook && compileWebhook([...field, name, 'webhook'], webhook, compiler),
   }));

@@ -80,7 +80,8 @@ function definitionOf(yaml: LocatedYaml, binding: Binding, directory: string): D
   const { install = '', readyWithin } = binding;
   return {
     ...binding,
-    ...{ directory, install },
+    directory,
+    install,
     ...(readyWithin && { readyWithinMs: parseDurationMs(readyWithin) }),
   } as Definition;
 }
@@ -223,7 +224,8 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
 }
 
 const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], globals: Context): External => ({
-  ...{ urls, folder },
+  urls,
+  folder,
   hooks: Object.keys(compiled.hooks) as HookName[],
   hook: async (name, about) => String(await compiled.hooks[name]!({ ...about, ...globals })),
 });

@@ -19,7 +19,13 @@ const text = { type: 'string' } as const;
 const number = { type: 'number' } as const;
 const anything = {};
 const types: Readonly<Record<string, Json>> = {
-  ...{ key: text, lock: text, resource: text, owner: text, delta: number, ttlMs: number, waitMs: number },
+  key: text,
+  lock: text,
+  resource: text,
+  owner: text,
+  delta: number,
+  ttlMs: number,
+  waitMs: number,
   token: { type: 'integer' },
   ops: { type: 'array', items: { type: 'array', minItems: 3, maxItems: 3 } },
 };

@@ -155,7 +155,12 @@ export class CommitNode<Own extends ProtocolRequest> {
       failed,
     });
     this.#coordinator = new Coordinator({
-      ...{ id, members, rules, requestMs, lockWaitMs, patienceMs: timeoutMs },
+      id,
+      members,
+      rules,
+      requestMs,
+      lockWaitMs,
+      patienceMs: timeoutMs,
       incarnation: this.incarnation,
       clock: world.clock,
       random: world.random,

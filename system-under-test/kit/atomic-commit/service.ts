@@ -9,7 +9,8 @@ export const serviceOf = <Own extends ProtocolRequest>(
 ): NodeService => ({
   perform: node.perform,
   status: () => ({
-    ...{ id, cluster },
+    id,
+    cluster,
     clocks: { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() },
     ...node.status(),
   }),

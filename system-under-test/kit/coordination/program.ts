@@ -156,7 +156,8 @@ async function startLog<
   let log!: CommonLog<Item, Op>;
   const node = await startReplicated<object, Op, string>(
     {
-      ...{ rules: {}, bugs: [] },
+      rules: {},
+      bugs: [],
       protocol: (options) => raft(raftRules, raftOptions(options, {})),
       application(_, { answered, propose }) {
         const moved = (item: Item): void => coordinator.moved(item, lifecycle.hasEnded(item));

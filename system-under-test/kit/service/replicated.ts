@@ -62,7 +62,10 @@ export function startReplicated<Rules extends object, Op extends AnyOperation, Q
   const options = parseOptions(given);
   const rules = plant(hosting.bugs, system);
   const parts = {
-    ...{ world, log, fatal, reached },
+    world,
+    log,
+    fatal,
+    reached,
     rules: driverRules as unknown as DriverRules<Op>,
     protocol: system.protocol(options.core, given),
     application: (context: ApplicationContext<Op>) => system.application(rules, context, given),

@@ -77,8 +77,16 @@ export class Watchers {
     const { latest } = this.#feed;
     const start = this.#rules.watchStart(after ?? latest, latest);
     const watcher: Watcher = {
-      ...{ id, prefix, progress, start, next: start },
-      ...{ buffer: [], batchSize: maxBufferedMessages, isCancelled: false, poll: undefined, timer: undefined },
+      id,
+      prefix,
+      progress,
+      start,
+      next: start,
+      buffer: [],
+      batchSize: maxBufferedMessages,
+      isCancelled: false,
+      poll: undefined,
+      timer: undefined,
     };
     this.#watchers.set(id, watcher);
     this.#checkCompaction(watcher);

@@ -127,15 +127,22 @@ function startPatroni() {
     bootstrap: {
       // Patroni 3.2 and later raise ttl to 20 s, and retry_timeout to 3 s.
       dcs: {
-        ...{ ttl: 5, loop_wait: 1, retry_timeout: 2 },
-        ...{ synchronous_mode: isSynchronous, synchronous_mode_strict: isSynchronous && nodes.length > 1 },
+        ttl: 5,
+        loop_wait: 1,
+        retry_timeout: 2,
+        synchronous_mode: isSynchronous,
+        synchronous_mode_strict: isSynchronous && nodes.length > 1,
         postgresql: { use_pg_rewind: true, remove_data_directory_on_rewind_failure: true },
       },
       initdb: ['no-locale', { encoding: 'UTF8' }],
     },
     postgresql: {
-      ...{ listen: `${host}:${ports.postgres}`, connect_address: advertised(self.addresses.postgres) },
-      ...{ data_dir: data, ...binDirectory(), pgpass: join(directory, 'pgpass'), parameters },
+      listen: `${host}:${ports.postgres}`,
+      connect_address: advertised(self.addresses.postgres),
+      data_dir: data,
+      ...binDirectory(),
+      pgpass: join(directory, 'pgpass'),
+      parameters,
       authentication: { superuser: user, replication: { ...user, username: 'replicator' } },
       pg_hba: ['host all all all scram-sha-256', 'host replication all all scram-sha-256'],
       basebackup: { checkpoint: 'fast' },

@@ -15,5 +15,6 @@ const { 'disk-recovered': _, ...ofConsensus } = milestonesOfFixedMembers;
 export const milestones: Readonly<Record<string, string>> = {
   ...own,
   ...ofConsensus,
-  ...{ 'request-forwarded': forwarded, 'forward-refused': refused },
+  'request-forwarded': forwarded,
+  'forward-refused': refused,
 };

@@ -55,7 +55,8 @@ export const program: NodeProgram = {
     let plans!: PlanMachine;
     const log = await startReplicated<object, PlanOperation, string>(
       {
-        ...{ rules: {}, bugs: [] },
+        rules: {},
+        bugs: [],
         protocol: (options) => viewstamped(options, consensusRules),
         application(_, { answered, propose }) {
           plans = new PlanMachine({

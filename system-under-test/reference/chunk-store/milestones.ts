@@ -20,6 +20,8 @@ const { 'request-forwarded': forwarded, 'forward-refused': refused, 'read-waited
 /** Hard-to-reach states of the metadata consensus and of the chunks. */
 export const milestones = {
   ...ofConsensus,
-  ...{ 'request-forwarded': forwarded, 'forward-refused': refused, 'read-waited-for-apply': waited },
+  'request-forwarded': forwarded,
+  'forward-refused': refused,
+  'read-waited-for-apply': waited,
   ...own,
 };

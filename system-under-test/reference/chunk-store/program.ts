@@ -50,7 +50,15 @@ export const program: NodeProgram = {
 
     return {
       perform: requestsTo({
-        ...{ id, members, metadata, machine, server, deliveries, upkeep, rules, random },
+        id,
+        members,
+        metadata,
+        machine,
+        server,
+        deliveries,
+        upkeep,
+        rules,
+        random,
         ...options,
       }),
       status: () => ({ ...metadata.status(), missing: upkeep.missing, isWhole: upkeep.isWhole }),
@@ -74,7 +82,8 @@ async function startMetadata(hosting: MetadataHosting, writeLastsMs: number) {
   let machine!: MetadataMachine;
   const metadata = await startReplicated<object, MetadataOperation, string>(
     {
-      ...{ rules: {}, bugs: [] },
+      rules: {},
+      bugs: [],
       protocol: (options) => viewstamped(options, consensusRules),
       application(_, surroundings) {
         machine = new MetadataMachine(surroundings);

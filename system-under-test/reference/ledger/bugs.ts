@@ -13,7 +13,9 @@ interface Bug {
  */
 const withoutAssertions = (wrong: Partial<VrRules>): VrRules => ({
   ...consensusRules,
-  ...{ mayLead: () => true, mayGiveWay: () => true, mayContinue: () => true },
+  mayLead: () => true,
+  mayGiveWay: () => true,
+  mayContinue: () => true,
   ...wrong,
 });
 

@@ -18,6 +18,8 @@ const { 'disk-recovered': _, ...ofConsensus } = milestonesOfFixedMembers;
 /** Includes the consensus milestones that ledger nodes can reach. */
 export const allMilestones: Readonly<Record<string, string>> = {
   ...ofConsensus,
-  ...{ 'request-forwarded': forwarded, 'forward-refused': refused, 'read-waited-for-apply': waited },
+  'request-forwarded': forwarded,
+  'forward-refused': refused,
+  'read-waited-for-apply': waited,
   ...milestones,
 };

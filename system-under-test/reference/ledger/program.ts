@@ -36,12 +36,17 @@ export const program: NodeProgram = {
     let sealer!: Sealer;
     const log = await startReplicated<object, LedgerOperation, string>(
       {
-        ...{ rules: {}, bugs: [] },
+        rules: {},
+        bugs: [],
         protocol: (core) => viewstamped(core, rules.consensus),
         application(_, surroundings) {
           const { answered, clock } = surroundings;
           machine = new LedgerMachine({
-            ...{ first, rules, clock, answered, reached },
+            first,
+            rules,
+            clock,
+            answered,
+            reached,
             onBlock: archive.addBlock.bind(archive),
             whenCertified: archive.whenCertified.bind(archive),
           });

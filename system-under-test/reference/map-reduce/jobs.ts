@@ -154,5 +154,9 @@ export class Jobs extends LoggedMachine implements StateMachine<JobOperation, st
 }
 
 const attemptIn = ({ attempt, worker, life, generation, deadlineMs }: Attempt): Attempt => ({
-  ...{ attempt, worker, life, generation, deadlineMs },
+  attempt,
+  worker,
+  life,
+  generation,
+  deadlineMs,
 });

@@ -16,5 +16,7 @@ const { 'request-forwarded': forwarded, 'forward-refused': refused, 'read-waited
 export const milestones: Readonly<Record<string, string>> = {
   ...own,
   ...milestonesOfFixedMembers,
-  ...{ 'request-forwarded': forwarded, 'forward-refused': refused, 'read-waited-for-apply': waited },
+  'request-forwarded': forwarded,
+  'forward-refused': refused,
+  'read-waited-for-apply': waited,
 };

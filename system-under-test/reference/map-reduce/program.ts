@@ -42,7 +42,7 @@ export const program: NodeProgram = {
     const calls = new PeerCalls({ id, clock, random, network: outputsPart.network, retryMs, serve });
     const { node, worker } = await startJobs(
       { ...hosting, fatal, world: { ...logPart, disk: rules.logDisk(logPart.disk, clock) } },
-      { ...{ id, life, rules, clock, heartbeats, members, outputs, calls }, workMs, leaseMs },
+      { id, life, rules, clock, heartbeats, members, outputs, calls, workMs, leaseMs },
     );
     return {
       perform: requestsTo(node, reduces),
@@ -73,7 +73,8 @@ async function startJobs(
   let worker!: Worker;
   const node = await startReplicated<object, JobOperation, string>(
     {
-      ...{ rules: {}, bugs: [] },
+      rules: {},
+      bugs: [],
       protocol: (options) => viewstamped(options, consensusRules),
       application(_, { answered, propose }) {
         const { rules } = parts;

@@ -14,7 +14,9 @@ import { courseOf, type Saga, type SagaOperation } from './saga.ts';
 export const program = coordinatedProgram<SagaRules, Saga, SagaOperation, Request, StepResponse>({
   main: fileURLToPath(new URL('./main.ts', import.meta.url)),
   options: optionDeclarations,
-  ...{ milestones, rules, bugs },
+  milestones,
+  rules,
+  bugs,
   retryMs: (given) => parseOptions(given).againMs,
   participant: (parts, given) => Books.open({ ...parts, credit: parseOptions(given).credit }),
   lifecycle: courseOf,

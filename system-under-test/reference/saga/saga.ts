@@ -38,7 +38,9 @@ export const courseOf = (rules: SagaRules): TransactionLifecycle<Saga, SagaOpera
 });
 
 const newSaga = ({ id, steps, pivot }: Extract<SagaOperation, { op: 'start' }>): Saga => ({
-  ...{ id, steps, pivot },
+  id,
+  steps,
+  pivot,
   state: 'running',
   step: 0,
   toUndo: [],

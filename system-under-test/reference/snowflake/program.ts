@@ -42,7 +42,11 @@ async function start(hosting: Hosting) {
     { ...hosting, reached: (milestone) => (Object.hasOwn(raftMilestones, milestone) ? undefined : reached(milestone)) },
   );
   const generator = new Generator({
-    ...{ node: id, clock: world.clock, rules: activeRules, options, reached },
+    node: id,
+    clock: world.clock,
+    rules: activeRules,
+    options,
+    reached,
     propose: (operation, respond) => node.update(operation, undefined, respond),
   });
   return {

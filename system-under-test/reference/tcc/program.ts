@@ -13,7 +13,9 @@ import { course, type TccOperation, type Transaction } from './transaction.ts';
 export const program = coordinatedProgram<TccRules, Transaction, TccOperation, Request, BranchResponse>({
   main: fileURLToPath(new URL('./main.ts', import.meta.url)),
   options: optionDeclarations,
-  ...{ milestones, rules, bugs },
+  milestones,
+  rules,
+  bugs,
   retryMs: (given) => parseOptions(given).againMs,
   participant: (parts) => Accounts.open(parts),
   lifecycle: () => course,

@@ -20,7 +20,12 @@ export const program: NodeProgram = {
     const options = parseOptions(hosting.options);
     const rules = plant(hosting.bugs);
     const node = await CommitNode.start<ThreePhaseRequest>({
-      ...{ id, members, options, rules, fatal, reached },
+      id,
+      members,
+      options,
+      rules,
+      fatal,
+      reached,
       world: partsOfWorld(hosting.world)('transactions'),
       remembersDecisions: true,
       protocol: (surroundings) => ThreePhaseProtocol.start({ ...surroundings, mode: options.mode, rules, reached }),

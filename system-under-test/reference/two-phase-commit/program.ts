@@ -39,7 +39,12 @@ export const program: NodeProgram = {
     const group =
       options.coordinator === 'replicated' ? await startGroup({ ...hosting, fatal }, partOf('decisions')) : undefined;
     const node = await CommitNode.start<ProtocolRequest>({
-      ...{ id, members, options, rules, fatal, reached },
+      id,
+      members,
+      options,
+      rules,
+      fatal,
+      reached,
       world: partOf('transactions'),
       protocol: async (surroundings): Promise<NodeProtocol<ProtocolRequest>> =>
         group === undefined
@@ -63,7 +68,8 @@ export const program: NodeProgram = {
 const startGroup = (hosting: Hosting, world: World) =>
   startReplicated<object, DecisionOperation, Transaction>(
     {
-      ...{ rules: {}, bugs: [] },
+      rules: {},
+      bugs: [],
       protocol: (core) => raft(raftRules, raftOptions(core, {})),
       application: (_, { answered }) => ({ machine: new DecisionGroup(answered) }),
     },

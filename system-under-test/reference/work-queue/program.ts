@@ -24,7 +24,10 @@ export const program = replicatedProgram<QueueRules, QueueOperation, string>({
   application(rulesInForce, { clock, propose, answered, reached }, given) {
     const leaseMs = leaseMsIn(given);
     const queues: Queues = new Queues({
-      ...{ rules: rulesInForce, answered, reached, returnsWithinMs: leaseMs + slackMs },
+      rules: rulesInForce,
+      answered,
+      reached,
+      returnsWithinMs: leaseMs + slackMs,
       changed: (receipt) => timers.changed(receipt),
     });
     const timers = new LoanTimers({ clock, propose }, leaseMs, () => queues);

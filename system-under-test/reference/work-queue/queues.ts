@@ -62,8 +62,10 @@ export class Queues extends LoggedMachine implements StateMachine<QueueOperation
 
   snapshot(): QueuesSnapshot {
     return {
-      ...{ applied: this.applied, digest: this.digest },
-      ...{ waiting: [...this.#waiting], loans: [...this.#loans] },
+      applied: this.applied,
+      digest: this.digest,
+      waiting: [...this.#waiting],
+      loans: [...this.#loans],
     };
   }
 

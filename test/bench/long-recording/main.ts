@@ -20,7 +20,9 @@ try {
     );
     const environment = { PORT: '{{clientPort}}', DATABASE_URL: '{{urls.db}}' };
     const system = defineSystem({
-      ...{ name: 'long-recording', clientsUse: 'app', races: {} },
+      name: 'long-recording',
+      clientsUse: 'app',
+      races: {},
       roles: {
         db: { service: 'postgres' },
         app: { dependsOn: ['db'], command: commandOf('server.mjs', tables), environment },

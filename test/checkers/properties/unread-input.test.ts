@@ -34,7 +34,9 @@ const eventsOf = (calls: readonly Call[]): HistoryEvent[] =>
     .flatMap(({ value, out = value, result, type = 'ok', error, ...call }) => [
       { process: 0, ...call, type: 'invoke' as const, ...(value !== undefined && { value }) },
       {
-        ...{ process: 0, ...call, type },
+        process: 0,
+        ...call,
+        type,
         ...(out !== undefined && out !== none && { value: out }),
         ...(result !== undefined && { result }),
         ...(error !== undefined && { error }),

@@ -14,7 +14,10 @@ const step = (text: string, isList: boolean): Step => {
 /** Parses concurrent transactions, one per line: `r x null, w y 1`. */
 const concurrent = (isList: boolean, ...lines: readonly string[]): Transaction[] =>
   lines.map((line, process) => ({
-    ...{ process, outcome: 'ok', invokedAt: process, returnedAt: 100 + process },
+    process,
+    outcome: 'ok',
+    invokedAt: process,
+    returnedAt: 100 + process,
     steps: line.split(', ').map((text) => step(text, isList)),
   }));
 

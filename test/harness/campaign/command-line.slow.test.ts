@@ -77,7 +77,8 @@ describe('shards', () => {
     expect([merged.code, merged.stderr]).toEqual([1, '']);
     const one = recordOf(await faultline('merge', inDirectory('whole'), '--store', inDirectory('whole'), '--json'));
     const facts = ({ planned, command, runs }: CampaignRecord) => ({
-      ...{ planned, command },
+      planned,
+      command,
       runs: runs.map(({ id: _, startedAt: __, wallMs: ___, campaign: ____, ...run }) => run),
     });
     expect(facts(recordOf(merged))).toEqual(facts(one));

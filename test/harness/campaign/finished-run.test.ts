@@ -33,14 +33,24 @@ test('keeps a violation whose verdict could not be stored', async () => {
   await writeRunRecord(directory, run);
   const { faults, operations, opsPerSecond, system, workload, nemesis } = run;
   const summary = {
-    ...{ dir: directory, report: '', faults, operations, opsPerSecond, system, workload, nemesis, seed: 9 },
+    dir: directory,
+    report: '',
+    faults,
+    operations,
+    opsPerSecond,
+    system,
+    workload,
+    nemesis,
+    seed: 9,
     verdict: 'violation' as const,
     why: 'element 4 is missing',
     infrastructureError: 'store: no space left',
   };
   const ended = { ...died(9), result: { kind: 'summary', summary } } as const;
   expect(await campaignRun(store.path, 'c', ended)).toMatchObject({
-    ...{ verdict: 'violation', headline: 'element 4 is missing', id: directory.slice(store.path.length + 1) },
+    verdict: 'violation',
+    headline: 'element 4 is missing',
+    id: directory.slice(store.path.length + 1),
     kind: expect.stringMatching(/./),
   });
 });

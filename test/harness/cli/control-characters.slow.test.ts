@@ -116,8 +116,13 @@ async function expectNoLeak(command: string): Promise<void> {
   const args = command.split(' ').map((word) => word.replace('HOSTILE', hostile));
   const { PATH, NODE_COMPILE_CACHE } = process.env;
   const { stdout, stderr } = await execa(process.execPath, [launcher, ...args], {
-    ...{ cwd: directory, env: { PATH, NODE_COMPILE_CACHE }, extendEnv: false },
-    ...{ stdin: 'ignore', stripFinalNewline: false, reject: false, timeout: 100_000 },
+    cwd: directory,
+    env: { PATH, NODE_COMPILE_CACHE },
+    extendEnv: false,
+    stdin: 'ignore',
+    stripFinalNewline: false,
+    reject: false,
+    timeout: 100_000,
   });
   expect(stdout + stderr).toContain('MARK');
   expect(leaksIn(`${stdout}\n${stderr}`).map((line) => JSON.stringify(line))).toEqual([]);

@@ -24,7 +24,10 @@ afterEach(() => folder.remove());
 
 const faultline = (line: string) =>
   execa(process.execPath, [main, ...line.split(' ')], {
-    ...{ cwd: folder.path, env: { PATH: folder.path }, all: true, reject: false },
+    cwd: folder.path,
+    env: { PATH: folder.path },
+    all: true,
+    reject: false,
   });
 const writeCompose = (services: object): void => writeFileSync(at('compose.yaml'), JSON.stringify({ services }));
 const shop = { app: { ports: ['80:3000'], deploy: { replicas: 2 }, depends_on: ['db'] }, db: { expose: [5432] } };

@@ -16,7 +16,10 @@ const transport: Transport = {
 function resultOf(act: Perform, options: Partial<ClientOptions> = {}) {
   const performer = new DirectPerformer({
     system: { operations: { act }, openSession: async () => 'session' },
-    ...{ nodes, transport, time: { nowNs: () => 0 }, pause: async () => undefined },
+    nodes,
+    transport,
+    time: { nowNs: () => 0 },
+    pause: async () => undefined,
   });
   return new Client({ performer, nodes, timeoutMs: 100, attempts: 1, sessions: false, ...options }).perform({
     f: 'act',

@@ -29,7 +29,11 @@ function clientOf(act: Perform, send: (path: string) => Reply | Promise<Reply>) 
     close: async () => undefined,
   };
   const performer = new DirectPerformer({
-    ...{ system: { operations: { act } }, nodes: ['n1', 'n2'], transport, time, limit: new TimeLimit(time) },
+    system: { operations: { act } },
+    nodes: ['n1', 'n2'],
+    transport,
+    time,
+    limit: new TimeLimit(time),
     pause: async () => undefined,
   });
   const perform = () => performer.perform({ node: 'n1', operation: { f: 'act' }, timeoutMs });

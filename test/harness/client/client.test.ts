@@ -71,7 +71,9 @@ const nodes = ['n1', 'n2', 'n3'];
 
 function clientOf(transport: Transport, options: Partial<ClientOptions> = {}): Client {
   const performer = new DirectPerformer({
-    ...{ system, nodes, transport },
+    system,
+    nodes,
+    transport,
     time: { nowNs: () => 0 },
     pause: async () => undefined,
   });

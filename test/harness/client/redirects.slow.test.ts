@@ -46,8 +46,15 @@ test.each([
   onTestFinished(() => void stranger.close());
 
   const plan = {
-    ...{ system: systemNamed(name), reference: { name, options: {} }, nodes: ['n1', 'n2'], options: {}, bugs: [] },
-    ...{ seed: 1, runDirectory: join(directory, 'run'), storeDirectory: directory, ...clients },
+    system: systemNamed(name),
+    reference: { name, options: {} },
+    nodes: ['n1', 'n2'],
+    options: {},
+    bugs: [],
+    seed: 1,
+    runDirectory: join(directory, 'run'),
+    storeDirectory: directory,
+    ...clients,
   };
   const running = await localEnvironment().start(plan, new AbortController().signal);
   const client = running.client(0, 0);

@@ -187,8 +187,17 @@ function planned(more = {}) {
   const definition = { name: 'shop', summary: 'a test', compose: { file: 'compose.yaml', ...more }, operations };
   writeFileSync(join(folder, 'system.yaml'), JSON.stringify(definition));
   return plan({
-    ...{ system: join(folder, 'system.yaml'), workload: 'register', nemesis: 'none', environment: 'compose' },
-    ...{ nodes: 1, concurrency: '1n', rate: 10, timeLimit: '1s', seed: 1, bugs: [], options: {} },
+    system: join(folder, 'system.yaml'),
+    workload: 'register',
+    nemesis: 'none',
+    environment: 'compose',
+    nodes: 1,
+    concurrency: '1n',
+    rate: 10,
+    timeLimit: '1s',
+    seed: 1,
+    bugs: [],
+    options: {},
   });
 }
 

@@ -13,8 +13,18 @@ function planned({ text = '#!/bin/sh\n', mode = 0o755, args = [] as string[], ..
   const path = join(directory, `my node ${files++}`);
   writeFileSync(path, text, { mode });
   return plan({
-    ...{ system: maelstromSystemName(path, args), workload: 'echo', nemesis: 'none', environment: 'local', nodes: 2 },
-    ...{ concurrency: '1n', rate: 5, timeLimit: '1s', seed: 1, bugs: [], options: {}, ...request },
+    system: maelstromSystemName(path, args),
+    workload: 'echo',
+    nemesis: 'none',
+    environment: 'local',
+    nodes: 2,
+    concurrency: '1n',
+    rate: 5,
+    timeLimit: '1s',
+    seed: 1,
+    bugs: [],
+    options: {},
+    ...request,
   });
 }
 

@@ -21,7 +21,10 @@ const call = (atMs: number, request: object, completion: object): Timed[] => [
 const fault = (name: string, fromMs: number, toMs: number, target: object, events: object[] = []): Timed[] => [
   { process: 'nemesis', type: 'info', f: `${name}-start`, time: fromMs * 1e6, value: { target } },
   {
-    ...{ process: 'nemesis', type: 'info', f: `${name}-stop`, time: toMs * 1e6 },
+    process: 'nemesis',
+    type: 'info',
+    f: `${name}-stop`,
+    time: toMs * 1e6,
     value: { target, evidence: { proven: true, measured: { events } } },
   },
 ];

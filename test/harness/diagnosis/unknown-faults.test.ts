@@ -10,7 +10,11 @@ import { unlimited } from '../../checkers/properties/check-helpers.ts';
 const second = 1e9;
 const call = (process: number, f: string, value: unknown, atSeconds: number) =>
   ['invoke', 'ok'].map((type, at) => ({
-    ...{ process, type, f, key: 'x', node: `n${process + 1}` },
+    process,
+    type,
+    f,
+    key: 'x',
+    node: `n${process + 1}`,
     value: type === 'invoke' && f === 'read' ? null : value,
     time: (atSeconds + 0.1 * at) * second,
   }));

@@ -15,7 +15,13 @@ const goProgram = '\x7fELF\x04\0\0\0Go\0\0';
 const line = (message: string, fields: object = {}): string =>
   `${JSON.stringify({
     antithesis_assert: {
-      ...{ id: message, message, assert_type: 'always', must_hit: true, hit: true, condition: false, details: null },
+      id: message,
+      message,
+      assert_type: 'always',
+      must_hit: true,
+      hit: true,
+      condition: false,
+      details: null,
       location: { file: 'file:///app/src/a.js', begin_line: 7 },
       ...fields,
     },

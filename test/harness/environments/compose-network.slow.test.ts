@@ -79,7 +79,12 @@ const ids = () => new Map(['a', 'b'].map((name) => [name, containers.get(name)!.
 
 async function attach(more: Partial<Parameters<typeof NetworkFaults.attach>[0]> = {}): Promise<NetworkFaults> {
   const faults = await NetworkFaults.attach({
-    ...{ engine, cluster, seed: 1, containers: ids(), usesProxies: false, notify: (line) => notices.push(line) },
+    engine,
+    cluster,
+    seed: 1,
+    containers: ids(),
+    usesProxies: false,
+    notify: (line) => notices.push(line),
     state: (node) => (down.has(node) ? 'gone' : 'running'),
     ...more,
   });
@@ -110,7 +115,8 @@ const briefly = { waitMs: 400 };
 async function rulesOf(name: string): Promise<string> {
   const exec = await containers.get(name)!.exec({
     Cmd: ['sh', '-c', 'for t in iptables ip6tables; do $t-nft-save; $t-legacy-save; done'],
-    ...{ AttachStdout: true, Tty: true },
+    AttachStdout: true,
+    Tty: true,
   });
   let text = '';
   for await (const bytes of await exec.start({ Tty: true })) text += bytes;

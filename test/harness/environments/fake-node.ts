@@ -30,16 +30,14 @@ function setRate(rate: number): void {
 function respond(path: string, body: Record<string, number | boolean>): Json {
   if (path === '/v1/status') {
     return {
-      ...{
-        id,
-        cluster,
-        role: id === 'n1' ? 'leader' : 'follower',
-        term: 1,
-        leader: 'n1',
-        commit: 0,
-        applied: 0,
-        digest: '',
-      },
+      id,
+      cluster,
+      role: id === 'n1' ? 'leader' : 'follower',
+      term: 1,
+      leader: 'n1',
+      commit: 0,
+      applied: 0,
+      digest: '',
       clocks: { monotonicMs: performance.now() + skew(), wallMs: Date.now() + skew() + clock.offsetMs },
       // A disk that syncs all the time.
       syncMs: slowSyncMs + 0.1 + Math.random() / 100,

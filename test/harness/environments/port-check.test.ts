@@ -18,7 +18,11 @@ function checkOf(listeners: (ms: number) => Listener[], environment = {}) {
   const warnings: string[] = [];
   const now = () => listeners(time.nowNs() / nsPerMs);
   const check = new PortCheck({
-    ...{ plan, time, signal, listenersOf: now, firstCrash: () => undefined },
+    plan,
+    time,
+    signal,
+    listenersOf: now,
+    firstCrash: () => undefined,
     endpointOf: (node) => ({ host: '127.0.0.1', port: 20_000 + Number(node.at(-1)) }),
     commandOf: () => ({ arguments: [], environment }),
     responds: async () => now().some(({ host, port }) => host === '127.0.0.1' && port === 20_001),

@@ -36,7 +36,12 @@ test('oversized responses are reported for every verdict', () => {
 test("no control character of the user's text reaches the terminal", () => {
   const text = 'a\u001b[2Jb';
   const run = {
-    ...{ system: text, workload: text, nemesis: text, bugs: [text], options: { [text]: text }, command: [text] },
+    system: text,
+    workload: text,
+    nemesis: text,
+    bugs: [text],
+    options: { [text]: text },
+    command: [text],
     operations: { load: { [text]: { ok: 1, failed: 0, unknown: 0 } } },
     faults: [{ name: text, injections: 0, proven: 0, evidence: [] }],
   };

@@ -63,7 +63,13 @@ const anyOperations: fc.Arbitrary<Operations> = fc.integer({ min: 0, max: 40 }).
         outcome: ints(0, 2),
         f: ints(0, 3),
         label: ints(-1, 3),
-        ...{ key: text, input: text, output: text, result: text, node: ints(-1, 3), phase: ints(-1, 3), error: text },
+        key: text,
+        input: text,
+        output: text,
+        result: text,
+        node: ints(-1, 3),
+        phase: ints(-1, 3),
+        error: text,
       })
       .map(({ ends, took, ...columns }) => ({
         ...columns,

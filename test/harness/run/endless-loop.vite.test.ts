@@ -30,8 +30,16 @@ afterAll(() => store.remove());
 
 const request: RunRequest = {
   ...defaults,
-  ...{ system: 'raft-kv', workload: 'register', nemesis: 'none', environment: 'simulated' },
-  ...{ nodes: 1, rate: 50, timeLimit: '3s', seed: 1, bugs: [], options: {} },
+  system: 'raft-kv',
+  workload: 'register',
+  nemesis: 'none',
+  environment: 'simulated',
+  nodes: 1,
+  rate: 50,
+  timeLimit: '3s',
+  seed: 1,
+  bugs: [],
+  options: {},
 };
 
 describe.each<[Attempt[], string, RegExp]>([

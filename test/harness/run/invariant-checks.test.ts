@@ -13,7 +13,9 @@ function checking(states: Record<string, { state: State; withinMs?: number; isAt
   const time = new VirtualTime();
   const last: Record<string, string> = {};
   const invariants = Object.entries(states).map(([name, { state, isAtomic = true, ...rest }]) => ({
-    ...{ name, place: 'app.yaml:3', ...rest },
+    name,
+    place: 'app.yaml:3',
+    ...rest,
     async evaluate() {
       const holds = state(time.nowNs() / 1e6);
       if (holds === 'hangs') await new Promise(() => undefined);

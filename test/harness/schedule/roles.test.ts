@@ -16,8 +16,17 @@ import { VirtualTime } from '../../nemesis/virtual-time.ts';
 
 const signal = new AbortController().signal;
 const request: Schedule['request'] = {
-  ...{ system: 'raft-kv', workload: 'register', nemesis: 'none', environment: 'local', nodes: 5 },
-  ...{ concurrency: '1', rate: 1, timeLimit: '60s', seed: 1, bugs: [], options: {} },
+  system: 'raft-kv',
+  workload: 'register',
+  nemesis: 'none',
+  environment: 'local',
+  nodes: 5,
+  concurrency: '1',
+  rate: 1,
+  timeLimit: '60s',
+  seed: 1,
+  bugs: [],
+  options: {},
 };
 
 interface Hit {
@@ -167,13 +176,21 @@ describe.each([...Array(sweep(8)).keys()])('with other elections than in the run
 });
 
 const scheduleOf = (...actions: Action[]): Schedule => ({
-  ...{ version: 1, request, majority: false, final: true, endedMs: 20_000, operations: [] },
+  version: 1,
+  request,
+  majority: false,
+  final: true,
+  endedMs: 20_000,
+  operations: [],
   leaders: [{ node: 'n1', atMs: 0, untilMs: 0 }],
   actions,
 });
 const stop = (kind: 'kill' | 'pause', node: string, atMs: number, leader: string): Action => ({
-  ...{ kind, node, leader },
-  ...{ atMs, untilMs: atMs + 3000 },
+  kind,
+  node,
+  leader,
+  atMs,
+  untilMs: atMs + 3000,
 });
 
 function electing(leader: string, successors: string[], electionMs: number): ElectingCluster {

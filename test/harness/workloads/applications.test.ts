@@ -30,7 +30,10 @@ async function perform(workload: Workload, respond: Respond) {
   const run = (generator: Generator) =>
     time.run(
       drive({
-        ...{ generator, time, processes, workers: processes.length },
+        generator,
+        time,
+        processes,
+        workers: processes.length,
         random: randomFrom(1, 'load'),
         signal: new AbortController().signal,
         async perform(_, process, operation) {

@@ -19,7 +19,11 @@ async function sent(generator: Generator, errorOf = (_f: string, _node?: string)
   const all: (RequestChoice & { f: string; node: string | undefined; ns: number })[] = [];
   await time.run(
     drive({
-      ...{ generator, time, workers: 4, processes: [0, 1, 2, 3], random: randomFrom(1, 'load') },
+      generator,
+      time,
+      workers: 4,
+      processes: [0, 1, 2, 3],
+      random: randomFrom(1, 'load'),
       signal: new AbortController().signal,
       async perform(_worker, _process, { f, node, value }) {
         all.push({ f, node, ns: time.nowNs(), ...(value as RequestChoice) });

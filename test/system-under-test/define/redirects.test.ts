@@ -13,7 +13,9 @@ const nodes = ['n1', 'n2'];
 const time = { nowNs: () => 0 };
 const response = (status: number, body: Json = {}): Reply => ({ kind: 'response', status, body });
 const redirect = (status: number, location?: string): Reply => ({
-  ...{ kind: 'response', status, body: {} },
+  kind: 'response',
+  status,
+  body: {},
   headers: location === undefined ? {} : { location },
 });
 const toLeader = (status = 307): Reply => redirect(status, 'http://n2/kv/x');
@@ -56,7 +58,9 @@ describe('an operation', () => {
   test.each([301, 302, 307, 308])('is repeated unchanged after a %i, and belongs to the leader', async (status) => {
     const request = { method: 'POST', path: '/kv/x', body: 5, headers: { 'x-token': 't' } };
     expect(await perform(store(), 'write', toLeader(status), response(200))).toMatchObject({
-      ...{ type: 'ok', node: 'n2', redirectedBy: 'n1' },
+      type: 'ok',
+      node: 'n2',
+      redirectedBy: 'n1',
       sent: nodes.map((node) => ({ ...request, node })),
     });
   });

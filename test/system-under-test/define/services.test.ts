@@ -7,8 +7,12 @@ import type { RoleLaunch } from '../../../system-under-test/define/definition.ts
 const app = { dependsOn: ['db'], command: ['app'] };
 const define = (roles: object, more: object = {}) =>
   defineSystem({
-    ...{ name: 'shop', connect: () => 1, operations: {}, clientsUse: 'app' },
-    ...{ roles: { app, ...roles }, ...more },
+    name: 'shop',
+    connect: () => 1,
+    operations: {},
+    clientsUse: 'app',
+    roles: { app, ...roles },
+    ...more,
   } as never) as unknown as System;
 const postgres = { service: 'postgres' };
 
@@ -34,7 +38,10 @@ test.each([
 
 test('templates and start functions get the URL of each dependency, and the parts of a service', async () => {
   const launch = {
-    ...{ id: 'app1', peers: { app1: 'h:80' }, addresses: {}, dependencies: { db: ['h:5'], api: ['h:6', 'h:7'] } },
+    id: 'app1',
+    peers: { app1: 'h:80' },
+    addresses: {},
+    dependencies: { db: ['h:5'], api: ['h:6', 'h:7'] },
     dataDirectory: '/data',
     logins: { db: { user: 'me', password: 'a@b', database: 'shop', search: '?schema=s' } },
   };

@@ -16,9 +16,22 @@ ${head}  read: { request: { path: / } }
 `;
 
 const launch: NodeLaunch = {
-  ...{ id: 'n1', generation: 1, members: ['n1'], peers: { n1: '127.0.0.1:2' }, host: '127.0.0.1' },
-  ...{ clientPort: 1, peerPort: 2, ports: {}, addresses: {}, dataDirectory: '/data', packageFolder: '/package' },
-  ...{ cluster: 'c', seed: 1, options: {}, bugs: [], testHooks: false },
+  id: 'n1',
+  generation: 1,
+  members: ['n1'],
+  peers: { n1: '127.0.0.1:2' },
+  host: '127.0.0.1',
+  clientPort: 1,
+  peerPort: 2,
+  ports: {},
+  addresses: {},
+  dataDirectory: '/data',
+  packageFolder: '/package',
+  cluster: 'c',
+  seed: 1,
+  options: {},
+  bugs: [],
+  testHooks: false,
 };
 const passwordOf = async (system: System) => (await system.processes!.command(launch)).environment!.PASSWORD!;
 

@@ -86,7 +86,12 @@ interface Order {
 }
 
 const firstOrder = ({ initial, amounts }: Problem): Order => ({
-  ...{ previous: undefined, op: -1, total: initial, pending: [], next: 0, cost: 0 },
+  previous: undefined,
+  op: -1,
+  total: initial,
+  pending: [],
+  next: 0,
+  cost: 0,
   used: amounts.map(() => 0),
 });
 

@@ -64,8 +64,11 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
   const references = await read(
     'key_column_usage',
     {
-      ...{ key: 'constraint_name', name: 'column_name', target: 'referenced_column_name' },
-      ...{ parentDb: 'referenced_table_schema', parent: 'referenced_table_name' },
+      key: 'constraint_name',
+      name: 'column_name',
+      target: 'referenced_column_name',
+      parentDb: 'referenced_table_schema',
+      parent: 'referenced_table_name',
     },
     'AND referenced_table_name IS NOT NULL',
   );
@@ -77,8 +80,12 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
   const triggers = await read(
     'triggers',
     {
-      ...{ db: 'event_object_schema', tab: 'event_object_table', name: 'trigger_name' },
-      ...{ timing: 'action_timing', event: 'event_manipulation', definer: 'definer' },
+      db: 'event_object_schema',
+      tab: 'event_object_table',
+      name: 'trigger_name',
+      timing: 'action_timing',
+      event: 'event_manipulation',
+      definer: 'definer',
     },
     'ORDER BY action_order',
   );
@@ -96,8 +103,12 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
     const hasUniqueExpression = uniqueNames.some((name) => !stored.some((column) => column.name === name));
     return stored.map(({ name, kind, type, key, extra }) => ({
       ...(checks?.of(table).some(({ sql }) => sql === `json_valid(${quoted(name)})`) ? jsonInText : codecOf(kind)),
-      ...{ name, type, sql: quoted(name), isKey: key === 'PRI' },
-      ...{ isComputed: extra.includes('STORED'), isSerial: extra.includes('auto_increment') },
+      name,
+      type,
+      sql: quoted(name),
+      isKey: key === 'PRI',
+      isComputed: extra.includes('STORED'),
+      isSerial: extra.includes('auto_increment'),
       isAutomatic: /on update|STORED/i.test(extra),
       isConstrained:
         hasUniqueExpression || uniqueNames.includes(name) || references.of(table).some((one) => one.name === name),
@@ -156,14 +167,18 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
     idOf,
   );
   return {
-    ...{ tables: [...tables.values()], cascades, functions: routines.rows.map(({ tab }) => tab) },
+    tables: [...tables.values()],
+    cascades,
+    functions: routines.rows.map(({ tab }) => tab),
     triggers: triggers.rows.filter(({ name }) => !isOurs(name)),
     isolation: isolation.map(({ Value }) => Value).join(),
     sequences: relations.rows.filter(({ type }) => type === 'SEQUENCE').map(idOf),
     sequenceNames: relations.rows.filter(({ type }) => type === 'SEQUENCE').map(({ tab }) => tab),
     definitions: new Map(Array.from(tables.values(), (table) => [table.name, definitionOf(table)])),
     relations: relations.rows.map((row) => ({
-      ...{ word: row.tab, name: nameOf(row), isOpaque: row.type === 'VIEW' },
+      word: row.tab,
+      name: nameOf(row),
+      isOpaque: row.type === 'VIEW',
       hasTriggers: triggers.of(row).some(({ name }) => !isOurs(name)),
       layout: layoutOf(row),
     })),
@@ -174,7 +189,11 @@ const indexIn = ({ columns }: Table, column: string): number =>
   columns.findIndex(({ name }) => name.toLowerCase() === column.toLowerCase());
 
 const tableOf = (name: string, table: Located, columns: MysqlTable['columns']): MysqlTable => ({
-  ...{ name, database: table.db, sql: idOf(table), columns, cellsOf },
+  name,
+  database: table.db,
+  sql: idOf(table),
+  columns,
+  cellsOf,
   copy: {
     name,
     from: quoted(table.tab),

@@ -99,6 +99,9 @@ function objectOf(flat: readonly Buffer[], parse: (text: string) => Data = Strin
 }
 
 export const fieldsOf = (name: string, { database, type, value, ttlMs }: Stored): Fields => ({
-  ...{ key: bytesAsText(bytesOf(name)), type, value, expires: ttlMs > 0 },
+  key: bytesAsText(bytesOf(name)),
+  type,
+  value,
+  expires: ttlMs > 0,
   ...(database !== 0 && { database }),
 });

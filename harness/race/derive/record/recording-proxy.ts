@@ -176,7 +176,9 @@ function relay(beginning: Buffer, rest: IncomingMessage, destination: Writable):
 }
 
 const requestOf = ({ method, url, headers }: IncomingMessage, body: Buffer | undefined): RawRequest => ({
-  ...{ method: method!, headers, body },
+  method: method!,
+  headers,
+  body,
   path: url!.replace(/^(https?:\/\/[^/]*)?\/?/, '/'),
 });
 

@@ -147,7 +147,11 @@ export class Summary {
         ...[...this.#limits].filter((limit) => shownLimits.some((title) => limit.startsWith(title))),
         ...this.#remarks.values(),
       ],
-      ...{ requests: [], findings: [], limits: [...this.#limits].sort(), routes, ...this.#effort },
+      requests: [],
+      findings: [],
+      limits: [...this.#limits].sort(),
+      routes,
+      ...this.#effort,
       seconds: Math.round(performance.now() - this.#startMs) / 1000,
     };
   }

@@ -160,7 +160,8 @@ export class CarriedValues {
   #addText(from: number, text: string, path: string): void {
     const searches = new Map<string, RegExpExecArray[]>();
     const sourceAt = (index: number, pattern: string): Carried => ({
-      ...{ from, isNumber: false },
+      from,
+      isNumber: false,
       expression: (name) => extraction(name + path, text, index, pattern, searches),
     });
     for (const pattern of wordPatterns)

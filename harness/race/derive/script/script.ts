@@ -86,10 +86,8 @@ export function scriptOf(
     return [
       {
         entry: { ...(owner !== undefined && { client: owner }), ...written, ...(answers.length > 0 && { answers }) },
-        ...{
-          route,
-          fields: [...new Set(Array.from(writer.fields, (name) => name.replaceAll(/\d+/g, '')))].sort().join(),
-        },
+        route,
+        fields: [...new Set(Array.from(writer.fields, (name) => name.replaceAll(/\d+/g, '')))].sort().join(),
         needs: [...writer.needs].flatMap((from) => (from < offset ? [] : [first + from - offset])),
         ambiguous: ambiguous.filter((field) => !looksGenerated(field)),
         lateWrites: exchange.observation?.lateWrites,

@@ -39,7 +39,10 @@ async function poll(
       const { campaigns, soaks, live, behind } = update;
       show((before) => ({
         runs: changed || before === undefined ? [...runs.values()].sort(newestFirst) : before.runs,
-        ...{ campaigns, soaks, live, behind },
+        campaigns,
+        soaks,
+        live,
+        behind,
       }));
       const isLive =
         live.length > 0 || soaks.some(isLiveSoak) || (campaigns[0] !== undefined && campaigns[0].endedAt === undefined);

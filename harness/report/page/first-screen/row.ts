@@ -93,7 +93,12 @@ function barOf(drawn: DrawnOperation, plot: Plot, lanes: Lanes): { box: Box; tex
       ? below(caption, from, lane, plot, lanes)
       : [{ textX: place.textX, text: caption, textLane: lane }];
   const box: Box = {
-    ...{ x: from, y: laneTop(lane) + 2, width: to - from, height: laneHeight - 4, tone: role, operation },
+    x: from,
+    y: laneTop(lane) + 2,
+    width: to - from,
+    height: laneHeight - 4,
+    tone: role,
+    operation,
     title: `${drawn.text}, ${seconds(fromNs)} to ${seconds(toNs)}`,
   };
   const tone = place.inside ? 'on-dark' : role === 'culprit' ? 'culprit' : 'text';

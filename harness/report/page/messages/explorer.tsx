@@ -71,7 +71,11 @@ export function Explorer({ report, messages }: { readonly report: Report; readon
     const nodes = report.run?.nodes ?? [];
     const names = [...participants, ...(nodes.length <= maxIdleNodes ? nodes : [])];
     return {
-      ...{ sequence, steps, selected, foldsClients, faultRows },
+      sequence,
+      steps,
+      selected,
+      foldsClients,
+      faultRows,
       lanes: inLaneOrder(names.map((name) => laneOf(name, foldsClients))),
       visible: sequence.arrows.filter(({ fromStep, toStep }) => toStep + 1 > steps.from && fromStep < steps.to),
       gaps: filter.onlyFocus ? [] : gaps,

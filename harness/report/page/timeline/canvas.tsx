@@ -42,7 +42,14 @@ export function Canvas({ operations, layout, matching, involved, endNs, ...steps
     const place = currentState();
     const row = place.operation === undefined ? none : rowOfIndex(operations, place.operation);
     return {
-      ...{ operations, layout, matching, involved, colours, width, height, scrollY: scrollY.current },
+      operations,
+      layout,
+      matching,
+      involved,
+      colours,
+      width,
+      height,
+      scrollY: scrollY.current,
       view: viewOf(place, endNs),
       selected: row === none ? undefined : row,
     };

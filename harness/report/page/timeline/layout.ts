@@ -72,7 +72,13 @@ export function layoutOf(
     putLanes(firstLane, nodes!.nodes[at + 1]?.firstLane ?? placed.lanes);
   }
   return {
-    ...{ faults, laneTops, laneHeight, height: top, fixedHeight, laneOf, endNs: placed.endNs },
+    faults,
+    laneTops,
+    laneHeight,
+    height: top,
+    fixedHeight,
+    laneOf,
+    endNs: placed.endNs,
     lanes: stripsOf(operations, { ...placed, laneOf }),
   };
 }

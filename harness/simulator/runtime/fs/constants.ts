@@ -2,7 +2,10 @@ import { constants as host } from 'node:fs';
 
 /** The host's values, which programs also find in `node:constants`, and those of Linux that Windows lacks. */
 export const constants = {
-  ...{ O_DIRECTORY: 0x10000, O_NOFOLLOW: 0x20000, O_SYNC: 0x101000, O_DSYNC: 0x1000 },
+  O_DIRECTORY: 0x10000,
+  O_NOFOLLOW: 0x20000,
+  O_SYNC: 0x101000,
+  O_DSYNC: 0x1000,
   ...(host as object),
 } as typeof host;
 

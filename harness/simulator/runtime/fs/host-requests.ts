@@ -31,7 +31,10 @@ const write: SyncForm = (_, args) => Reflect.apply(fs.writeSync, fs, args);
 
 const syncForms: Readonly<Record<string, SyncForm>> = {
   ...Object.fromEntries(plainCalls.map((name): [string, SyncForm] => [name, (real, args) => real(...args)])),
-  ...{ stat, lstat: stat, writeBuffer: write, writeString: write },
+  stat,
+  lstat: stat,
+  writeBuffer: write,
+  writeString: write,
   fstat: (real, args) => copy(real(...args, undefined, false)),
   statfs: (real, args) => copy(real(...args)),
   openFileHandle(_, args) {

@@ -21,9 +21,20 @@ function linksOf(inode: Inode): number {
 export function statsOf(inode: Inode, isBigInt = false): fs.Stats {
   const { uid, gid, ino, size, atimeMs, mtimeMs, ctimeMs, birthtimeMs } = inode;
   const numbers = {
-    ...{ dev: 2049, mode: fileTypes[inode.kind] | inode.permissions, nlink: linksOf(inode), uid, gid, rdev: 0 },
-    ...{ blksize: blockBytes, ino, size, blocks: Math.ceil(size / blockBytes) * 8 },
-    ...{ atimeMs, mtimeMs, ctimeMs, birthtimeMs },
+    dev: 2049,
+    mode: fileTypes[inode.kind] | inode.permissions,
+    nlink: linksOf(inode),
+    uid,
+    gid,
+    rdev: 0,
+    blksize: blockBytes,
+    ino,
+    size,
+    blocks: Math.ceil(size / blockBytes) * 8,
+    atimeMs,
+    mtimeMs,
+    ctimeMs,
+    birthtimeMs,
   };
   const stats = Object.create(isBigInt ? bigIntStats : fs.Stats.prototype);
   Object.assign(stats, isBigInt ? toBigInts(numbers) : numbers);

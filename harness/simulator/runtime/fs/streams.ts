@@ -47,7 +47,10 @@ export function streamsOf(module: typeof fs): object {
   const ReadStream = streamClass(fs.ReadStream, module);
   const WriteStream = streamClass(fs.WriteStream, module);
   return {
-    ...{ ReadStream, WriteStream, FileReadStream: ReadStream, FileWriteStream: WriteStream },
+    ReadStream,
+    WriteStream,
+    FileReadStream: ReadStream,
+    FileWriteStream: WriteStream,
     ...utf8StreamOf(module),
     createReadStream: (...args: unknown[]) => Reflect.construct(ReadStream, args),
     createWriteStream: (...args: unknown[]) => Reflect.construct(WriteStream, args),

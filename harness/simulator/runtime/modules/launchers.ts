@@ -180,8 +180,12 @@ function packageManager(invocation: Invocation, refuse: Refuse): Invocation {
   const { version, config, engines } = manifest;
   const variables = {
     ...flattened('npm_package', { name: manifest.name, version, config, engines, json: file }),
-    ...{ npm_lifecycle_event: name, npm_lifecycle_script: script, npm_config_local_prefix: directory },
-    ...{ npm_node_execpath: host.execPath, NODE: host.execPath, INIT_CWD: invocation.directory },
+    npm_lifecycle_event: name,
+    npm_lifecycle_script: script,
+    npm_config_local_prefix: directory,
+    npm_node_execpath: host.execPath,
+    NODE: host.execPath,
+    INIT_CWD: invocation.directory,
   };
   return packageScript(script, args, withLocalPrograms({ ...invocation, directory }, variables), refuse);
 }

@@ -32,8 +32,12 @@ interface Flag {
 }
 
 const aliases: Readonly<Record<string, string>> = {
-  ...{ '-r': '--require', '-C': '--conditions', '--experimental-loader': '--loader' },
-  ...{ '-T': '--transpile-only', '-P': '--project', '-O': '--compiler-options' },
+  '-r': '--require',
+  '-C': '--conditions',
+  '--experimental-loader': '--loader',
+  '-T': '--transpile-only',
+  '-P': '--project',
+  '-O': '--compiler-options',
 };
 const appliedFlag = /^--(require|import|conditions|env-file(-if-exists)?)$/;
 const otherFlagWithValue =
@@ -101,7 +105,11 @@ function parse(invocation: Invocation, refuse: Refuse): NodeCommand {
     flags.filter((flag) => flag.name === name && !hookOf(flag)).map(({ value }) => value);
   const hook = program === 'node' ? [] : program === 'tsx' ? ['--import', 'tsx'] : ['--require', 'ts-node/register'];
   return {
-    ...{ script, args, directory, environment, typeScript },
+    script,
+    args,
+    directory,
+    environment,
+    typeScript,
     execArgv: [...hook, ...ownFlags.flatMap((flag) => (isOfTool(flag) ? [] : flag.words))],
     requires: [...(typeScript.preloads ?? []), ...valuesOf('--require')],
     imports: valuesOf('--import'),
@@ -136,11 +144,20 @@ function toolOf(invocation: Invocation, flags: readonly Flag[], script: string, 
     if (name === 'tsx')
       return tsxTool(installed, directory, flag('tsconfig') ?? variableOf(invocation, 'TSX_TSCONFIG_PATH'));
     return tsNodeTool(installed, script, {
-      ...{ cwd: directory, projectSearchDir: program === 'node' ? directory : dirname(script) },
-      ...{ project: option('project'), compilerOptions: JSON.parse(option('compiler-options') ?? '{}') },
-      ...{ compiler: option('compiler'), skipProject: isOn('skip-project'), skipIgnore: isOn('skip-ignore') },
-      ...{ transpileOnly: isOn('transpile-only'), typeCheck: isOn('type-check'), logError: isOn('log-error') },
-      ...{ files: isOn('files'), swc: isOn('swc'), esm: isOn('esm'), preferTsExts: isOn('prefer-ts-exts') },
+      cwd: directory,
+      projectSearchDir: program === 'node' ? directory : dirname(script),
+      project: option('project'),
+      compilerOptions: JSON.parse(option('compiler-options') ?? '{}'),
+      compiler: option('compiler'),
+      skipProject: isOn('skip-project'),
+      skipIgnore: isOn('skip-ignore'),
+      transpileOnly: isOn('transpile-only'),
+      typeCheck: isOn('type-check'),
+      logError: isOn('log-error'),
+      files: isOn('files'),
+      swc: isOn('swc'),
+      esm: isOn('esm'),
+      preferTsExts: isOn('prefer-ts-exts'),
     });
   } catch (error) {
     return refuse(`runs ${name}, which fails to start (${(error as Error).message.trim()})`, 'correct that error');

@@ -15,8 +15,13 @@ export function onOriginalLines(code: string): string {
   const semicolons = new Set<number>();
   try {
     parse(code, {
-      ...{ ecmaVersion: 'latest', locations: true, onToken: tokens, checkPrivateFields: false },
-      ...{ allowImportExportEverywhere: true, allowAwaitOutsideFunction: true, allowReturnOutsideFunction: true },
+      ecmaVersion: 'latest',
+      locations: true,
+      onToken: tokens,
+      checkPrivateFields: false,
+      allowImportExportEverywhere: true,
+      allowAwaitOutsideFunction: true,
+      allowReturnOutsideFunction: true,
       onInsertedSemicolon: (end) => semicolons.add(end),
     });
   } catch {

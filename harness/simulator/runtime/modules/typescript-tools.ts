@@ -95,8 +95,13 @@ export const tsxTool = (installed: string, directory: string, project: string | 
         if (!isTypeScript(file) && (type === 'module' || isScript(text))) return undefined;
         const meta = JSON.stringify({ url: urlOf(file), filename: file, dirname: dirname(file) });
         const { code } = esbuild.transformSync(text, {
-          ...{ sourcefile: file, loader: /[jt]sx?$/.exec(extname(file))?.[0] ?? 'js', tsconfigRaw: configOf?.(file) },
-          ...{ target: `node${host.versions.node}`, keepNames: true, sourcemap: 'inline', sourcesContent: false },
+          sourcefile: file,
+          loader: /[jt]sx?$/.exec(extname(file))?.[0] ?? 'js',
+          tsconfigRaw: configOf?.(file),
+          target: `node${host.versions.node}`,
+          keepNames: true,
+          sourcemap: 'inline',
+          sourcesContent: false,
           ...(type === 'module'
             ? { format: 'esm' }
             : { format: 'cjs', platform: 'node', define: { 'import.meta': meta } }),

@@ -54,7 +54,9 @@ export function simulatedFunctions(process: SimulatedProcess, original: Original
     return withoutZones(original, [keywordOf(time) === 'now' ? new Date(nowMs()).toISOString() : time, ...modifiers]);
   };
   const dated = (name: string, arity: number, convert: (args: unknown[]) => unknown[]): SqlFunction => ({
-    ...{ name, arity, isDeterministic: true },
+    name,
+    arity,
+    isDeterministic: true,
     call: (...args) => original(name, convert(args)),
   });
   const varying = (name: string, call: SqlFunction['call']) => ({

@@ -80,8 +80,12 @@ type Method = (connection: Connection, native: AnyFunction, args: unknown[]) => 
 
 const unchanged: Method = (_, native, args) => native(...args);
 const methods: Readonly<Record<string, Method>> = {
-  ...{ function: unchanged, aggregate: unchanged, createSession: unchanged, serialize: unchanged },
-  ...{ enableLoadExtension: unchanged, enableDefensive: unchanged },
+  function: unchanged,
+  aggregate: unchanged,
+  createSession: unchanged,
+  serialize: unchanged,
+  enableLoadExtension: unchanged,
+  enableDefensive: unchanged,
   close: (connection) => connection.close(),
   exec: (connection, exec, [sql]) => (typeof sql === 'string' ? connection.exec(sql) : exec(sql)),
   prepare: (connection, prepare, [sql, ...options]) =>

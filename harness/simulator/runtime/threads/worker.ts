@@ -177,15 +177,13 @@ export function workerThreadsOf(node: SimulatedProcess, program: Program | undef
   const data = node.local(environmentData);
   // The simulation itself may run in a worker thread.
   const members = {
-    ...{
-      Worker,
-      isMainThread: true,
-      threadId: 0,
-      threadName: '',
-      parentPort: null,
-      workerData: null,
-      resourceLimits: {},
-    },
+    Worker,
+    isMainThread: true,
+    threadId: 0,
+    threadName: '',
+    parentPort: null,
+    workerData: null,
+    resourceLimits: {},
     getEnvironmentData: (key: unknown) => data.get(key),
     setEnvironmentData: (key: unknown, value: unknown) => void data.set(key, value),
   };

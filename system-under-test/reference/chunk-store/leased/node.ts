@@ -34,7 +34,8 @@ export async function startLeased(hosting: Hosting, rules: ChunkRules, leaseMs: 
     disk: rules.chunkDisk(copiesWorld.disk, clock),
     chunks: members.length,
     isLost: generation > 1,
-    ...{ fatal, reached },
+    fatal,
+    reached,
   });
   const serve = async (request: ReplicationRequest): Promise<boolean> => {
     if (!('files' in request)) return copies.change(request);
@@ -49,11 +50,14 @@ export async function startLeased(hosting: Hosting, rules: ChunkRules, leaseMs: 
   const metadataWorld = partOf('metadata');
   const metadata = await startReplicated<object, LeaseOperation, never>(
     {
-      ...{ rules: {}, bugs: [] },
+      rules: {},
+      bugs: [],
       protocol: (options) => viewstamped(options, consensusRules),
       application(_, surroundings: ApplicationContext<LeaseOperation>) {
         machine = new LeaseMachine({
-          ...{ members, answered: surroundings.answered, reached },
+          members,
+          answered: surroundings.answered,
+          reached,
           heard: (node, isLeased) => appointments.recordReport(node, isLeased),
           changed: () => handovers?.reconcile(),
         });

@@ -12,7 +12,8 @@ const object = { ...objects.find(({ model }) => model === 'cas-register')!, keye
 const earlierWrites = (count: number): Call[] =>
   Array.from({ length: count }, (_, at) => ({
     ...({ f: 'write', input: at === count - 1 ? null : 1000 + at, outcome: 'ok' } as const),
-    ...{ invokedAt: 2 * (at - count) - 100, returnedAt: 2 * (at - count) - 99 },
+    invokedAt: 2 * (at - count) - 100,
+    returnedAt: 2 * (at - count) - 99,
   }));
 
 function statesOf(calls: readonly Call[]): string[] | undefined {

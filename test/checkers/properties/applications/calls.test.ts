@@ -71,7 +71,8 @@ function overlapping(count: number, chance: Iterator<number>): { order: number[]
   const order: number[] = [];
   while (waiting.length > 0) order.push(...waiting.splice(chance.next().value! % waiting.length, 1));
   const intervals = Array.from({ length: count }, (_, process) => ({
-    ...{ from: order.indexOf(process), to: order.lastIndexOf(process) },
+    from: order.indexOf(process),
+    to: order.lastIndexOf(process),
   }));
   return { order, intervals };
 }

@@ -101,7 +101,9 @@ test('agrees with a brute-force search over start and finish points', () => {
       const order: number[] = [];
       while (waiting.length > 0) order.push(...waiting.splice(chance.next().value! % waiting.length, 1));
       const asked = [0, ...answers].map((state, process) => ({
-        ...{ from: order.indexOf(process), to: order.lastIndexOf(process), state },
+        from: order.indexOf(process),
+        to: order.lastIndexOf(process),
+        state,
       }));
       const shorts = order.map((process, at): Short => {
         const isBegin = at === asked[process]!.from;

@@ -192,7 +192,8 @@ test('agrees with a brute-force search over the executions of each saga', () => 
       (courses, wrong, chance) => {
         const plans = courses.map(({ plan: { steps, pivot, reported } }, at) => ({
           id: `s${at}`,
-          ...{ steps, reported },
+          steps,
+          reported,
           pivot: Math.min(pivot, steps.length),
         }));
         const queues = courses.map(({ tried, isBack }, at): Entry[] => {

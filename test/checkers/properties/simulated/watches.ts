@@ -104,13 +104,22 @@ function messagesFor(random: Random, due: Entry[], old: Entry[], guarantees: Gua
 }
 
 const subscribe = (watcher: number, key: string, after: number | null, guarantees: Guarantees, from: number): Call => ({
-  ...{ f: 'subscribe', key, value: { watcher, after, guarantees }, result: { after } },
-  ...{ type: 'ok', from, to: from + 0.01 },
+  f: 'subscribe',
+  key,
+  value: { watcher, after, guarantees },
+  result: { after },
+  type: 'ok',
+  from,
+  to: from + 0.01,
 });
 
 const take = (watcher: number, result: readonly WatcherMessage[], from: number): Call => ({
-  ...{ f: 'watch', value: { watcher }, result },
-  ...{ type: 'ok', from, to: from + 0.01 },
+  f: 'watch',
+  value: { watcher },
+  result,
+  type: 'ok',
+  from,
+  to: from + 0.01,
 });
 
 function watcherCalls(

@@ -78,8 +78,10 @@ describe('examples', () => {
   type Step = Partial<Call> & { readonly f: string };
   const put = (value: number, result: Value = value): Step => ({ f: 'put', key: 'a', value, result });
   const subscribe = (after: number | null, watcher = 0): Step => ({
-    ...{ f: 'subscribe', key: 'a' },
-    ...{ value: { watcher }, result: { after } },
+    f: 'subscribe',
+    key: 'a',
+    value: { watcher },
+    result: { after },
   });
   const take = (...result: Value[]): Step => ({ f: 'watch', value: { watcher: 0 }, result });
   const event = (position: number, value: Value = position, key = 'a') => ({ events: [{ position, key, value }] });
@@ -107,7 +109,10 @@ describe('examples', () => {
 
   test('locates an event that a notification overtook, and reports it once', () => {
     expect(run(put(1), subscribe(0), take({ created: true }, { progress: 1 }), take(event(1))).details).toMatchObject({
-      ...{ subscriptions: 1, events: 1, cancellations: 0, violations: { 'early-progress': 1 } },
+      subscriptions: 1,
+      events: 1,
+      cancellations: 0,
+      violations: { 'early-progress': 1 },
       anomalies: [
         { watcher: 0, subscribe: 2, watch: 6, message: 0, position: 1, write: 0, earlier: { watch: 4, message: 1 } },
       ],

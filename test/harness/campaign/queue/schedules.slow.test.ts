@@ -27,8 +27,14 @@ const schedules = fc
   .map((faults, index) => ({ faults, index, frequency: index % 3 === 1 ? 'certain' : 'rare' }));
 
 const campaign = {
-  ...{ workloads: 'register', nemeses: 'partition', environment: 'simulated', bugs: ['stale-follower-read'] },
-  ...{ seed: 1, repeat: 3, rate: 100, 'time-limit': '5s' },
+  workloads: 'register',
+  nemeses: 'partition',
+  environment: 'simulated',
+  bugs: ['stale-follower-read'],
+  seed: 1,
+  repeat: 3,
+  rate: 100,
+  'time-limit': '5s',
 };
 
 const recorded = temporaryStore();

@@ -22,8 +22,15 @@ import { temporaryStore } from '../../../support/command-line.ts';
 import { freePort, QueueServer, serverProgram, until } from '../../../support/queue-server.ts';
 
 const request = {
-  ...{ ...defaults, workload: 'register', environment: 'simulated', nodes: 3, rate: 30, timeLimit: '2s' },
-  ...{ seed: 1, bugs: [], options: {} },
+  ...defaults,
+  workload: 'register',
+  environment: 'simulated',
+  nodes: 3,
+  rate: 30,
+  timeLimit: '2s',
+  seed: 1,
+  bugs: [],
+  options: {},
 };
 const unit: RunUnit = { kind: 'run', request: plan(request).request, place: 0 };
 const scratch = temporaryStore();
@@ -58,7 +65,13 @@ async function startFleet() {
   const kept = (): string | undefined => /the evidence is in (.*)/.exec(lines.join('\n'))?.[1];
   const said = (text: string) => until(() => lines.some((line) => line.includes(text)));
   return {
-    ...{ server, redis, lines, said, kept, store: store.path, find: found.resolve },
+    server,
+    redis,
+    lines,
+    said,
+    kept,
+    store: store.path,
+    find: found.resolve,
     started: () => until(() => attempts > 0),
     /** As if the worker had been paused for longer than its lock lasts. */
     async loseLock(): Promise<void> {

@@ -37,7 +37,10 @@ test('the result does not depend on the order in which seeds finish, or on which
           return { report: { seed, verdict: given[seed] } as SeedReport };
         },
       },
-      ...{ from: 0, to: given.length - 1, stopAfter, signal: new AbortController().signal },
+      from: 0,
+      to: given.length - 1,
+      stopAfter,
+      signal: new AbortController().signal,
       requestOf: (seed) => ({ seed }) as RunRequest,
     }).then(
       (reports) => reports.map(({ seed }) => seed),
@@ -61,7 +64,12 @@ async function verdictsOf(given: readonly string[], leftovers: Partial<Leftovers
         return resultOf(seed, given[seed]!);
       },
     },
-    ...{ from: 0, to: given.length - 1, stopAfter: 2, signal: new AbortController().signal, requestOf, ...more },
+    from: 0,
+    to: given.length - 1,
+    stopAfter: 2,
+    signal: new AbortController().signal,
+    requestOf,
+    ...more,
   });
   return reports.map(({ verdict }) => verdict);
 }

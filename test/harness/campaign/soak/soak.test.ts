@@ -19,12 +19,25 @@ import { storedSoak } from './stored-record.ts';
 const requestOf = seedRequests({ system: 'raft-kv', workload: 'set' });
 
 const pass: SeedReport = {
-  ...{ seed: 0, verdict: 'pass', why: '', safety: 'pass', liveness: 'pass', shown: { kill: true }, reached: {} },
-  ...{ events: 10, virtualSeconds: 2, catches: [], wallSeconds: 0.1, hash: 'a' },
+  seed: 0,
+  verdict: 'pass',
+  why: '',
+  safety: 'pass',
+  liveness: 'pass',
+  shown: { kill: true },
+  reached: {},
+  events: 10,
+  virtualSeconds: 2,
+  catches: [],
+  wallSeconds: 0.1,
+  hash: 'a',
 };
 
 const failure = (failureKind: string, seed: number): Partial<SeedReport> => ({
-  ...{ verdict: 'violation', safety: 'violation', failureKind, told: { headline: `${seed} lost`, sentence: '' } },
+  verdict: 'violation',
+  safety: 'violation',
+  failureKind,
+  told: { headline: `${seed} lost`, sentence: '' },
   catches: [{ checker: 'set-full', evidence: 'history', why: '', atSeconds: 1, completed: 1, size: 1 }],
 });
 

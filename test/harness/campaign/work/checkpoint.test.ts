@@ -10,7 +10,9 @@ afterAll(() => folder.remove());
 
 const notes: string[] = [];
 const optionsIn = (name: string, code = 'a', settings: unknown = 1) => ({
-  ...{ store: join(folder.path, name), settings, code: { ...commandCode([], () => undefined), version: () => code } },
+  store: join(folder.path, name),
+  settings,
+  code: { ...commandCode([], () => undefined), version: () => code },
   onUnwritable: (why: string) => void notes.push(why),
 });
 

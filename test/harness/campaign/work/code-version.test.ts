@@ -32,8 +32,11 @@ function digestOf(directory: string, limits?: { entries: number; bytes: number }
 test('copies of a checkout have one digest, whatever their line endings, dependencies and results', () => {
   const other = checkout({
     ...Object.fromEntries(Object.entries(sources).map(([name, text]) => [name, text.replaceAll('\n', '\r\n')])),
-    ...{ '.git/hooks/a.sh': '', 'node_modules/a/a.js': '', 'store/a-b-c/20261120T093630.123Z-1/n1.conf': '' },
-    ...{ 'junit.xml': '', 'results.json': '' },
+    '.git/hooks/a.sh': '',
+    'node_modules/a/a.js': '',
+    'store/a-b-c/20261120T093630.123Z-1/n1.conf': '',
+    'junit.xml': '',
+    'results.json': '',
   });
   symlinkSync(other, join(other, 'src/loop'));
   expect(digestOf(other)).toBe(digestOf(checkout(sources)));

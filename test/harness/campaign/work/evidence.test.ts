@@ -18,8 +18,15 @@ const scratch = mkdtempSync(join(tmpdir(), 'faultline-evidence-'));
 const newStore = (): string => mkdtempSync(join(scratch, 'store-'));
 const [worker, signal] = [newStore(), new AbortController().signal];
 const request = {
-  ...{ ...defaults, workload: 'register', environment: 'simulated', nodes: 3, rate: 30, timeLimit: '2s' },
-  ...{ seed: 1, bugs: [], options: {} },
+  ...defaults,
+  workload: 'register',
+  environment: 'simulated',
+  nodes: 3,
+  rate: 30,
+  timeLimit: '2s',
+  seed: 1,
+  bugs: [],
+  options: {},
 };
 let summary: RunSummary;
 let packed: Required<PackedRun>;

@@ -32,7 +32,8 @@ const shop = defineSystem({
 export default { systems: [shop] };`;
 
 const unitWith = (options: Record<string, string>): RunUnit => ({
-  ...{ kind: 'run', place: 0 },
+  kind: 'run',
+  place: 0,
   request: { ...defaults, system: 'shop', workload: 'register', seed: 1, bugs: [], options },
 });
 

@@ -9,8 +9,11 @@ import { readWithin } from '../../../../harness/cli/check/read.ts';
 
 const clockOf = (timeMs: number): Budget =>
   new Budget({
-    ...{ timeMs, sinceMs: monotonicMs(), memoryBytes: 2 ** 40 },
-    ...{ signal: new AbortController().signal, onSigint: () => undefined },
+    timeMs,
+    sinceMs: monotonicMs(),
+    memoryBytes: 2 ** 40,
+    signal: new AbortController().signal,
+    onSigint: () => undefined,
   });
 
 test('aborts work only after the deadline, so a partial file is never treated as complete', async () => {

@@ -77,10 +77,25 @@ test('follows a run until it finishes, then applies its final checks', async () 
   writeFileSync(join(run, 'history.jsonl'), write(1) + read(1));
   const phases = [{ name: 'stop', startNs: 1, endNs: 2 }];
   const record = {
-    ...{ version: 1, faultline: { version: '0' }, system: 's', workload: 'register', nemesis: 'none' },
-    ...{ environment: 'local', nodes: ['n1'], concurrency: 1, timeLimitMs: 1, seed: 1, bugs: [], options: {} },
-    ...{ startedAt: '2026-01-01T00:00:00.000Z', command: [], phases: [], operations: {}, opsPerSecond: 0 },
-    ...{ faults: [], schedule: [] },
+    version: 1,
+    faultline: { version: '0' },
+    system: 's',
+    workload: 'register',
+    nemesis: 'none',
+    environment: 'local',
+    nodes: ['n1'],
+    concurrency: 1,
+    timeLimitMs: 1,
+    seed: 1,
+    bugs: [],
+    options: {},
+    startedAt: '2026-01-01T00:00:00.000Z',
+    command: [],
+    phases: [],
+    operations: {},
+    opsPerSecond: 0,
+    faults: [],
+    schedule: [],
   };
   writeFileSync(join(run, 'run.json'), JSON.stringify(record));
   const { ended, child } = start(['check', '--follow', run, '--json']);
@@ -89,7 +104,8 @@ test('follows a run until it finishes, then applies its final checks', async () 
   writeFileSync(join(run, 'run.json'), JSON.stringify({ ...record, phases }));
   const { code, stdout } = await ended;
   expect({ code, ...JSON.parse(stdout) }).toMatchObject({
-    ...{ code: 2, verdict: 'undecided' },
+    code: 2,
+    verdict: 'undecided',
     why: expect.stringContaining('1 read operation succeeded (at least 10 needed)'),
   });
 });

@@ -36,12 +36,14 @@ test('writes come first, and use earlier responses', async () => {
   expect(Object.entries(requests)).toEqual(
     Object.entries({
       postOrders: {
-        ...{ method: 'POST', path: '/v1/orders' },
+        method: 'POST',
+        path: '/v1/orders',
         body: { show_id: show, kind: '{{$pick(["a", "b"])}}', email: 'user{{$randomInt(1, 1000000)}}@example.com' },
       },
       postShows: { method: 'POST', path: '/v1/shows', body: { title: 'title-{{$randomInt(1, 1000)}}' } },
       bookSeat: {
-        ...{ method: 'POST', path: `/v1/shows/${show}/seats/{{$randomInt(5, 7)}}` },
+        method: 'POST',
+        path: `/v1/shows/${show}/seats/{{$randomInt(5, 7)}}`,
         headers: { 'Idempotency-Key': '{{$uuid()}}' },
       },
       cancelShows: { method: 'DELETE', path: `/v1/shows/${show}` },
@@ -71,7 +73,8 @@ test.each(["it's: #1", '{{secrets.run}}', 'a {{ b', 'x\ninvariants: {}', '*a', '
   async (text) => {
     const post = { operationId: text, requestBody: json({ properties: { [text]: { const: text } } }) };
     const written = await initialized({
-      ...{ ...packageJson({ name: text }), ...described({ paths: { '/a': { post } } }) },
+      ...packageJson({ name: text }),
+      ...described({ paths: { '/a': { post } } }),
       [`${text}.js`]: "connect('postgres://localhost')",
     });
     const fill = new Compiler(LocatedYaml.parse('', ''), []).template(

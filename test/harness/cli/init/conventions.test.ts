@@ -77,7 +77,8 @@ test.each([
   [{ 'sql/0000_first.sql': '' }, 'migrate'],
 ])('Drizzle, with the files %j', async (files, action) => {
   const { roles, text } = await initialized({
-    ...{ ...packageJson(), ...files },
+    ...packageJson(),
+    ...files,
     'drizzle.config.ts': `import { url } from './src/env.js';
       export default { dialect: 'postgresql', out: './sql', casing: 'snake_case', dbCredentials: { url } };`,
     'src/env.ts': 'export const url = process.env.POSTGRES_URL;',
@@ -105,7 +106,8 @@ test('a migration script and plain SQL', async () => {
 test('Django', async () => {
   const { roles, text } = await initialized({
     ...djangoProject("{'default': dj_database_url.config(default='postgres://localhost/dev')}"),
-    ...{ 'uv.lock': '', 'site1/celery.py': '' },
+    'uv.lock': '',
+    'site1/celery.py': '',
   });
   const python = ['uv', 'run', 'python'];
   expect(roles).toMatchObject({

@@ -22,9 +22,14 @@ PGPASSWORD=hunter2\nMONGODB_URI=mongodb://hunter2@real.invalid\nKEY="a\nhunter2_
     { shell: { PGHOST: 'hunter2', HOME: '/' } },
   );
   expect(roles.migrate?.environment).toEqual({
-    ...{ DATABASE_URL: '{{urls.db}}', DIRECT_URL: '{{urls.db}}', REPORTS: '{{urls.db}}' },
-    ...{ DB_HOST: '{{services.db.host}}', PGHOST: '{{services.db.host}}', READ_DB_PORT: '{{services.db.port}}' },
-    ...{ DB_NAME: '{{services.db.database}}', PGPASSWORD: '{{services.db.password}}' },
+    DATABASE_URL: '{{urls.db}}',
+    DIRECT_URL: '{{urls.db}}',
+    REPORTS: '{{urls.db}}',
+    DB_HOST: '{{services.db.host}}',
+    PGHOST: '{{services.db.host}}',
+    READ_DB_PORT: '{{services.db.port}}',
+    DB_NAME: '{{services.db.database}}',
+    PGPASSWORD: '{{services.db.password}}',
     PGPORT: '{{services.db.port}}',
     PGUSER: '{{services.db.user}}',
     PGDATABASE: '{{services.db.database}}',

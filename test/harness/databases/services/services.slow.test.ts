@@ -29,7 +29,10 @@ async function start({ onTestFinished, expect }: TestContext, db: RoleDefinition
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   let url = '';
   const defined = defineSystem({
-    ...{ name: 'shop', connect: () => 1, operations: {}, clientsUse: 'app' },
+    name: 'shop',
+    connect: () => 1,
+    operations: {},
+    clientsUse: 'app',
     roles: {
       db,
       app: {

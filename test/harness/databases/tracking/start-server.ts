@@ -22,7 +22,10 @@ export async function startServer(service: ServiceKind, defer: Defer, existingUr
   defer(() => rmSync(directory, { recursive: true, force: true }));
   let url = '';
   const defined = defineSystem({
-    ...{ name: 'shop', connect: () => 1, operations: {}, clientsUse: 'app' },
+    name: 'shop',
+    connect: () => 1,
+    operations: {},
+    clientsUse: 'app',
     roles: {
       db: { service, ...(existingUrl && { url: existingUrl }) },
       app: {
@@ -70,7 +73,9 @@ export async function connectSql(url: string, defer: Defer): Promise<Query> {
     return async (sql) => (await client.query(sql)).rows;
   }
   const client = await mysql.createConnection({
-    ...{ uri: url, allowPublicKeyRetrieval: true, multipleStatements: true },
+    uri: url,
+    allowPublicKeyRetrieval: true,
+    multipleStatements: true,
     typeCast: (field) => field.buffer()?.toString('latin1') ?? null,
   });
   client.on('error', () => undefined);

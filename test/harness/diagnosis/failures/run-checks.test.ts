@@ -31,8 +31,12 @@ const crash = (logTail: string) => ({ node: 'n2', atNs: 4e9, how: 'exit code 1',
 const replicas = (...digests: string[]) =>
   new Map(digests.map((digest, at) => [`n${at + 1}`, { id: `n${at + 1}`, applied: 17, digest }]));
 const noProgress = stalled({
-  ...{ minority: { outage: 'dead', nodes: ['n3'] }, withinMs: 7500, afterMs: undefined, refused: true },
-  ...{ responses: { completed: 0, missing: 0 }, before: new Map() },
+  minority: { outage: 'dead', nodes: ['n3'] },
+  withinMs: 7500,
+  afterMs: undefined,
+  refused: true,
+  responses: { completed: 0, missing: 0 },
+  before: new Map(),
 });
 
 test.each([

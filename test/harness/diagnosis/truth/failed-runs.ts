@@ -30,8 +30,16 @@ export async function failedRun(seed: number): Promise<FailedRun> {
 
 async function simulated(seed: number): Promise<Run> {
   const { history, record, schedule } = await simulatedRun({
-    ...{ system: 'raft-kv', workload: 'register', environment: 'simulated', nodes: 5, concurrency: '1n' },
-    ...{ rate: 20, timeLimit: '8s', bugs: [], options: {}, seed },
+    system: 'raft-kv',
+    workload: 'register',
+    environment: 'simulated',
+    nodes: 5,
+    concurrency: '1n',
+    rate: 20,
+    timeLimit: '8s',
+    bugs: [],
+    options: {},
+    seed,
     nemesis: nemeses[(seed / simulatedEvery) % nemeses.length]!,
   });
   return {

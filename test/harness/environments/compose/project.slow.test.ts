@@ -66,8 +66,17 @@ function write(file: object, compose: object = { file: 'compose.yaml' }): void {
 
 async function start(nemesis = 'none'): Promise<RunningCluster> {
   const planned = plan({
-    ...{ system: join(folder, 'system.yaml'), workload: 'register', nemesis, environment: 'compose' },
-    ...{ nodes: 5, concurrency: '1n', rate: 10, timeLimit: '10s', seed: 1, bugs: [], options: {} },
+    system: join(folder, 'system.yaml'),
+    workload: 'register',
+    nemesis,
+    environment: 'compose',
+    nodes: 5,
+    concurrency: '1n',
+    rate: 10,
+    timeLimit: '10s',
+    seed: 1,
+    bugs: [],
+    options: {},
   });
   const where = { runDirectory: folder, storeDirectory: folder, clientProcesses: 0 };
   const { system, nodes, options, bugs, seed, compose } = planned;
@@ -174,7 +183,8 @@ describe('Compose', () => {
         ),
         'api-v1': {
           ...running(`fetch("http://neo4j:8000").then(() => ${serve})`),
-          ...{ restart: 'on-failure', depends_on: ['neo4j'] },
+          restart: 'on-failure',
+          depends_on: ['neo4j'],
         },
         'node1-db': { image, expose: [8000] },
         seed: { ...running('setTimeout(() => console.log("seeded"), 1500)'), depends_on: ['api-v1'] },

@@ -43,7 +43,10 @@ test('races are explored in a Compose project, also after a kill', { timeout: 60
     app: { ...app, depends_on: ['db'], deploy: { replicas: 2 } },
   };
   const system = {
-    ...{ name: 'seats', summary: 'a test', compose: { file: 'compose.yaml' }, clientsUse: 'app' },
+    name: 'seats',
+    summary: 'a test',
+    compose: { file: 'compose.yaml' },
+    clientsUse: 'app',
     roles: { db: { service: 'redis' }, app: { dependsOn: ['db'], command: ['node', 'server.mjs'] } },
     races: { racy: race('racy', 'ann', 'bob'), fixed: race('fixed', 'ann', 'bob'), split: race('split', 'ann') },
   };

@@ -21,8 +21,14 @@ async function withCluster(
   const whole = async (): Promise<void> => {
     const running = await environment.start(
       {
-        ...{ system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0 },
-        ...{ runDirectory: join(directory, 'run'), storeDirectory: join(directory, 'store') },
+        system,
+        nodes,
+        options: {},
+        bugs: [],
+        seed: 1,
+        clientProcesses: 0,
+        runDirectory: join(directory, 'run'),
+        storeDirectory: join(directory, 'store'),
       },
       signal,
     );

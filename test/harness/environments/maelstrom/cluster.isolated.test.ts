@@ -7,8 +7,16 @@ import { maelstromSystemName } from '../../../../system-under-test/contract/mael
 
 const request = (mistake: string, more = {}) => ({
   system: maelstromSystemName('test/testdata/maelstrom/mistakes.mjs', [mistake]),
-  ...{ workload: 'echo', nemesis: 'none', environment: 'simulated', nodes: 1, concurrency: '1n', rate: 5 },
-  ...{ timeLimit: '2s', seed: 1, bugs: [], options: {} },
+  workload: 'echo',
+  nemesis: 'none',
+  environment: 'simulated',
+  nodes: 1,
+  concurrency: '1n',
+  rate: 5,
+  timeLimit: '2s',
+  seed: 1,
+  bugs: [],
+  options: {},
   ...more,
 });
 

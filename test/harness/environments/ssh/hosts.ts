@@ -62,7 +62,11 @@ export async function startHosts(engine: Docker, directory: string, { count = 3,
   const example = readFileSync(new URL('../../../../examples/ssh/etcd.yaml', import.meta.url), 'utf8');
   writeFileSync(system, example.replace(/hosts: \[.*\]/, `hosts: [${names.join(', ')}]\n  config: config`));
   return {
-    ...{ ids, addresses, config, system, on },
+    ids,
+    addresses,
+    config,
+    system,
+    on,
     /** The rules, files and processes of each host, except the files that PAM and sudo create at any login. */
     snapshot: () =>
       Promise.all(

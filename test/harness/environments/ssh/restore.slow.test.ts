@@ -83,7 +83,11 @@ async function interruptRun(node: Node, fault: 'kill' | 'pause'): Promise<void> 
   writeFileSync(join(directory, 'db.yaml'), JSON.stringify({ name: 'db', summary: 'db', ssh, status, operations }));
   const line = `run --system db.yaml --environment ssh --workload register --rate 10 --time-limit 90s --nemesis ${fault}=40s`;
   const run = execa(process.execPath, [launcher, ...line.split(' ')], {
-    ...{ cwd: directory, env: { XDG_STATE_HOME: directory }, detached: true, reject: false, all: true },
+    cwd: directory,
+    env: { XDG_STATE_HOME: directory },
+    detached: true,
+    reject: false,
+    all: true,
   });
   onTestFinished(() => void run.kill());
   const state = `ps -o state= -C register | grep -v Z || echo gone`;

@@ -93,9 +93,13 @@ describe.runIf(process.platform === 'linux')('the script', () => {
 test('rules spare SSH, shared addresses and the connections of a harness on one of the hosts', async () => {
   const rules = new Map<string, string>();
   const peer = (node: string, address: string, sharesKernel: boolean): Peer => ({
-    ...{ node, sharesKernel, addresses: [address, '192.0.2.99'] },
+    node,
+    sharesKernel,
+    addresses: [address, '192.0.2.99'],
     session: {
-      ...{ name: node, client: '192.0.2.1', serverPort: 2222 },
+      name: node,
+      client: '192.0.2.1',
+      serverPort: 2222,
       request: async (_, ...values) => {
         rules.set(node, values.join(' '));
         return [];

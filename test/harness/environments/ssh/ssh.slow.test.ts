@@ -46,8 +46,15 @@ const run = { store: directory, runDirectory: directory, workingDirectory: direc
 function start(settings: Partial<SshHosts> = {}): Promise<RunningCluster> {
   const system = systemWith(settings);
   const plan = {
-    ...{ system, nodes: nodes.slice(0, system.ssh.hosts.length), options: {}, bugs: [], seed: 1, clientProcesses: 0 },
-    ...{ runDirectory: directory, storeDirectory: directory, journal: new FaultJournal(run) },
+    system,
+    nodes: nodes.slice(0, system.ssh.hosts.length),
+    options: {},
+    bugs: [],
+    seed: 1,
+    clientProcesses: 0,
+    runDirectory: directory,
+    storeDirectory: directory,
+    journal: new FaultJournal(run),
   };
   return sshEnvironment((line) => notes.push(line)).start(plan, new AbortController().signal);
 }

@@ -17,21 +17,19 @@ function request(
   { client = 'alice', row = '1', status = 200, ...more }: Record<string, unknown> = {},
 ) {
   return {
-    ...{
-      route,
-      status,
-      kind: status === 200 ? 'ok' : 'failed',
-      shape: `${route} ${status}`,
-      written: new Set(writes),
-      needs: [],
-      cookiesFrom: [],
-    },
-    ...{
-      entry: { method: 'POST', path: `/${route}/${row}`, client },
-      footprint: Footprint.of('db', [{ reads, writes }]),
-    },
-    ...{ writes: writes.length > 0, readsFirst: reads.some((table) => writes.includes(table)) },
-    ...{ values: new Map([...reads, ...writes].map((table) => [`db/${table}`, new Set([row])])), ...more },
+    route,
+    status,
+    kind: status === 200 ? 'ok' : 'failed',
+    shape: `${route} ${status}`,
+    written: new Set(writes),
+    needs: [],
+    cookiesFrom: [],
+    entry: { method: 'POST', path: `/${route}/${row}`, client },
+    footprint: Footprint.of('db', [{ reads, writes }]),
+    writes: writes.length > 0,
+    readsFirst: reads.some((table) => writes.includes(table)),
+    values: new Map([...reads, ...writes].map((table) => [`db/${table}`, new Set([row])])),
+    ...more,
   } as unknown as SurveyedRequest;
 }
 

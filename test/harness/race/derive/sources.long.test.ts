@@ -21,7 +21,8 @@ function saved(content: string | Buffer) {
 
 const entry = (second: number, method: string, url: string, request = {}, content = {}) => ({
   startedDateTime: `2026-01-01T00:00:0${second}Z`,
-  ...{ request: { method, url, ...request }, response: { status: 200, content } },
+  request: { method, url, ...request },
+  response: { status: 200, content },
 });
 const headers = Object.entries({ ':path': '/b', Cookie: 'old=1', Origin: 'https://shop.test' }).map(
   ([name, value]) => ({ name, value }),

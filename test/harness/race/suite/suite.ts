@@ -40,7 +40,9 @@ const lostUpdate = 'lost update in accounts.balance';
 
 export const groups: Readonly<Record<string, Group>> = {
   'postgres-isolation': {
-    ...{ service: 'postgres', program: 'sql.mjs', count: 1 },
+    service: 'postgres',
+    program: 'sql.mjs',
+    count: 1,
     cases: {
       G0: ['mixed writes', at('none', 'set?to=1', 'set?to=2')],
       'G0-prevented': ['pass', at(committed, 'set?to=1', 'set?to=2')],
@@ -62,7 +64,9 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   'mysql-isolation': {
-    ...{ service: 'mysql', program: 'sql.mjs', count: 1 },
+    service: 'mysql',
+    program: 'sql.mjs',
+    count: 1,
     cases: {
       G1a: ['inconsistent read', at(dirty, 'abort', 'balance')],
       'G1a-prevented': ['pass', at(committed, 'abort', 'balance')],
@@ -78,7 +82,9 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   traps: {
-    ...{ service: 'postgres', program: 'sql.mjs', count: 1 },
+    service: 'postgres',
+    program: 'sql.mjs',
+    count: 1,
     cases: {
       'generated-values': ['pass', pair('order')],
       'wrong-reference': ['wrong reference', pair('order?latest=1')],
@@ -97,7 +103,9 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   'state-in-memory': {
-    ...{ service: 'postgres', program: 'sql.mjs', count: 1 },
+    service: 'postgres',
+    program: 'sql.mjs',
+    count: 1,
     cases: {
       'cache-and-sessions': ['pass', { setup: pair('login').concurrent, ...pair('cached') }],
       flag: ['check-then-act', pair('claim')],
@@ -105,14 +113,21 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   'two-databases': {
-    ...{ service: 'postgres', program: 'sql.mjs', count: 1, cache: true },
+    service: 'postgres',
+    program: 'sql.mjs',
+    count: 1,
+    cache: true,
     cases: {
       'cache-aside': ['stale cache', all('cacheAside?level=none', 'invalidate')],
       'cached-under-a-lock': ['pass', all('cacheAside?lock=for share', 'invalidate')],
     },
   },
   background: {
-    ...{ service: 'postgres', program: 'sql.mjs', count: 2, background: true, mock: true },
+    service: 'postgres',
+    program: 'sql.mjs',
+    count: 2,
+    background: true,
+    mock: true,
     cases: {
       'with-heartbeat': ['pass', pair('deposit?lock=for update')],
       'with-worker': ['pass', pair('advisory')],
@@ -124,7 +139,11 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   faults: {
-    ...{ service: 'postgres', program: 'sql.mjs', count: 1, background: true, nemesis: ['kill', 'lost-reply'] },
+    service: 'postgres',
+    program: 'sql.mjs',
+    count: 1,
+    background: true,
+    nemesis: ['kill', 'lost-reply'],
     cases: {
       'no-transaction': ['partial write', alone('transfer?level=none')],
       transaction: ['pass', alone('transfer')],
@@ -135,7 +154,9 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   redis: {
-    ...{ service: 'redis', program: 'redis.mjs', count: 2 },
+    service: 'redis',
+    program: 'redis.mjs',
+    count: 2,
     cases: {
       'get-and-set': ['lost update in balance', pair('deposit')],
       'shared-connection': [
@@ -152,7 +173,10 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   'redis-faults': {
-    ...{ service: 'redis', program: 'redis.mjs', count: 1, nemesis: ['kill', 'lost-reply'] },
+    service: 'redis',
+    program: 'redis.mjs',
+    count: 1,
+    nemesis: ['kill', 'lost-reply'],
     cases: {
       'resent-by-the-driver': ['duplicate effect', alone('increment')],
       'never-expires': ['partial write', alone('expire')],
@@ -160,7 +184,9 @@ export const groups: Readonly<Record<string, Group>> = {
     },
   },
   django: {
-    ...{ service: 'mysql', program: 'orm.py', count: 1 },
+    service: 'mysql',
+    program: 'orm.py',
+    count: 1,
     cases: {
       save: [lostUpdate, pair('save')],
       'select-for-update': ['pass', pair('locked')],
@@ -242,10 +268,12 @@ export function definitionOf({ service, program, count, background, cache, mock,
     ...(mock && { payments: { mock: { charge } } }),
   };
   const app = {
-    ...{ count, dependsOn: Object.keys(dependencies) },
+    count,
+    dependsOn: Object.keys(dependencies),
     command: [program.endsWith('.py') ? '/usr/bin/python3' : process.execPath, program],
     environment: {
-      ...{ PORT: '{{clientPort}}', ...database },
+      PORT: '{{clientPort}}',
+      ...database,
       ...(background && { BACKGROUND: 'on' }),
       ...(cache && { CACHE_URL: '{{urls.cache}}' }),
       ...(mock && { PAYMENTS_URL: '{{urls.payments}}' }),

@@ -4,7 +4,12 @@ import { type Cited, focusOf } from '../../../../harness/report/messages/focus.t
 import { messagesOf, type Sent } from './sample-journal.ts';
 
 const cited = (f: string, node: string, fromMs: number, toMs: number, more: Partial<Cited> = {}): Cited => ({
-  ...{ f, node, key: undefined, input: undefined, invokedNs: fromMs * 1e6, completedNs: toMs * 1e6 },
+  f,
+  node,
+  key: undefined,
+  input: undefined,
+  invokedNs: fromMs * 1e6,
+  completedNs: toMs * 1e6,
   ...more,
 });
 const gossip = (message: number) => ({ type: 'broadcast', message, msg_id: 5 });

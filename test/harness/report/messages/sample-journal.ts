@@ -10,7 +10,13 @@ export type Sent = readonly [atMs: number, src: string, dest: string, body: Body
 /** Messages without latency. */
 export const entriesOf = (sent: readonly Sent[]): JournalEntry[] =>
   sent.map(([atMs, src, dest, body, fate = 'delivered'], id) => ({
-    ...{ id, src, dest, sentNs: atMs * 1e6, endNs: atMs * 1e6, fate, type: body.type },
+    id,
+    src,
+    dest,
+    sentNs: atMs * 1e6,
+    endNs: atMs * 1e6,
+    fate,
+    type: body.type,
     ...(body.msg_id === undefined ? {} : { msgId: body.msg_id }),
     ...(body.in_reply_to === undefined ? {} : { inReplyTo: body.in_reply_to }),
     text: JSON.stringify({ src, dest, body }),

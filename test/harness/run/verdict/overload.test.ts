@@ -8,8 +8,14 @@ import type { Generator } from '../../../../harness/workloads/generator/generato
 import { sampleRun, sampleVerdict } from '../../store/sample-run.ts';
 
 const idle: HostLoad = {
-  ...{ durationMs: 10_000, meanDelayMs: 1, maxDelayMs: 8, stalledMs: 0 },
-  ...{ loopBusyShare: 0.1, harnessCpuShare: 0.1, hostCpuShare: 0.2, isSelfPaced: false },
+  durationMs: 10_000,
+  meanDelayMs: 1,
+  maxDelayMs: 8,
+  stalledMs: 0,
+  loopBusyShare: 0.1,
+  harnessCpuShare: 0.1,
+  hostCpuShare: 0.2,
+  isSelfPaced: false,
 };
 const checkOf = (opsPerSecond: number, host: Partial<HostLoad>, rate = 1000) =>
   overloadCheck({ host: { ...idle, ...host }, rate, opsPerSecond, concurrency: 10, hasFaults: false });
@@ -85,8 +91,14 @@ test('only long delays count as stalls', () => {
       [0, 50, 350],
     ),
   ).toEqual({
-    ...{ durationMs: 460, meanDelayMs: 100, maxDelayMs: 350, stalledMs: 350 },
-    ...{ loopBusyShare: 0.5, harnessCpuShare: 0.25, hostCpuShare: 0.75, isSelfPaced: false },
+    durationMs: 460,
+    meanDelayMs: 100,
+    maxDelayMs: 350,
+    stalledMs: 350,
+    loopBusyShare: 0.5,
+    harnessCpuShare: 0.25,
+    hostCpuShare: 0.75,
+    isSelfPaced: false,
   });
 });
 

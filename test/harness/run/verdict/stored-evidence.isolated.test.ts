@@ -16,7 +16,13 @@ const store = temporaryStore();
 afterAll(() => store.remove());
 
 const request = (changes: Partial<RunRequest>): RunRequest => ({
-  ...{ ...defaults, workload: 'set', environment: 'simulated', rate: 50, seed: 1, bugs: [], options: {} },
+  ...defaults,
+  workload: 'set',
+  environment: 'simulated',
+  rate: 50,
+  seed: 1,
+  bugs: [],
+  options: {},
   ...changes,
 });
 

@@ -53,7 +53,9 @@ test('a copy from containers skips what is too large, and survives errors and a 
   const data = new HeldData(store, 100, 1000);
   onTestFinished(data.release);
   const archive = (node: string, bytes: number | undefined, next: () => Promise<Buffer>) => ({
-    ...{ node, bytes, path: '/var/db' },
+    node,
+    bytes,
+    path: '/var/db',
     async *read() {
       yield Buffer.alloc(10);
       yield await next();

@@ -72,8 +72,12 @@ test('PostgreSQL behaves on virtual time as it does normally', async (context) =
   expect(await expectContract('postgres', onPostgres)).toMatchObject({
     'G2-item, repeatable read': '1,10 2,20; 1,10 2,20; 1,11 2,21',
     'G2-item, serializable': '1,10 2,20; 1,10 2,20; error 40001; 1,11 2,20',
-    ...{ deadlock: 'error 40P01; 1,11 2,21', lockTimeout: 'error 55P03; 1,11 2,20', statementTimeout: 'error 57014' },
-    ...{ idleTimeout: '25P03', parallel: '200010000', recovery: '1,7 2,21' },
+    deadlock: 'error 40P01; 1,11 2,21',
+    lockTimeout: 'error 55P03; 1,11 2,20',
+    statementTimeout: 'error 57014',
+    idleTimeout: '25P03',
+    parallel: '200010000',
+    recovery: '1,7 2,21',
     timeUuids: '500',
   });
 });

@@ -17,8 +17,17 @@ for (const program of ['pg_ctlcluster', 'redis-server'] as const) beforeEach(nee
 
 const seedOf = (db: object, nemesis: string, timeLimit = '6s') =>
   reportOf({
-    ...{ ...defaults, system: writeSystem(store.path, db), workload: 'set', environment: 'simulated' },
-    ...{ nemesis, timeLimit, seed: 1, nodes: 2, rate: 30, bugs: [], options: {} },
+    ...defaults,
+    system: writeSystem(store.path, db),
+    workload: 'set',
+    environment: 'simulated',
+    nemesis,
+    timeLimit,
+    seed: 1,
+    nodes: 2,
+    rate: 30,
+    bugs: [],
+    options: {},
   });
 const ownRedis = ['redis-server', '--port', '{{clientPort}}', '--dir', '{{directory}}'];
 

@@ -16,8 +16,14 @@ afterAll(store.remove);
 const request = (nemesis: string, mode = 'correct', seed = 1): RunRequest => ({
   ...defaults,
   system: join(import.meta.dirname, 'store/store.yaml'),
-  ...{ workload: 'set', environment: 'simulated', rate: 30, timeLimit: '8s', bugs: [] },
-  ...{ nemesis, seed, options: { mode } },
+  workload: 'set',
+  environment: 'simulated',
+  rate: 30,
+  timeLimit: '8s',
+  bugs: [],
+  nemesis,
+  seed,
+  options: { mode },
 });
 
 const faults = ['kill', 'power', 'pause', 'clock', 'slow-disk', 'disk:full', 'lost-reply', 'connection-reset'];

@@ -7,8 +7,14 @@ import { defineSystem } from '../../../../system-under-test/define/define-system
 const request = (options: RunRequest['options'], nemesis = 'none'): RunRequest => ({
   ...defaults,
   system: join(import.meta.dirname, 'shop/shop.yaml'),
-  ...{ workload: 'requests', environment: 'simulated', rate: 10, timeLimit: '4s', bugs: [], seed: 1 },
-  ...{ nemesis, options },
+  workload: 'requests',
+  environment: 'simulated',
+  rate: 10,
+  timeLimit: '4s',
+  bugs: [],
+  seed: 1,
+  nemesis,
+  options,
 });
 
 test.each([

@@ -6,7 +6,13 @@ import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 const request: RunRequest = {
   ...defaults,
   system: join(import.meta.dirname, '../../../../examples/change-feed/change-feed.yaml'),
-  ...{ workload: 'watch', environment: 'simulated', rate: 30, timeLimit: '8s', bugs: [], options: {}, seed: 1 },
+  workload: 'watch',
+  environment: 'simulated',
+  rate: 30,
+  timeLimit: '8s',
+  bugs: [],
+  options: {},
+  seed: 1,
   nemesis: 'lost-reply,connection-reset',
 };
 

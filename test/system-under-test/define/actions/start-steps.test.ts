@@ -52,8 +52,14 @@ test('a missing program is not retried, and a failed handshake mentions TLS', as
 });
 
 const launch = {
-  ...{ id: 'n1', members: ['n1'], peers: { n1: 'h:2' }, addresses: {}, ports: {} },
-  ...{ host: 'h', clientPort: 1, dataDirectory: '/run/n1' },
+  id: 'n1',
+  members: ['n1'],
+  peers: { n1: 'h:2' },
+  addresses: {},
+  ports: {},
+  host: 'h',
+  clientPort: 1,
+  dataDirectory: '/run/n1',
 } as unknown as NodeLaunch;
 
 test('files are text or JSON, outside the data directory', async () => {

@@ -87,7 +87,8 @@ describe('a request', () => {
       list: { path: '/' },
     };
     const app = application({ setup: [login('alice'), login('bob')], requests }, ({ path }) => ({
-      ...{ status: 200, body: null },
+      status: 200,
+      body: null,
       headers: path.startsWith('/login') ? { 'set-cookie': `user=${path.slice(7)}; Path=/; Secure; Domain=a.org` } : {},
     }));
     await app.setUp();

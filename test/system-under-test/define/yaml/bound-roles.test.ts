@@ -29,7 +29,10 @@ test('a role starts with the addresses of its dependencies and of its own peers'
   expect(probesEcho).toBe(true);
   expect(processes).toMatchObject({ install: 'make', readyWithinMs: 120_000, furtherPorts: ['peer'] });
   const launch = {
-    ...{ id: 'cache1', dataDirectory: '/data', ports: { peer: 7 }, dependencies: { db: ['h:1', 'h:2'] } },
+    id: 'cache1',
+    dataDirectory: '/data',
+    ports: { peer: 7 },
+    dependencies: { db: ['h:1', 'h:2'] },
     addresses: { cache1: { peer: 'h:3' }, cache2: { peer: 'h:4' } },
   } as unknown as NodeLaunch;
   expect(await processes!.command(launch)).toEqual({

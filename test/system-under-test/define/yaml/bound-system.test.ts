@@ -230,10 +230,21 @@ ownOperations:
 
 describe('a node', () => {
   const launch: NodeLaunch = {
-    ...{ id: 'n2', generation: 1, members: ['n1', 'n2'], peers: { n1: '10.0.0.1:7', n2: '10.0.0.2:7' } },
-    ...{ ports: { gossip: 9 }, addresses: { n1: { gossip: '10.0.0.1:9' }, n2: { gossip: '10.0.0.2:9' } } },
-    ...{ host: '0.0.0.0', clientPort: 80, peerPort: 7, dataDirectory: '/d', cluster: 'run-1' },
-    ...{ seed: 1, options: {}, bugs: [], testHooks: false },
+    id: 'n2',
+    generation: 1,
+    members: ['n1', 'n2'],
+    peers: { n1: '10.0.0.1:7', n2: '10.0.0.2:7' },
+    ports: { gossip: 9 },
+    addresses: { n1: { gossip: '10.0.0.1:9' }, n2: { gossip: '10.0.0.2:9' } },
+    host: '0.0.0.0',
+    clientPort: 80,
+    peerPort: 7,
+    dataDirectory: '/d',
+    cluster: 'run-1',
+    seed: 1,
+    options: {},
+    bugs: [],
+    testHooks: false,
   };
 
   test('is started by its command', async () => {

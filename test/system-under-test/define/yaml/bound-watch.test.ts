@@ -34,7 +34,11 @@ async function watch(given: readonly StreamMessage[] | number, value: Json = { a
       : { status: 200, body: undefined, messages: messages() };
   };
   const context = new RequestContext({
-    ...{ node: 'n1', nodes: ['n1'], time: { nowNs: () => 0 }, timeoutMs: 1000, transport: { stream } as Transport },
+    node: 'n1',
+    nodes: ['n1'],
+    time: { nowNs: () => 0 },
+    timeoutMs: 1000,
+    transport: { stream } as Transport,
     emit: async (message) => void emitted.push(parseWatchMessage(message)),
   });
   const perform = bound(file, { TOKEN: 'sesame' }).configured!({}, 'run.').operations['feed-watch']!;

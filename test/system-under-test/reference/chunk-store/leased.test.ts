@@ -61,7 +61,9 @@ test.each([
 ])('%j is refused: %s', (given, why) => expect(() => parseOptions(given)).toThrow(why));
 
 const change = (value: number, order: Change['entry']['order'], version = 0): Change => ({
-  ...{ chunk: 0, version, file: 'f' },
+  chunk: 0,
+  version,
+  file: 'f',
   entry: { value, order },
 });
 
@@ -69,7 +71,9 @@ test('a change applies only to its own holder set, and never replaces a later on
   const records: unknown[] = [];
   const start = () =>
     Copies.start({
-      ...{ disk: diskWith(records), chunks: 1, isLost: false },
+      disk: diskWith(records),
+      chunks: 1,
+      isLost: false,
       fatal: (error) => expect.unreachable(String(error)),
       reached: () => undefined,
     });

@@ -7,7 +7,12 @@ const open = (records: unknown[] = []): Promise<Books> =>
   Books.open({ disk: diskWith(records), rules, credit: 10, failed: () => {}, reached: () => {} });
 
 const request = (kind: 'do' | 'undo', amount: number, more: Partial<Request> = {}): Request => ({
-  ...{ kind, saga: 's', step: 0, account: 'a', amount, mayRefuse: true },
+  kind,
+  saga: 's',
+  step: 0,
+  account: 'a',
+  amount,
+  mayRefuse: true,
   ...more,
 });
 

@@ -22,7 +22,11 @@ class Replica {
   constructor(group: string) {
     this.group = group;
     this.shard = new Shard({
-      ...{ group, placement: first, rules, reached: () => {}, stepped: () => {} },
+      group,
+      placement: first,
+      rules,
+      reached: () => {},
+      stepped: () => {},
       ringOf: (weights) => new Ring(weights, { tokens: 8 }),
       answered: (_, response) => {
         this.#answer = response;

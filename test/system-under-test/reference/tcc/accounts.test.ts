@@ -11,7 +11,11 @@ const open = (records: unknown[] = []): Promise<Accounts> => {
 };
 
 const request = (kind: Request['kind'], amount: number, transaction = 't'): Request => ({
-  ...{ kind, transaction, branch: 0, account: 'a', amount },
+  kind,
+  transaction,
+  branch: 0,
+  account: 'a',
+  amount,
 });
 
 test('a branch is spent once, however often it is retried', async () => {

@@ -59,8 +59,14 @@ export class Stage {
       this.ids.map((id) => [
         id,
         {
-          ...{ core: null, journal: journal(), snapshot: null, generation: 1, incarnation: 0 },
-          ...{ writes: [], busy: false, held: [] },
+          core: null,
+          journal: journal(),
+          snapshot: null,
+          generation: 1,
+          incarnation: 0,
+          writes: [],
+          busy: false,
+          held: [],
         },
       ]),
     );
