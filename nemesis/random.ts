@@ -25,12 +25,17 @@ export const intBetween = (random: RandomSource, low: number, high: number): num
  * logarithm can differ between machines, whereas square roots are exact under IEEE 754.
  */
 export function logBetween(random: RandomSource, low: number, high: number): number {
-  let [from, to, left] = [low, high, random()];
+  let from = low;
+  let to = high;
+  let left = random();
   for (let halves = 0; halves < 24; halves++) {
     const middle = Math.sqrt(from * to);
     left *= 2;
     if (left < 1) to = middle;
-    else [from, left] = [middle, left - 1];
+    else {
+      from = middle;
+      left = left - 1;
+    }
   }
   return from;
 }

@@ -35,7 +35,8 @@ export class SkippedWrites {
   explain({ operations, despite }: Pick<PropertyViolation, 'operations' | 'despite'>): boolean {
     if (!this.any || despite === 'all-writes') return false;
     const { invokedAt, completedAt, key } = this.history;
-    let [from, to] = [NEVER, operations.length === 0 ? NEVER : -1];
+    let from = NEVER;
+    let to = operations.length === 0 ? NEVER : -1;
     for (const op of operations) {
       from = Math.min(from, invokedAt[op]!);
       to = Math.max(to, completedAt[op] === NEVER ? invokedAt[op]! : completedAt[op]!);

@@ -126,8 +126,10 @@ export function isConcatenated({
 /** True if each operation was logged on completion, with its invocation and completion together. */
 export function isLoggedOnCompletion({ invokedAt, completedAt, invokedNs, completedNs, length }: Columns): boolean {
   let until = -1;
-  let [lastInvokedNs, lastCompletedNs] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
-  let [invocationsAscend, completionsAscend] = [true, true];
+  let lastInvokedNs = Number.NEGATIVE_INFINITY;
+  let lastCompletedNs = Number.NEGATIVE_INFINITY;
+  let invocationsAscend = true;
+  let completionsAscend = true;
   for (let op = 0; op < length; op++) {
     if (invokedAt[op]! < until) return false;
     invocationsAscend &&= invokedNs[op]! >= lastInvokedNs;

@@ -20,7 +20,8 @@ export function clampTimes(history: Columns): boolean {
   const late = backwardSteps(history, moments, others);
   if (late === undefined) return false;
   for (let next = 0; next < late.length; next += 2) {
-    const [at, time] = [late[next]!, late[next + 1]!];
+    const at = late[next]!;
+    const time = late[next + 1]!;
     const moment = moments[at]!;
     if (moment < 0) completedNs[~moment] = time;
     else if (moment !== NO_OPERATION) invokedNs[moment] = time;

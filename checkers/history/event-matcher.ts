@@ -100,7 +100,8 @@ export class EventMatcher {
   }
 
   private isKafka(op: number): boolean {
-    const [name, input] = [this.nameOf(op), this.builder.inputOf(op)];
+    const name = this.nameOf(op);
+    const input = this.builder.inputOf(op);
     if (name !== 'txn') return name === 'send' || name === 'poll';
     return input !== ABSENT && isKafkaTransaction(this.builder.values.get(input));
   }

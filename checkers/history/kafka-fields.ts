@@ -2,7 +2,8 @@
 import type { HistoryEvent, Value } from './operation.ts';
 import { canonical, isList } from './tables/values.ts';
 
-const [seekField, rebalanceField] = ['seek-to-beginning?', 'rebalance-log'];
+const seekField = 'seek-to-beginning?';
+const rebalanceField = 'rebalance-log';
 
 /** `poll-ms` and `unseen` affect no rule. */
 const fields: ReadonlySet<string> = new Set([seekField, rebalanceField, 'poll-ms', 'unseen']);

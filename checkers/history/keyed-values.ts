@@ -58,7 +58,8 @@ function evidenceOf(history: History): 'keyed' | 'mostly' | 'plain' | 'either' {
   let hasKeyedRead = false;
   let mayBeKeyed = false;
   for (let op = 0; op < history.length; op++) {
-    const [inputId, outputId] = [input[op]!, output[op]!];
+    const inputId = input[op]!;
+    const outputId = output[op]!;
     const hasNoInput = inputId === ABSENT || inputId === nullId;
     if (hasNoInput && outputId === ABSENT) continue;
     const value = hasNoInput ? outputId : inputId;
@@ -91,7 +92,8 @@ class PairSplitter {
   split(op: number): boolean {
     const { key, input, output, values } = this.history;
     if (key[op] !== ABSENT) return true;
-    const [inputId, outputId] = [input[op]!, output[op]!];
+    const inputId = input[op]!;
+    const outputId = output[op]!;
     const inputKey = this.part(inputId, 0);
     const outputKey = this.part(outputId, 0);
     const named = inputKey === ABSENT ? outputKey : inputKey;

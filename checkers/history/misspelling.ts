@@ -10,7 +10,8 @@ export function misspelledName(name: string, known: Iterable<string>): string | 
 function isOneEditApart(a: string, b: string): boolean {
   let same = 0;
   while (same < a.length && a[same] === b[same]) same++;
-  const [x, y] = [a.slice(same), b.slice(same)];
+  const x = a.slice(same);
+  const y = b.slice(same);
   const isTransposed = x[0] === y[1] && x[1] === y[0] && x.slice(2) === y.slice(2);
   return isTransposed || x.slice(1) === y.slice(1) || x.slice(1) === y || x === y.slice(1);
 }

@@ -90,7 +90,8 @@ function keyOfOtherType(history: History): Finding {
     byText.set(text, own);
   }
   const queries = namesThat(history, isQuery);
-  const [updated, read] = [new Set<string>(), new Set<string>()];
+  const updated = new Set<string>();
+  const read = new Set<string>();
   for (const [op, id] of key.entries())
     if (id !== ABSENT) (queries[f[op]!] === 1 ? read : updated).add(typeOf(all[id]!));
   if (updated.size === 0 || read.size === 0) return undefined;
@@ -121,7 +122,8 @@ function changedArgument(history: History): Finding {
   const writes = namesThat(history, (name) => name === 'write' || name === 'put');
   for (let op = 0; op < f.length; op++) {
     if (input[op] === output[op] || writes[f[op]!] === 0 || input[op] === ABSENT || output[op] === ABSENT) continue;
-    const [argument, response] = [values.get(input[op]!), values.get(output[op]!)];
+    const argument = values.get(input[op]!);
+    const response = values.get(output[op]!);
     if (typeOf(response) === 'object' || typeOf(response) === typeOf(argument)) continue;
     if (saysApplied(response) !== undefined || isPlaceholder(String(response))) continue;
     const what = `is invoked with ${previewJson(argument)}, but completes with ${previewJson(response)}`;

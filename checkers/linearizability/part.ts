@@ -82,8 +82,10 @@ function assign(
   const { length, outcome, f, key: keyOf, invokedAt, completedAt } = history;
   const maxParts = partition === 'key' ? history.keys.size + 1 : 1;
   const keys: number[] = [];
-  const [opCounts, eventCounts] = [new Int32Array(maxParts), new Int32Array(maxParts)];
-  const [partOf, local] = [new Int32Array(length), new Int32Array(length)];
+  const opCounts = new Int32Array(maxParts);
+  const eventCounts = new Int32Array(maxParts);
+  const partOf = new Int32Array(length);
+  const local = new Int32Array(length);
   const order = new Int32Array(history.eventCount).fill(NO_EVENT);
   const assignment = { keys, opCounts, eventCounts, partOf, local, order };
   const partOfKey = new Int32Array(maxParts).fill(NO_PART);

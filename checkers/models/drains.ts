@@ -30,7 +30,8 @@ export function drainsAsDequeues(history: History, initially = 0): History {
   const { givenUp } = history;
   /** Maps each original operation to its replacements. */
   const replacements = new Map<number, { readonly op: number; readonly took: Value | undefined }[]>();
-  let [at, abandonedIndex] = [0, 0];
+  let at = 0;
+  let abandonedIndex = 0;
   for (const event of events(history)) {
     const moment = moments[at]!;
     const isAbandoned = moment === NO_OPERATION && givenUp.at[abandonedIndex] === at;

@@ -127,7 +127,8 @@ export function anomalyOf(outcome: Outcome, mismatch: Mismatch, conduct: Conduct
       ? 'duplicate effect'
       : 'partial write';
   const isRow = ({ owner }: Item): boolean => typeof owner === 'string';
-  const [found, expected] = [difference.found.filter(isRow), difference.expected.filter(isRow)];
+  const found = difference.found.filter(isRow);
+  const expected = difference.expected.filter(isRow);
   const rows = [...found, ...expected];
   const hasExtraWinner = responses.some((one, at) => one?.kind === 'ok' && one.status !== serial.responses[at]?.status);
   const updates = ({ changes }: Outcome): number => changes.filter(({ before }) => before !== undefined).length;

@@ -184,7 +184,8 @@ function inMatchingOrder(facts: readonly Fact[], others: readonly Fact[]): Fact[
 
 /** Adds to each fact's colour where else its variables occur. Returns the number of colours. */
 function refine(sides: Sides): number {
-  const [names, colours] = [new Map<string, number>(), new Map<string, number>()];
+  const names = new Map<string, number>();
+  const colours = new Map<string, number>();
   const intern = (known: Map<string, number>, text: string): number =>
     known.get(text) ?? known.set(text, known.size).size - 1;
   for (const facts of sides) {

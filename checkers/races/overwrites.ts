@@ -65,7 +65,9 @@ function overwriteOf(
   const writtenAt = writes.findLast((at) => turns[at]!.kind === 'acknowledged');
   if (late?.kind !== 'late' || writtenAt === undefined) return undefined;
   const causedAt = turns.findIndex(({ request }) => request === late.request);
-  const [replaced, acknowledged, final] = [values[writtenAt], values[writtenAt + 1], values.at(-1)];
+  const replaced = values[writtenAt];
+  const acknowledged = values[writtenAt + 1];
+  const final = values.at(-1);
   if (causedAt >= writtenAt || isSame(acknowledged, final)) return undefined;
   const inPayload = leavesOf({ subject: '', owner: '', value: { payload: late.payload ?? {} } });
   const isFromCause =

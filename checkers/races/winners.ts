@@ -106,11 +106,9 @@ function isDeniedIn(serial: SerialOutcome, outcome: Outcome, request: number, ba
         value,
       ]),
     );
-  const [expected, found, ofWinner] = [
-    valuesOf(serial, request),
-    valuesOf(outcome, request),
-    valuesOf(serial, serial.order[0]!),
-  ];
+  const expected = valuesOf(serial, request);
+  const found = valuesOf(outcome, request);
+  const ofWinner = valuesOf(serial, serial.order[0]!);
   return baseline.compareResponses(outcome, serial, [request])!.fields.some((field) => {
     const denial = expected.get(field);
     const isShared = found.get(field) === ofWinner.get(field) || baseline.generated.renamed.has(field);

@@ -35,7 +35,10 @@ export class KeySearches {
    * dropped.
    */
   run(budget: number, memoryBytes: number): ProgramSearch | undefined {
-    if (this.round.length === 0) [this.round, this.nextRound] = [this.nextRound.reverse(), []];
+    if (this.round.length === 0) {
+      this.round = this.nextRound.reverse();
+      this.nextRound = [];
+    }
     const next = this.round.pop();
     if (next === undefined) return undefined;
     if ('search' in next) this.bytes -= next.search.bytes;

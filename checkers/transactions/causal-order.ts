@@ -67,7 +67,8 @@ export function shortestPath(graph: Graph, from: number, to: number, mask: numbe
   for (const node of reachedBy.keys()) {
     if (reachedBy.has(to)) break;
     for (let edge = graph.firstEdge(node); edge < graph.firstEdge(node + 1); edge++) {
-      const [target, kind] = [graph.target(edge), graph.kind(edge)];
+      const target = graph.target(edge);
+      const kind = graph.kind(edge);
       if ((kind & mask) !== 0 && !reachedBy.has(target)) reachedBy.set(target, { from: node, to: target, kind });
     }
   }

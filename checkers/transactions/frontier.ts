@@ -35,7 +35,8 @@ export class Frontier {
   /** Raises this frontier to the element-wise maximum of both. */
   join(other: Frontier): void {
     for (let at = 0; at < other.chunks.length; at++) {
-      const [mine, theirs] = [this.chunks[at], other.chunks[at]!];
+      const mine = this.chunks[at];
+      const theirs = other.chunks[at]!;
       if (mine === theirs) continue;
       const joined = mine === undefined ? theirs : maxChunk(mine, theirs);
       if (joined === mine) continue;
@@ -64,7 +65,8 @@ export class Frontier {
 
 /** The element-wise maximum. Returns one of the arguments if possible, so that it stays shared. */
 function maxChunk(one: Chunk, other: Chunk): Chunk {
-  let [isOne, isOther] = [true, true];
+  let isOne = true;
+  let isOther = true;
   for (let at = 0; at < chunkSize; at++) {
     if (one[at]! < other[at]!) isOne = false;
     else if (one[at]! > other[at]!) isOther = false;

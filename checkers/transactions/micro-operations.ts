@@ -201,7 +201,9 @@ export class MicroOperations {
     const { lists } = history.values;
     const group = history.key[op] === ABSENT ? EMPTY : this.names.extend(EMPTY, history.key[op]!);
     const request = hasResponse ? this.listIn(history.input[op]!) : ABSENT;
-    let [list, requested, isRepeated] = [steps, request, true];
+    let list = steps;
+    let requested = request;
+    let isRepeated = true;
     for (let row = first[op + 1]! - 1; row >= first[op]!; row--) {
       const step = lists.last(list);
       const isUnderstood = known.isValid(step);

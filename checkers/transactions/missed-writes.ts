@@ -58,7 +58,8 @@ export function findMissedWrite(
   const graph = untimedGraph(edges, known.size, known.timed);
   const { of } = components(graph, KNOWN | FORCED);
   for (const pair of forcedBy.keys()) {
-    const [from, to] = [Math.floor(pair / known.size), pair % known.size];
+    const from = Math.floor(pair / known.size);
+    const to = pair % known.size;
     if (of[from] !== of[to]) continue;
     const cycle = [{ from, to, kind: FORCED }, ...shortestPath(graph, to, from, KNOWN | FORCED)];
     report((name) => {

@@ -13,7 +13,8 @@ export type MayHaveChanged = (key: number, from: number, to: number) => boolean;
 /** An unknown write that names no key inside a transaction affects its event key, or every key if it has none. */
 export function unknownChanges(micro: MicroOperations): MayHaveChanged {
   const { history } = micro;
-  const [byOwnKey, byEventKey] = [new Map<number, Interval[]>(), new Map<number, Interval[]>()];
+  const byOwnKey = new Map<number, Interval[]>();
+  const byEventKey = new Map<number, Interval[]>();
   for (const { op, key } of micro.unknownWrites) {
     const [table, entry] = key === ABSENT ? [byEventKey, history.key[op]!] : [byOwnKey, key];
     const intervals = table.get(entry) ?? [];
@@ -55,7 +56,8 @@ export function omitReadsAfterUnknownWrites(micro: MicroOperations, findings: An
   const mayHaveChanged = unknownChanges(micro);
   for (let row = 0; row < micro.op.length; row++) {
     if (micro.isWrite(row) || micro.value[row] === ABSENT) continue;
-    const [op, key] = [micro.op[row]!, micro.key[row]!];
+    const op = micro.op[row]!;
+    const key = micro.key[row]!;
     const at = history.completedAt[op]!;
     if (!mayHaveChanged(key, -1, at)) continue;
     const write = mayHaveChanged(key, history.invokedAt[op]!, at) ? ABSENT : missedOwnWrite(micro, row);

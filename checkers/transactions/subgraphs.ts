@@ -57,7 +57,8 @@ export function withoutAdjacentAntiDependencies(graph: Graph): Graph {
   const edges = new EdgeList(2 * graph.edgeCount);
   for (let node = 0; node < size; node++) {
     for (let edge = graph.firstEdge(node); edge < graph.firstEdge(node + 1); edge++) {
-      const [target, kind] = [graph.target(edge), graph.kind(edge)];
+      const target = graph.target(edge);
+      const kind = graph.kind(edge);
       edges.add(node, (kind & ANY_RW) !== 0 ? size + target : target, kind);
       if ((kind & ANY_RW) === 0) edges.add(size + node, graph.isJunction(node) ? size + target : target, kind);
     }
@@ -71,7 +72,8 @@ export function withOneAntiDependency(graph: Graph): Graph {
   const edges = new EdgeList(2 * graph.edgeCount);
   for (let node = 0; node < size; node++) {
     for (let edge = graph.firstEdge(node); edge < graph.firstEdge(node + 1); edge++) {
-      const [target, kind] = [graph.target(edge), graph.kind(edge)];
+      const target = graph.target(edge);
+      const kind = graph.kind(edge);
       const isAnti = (kind & ANY_RW) !== 0;
       edges.add(node, isAnti ? size + target : target, kind);
       if (!isAnti) edges.add(size + node, size + target, kind);

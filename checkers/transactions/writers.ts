@@ -48,7 +48,8 @@ export class Writers {
     if (value === ABSENT) return;
     const other = this.of(value, micro.key[row]!);
     if (other !== ABSENT && other !== row) {
-      const [isFailed, wasFailed] = [this.hasFailed(row), this.hasFailed(other)];
+      const isFailed = this.hasFailed(row);
+      const wasFailed = this.hasFailed(other);
       if (isFailed && !wasFailed && !this.failedAttempt.has(other)) this.failedAttempt.set(other, row);
       if (isFailed) return;
       if (!wasFailed) throw writtenTwice(micro, other, row);

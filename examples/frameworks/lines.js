@@ -34,7 +34,8 @@ export class Client {
 
   send(request) {
     this.#socket ??= this.#connect();
-    const [id, socket] = [this.#nextId++, this.#socket];
+    const id = this.#nextId++;
+    const socket = this.#socket;
     const timer = setTimeout(() => socket.destroy(), 1000);
     socket.write(`${JSON.stringify({ id, request })}\n`);
     return new Promise((resolve, reject) => this.#pending.set(id, { resolve, reject })).finally(() => {

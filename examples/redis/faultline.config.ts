@@ -36,7 +36,8 @@ const redis = defineSystem({
       await (await connect(primary)).set(key, JSON.stringify(value));
     },
     async cas(_, { key, from, to }, { connect }) {
-      const [before, after] = [JSON.stringify(from), JSON.stringify(to)];
+      const before = JSON.stringify(from);
+      const after = JSON.stringify(to);
       return (await (await connect(primary)).eval(swap, { keys: [key], arguments: [before, after] })) === 1;
     },
   },

@@ -29,7 +29,8 @@ const shop = defineSystem({
       await client.incrBy(String(key), Number(value));
     },
     async reserve(client, { key, value }, { options }) {
-      const [article, units] = [String(key), Number(value)];
+      const article = String(key);
+      const units = Number(value);
       if (options.reserve === 'at-once')
         return (await client.eval(takeIfThere, { keys: [article], arguments: [String(units)] })) === 1;
       if (Number(await client.get(article)) < units) return false;
@@ -51,7 +52,8 @@ const reservations = defineWorkload({
       start: (number) =>
         generators.each((_, { random }) => {
           const key = `article-${series}${number}`;
-          const [dice, value] = [random(), 1 + Math.floor(random() * 3)];
+          const dice = random();
+          const value = 1 + Math.floor(random() * 3);
           if (dice < 0.2) return { f: 'count', key };
           return { f: dice < 0.5 ? 'restock' : 'reserve', key, value };
         }),

@@ -11,7 +11,8 @@ const maxShards = 10_000;
 /** @throws UsageError */
 export function parseShard(given: string): Shard {
   const match = /^(\d+)\/(\d+)$/.exec(given.trim());
-  const [index, of] = [Number(match?.[1]), Number(match?.[2])];
+  const index = Number(match?.[1]);
+  const of = Number(match?.[2]);
   if (index >= 1 && index <= of && of <= maxShards) return { index, of };
   throw new UsageError(`--shard: expected INDEX/COUNT with INDEX from 1 to COUNT, such as 2/5, got '${given}'`);
 }

@@ -55,7 +55,8 @@ export class CiReporter {
         logToStderr(`faultline: the results could not be written: ${(error as Error).message}`);
       }
     };
-    const [junit, summary] = [this.#junit, this.#summary];
+    const junit = this.#junit;
+    const summary = this.#summary;
     if (junit !== undefined) await attempt(() => write(junit, junitOf(results)));
     if (summary !== undefined) await attempt(() => addSummary(summary, results, noun), this.#isAsked);
     await this.#commands?.annotate(results);

@@ -106,10 +106,8 @@ async function heal(record: JournalRecord, journal: FaultJournal): Promise<strin
 async function healExternal(record: JournalRecord, journal: FaultJournal): Promise<string[]> {
   const { nodes, options } = record;
   const system = systemBehind({ name: record.system, options });
-  const [recorded, current] = [
-    record.addresses!.join(', '),
-    system.external && addressesOf(system.external).join(', '),
-  ];
+  const recorded = record.addresses!.join(', ');
+  const current = system.external && addressesOf(system.external).join(', ');
   if (recorded !== current)
     throw new Error(
       `the run used the nodes ${recorded}, but the definition of ${record.system} now lists ${current ?? 'none'}`,

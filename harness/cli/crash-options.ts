@@ -55,7 +55,8 @@ export function searchSettingsOf(given: Args, seed: number): SearchSettings {
   const workload = text(args, 'workload') ?? defaultWorkload(text(args, 'system')!);
   const request = { ...runRequest({ ...args, workload }, seed, crashDefaults), nemesis: 'none', at: listPoints };
   const { system, nodes } = plan(request);
-  const [shard, occurrences] = [text(args, 'shard'), number(args, 'occurrences')];
+  const shard = text(args, 'shard');
+  const occurrences = number(args, 'occurrences');
   if (shard !== undefined && args.seed === undefined)
     throw new UsageError('--shard: all shards need the same --seed, by which merge recognizes them');
   return {

@@ -63,7 +63,8 @@ export async function selectedExecutor(
   watch: CodeWatch,
 ): Promise<Executor> {
   const store = resolve(text(args, 'store')!);
-  const [url, timeout] = [queueUrl(args), text(args, 'job-timeout')];
+  const url = queueUrl(args);
+  const timeout = text(args, 'job-timeout');
   if (url === undefined && timeout !== undefined) throw new UsageError('--job-timeout applies only with --queue');
   if (url === undefined) return watchingLocally(new LocalExecutor({ ...local, store }), watch, logToStderr);
   if (args.jobs !== undefined) warn('--jobs does not apply to the work on --queue: pass it to faultline worker');

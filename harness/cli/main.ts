@@ -50,7 +50,8 @@ async function execute({ usage, hasVerdict, ignoresConfig, load }: CommandEntry,
   if (ignoresConfig) warnIgnored(settled, ['config'], 'this command uses nothing from a config file');
   const config = text(settled, 'config');
   const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
-  const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
+  const system = text(settled, 'system');
+  const environment = text(settled, 'environment');
   using _ = adviseFor({ command: usage.split(' ')[0]!, config, system, workload: text(settled, 'workload') });
   const hasSystem = usesConfig || system !== undefined || existsSync(defaultSystemFile);
   if ((environment === undefined ? simulates : isSimulated(environment)) && hasSystem)

@@ -103,7 +103,8 @@ function selectBugs(all: readonly PlantedBug[], names: readonly string[]): reado
 
 /** @throws UsageError */
 function limits(args: Args): { maxSeeds: number; enough: number } {
-  const [maxSeeds, enough] = [number(args, 'seeds')!, number(args, 'catches')!];
+  const maxSeeds = number(args, 'seeds')!;
+  const enough = number(args, 'catches')!;
   if (![maxSeeds, enough].every((value) => Number.isInteger(value) && value >= 1))
     throw new UsageError(`--seeds and --catches: expected integers of at least 1, got ${maxSeeds} and ${enough}`);
   return { maxSeeds, enough };

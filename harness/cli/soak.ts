@@ -98,7 +98,9 @@ async function openSoak(
   { title, question }: SoakSettings,
   store: string,
 ): Promise<[SoakRecord, Checkpoint]> {
-  const [seeds, system, startedAt] = [text(args, 'seeds'), text(args, 'system')!, now()];
+  const seeds = text(args, 'seeds');
+  const system = text(args, 'system')!;
+  const startedAt = now();
   if (seeds !== undefined && !/^\d+$/.test(seeds))
     throw new UsageError(`--seeds: with --for, expected only the first seed, such as 1, got '${seeds}'`);
   if (text(args, 'shard') !== undefined)

@@ -17,7 +17,8 @@ export function textOf(bytes: Buffer): string {
   return bytes.toString();
 }
 
-const [lineFeed, carriageReturn] = [10, 13];
+const lineFeed = 10;
+const carriageReturn = 13;
 
 /** Yields only terminated lines. With `endsAtReturn`, a carriage return terminates a line too. */
 async function* lines(chunks: AsyncIterable<Buffer>, endsAtReturn: boolean): AsyncGenerator<Buffer> {
@@ -32,7 +33,9 @@ async function* lines(chunks: AsyncIterable<Buffer>, endsAtReturn: boolean): Asy
         checkSize(bytes + at - start);
         yield Buffer.concat([...parts, chunk.subarray(start, at)]);
       }
-      [parts, bytes, start] = [[], 0, at + 1];
+      parts = [];
+      bytes = 0;
+      start = at + 1;
     }
     parts.push(chunk.subarray(start));
     bytes += chunk.length - start;
@@ -54,14 +57,19 @@ export async function* jsonLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<
  */
 export async function* serverSentEvents(chunks: AsyncIterable<Buffer>): AsyncGenerator<StreamMessage> {
   let data: string[] = [];
-  let [event, id, bytes, isFirst] = ['', '', 0, true];
+  let event = '';
+  let id = '';
+  let bytes = 0;
+  let isFirst = true;
   for await (const line of lines(chunks, true)) {
     const text = isFirst ? textOf(line).replace(/^\ufeff/, '') : textOf(line);
     isFirst = false;
     if (text === '') {
       if (data.length > 0)
         yield { body: jsonOrText(data.join('\n')), event: event || 'message', ...(id !== '' && { id }) };
-      [data, event, bytes] = [[], '', 0];
+      data = [];
+      event = '';
+      bytes = 0;
     }
     const [, field, value = ''] = /^([^:]*)(?:: ?(.*))?$/s.exec(text)!;
     if (field === 'event') event = value;

@@ -42,7 +42,8 @@ export function severityOf(line: string): Severity {
 /** Shortens a JSON line to its message and error. Without an error, the reason may be in any field, so all are kept. */
 export function messageOfLine(line: string): string {
   if (!isJson(line)) return line;
-  const [message, error] = [fieldOf(line, jsonMessage), fieldOf(line, jsonError)];
+  const message = fieldOf(line, jsonMessage);
+  const error = fieldOf(line, jsonError);
   if (message !== undefined && error !== undefined) return `${message}: ${error}`;
   return line.replaceAll(/,"(stack|stacktrace|stack_trace)": ?"(?:[^"\\]|\\.)*"/g, '');
 }

@@ -11,7 +11,8 @@ export const isOnConnections = (action: Action | undefined): action is Connectio
 export function describeConnections(actions: readonly Action[]): string {
   const links = actions.filter(isOnConnections).flatMap((action) => action.links);
   const endsAt = (end: 0 | 1): string => formatList([...new Set(links.map((link) => link[end]))].sort());
-  const [from, to] = [endsAt(0), endsAt(1)];
+  const from = endsAt(0);
+  const to = endsAt(1);
   return from === to ? `the connections between ${from}` : `the connections from ${from} to ${to}`;
 }
 

@@ -71,7 +71,8 @@ type Cut = ActionOf<'cut'>;
 export function intervalsOfCuts(cuts: readonly Cut[]): FaultInterval[] {
   const periods = periodsOf(cuts);
   const isStep = (at: number, towards: number): boolean => {
-    const [step, other] = [periods[at], periods[towards]];
+    const step = periods[at];
+    const other = periods[towards];
     if (step === undefined || other === undefined || step.untilMs - step.atMs > simultaneousMs) return false;
     const isAdjacent = step.untilMs === other.atMs || step.atMs === other.untilMs;
     const links = new Set(other.links.map(linkName));
@@ -79,7 +80,8 @@ export function intervalsOfCuts(cuts: readonly Cut[]): FaultInterval[] {
   };
   return periods.flatMap((period, at) => {
     if (isStep(at, at - 1) || isStep(at, at + 1)) return [];
-    let [first, last] = [at, at];
+    let first = at;
+    let last = at;
     while (isStep(first - 1, first) && !isStep(first - 1, first - 2)) first--;
     while (isStep(last + 1, last)) last++;
     const { atMs: fromMs, untilMs: toMs } = period;

@@ -45,7 +45,8 @@ export class LostReplies {
     const all = this.#all;
     const { invokedNs, completedNs } = this.#history;
     const node = this.#history.node(op);
-    const [fromNs, toNs] = [invokedNs[op]!, this.#givenUpNs.get(op) ?? completedNs[op]!];
+    const fromNs = invokedNs[op]!;
+    const toNs = this.#givenUpNs.get(op) ?? completedNs[op]!;
     const slack = this.#givenUpNs.has(op) ? slackNs : 0;
     const lines = new Map<string, StoryLine>();
     const first = firstWhere(all.length, (at) => all[at]!.atNs >= fromNs - slack);

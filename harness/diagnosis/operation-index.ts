@@ -10,7 +10,8 @@ export function opAt(history: History, index: number): number {
 
 /** Binary search for the first position at which a monotonic predicate is true; `length` if there is none. */
 export function firstWhere(length: number, isTrue: (at: number) => boolean): number {
-  let [from, to] = [0, length];
+  let from = 0;
+  let to = length;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if (isTrue(middle)) to = middle;

@@ -118,7 +118,8 @@ function describePattern(
 /** Describes the times and nodes of the affected operations when there is no pattern. */
 function describeTimeAndPlace({ failure, episodes, nodes, notes = [], faultsUnknown }: SentenceInput): string {
   const { affected } = failure;
-  const [first, last] = [affected[0]!, affected.at(-1)!];
+  const first = affected[0]!;
+  const last = affected.at(-1)!;
   const when =
     formatTime(first.atNs) === formatTime(last.atNs)
       ? `at ${formatTime(first.atNs)}`

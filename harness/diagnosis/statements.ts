@@ -51,7 +51,8 @@ export function describeStatements(
   );
   const beforeLoad = new Set(all.filter(({ atNs }) => atNs < history.invokedNs[0]!).map(({ text }) => text));
   const found = [...transactions.values()].flatMap((statements) => {
-    const [firstNs, lastNs] = [statements[0]!.atNs, statements.at(-1)!.atNs];
+    const firstNs = statements[0]!.atNs;
+    const lastNs = statements.at(-1)!.atNs;
     if (firstNs < fromNs || firstNs > toNs) return [];
     const words = wordsIn(statements.map(({ text, parameters, result }) => [literalsIn(text), parameters, result]));
     // A transaction may outlast a request whose client gave up.

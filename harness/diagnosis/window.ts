@@ -11,7 +11,8 @@ const bars = 60;
 /** A time window that contains the first moment, and as many of the others as fit. */
 export function windowOf(moments: readonly number[], endNs: number): Window {
   const [first = 0, ...others] = moments;
-  let [fromNs, toNs] = [first, first];
+  let fromNs = first;
+  let toNs = first;
   for (const atNs of others.sort((a, b) => Math.abs(a - first) - Math.abs(b - first))) {
     const wider = { fromNs: Math.min(fromNs, atNs), toNs: Math.max(toNs, atNs) };
     if (wider.toNs - wider.fromNs <= maxWidthNs) ({ fromNs, toNs } = wider);

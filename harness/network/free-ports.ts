@@ -18,7 +18,8 @@ export async function assertPortsAvailable({ basePort, nodes }: ClusterPlan): Pr
 }
 
 /** Below Linux's ephemeral range (32768), so that a port is not reassigned while its node is down. */
-const [lowest, highest] = [20_000, 32_000];
+const lowest = 20_000;
+const highest = 32_000;
 
 /**
  * Finds unused ports for systems that need fixed ones. On Linux they stay reserved against other runs until this

@@ -52,7 +52,9 @@ export class LocalClients {
 
   client(worker: number): Performer {
     const { plan, time, headers, addressBook } = this.#context;
-    const [{ system }, nodes, { addressOf }] = [plan, this.#nodes, this.proxies];
+    const { system } = plan;
+    const nodes = this.#nodes;
+    const { addressOf } = this.proxies;
     const process = this.processes[worker % Math.max(1, this.processes.length)];
     if (process !== undefined)
       return new ProcessPerformer(process, nodes, addressOf, addressBook, system.savedSecrets?.saved);

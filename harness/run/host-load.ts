@@ -60,7 +60,11 @@ export class HostLoadMonitor {
     const time = this.#time;
     const before = this.#usage();
     const startMs = time.nowNs() / nsPerMs;
-    let [lastMs, samples, sumMs, maxDelayMs, stalledMs] = [startMs, 0, 0, 0, 0];
+    let lastMs = startMs;
+    let samples = 0;
+    let sumMs = 0;
+    let maxDelayMs = 0;
+    let stalledMs = 0;
     const sample = (): void => {
       const nowMs = time.nowNs() / nsPerMs;
       const delayMs = Math.max(0, nowMs - lastMs - sampleMs);

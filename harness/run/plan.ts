@@ -72,7 +72,8 @@ export function plan(request: RunRequest): RunPlan {
   const environment = environmentNamed(request.environment);
   checkEnvironment(environment, system);
   const bugs = [...new Set(request.bugs)];
-  const [options, newOptions] = [optionsOf(system, forSystem, bugs, 0), optionsOf(system, forSystem, bugs, -1)];
+  const options = optionsOf(system, forSystem, bugs, 0);
+  const newOptions = optionsOf(system, forSystem, bugs, -1);
   const prefix = environment.nodes === 'existing' ? freshScope() : '';
   const withServices = serviceProvider(environment);
   const defined = withServices(system.configured?.(options, prefix, bugs) ?? system);
@@ -139,7 +140,8 @@ export function withGuaranteesOf(system: System, options: RunPlan['options'], wo
 export function clusterOf(
   request: Pick<RunRequest, 'system' | 'environment' | 'options'>,
 ): Pick<RunPlan, 'system' | 'compose' | 'nodes' | 'options'> {
-  const [named, environment] = [systemNamed(request.system), environmentNamed(request.environment)];
+  const named = systemNamed(request.system);
+  const environment = environmentNamed(request.environment);
   checkEnvironment(environment, named);
   const changing = changingOption(named, request);
   if (changing !== undefined) throw new UsageError(`--option ${changing.join('=')}: expected one value`);

@@ -48,7 +48,9 @@ export class LiveHistory {
 
   /** The active faults, both on nodes and on other targets such as clients. */
   #faults(): LiveRun['faults'] {
-    const [notes, nodes, endNs] = [this.#notes, this.#nodes, this.#atNs];
+    const notes = this.#notes;
+    const nodes = this.#nodes;
+    const endNs = this.#atNs;
     const facts = { notes, nodes, endNs, beganNs: this.#loadNs ?? 0, concurrency: undefined, schedule: undefined };
     const spans = nodeSpans(facts).filter(({ toNs }) => toNs === endNs);
     const reported = new Set(spans.map(({ fault }) => fault));

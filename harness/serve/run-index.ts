@@ -140,6 +140,7 @@ function directoriesIn(path: string): string[] {
 
 /** Run directories are named by their start time. */
 function byTime(a: string, b: string): number {
-  const [one, other] = [a.slice(a.indexOf('/')), b.slice(b.indexOf('/'))];
+  const one = a.slice(a.indexOf('/'));
+  const other = b.slice(b.indexOf('/'));
   return one < other ? -1 : one > other ? 1 : 0;
 }

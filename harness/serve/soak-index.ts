@@ -24,7 +24,8 @@ export class SoakIndex {
 
   async refresh(): Promise<void> {
     const entries = (await soakIds(this.#store)).slice(0, maxSoaks).map(async (id) => {
-      const [known, changedMs] = [this.#known.get(id), lastChangeMs(soakPath(this.#store, id))];
+      const known = this.#known.get(id);
+      const changedMs = lastChangeMs(soakPath(this.#store, id));
       const record = known?.changedMs === changedMs ? known.record : await readSoakRecord(this.#store, id);
       return [id, { changedMs, record }] as const;
     });

@@ -35,8 +35,12 @@ export const integer = (random: Random, from: number, to: number): number => fro
 export function exponential(random: Random): number {
   for (let whole = 0; ; whole++) {
     const first = random();
-    let [last, descents] = [first, 0];
-    for (let next = random(); next < last; next = random()) [last, descents] = [next, descents + 1];
+    let last = first;
+    let descents = 0;
+    for (let next = random(); next < last; next = random()) {
+      last = next;
+      descents = descents + 1;
+    }
     if (descents % 2 === 0) return whole + first;
   }
 }

@@ -15,7 +15,8 @@ export const feedExperiments: readonly Experiment[] = [
     shows: 'a watcher gets the changes of its prefix, with the positions of their writes',
     async perform(trial) {
       const prefix = `${trial.key('feed')}/`;
-      const [a, b] = [`${prefix}a`, `${prefix}b`];
+      const a = `${prefix}a`;
+      const b = `${prefix}b`;
       const offers = (name: string): boolean => Object.hasOwn(trial.system.operations, name);
       const write = async (...step: Step): Promise<{ readonly position?: number }> => {
         const isDone = ({ result }: Expected): boolean => result !== false;

@@ -37,7 +37,8 @@ export interface FollowerEvidence {
  */
 export async function observeFollowers(trial: Trial, cluster: Cluster): Promise<FollowerEvidence | undefined> {
   if (trial.nodes.length < 2) return undefined;
-  const [changes, reads] = [changesOf(trial.system), readsOf(trial.system)];
+  const changes = changesOf(trial.system);
+  const reads = readsOf(trial.system);
   let previous: FollowerEvidence | undefined;
   for (let round = 0; round < maxRounds; round++) {
     const samples = round === 0 ? [...changes.slice(0, 1), ...reads.slice(0, 1)] : [...changes, ...reads];

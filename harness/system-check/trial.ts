@@ -114,7 +114,8 @@ export class Trial {
    */
   key(name: string): string {
     if (!this.#keys.has(name)) {
-      const [prefix, number] = [`k${this.#series}x`, String(this.#keys.size)];
+      const prefix = `k${this.#series}x`;
+      const number = String(this.#keys.size);
       const zeros = (4 - ((prefix.length + number.length - 1) % 4)) % 4;
       this.#keys.set(name, `${prefix}${'0'.repeat(zeros)}${number}`);
     }
@@ -237,7 +238,9 @@ export class Trial {
 
   /** Uses the system definition under check, which may differ from the one that started the cluster. */
   #client(transport: Transport): DirectPerformer {
-    const [system, nodes, time] = [this.#system, this.nodes, this.#time];
+    const system = this.#system;
+    const nodes = this.nodes;
+    const time = this.#time;
     const pause = (ms: number): Promise<void> => sleep(time, ms);
     return new DirectPerformer({ system, nodes, transport, time, pause, limit: new TimeLimit(time) });
   }

@@ -30,7 +30,8 @@ export function levelNamed(name: string, what = 'isolation level'): Isolation {
 /** The workload with its transactions checked at another level. @throws UsageError if it checks no level */
 export function atIsolation(workload: Workload, name: string | undefined): Workload {
   if (name === undefined) return workload;
-  const [level, own] = [levelNamed(name), isolationOf(workload)];
+  const level = levelNamed(name);
+  const own = isolationOf(workload);
   if (own === undefined)
     throw new UsageError(
       `--isolation: expected a workload that checks an isolation level (append, wr, write-skew, long-fork, multi-register), found '${workload.name}'`,

@@ -86,7 +86,8 @@ function finalStatuses(keys: readonly Value[], isOver: IsOver): Generator {
   const round = (inner: Generator, pending: Pending, firstNs?: number, startNs?: number): Generator => ({
     next(context) {
       const { nowNs } = context;
-      const [first, start] = [firstNs ?? nowNs, startNs ?? nowNs];
+      const first = firstNs ?? nowNs;
+      const start = startNs ?? nowNs;
       if (nowNs < start) return { kind: 'wait', untilNs: start, rest: this };
       const next = inner.next(context);
       if (next.kind !== 'done') return { ...next, rest: round(next.rest, pending, first, start) };

@@ -50,7 +50,8 @@ const streaming = (positions: ReadonlyMap<Value, number>, element: number): Gene
     };
   },
   update(completed) {
-    const [key, end] = [completed.operation.key!, endOf(completed)];
+    const key = completed.operation.key!;
+    const end = endOf(completed);
     return end > positions.get(key)! ? streaming(new Map(positions).set(key, end), element) : this;
   },
 });

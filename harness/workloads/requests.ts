@@ -60,7 +60,8 @@ function load(state: LoadState): Generator {
       const [first, ...later] = due;
       if (first !== undefined) return { ...step, operation: first, rest: load({ ...state, due: later }) };
       const possible = requests.filter(({ needs }) => needs.every((name) => succeeded.includes(name)));
-      const [f, seed] = [choose(random, possible), newSeed(random)];
+      const f = choose(random, possible);
+      const seed = newSeed(random);
       if (free.length < 2 || random() >= pairChance) return { ...step, operation: { f, value: { seed } }, rest: this };
       const second = {
         f: random() < 0.5 ? f : choose(random, possible),

@@ -114,7 +114,8 @@ function supportedKinds({ processes, diskDamage, space, diskErrors }: Cluster): 
 
 const injectors: Readonly<Record<DiskFaultKind, (stage: Stage, target: DiskTarget) => Promise<Evidence>>> = {
   async torn({ cluster }, { nodes, share }) {
-    const [processes, diskDamage] = [required(cluster.processes), required(cluster.diskDamage)];
+    const processes = required(cluster.processes);
+    const diskDamage = required(cluster.diskDamage);
     await Promise.all(nodes.map((node) => processes.kill(node)));
     await Promise.all(nodes.map((node) => diskDamage.tear(node, share)));
     const states = await processStates(processes, nodes);
@@ -124,7 +125,8 @@ const injectors: Readonly<Record<DiskFaultKind, (stage: Stage, target: DiskTarge
   },
 
   async full(stage, target) {
-    const [processes, space] = [required(stage.cluster.processes), required(stage.cluster.space)];
+    const processes = required(stage.cluster.processes);
+    const space = required(stage.cluster.space);
     const deadlineMs = stage.time.nowMs() + fullDiskTimeoutMs;
     const filled = await Promise.all(target.nodes.map((node) => queryNode(stage, node, () => space.fill(node))));
     // A node that another fault had already stopped did not stop for lack of space.
@@ -156,7 +158,8 @@ const injectors: Readonly<Record<DiskFaultKind, (stage: Stage, target: DiskTarge
   forge: (stage, target) => corruptData(stage, target, 'forge', 'forged data'),
 
   async flip({ cluster }, { nodes, share }) {
-    const [processes, diskDamage] = [required(cluster.processes), required(cluster.diskDamage)];
+    const processes = required(cluster.processes);
+    const diskDamage = required(cluster.diskDamage);
     await Promise.all(nodes.map((node) => processes.kill(node)));
     await Promise.all(nodes.map((node) => diskDamage.flip(node, share)));
     const refusals = await Promise.all(nodes.map((node) => processes.start(node).then(() => null, String)));
@@ -174,7 +177,8 @@ async function corruptData(
   how: 'rot' | 'forge',
   what: string,
 ): Promise<Evidence> {
-  const [processes, diskDamage] = [required(cluster.processes), required(cluster.diskDamage)];
+  const processes = required(cluster.processes);
+  const diskDamage = required(cluster.diskDamage);
   await Promise.all(nodes.map((node) => processes.kill(node)));
   const refusals = await Promise.all(nodes.map((node) => diskDamage[how]!(node, share).then(() => null, String)));
   const damaged = nodes.filter((_, at) => refusals[at] === null);

@@ -102,7 +102,8 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
 
   async heal({ cluster, time, signal }: Stage, { nodes, found }) {
     const [leader, ...loyal] = nodes;
-    const [links, processes] = [cluster.partitioning!, cluster.processes!];
+    const links = cluster.partitioning!;
+    const processes = cluster.processes!;
     const successor = await cluster.leader().catch(() => undefined);
     if (found.length > 0 && (await processes.state(leader)) === 'stopped') {
       // The successor, and any node that received a message from the old leader, would reveal the new term to it.

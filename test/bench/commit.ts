@@ -51,7 +51,8 @@ async function load(urls: readonly string[], connections: number, forSeconds: nu
     };
     const session = (await ask('session', {})).body.value;
     for (let seq = 1; performance.now() < endMs; seq++) {
-      const [from, to] = [(7919 * n) % accounts, (7919 * n + 1 + (n % 7)) % accounts];
+      const from = (7919 * n) % accounts;
+      const to = (7919 * n + 1 + (n % 7)) % accounts;
       n++;
       const ops = [
         ['add', `a${from}`, -1],

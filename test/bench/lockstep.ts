@@ -31,7 +31,8 @@ function scratchBytes(): number {
 const rows = [];
 let seed = 0;
 for (const last of process.argv.includes('small') ? [1, 10, 50] : [1, 100, 1000]) {
-  const [count, startMs] = [last - seed, performance.now()];
+  const count = last - seed;
+  const startMs = performance.now();
   while (seed < last) {
     const { infrastructureError } = await simulatedRun({
       ...defaults,

@@ -101,7 +101,8 @@ async function idleWorker(url: string): Promise<void> {
   for (let seed = 1; seed <= (isSmall ? 5 : 40); seed++) reports.push(await reportOf(requestOf(seed)));
   const report = reports.at(-1)!;
   const perform: Perform = async ({ request: { seed } }) => ({ kind: 'seed', result: { report: { ...report, seed } } });
-  const [connection, abort] = [await connect(url, console.error), new AbortController()];
+  const connection = await connect(url, console.error);
+  const abort = new AbortController();
   process.once('disconnect', () => abort.abort());
   process.send!({
     seedMs: 1000 * median(reports.map(({ wallSeconds }) => wallSeconds)),
@@ -126,7 +127,8 @@ async function measureOverhead(jobs: number): Promise<void> {
   const options = { url: server.url, submission: 'bench', store: '', jobTimeoutMs: undefined, signal };
   const executor = await openQueue({ ...options, notify: console.error });
   const before = { ms: performance.now(), cpu: process.cpuUsage(), server: await serverSeconds() };
-  let [sent, finished] = [0, 0];
+  let sent = 0;
+  let finished = 0;
   await new Promise<void>((resolve, reject) => {
     const advance = (): void => {
       if (finished === jobs) resolve();

@@ -159,7 +159,8 @@ export class CsvTable {
     const common = this.call();
     const { f } = common;
     const call = isQuery(f) && this.text('input') === '' ? common : { ...common, ...this.argument(f, true) };
-    const [from, to] = [this.time('start'), this.time('end')];
+    const from = this.time('start');
+    const to = this.time('end');
     if (from === undefined)
       throw new RecordError(`${this.heading('start').name} is empty`, 'every operation has a start time');
     if (to !== undefined && to < from) {

@@ -20,18 +20,40 @@ const RETURN = 13;
 const word = (text: string): number =>
   text.charCodeAt(0) | (text.charCodeAt(1) << 8) | (text.charCodeAt(2) << 16) | (text.charCodeAt(3) << 24);
 
-const [INDEX_0, INDEX_4, INDEX_5] = [word('{"in'), word('dex"'), word('ex":')];
-const [TIME_0, TIME_4] = [word(',"ti'), word('me":')];
-const [PROCESS_0, PROCESS_4, PROCESS_7] = [word(',"pr'), word('oces'), word('ss":')];
-const [TYPE_0, TYPE_4, TYPE_5] = [word(',"ty'), word('pe":'), word('e":"')];
-const [INVOKE_0, INVOKE_2, FAIL_0, INFO_0] = [word('invo'), word('voke'), word('fail'), word('info')];
-const [F_0, F_3] = [word('","f'), word('f":"')];
-const [KEY_0, KEY_3] = [word(',"ke'), word('ey":')];
-const [VALUE_0, VALUE_4, VALUE_5] = [word(',"va'), word('lue"'), word('ue":')];
-const [RESULT_0, RESULT_4, RESULT_6] = [word(',"re'), word('sult'), word('lt":')];
-const [NODE_0, NODE_4, NODE_5] = [word(',"no'), word('de":'), word('e":"')];
-const [ERROR_0, ERROR_4, ERROR_5] = [word(',"er'), word('ror"'), word('or":')];
-const [PHASE_0, PHASE_4, PHASE_6] = [word(',"ph'), word('ase"'), word('e":"')];
+const INDEX_0 = word('{"in');
+const INDEX_4 = word('dex"');
+const INDEX_5 = word('ex":');
+const TIME_0 = word(',"ti');
+const TIME_4 = word('me":');
+const PROCESS_0 = word(',"pr');
+const PROCESS_4 = word('oces');
+const PROCESS_7 = word('ss":');
+const TYPE_0 = word(',"ty');
+const TYPE_4 = word('pe":');
+const TYPE_5 = word('e":"');
+const INVOKE_0 = word('invo');
+const INVOKE_2 = word('voke');
+const FAIL_0 = word('fail');
+const INFO_0 = word('info');
+const F_0 = word('","f');
+const F_3 = word('f":"');
+const KEY_0 = word(',"ke');
+const KEY_3 = word('ey":');
+const VALUE_0 = word(',"va');
+const VALUE_4 = word('lue"');
+const VALUE_5 = word('ue":');
+const RESULT_0 = word(',"re');
+const RESULT_4 = word('sult');
+const RESULT_6 = word('lt":');
+const NODE_0 = word(',"no');
+const NODE_4 = word('de":');
+const NODE_5 = word('e":"');
+const ERROR_0 = word(',"er');
+const ERROR_4 = word('ror"');
+const ERROR_5 = word('or":');
+const PHASE_0 = word(',"ph');
+const PHASE_4 = word('ase"');
+const PHASE_6 = word('e":"');
 
 /**
  * Allocation-free fast path that parses a client event from the bytes of a line in the exact format of

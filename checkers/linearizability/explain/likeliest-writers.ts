@@ -20,7 +20,8 @@ export function likeliestWriters(whole: Subproblem, shrunk: Subproblem): number[
   const waiting = new Set(definite);
   const taken = new Set(part.ops);
   for (const own of unknown) {
-    const [op, made] = [part.ops[own]!, effectOf(own)];
+    const op = part.ops[own]!;
+    const made = effectOf(own);
     if (history.outcome[op] !== OK || made === undefined || !('makes' in made)) continue;
     const needing = [...waiting].find((other) => {
       const effect = effectOf(other);

@@ -40,7 +40,8 @@ export function refusalOfFailed(model: AnyModel, history: History): Refusal | un
   /** By name, then by argument; 0 is for none. */
   const checked: Uint8Array[] = [];
   for (let op = history.outcome.indexOf(FAILED); op >= 0; op = history.outcome.indexOf(FAILED, op + 1)) {
-    const [name, argument] = [history.f[op]!, history.input[op]! - ABSENT];
+    const name = history.f[op]!;
+    const argument = history.input[op]! - ABSENT;
     checked[name] ??= new Uint8Array(history.values.size + 1);
     if (checked[name][argument] === 1) continue;
     checked[name][argument] = 1;

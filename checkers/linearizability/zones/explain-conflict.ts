@@ -102,7 +102,8 @@ class ConflictFormatter {
     const over = events[first[segment]!]! >>> 1;
     const late = events[last[source]!]! >>> 1;
     this.evidence.add(over, late, ...exchanges).addWriter(source);
-    const [before, after] = [show(this.naming.written(source)), show(this.naming.written(segment))];
+    const before = show(this.naming.written(source));
+    const after = show(this.naming.written(segment));
     const text = `${this.naming.name(late)} began after ${this.naming.name(over)} had returned`;
     if (exchanges.length === 1 && over === segment)
       return `${text}, which replaced ${before}, and ${before} was present only once`;

@@ -123,7 +123,8 @@ function checkNames({ history, skipped, notes }: ParseContext, op: number, known
 
 function parseServed(context: ParseContext, op: number, budget: Budget): ServedReport {
   const { history } = context;
-  const [node, listed] = [responseField(history, op, 'node'), responseField(history, op, 'calls')];
+  const node = responseField(history, op, 'node');
+  const listed = responseField(history, op, 'calls');
   if (typeof node !== 'string' || !isList(listed))
     throw malformed(history, op, 'a "node" and a list of "calls"', outputOf(history, op));
   const calls = new Map<string, number>();
@@ -139,7 +140,8 @@ function parseServed(context: ParseContext, op: number, budget: Budget): ServedR
 
 function parsePlan(context: ParseContext, op: number): PlanReport {
   const { history } = context;
-  const [node, epoch] = [responseField(history, op, 'node'), responseField(history, op, 'epoch')];
+  const node = responseField(history, op, 'node');
+  const epoch = responseField(history, op, 'epoch');
   if (typeof node !== 'string' || !Number.isSafeInteger(epoch))
     throw malformed(history, op, 'a "node" and an integer "epoch"', outputOf(history, op));
   // `backends` already excludes the `drained` ones.
@@ -150,7 +152,8 @@ function parsePlan(context: ParseContext, op: number): PlanReport {
 
 function parseResponse(context: ParseContext, op: number): CallResponse {
   const { history } = context;
-  const [call, backend] = [responseField(history, op, 'call'), responseField(history, op, 'backend')];
+  const call = responseField(history, op, 'call');
+  const backend = responseField(history, op, 'backend');
   if (call === undefined || typeof backend !== 'string')
     throw malformed(history, op, 'a "call" and a "backend"', outputOf(history, op));
   checkNames(context, op, ['call', 'backend', 'node', 'epoch', 'turn']);

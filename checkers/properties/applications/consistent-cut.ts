@@ -303,7 +303,8 @@ function compareBalances(
   amounts: PaymentAmounts,
   breaches: Violations,
 ): void {
-  const [total, before] = [totalOf(cut), totalOf(first.cut)];
+  const total = totalOf(cut);
+  const before = totalOf(first.cut);
   const operations = [first.op, start, op];
   if (total !== before) {
     const why = `${name} has a total of ${total}, but ${first.name} had ${before}`;
@@ -331,7 +332,8 @@ function checkEventOrder(snapshots: readonly Snapshot[], payments: readonly Paym
     const ordered = sortByProgress(moments);
     const at = ordered.findIndex((moment, place) => place > 0 && !dominates(moment.part, ordered[place - 1]!.part));
     if (at > 0) {
-      const [one, other] = [ordered[at - 1]!.op, ordered[at]!.op];
+      const one = ordered[at - 1]!.op;
+      const other = ordered[at]!.op;
       const why = `${nameOf.get(one)} and ${nameOf.get(other)} contradict each other about ${node}`;
       breaches.add('wrong-moment', other, () => ({ why, operations: [one, other] }));
       continue;

@@ -202,10 +202,8 @@ function recordRead<Account>(
 function parseRequest(history: History, op: number, format: TransactionFormat<string, unknown>, notes: Notes) {
   const { changes: field, hasPivot } = format;
   checkFieldNames(history, op, inputOf(history, op), hasPivot ? [field, 'pivot'] : [field], notes);
-  const [changes, pivot] = [
-    requestField(history, op, field),
-    hasPivot ? requestField(history, op, 'pivot') : undefined,
-  ];
+  const changes = requestField(history, op, field);
+  const pivot = hasPivot ? requestField(history, op, 'pivot') : undefined;
   if (!isList(changes) || !changes.every(isChange))
     throw malformed(history, op, `"${field}" as a list of [account, amount]`, changes);
   if (

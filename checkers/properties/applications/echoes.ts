@@ -27,7 +27,8 @@ export const echoes = (...none: []): Checker =>
     const { input, result, outcome } = history;
     const show = (id: number): string => canonical(history.values.get(id)).slice(0, 120);
     const echo = history.names.find('echo');
-    let [echoed, unanswered] = [0, 0];
+    let echoed = 0;
+    let unanswered = 0;
     for (let op = 0; op < history.length; op++) {
       budget.step();
       if (history.f[op] !== echo) continue;

@@ -161,7 +161,9 @@ function noteUnchecked(keys: readonly KeyHistory[], history: History, notes: Not
 function parseKey(history: History, { key, writes, reads }: KeyOperations, skipped: Skipped, notes: Notes): KeyHistory {
   const parseReply = (op: number): KeyHistory['replies'] => {
     const result = resultOf(history, op);
-    const [reply, inProgress = false] = [field(result ?? null, 'reply'), field(result ?? null, 'inProgress')];
+    const reply = field(result ?? null, 'reply');
+    const given = field(result ?? null, 'inProgress');
+    const inProgress = given === undefined ? false : given;
     if (inProgress === (reply === undefined)) {
       checkFieldNames(history, op, result, ['reply', 'inProgress'], notes);
       return reply === undefined ? [] : [{ op, reply: canonical(reply) }];

@@ -66,7 +66,8 @@ function guaranteesOf(history: History, submissions: readonly number[], skipped:
   const [first, ...others] = possible.map((op) => parseGuarantees(history, op, skipped, notes));
   const at = others.findIndex((other) => JSON.stringify(other) !== JSON.stringify(first));
   if (at < 0) return first ?? noGuarantees;
-  const [op, expected] = [possible[at + 1]!, `the same guarantees as at index ${history.index(possible[0]!)}`];
+  const op = possible[at + 1]!;
+  const expected = `the same guarantees as at index ${history.index(possible[0]!)}`;
   skipped.partly(malformed(history, op, expected, inputOf(history, op)).message);
   return noGuarantees;
 }

@@ -215,7 +215,8 @@ function doubtAbout(job: QueuedJob, history: History): string | undefined {
 
 function noteUnchecked(job: QueuedJob, history: History, notes: Notes): void {
   const { key, guarantees, submissions, accepted, statuses } = job;
-  const [submission, last] = [lastPossibleWrite(history, submissions), statuses.at(-1)];
+  const submission = lastPossibleWrite(history, submissions);
+  const last = statuses.at(-1);
   if (submission === undefined) return;
   const note = (kind: string, what: string): void =>
     notes.add(kind, () => [`job ${key} ${what}`, last?.op ?? submission]);

@@ -85,7 +85,8 @@ function countsOf(texts: readonly string[]): ReadonlyMap<string, number> {
 function parseResult(history: History, op: number, notes: Notes): JobResponse['result'] {
   const value = nullableOutputOf(history, op);
   if (value === null || value === 'running') return value;
-  const [words, paid] = [field(value, 'words'), field(value, 'paid')];
+  const words = field(value, 'words');
+  const paid = field(value, 'paid');
   const counts = typeof words === 'object' && words !== null && !isList(words) ? Object.entries(words) : undefined;
   if (!counts?.every(isCount))
     throw malformed(history, op, 'null, "running", or "words" with an integer count for each', value);

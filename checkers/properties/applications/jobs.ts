@@ -172,7 +172,8 @@ function checkLifecycle(
 /** Describes the first wrong count, if any. */
 function describeMiscount(id: string, words: JobResult['words'], result: JobResult): string | undefined {
   for (const word of new Set([...words.keys(), ...result.words.keys()])) {
-    const [expected, counted] = [words.get(word) ?? 0, result.words.get(word) ?? 0];
+    const expected = words.get(word) ?? 0;
+    const counted = result.words.get(word) ?? 0;
     if (expected === counted) continue;
     return `job ${id} counted ${JSON.stringify(word)} ${times(counted)}, but its texts contain it ${times(expected)}`;
   }

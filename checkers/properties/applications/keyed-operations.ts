@@ -19,7 +19,8 @@ export function operationsByKey(
   budget: Budget,
   skipped: Skipped,
 ): readonly KeyOperations[] {
-  const [writeName, readName] = [history.names.find(write), history.names.find(read)];
+  const writeName = history.names.find(write);
+  const readName = history.names.find(read);
   const byKey = new Map<string, { key: string; writes: number[]; reads: number[] }>();
   for (let op = 0; op < history.length; op++) {
     budget.step();

@@ -479,7 +479,8 @@ function checkRealTimeOrder(
   breaches: Violations,
 ): void {
   const events: ChainEvent[] = balances.map(({ op, height }) => {
-    const [after, before] = [history.invokedAt[op]!, history.completedAt[op]!];
+    const after = history.invokedAt[op]!;
+    const before = history.completedAt[op]!;
     return { op, height, index: Infinity, after, before };
   });
   const placed = new Set<string>();

@@ -124,7 +124,9 @@ export const placement = (...none: []): Checker =>
 function readEpochs(history: History, budget: Budget, { violations, skipped }: Evidence, notes: Notes) {
   const lookup = history.names.find('lookup');
   const epochs = new Map<number, Epoch>();
-  const [unplaced, unsuccessful, succeeded] = [new Set<number>(), new Set<number>(), new Set<number>()];
+  const unplaced = new Set<number>();
+  const unsuccessful = new Set<number>();
+  const succeeded = new Set<number>();
   for (let op = 0; op < history.length; op++) {
     budget.step();
     if (history.f[op] !== lookup) continue;
@@ -184,9 +186,11 @@ function checkMoves(before: Epoch, after: Epoch, history: History, breaches: Vio
   for (const [key, op] of after) {
     const earlier = before.get(key);
     if (earlier === undefined) continue;
-    const [old, placed] = [parsePlacement(earlier, history), parsePlacement(op, history)];
+    const old = parsePlacement(earlier, history);
+    const placed = parsePlacement(op, history);
     const gained = (member: string): number => (placed.weights[member] ?? 0) - (old.weights[member] ?? 0);
-    const [from, to] = [old.owner, placed.owner];
+    const from = old.owner;
+    const to = placed.owner;
     if (from === to || from === null || to === null || gained(from) < 0 || gained(to) > 0) continue;
     const why = () =>
       `${nameOf(op, history)} moved from ${from} to ${to}, although ${from} lost no weight and ${to} gained none`;

@@ -29,7 +29,8 @@ const format: TransactionFormat<SagaState, Statement> = {
   startReturnsOutcome: false,
   states: ['running', 'completed', 'compensated'],
   parseAccount(value) {
-    const [balance, entries] = [field(value, 'balance'), parseEntries(field(value, 'entries'))];
+    const balance = field(value, 'balance');
+    const entries = parseEntries(field(value, 'entries'));
     return isAmount(balance) && entries !== undefined ? { balance, entries } : undefined;
   },
   expectedRead: 'a numeric "balance", and "entries" as a list of [saga, step, amount]',

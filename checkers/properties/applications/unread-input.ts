@@ -14,7 +14,8 @@ import { resultOf } from '../locks/lock-operations.ts';
 export function reviewOperations(history: History, spec: Vocabulary, skipped: Skipped, withResult?: string): Notes {
   const notes = new Notes(history);
   const idsOf = (names: readonly string[]): number[] => names.map((name) => history.names.find(name));
-  const [writes, reads] = [idsOf(spec.writes.filter((name) => name !== withResult)), idsOf(spec.reads)];
+  const writes = idsOf(spec.writes.filter((name) => name !== withResult));
+  const reads = idsOf(spec.reads);
   const finalReads: number[] = [];
   for (let op = 0; op < history.length; op++) {
     const isRead = reads.includes(history.f[op]!);
@@ -59,7 +60,8 @@ function checkFinalReads(history: History, reads: readonly number[], skipped: Sk
  * @throws CannotCheck if the response seems to be in `result` instead
  */
 export function nullableOutputOf(history: History, op: number): Value {
-  const [output, result] = [outputOf(history, op) ?? null, resultOf(history, op) ?? true];
+  const output = outputOf(history, op) ?? null;
+  const result = resultOf(history, op) ?? true;
   if (output === null && result !== true) throw malformed(history, op, 'the response in "value"', { result });
   return output;
 }

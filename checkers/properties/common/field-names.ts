@@ -40,6 +40,7 @@ export function checkFieldNames(
 
 /** Whether two names differ only in case and separators, and by at most one edit or transposition. */
 function resembles(given: string, known: string): boolean {
-  const [a, b] = [given.toLowerCase().replace(/[-_ ]/g, ''), known.toLowerCase()];
+  const a = given.toLowerCase().replace(/[-_ ]/g, '');
+  const b = known.toLowerCase();
   return a === b || (b.length >= minLengthForTypos && a[0] === b[0] && misspelledName(a, [b]) !== undefined);
 }

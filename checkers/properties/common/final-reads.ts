@@ -36,7 +36,8 @@ export function isWrittenAndUnread(
   reads: readonly string[],
 ): boolean {
   const numbers = (names: readonly string[]): number[] => names.map((name) => history.names.find(name));
-  const [isWrite, isRead] = [numbers(writes), numbers(reads)];
+  const isWrite = numbers(writes);
+  const isRead = numbers(reads);
   const { f, outcome } = history;
   return (
     operations.some((op) => outcome[op] !== FAILED && isWrite.includes(f[op]!)) &&

@@ -135,7 +135,8 @@ export class AccountReads {
     const balances = new Map<string, Value>();
     for (const step of value) {
       if (step.length !== 3) throw this.malformedError(op, step);
-      const [name, balance] = [nameOf(step[1]!), step[2]!];
+      const name = nameOf(step[1]!);
+      const balance = step[2]!;
       if (balances.has(name) && canonical(balances.get(name)!) !== canonical(balance))
         throw new CannotCheck(`the txn at index ${this.history.index(op)} read two balances of account ${name}`);
       balances.set(name, balance);

@@ -108,7 +108,8 @@ function stepsOf(
   initial: number,
   { budget, skipped, notes }: { readonly budget: Budget; readonly skipped: Skipped; readonly notes: Notes },
 ): Step[] {
-  const [add, read] = [history.names.find('add'), history.names.find('read')];
+  const add = history.names.find('add');
+  const read = history.names.find('read');
   const steps: Step[] = [];
   const note = (op: number): void => {
     const outcome = history.outcome[op];
@@ -131,8 +132,12 @@ function exceededBounds({ invokedAt, completedAt }: History, steps: readonly Ste
     .filter((at) => completedAt[steps[at]!.op] !== NEVER)
     .sort((a, b) => completedAt[steps[a]!.op]! - completedAt[steps[b]!.op]!);
   // A bound is one sum of completed additions, which includes the initial total, and one of additions that have started.
-  let [doneUp, doneDown, startedUp, startedDown] = [fixedPoint.units(initial), fixedPoint.units(initial), 0, 0];
-  const [doneUpBefore, doneDownBefore] = [new Float64Array(steps.length), new Float64Array(steps.length)];
+  let doneUp = fixedPoint.units(initial);
+  let doneDown = fixedPoint.units(initial);
+  let startedUp = 0;
+  let startedDown = 0;
+  const doneUpBefore = new Float64Array(steps.length);
+  const doneDownBefore = new Float64Array(steps.length);
   const exceeded: Bounds[] = [];
   let next = 0;
   for (const at of completions) {

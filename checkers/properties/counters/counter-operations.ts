@@ -10,7 +10,8 @@ export const counterOperations = { writes: ['add'], reads: ['read'] } as const;
 
 /** The amount of an `add`, of either sign. @throws CannotCheck */
 export function deltaOf(history: History, op: number, notes: Notes): number {
-  const [input, output] = [inputOf(history, op), history.output[op]!];
+  const input = inputOf(history, op);
+  const output = history.output[op]!;
   const delta = numberOf(history, op, valueAt(history, input), 'the amount of the add');
   const refusal = whyRefusedInValue(history, op);
   if (refusal !== undefined) throw new CannotCheck(refusal);

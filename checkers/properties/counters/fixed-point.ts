@@ -14,7 +14,8 @@ export class FixedPoint {
   /** @throws CannotJudge if some sum of the amounts has more digits than a double holds */
   constructor(amounts: readonly number[]) {
     this.scale = 10 ** amounts.reduce((max, amount) => Math.max(max, decimalPlaces(amount)), 0);
-    let [up, down] = [0, 0];
+    let up = 0;
+    let down = 0;
     for (const amount of amounts) {
       if (amount > 0) up += amount;
       else down -= amount;

@@ -110,7 +110,8 @@ const withoutInvocations =
 
 /** Notes each node that served clients and was not asked for any total in the final phase. */
 function noteUnreadNodes(history: History, notes: Notes): void {
-  const [served, read] = [new Map<string, number>(), new Set<string>()];
+  const served = new Map<string, number>();
+  const read = new Set<string>();
   for (let op = 0; op < history.length; op++) {
     const node = history.node(op);
     if (node === undefined) continue;
@@ -140,8 +141,10 @@ class Additions {
   ) {
     this.history = history;
     this.initial = initial;
-    const [add, read] = [history.names.find('add'), history.names.find('read')];
-    const [certain, unknown]: [number[], number[]] = [[initial], []];
+    const add = history.names.find('add');
+    const read = history.names.find('read');
+    const certain: number[] = [initial];
+    const unknown: number[] = [];
     const note = (op: number): void => {
       const outcome = history.outcome[op];
       if (history.f[op] === read) {

@@ -57,7 +57,8 @@ export function uniqueIds(...none: []): Checker {
     const previousOf = new Int32Array(history.values.size).fill(ABSENT);
     const nil = history.values.find(null);
     let acknowledged = 0;
-    let [last, isCompared] = [ABSENT, false];
+    let last = ABSENT;
+    let isCompared = false;
     for (const { key, operations } of byKey(history)) {
       for (const op of operations) {
         budget.step();
@@ -76,7 +77,8 @@ export function uniqueIds(...none: []): Checker {
         if (id === nil) notes.add('null', () => ['generate returned null, which was taken for an id', op]);
         if (last !== ABSENT && history.key[last] === key) {
           isCompared = true;
-          const [before, now] = [typeOf(history, history.output[last]!), typeOf(history, id)];
+          const before = typeOf(history, history.output[last]!);
+          const now = typeOf(history, id);
           if (before !== now)
             notes.add('types', () => [`ids of different types (${before}, ${now}) never count as equal`, op]);
         }

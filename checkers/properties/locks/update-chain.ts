@@ -45,7 +45,8 @@ export function reportLostUpdates(
   const writes = [...counted.filter(({ isWrite }) => isWrite), ...seenUnknownWrites(resource, mayHaveOtherSource)];
   writes.sort((a, b) => count(a) - count(b) || (a.token < b.token ? -1 : a.token > b.token ? 1 : a.op - b.op));
   for (let i = 1; i < writes.length; i++) {
-    const [first, second] = [writes[i - 1]!, writes[i]!];
+    const first = writes[i - 1]!;
+    const second = writes[i]!;
     if (count(first) !== count(second) || !chains.areChained(first.token, second.token)) continue;
     const why = `${where} lost an update: two accepted writes, under tokens ${first.token} and ${second.token}, both wrote n = ${count(first)}`;
     report(why, first, second);

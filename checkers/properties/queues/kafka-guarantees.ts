@@ -25,7 +25,8 @@ export function checkCommittedOffsets({ history, logs, log, ofKey, violations, b
   const { invokedAt, completedAt } = history;
   const { fetches, firstUnsuccessfulPoll } = log;
   const known = [...log.acknowledged, ...fetches.flatMap(({ records }) => records)].sort((a, b) => a.offset - b.offset);
-  let [processed, next] = [-1, 0];
+  let processed = -1;
+  let next = 0;
   for (const { op, offset } of log.listed.toSorted((a, b) => completedAt[a.op]! - completedAt[b.op]!)) {
     budget.step();
     if (firstUnsuccessfulPoll !== undefined && !history.precedes(op, firstUnsuccessfulPoll)) return;

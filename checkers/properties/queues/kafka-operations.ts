@@ -55,7 +55,8 @@ const isEmptyResult = (result: Value): boolean => result === null || result === 
 
 /** @throws CannotCheck */
 export function parseAssignment(history: History, op: number): Assignment {
-  const [value, result] = [valueAt(history, history.input[op]!) ?? [], valueAt(history, history.result[op]!)];
+  const value = valueAt(history, history.input[op]!) ?? [];
+  const result = valueAt(history, history.result[op]!);
   if (!isList(value) && !isOffsets(value)) throw malformed(history, op, 'a list of keys', value);
   const keys = isList(value) ? value.map(kafkaKeyOf) : Object.keys(value);
   if (result === consumerResults.seek)

@@ -65,7 +65,8 @@ export class LogCheck {
   private checkOffsets(): void {
     const byElement = new Map<string, RecordObservation>();
     for (const [at, one] of this.observations.entries()) {
-      const [before, elsewhere] = [this.observations[at - 1], byElement.get(one.element)];
+      const before = this.observations[at - 1];
+      const elsewhere = byElement.get(one.element);
       if (before?.offset === one.offset) {
         const why = `offset ${one.offset}${this.ofKey} held both ${before.element} and ${one.element}`;
         this.breaches.add('overwritten', one.op, () => ({
@@ -101,7 +102,8 @@ export class LogCheck {
   private checkOrder(): void {
     let earliest: RecordObservation | undefined;
     for (const one of this.observations.toReversed()) {
-      const [producer, later] = [this.records.producers.get(one.element), earliest];
+      const producer = this.records.producers.get(one.element);
+      const later = earliest;
       if (producer !== undefined && later && later.offset > one.offset && this.history.precedes(later.op, producer)) {
         const why = `element ${one.element}${this.ofKey} got offset ${one.offset} after the log had reached ${later.offset}`;
         this.breaches.add('reordered', producer, () => ({ why, operations: [later.op, producer, one.op] }));

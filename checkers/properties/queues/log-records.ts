@@ -88,7 +88,8 @@ export function parseLogRecords(
   };
   const recordProduce = (op: number): void => {
     checkResult(op);
-    const [input, output] = [valueIn(history.input, op), valueIn(history.output, op)];
+    const input = valueIn(history.input, op);
+    const output = valueIn(history.output, op);
     if (input === undefined) throw malformedError(op, 'has no element');
     const element = canonical(input);
     lastProduce = op;
@@ -102,7 +103,8 @@ export function parseLogRecords(
   };
   const recordFetch = (op: number): void => {
     checkResult(op);
-    const [input, output] = [valueIn(history.input, op), valueIn(history.output, op)];
+    const input = valueIn(history.input, op);
+    const output = valueIn(history.output, op);
     if (!isOffset(input)) throw malformedError(op, 'must specify an integer start offset');
     if (!isList(output) || !output.every(isRecord)) throw malformedError(op, 'must return a list of [offset, element]');
     const records = output.map(([offset, element]) => ({ offset, element: canonical(element), op }));

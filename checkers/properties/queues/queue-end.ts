@@ -51,7 +51,8 @@ export class QueueEnd {
     // A run that was stopped under load never emptied its queues.
     const phase = history.phase(op);
     if (op === this.lastDrain ? phase === 'load' : phase !== undefined && !isFinal(history, op)) return false;
-    const [startedAt, completedAt] = [readStartOf(history, op), history.completedAt[op]!];
+    const startedAt = readStartOf(history, op);
+    const completedAt = history.completedAt[op]!;
     return !this.residences.some(([from, to]) => from < startedAt && to > completedAt);
   }
 }

@@ -74,7 +74,8 @@ export function queueOrder(...none: []): Checker {
         history,
       );
       compared += pairs;
-      let [explained, unknown] = [0, 0];
+      let explained = 0;
+      let unknown = 0;
       for (const { element, by } of overtaken) {
         const out = firstDelivery(by, history);
         while (unknown < queue.unknown.length && !history.precedes(out, queue.unknown[unknown]!)) unknown++;
@@ -116,7 +117,8 @@ function overtakenIn(elements: readonly QueueElement[], history: History) {
     .filter(({ enqueue }) => enqueue !== ABSENT && outcome[enqueue] === OK)
     .sort((a, b) => completedAt[b.enqueue]! - completedAt[a.enqueue]!);
   const overtaken: Overtaken[] = [];
-  let [at, pairs] = [0, 0];
+  let at = 0;
+  let pairs = 0;
   let by: QueueElement | undefined;
   for (const element of earlier) {
     for (; at < later.length && invokedAt[later[at]!.enqueue]! > completedAt[element.enqueue]!; at++)

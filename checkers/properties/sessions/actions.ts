@@ -24,7 +24,8 @@ export function describeMiss(history: History, actions: readonly Action[], miss:
 }
 
 function describeAction(history: History, { collection, step, element }: Action): string {
-  const [name, value] = [collection.name, collection.nameOf(element)];
+  const name = collection.name;
+  const value = collection.nameOf(element);
   const subject = `process ${history.processName(step.op)}`;
   const isWrite = step === collection.writes[element];
   return `${subject} ${isWrite ? `added ${value} to` : 'read'} ${name}${onNode(history, step)}${isWrite ? '' : ` with ${value}`}`;

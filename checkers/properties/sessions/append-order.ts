@@ -25,7 +25,8 @@ export function checkAppendOrder(collection: Collection, budget: Budget, breache
 
 function explain(collection: Collection, read: Step, earlier: number, later: number) {
   const { history, writes, name } = collection;
-  const [first, second] = [collection.nameOf(earlier), collection.nameOf(later)];
+  const first = collection.nameOf(earlier);
+  const second = collection.nameOf(later);
   const appended = `process ${history.processName(writes[earlier]!.op)} appended ${first} and then ${second} to ${name}`;
   return {
     why: `${appended}, but process ${history.processName(read.op)} read ${second} before ${first}`,

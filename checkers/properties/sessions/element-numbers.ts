@@ -22,7 +22,8 @@ export class ElementNumbers {
 
   /** Call after the last `set`. */
   seal(): void {
-    let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+    let min = Number.POSITIVE_INFINITY;
+    let max = Number.NEGATIVE_INFINITY;
     for (const item of this.numbers.keys()) {
       min = Math.min(min, item);
       max = Math.max(max, item);

@@ -103,7 +103,8 @@ export class ReadsFromOrder implements WriteOrder {
     const { row, by, write: writes } = eventsByRow(this.writes);
     for (let at = 0; at < row.length; at++) {
       this.budget.step();
-      const [actor, write] = [by[at]!, writes[at]!];
+      const actor = by[at]!;
+      const write = writes[at]!;
       if (rows[write] === row[at]) {
         past[write] = current[actor];
         isShared[actor] = 1;

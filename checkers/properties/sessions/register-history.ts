@@ -76,7 +76,9 @@ export class RegisterHistory {
   describe(rows: readonly number[]): string {
     const { history, op, key, isWrite, keyName } = this.steps;
     const descriptions = rows.map((row) => {
-      const [name, value, node] = [keyName(key[row]!), this.valueOf(row), history.node(op[row]!)];
+      const name = keyName(key[row]!);
+      const value = this.valueOf(row);
+      const node = history.node(op[row]!);
       const action = isWrite(row) ? `wrote ${value} to ${name}` : `read ${name} as ${value}`;
       return `process ${history.processName(op[row]!)} ${action}${node === undefined ? '' : ` on ${node}`}`;
     });

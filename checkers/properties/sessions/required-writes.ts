@@ -101,7 +101,8 @@ function prerequisitesOfObserved(
   const observed = new KeyIndex(registers, 'observed');
   return (read) => {
     if (previous[read] === ABSENT) return [];
-    const [known, write] = [knownAt[previous[read]!]!, source[read]!];
+    const known = knownAt[previous[read]!]!;
+    const write = source[read]!;
     const isAhead = (later: number): boolean => order.precedes(write, later) && isPrerequisite(write, later, knownAt);
     const ahead = write < 0 ? [] : observed.inSession(read).filter(isAhead);
     return [...ahead, ...index.before(read, (chain) => known.get(chain))];

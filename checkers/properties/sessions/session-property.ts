@@ -61,7 +61,8 @@ export function sessionProperty(spec: SessionSpec, checks: Checks, options: Sess
     const { violations, skipped } = evidence;
     const all = sessionSteps(history, evidence, initial);
     const results = (['collections', 'registers'] as const).flatMap((type) => {
-      const [steps, check] = [all[type], checks[type]];
+      const steps = all[type];
+      const check = checks[type];
       if (steps === undefined) return [];
       if (check !== undefined) return [check(steps, budget, evidence, initial)];
       const expected = typeNames[type === 'registers' ? 'collections' : 'registers'];

@@ -159,7 +159,8 @@ function plainSteps(history: History, { skipped, skippedWrites }: Evidence, init
         ),
     };
   };
-  const [collections, registers] = [stepsOf(false), stepsOf(true)];
+  const collections = stepsOf(false);
+  const registers = stepsOf(true);
   return { ...(collections && { collections }), ...(registers && { registers }) };
 }
 
@@ -170,9 +171,11 @@ function plainSteps(history: History, { skipped, skippedWrites }: Evidence, init
  */
 function registerKeys(history: History, initial: Value): readonly boolean[] {
   const { values, names, f, key, output, outcome } = history;
-  const [read, write] = [names.find('read'), names.find('write')];
+  const read = names.find('read');
+  const write = names.find('write');
   const adds = plainWrites.filter((name) => name !== 'write').map((name) => names.find(name));
-  const [nil, first] = [values.find(null), values.find(initial)];
+  const nil = values.find(null);
+  const first = values.find(initial);
   const votes = new Float64Array(history.keys.size + 1);
   const writtenLists = new Set<string>();
   for (let op = 0; op < history.length; op++) {

@@ -192,7 +192,8 @@ export class Delivery {
       if (!guarantees.duplicates) report('before-start', ', which is before the requested start');
       return;
     }
-    const [notification, event] = [this.notifications.at(-1), this.marks.at(-1)];
+    const notification = this.notifications.at(-1);
+    const event = this.marks.at(-1);
     if (after === null && !guarantees.duplicates && (notification ?? event) === undefined) this.start = position;
     // Otherwise an event does not imply that everything up to its position has been delivered.
     const eventsAreProgress = guarantees.order === 'total' && guarantees.atomic && !guarantees.latestOnly;

@@ -91,7 +91,9 @@ export const messagesOf = (history: History, op: number): readonly Message[] =>
 
 /** @throws CannotCheck */
 export function parseWrite(history: History, op: number): Write {
-  const [f, input, result] = [history.names.get(history.f[op]!), inputOf(history, op), resultOf(history, op)];
+  const f = history.names.get(history.f[op]!);
+  const input = inputOf(history, op);
+  const result = resultOf(history, op);
   if (result !== undefined && typeof result !== 'boolean' && !isPosition(result))
     throw malformed(history, op, 'a position, true or false as the result', result);
   if (f === 'put' && (input ?? null) === null) throw malformed(history, op, 'a value', input);
@@ -113,7 +115,8 @@ interface Subscriptions {
 }
 
 export function parseSubscriptions(history: History, budget: Budget, skipped: Skipped, notes: Notes): Subscriptions {
-  const [subscribe, watch] = [history.names.find('subscribe'), history.names.find('watch')];
+  const subscribe = history.names.find('subscribe');
+  const watch = history.names.find('watch');
   const subscriptions: Subscription[] = [];
   const finalWatchers = new Set<number>();
   const open = new Map<number, Subscription>();
@@ -165,8 +168,10 @@ const withoutSubscription = (history: History, op: number, watcher: number): Can
   new CannotCheck(`${placeOf(history, op)}: watcher ${watcher} received messages, but had no open subscription`);
 
 function parseSubscribe(history: History, op: number, watcher: number, notes: Notes): Subscription {
-  const [input, result] = [inputOf(history, op)!, resultOf(history, op)];
-  const [wanted, after] = [field(input, 'after') ?? null, field(result ?? null, 'after')];
+  const input = inputOf(history, op)!;
+  const result = resultOf(history, op);
+  const wanted = field(input, 'after') ?? null;
+  const after = field(result ?? null, 'after');
   if (after !== null && !isPosition(after))
     throw malformed(history, op, '{"after": a position or null} as the result', result);
   if (wanted !== null && wanted !== 'last' && wanted !== after)
@@ -237,7 +242,9 @@ function withoutNullValue(event: Value): Value {
 }
 
 function isMessage(message: Value): boolean {
-  const [events, progress, created] = [field(message, 'events'), field(message, 'progress'), field(message, 'created')];
+  const events = field(message, 'events');
+  const progress = field(message, 'progress');
+  const created = field(message, 'created');
   const isEvent = (it: Value): boolean => isPosition(field(it, 'position')) && typeof field(it, 'key') === 'string';
   if (events !== undefined) return isList(events) && events.every(isEvent);
   if (progress !== undefined) return isPosition(progress);

@@ -58,7 +58,8 @@ export class SharedPositions {
       this.context.budget.step();
       if (!change.isKnown || !change.key.startsWith(prefix)) continue;
       if (origin?.delivered.has(change) || received?.has(change)) continue;
-      const [later, replay] = [firstFrom(delivery.marksOrderedWith(change.key), after), delivery.replayed.get(change)];
+      const later = firstFrom(delivery.marksOrderedWith(change.key), after);
+      const replay = delivery.replayed.get(change);
       if (replay !== undefined && (later === undefined || !isBefore(later.place, replay))) {
         received?.add(change);
         continue;

@@ -93,7 +93,8 @@ export const watch = (...none: []): Checker =>
     const { subscriptions, finalWatchers } = parseSubscriptions(history, budget, skipped, notes);
     const log = new KnownLog(history, subscriptions, budget, skipped);
     const context: FeedContext = { history, log, budget, found: [] };
-    const [shared, coverage] = [new SharedPositions(context, skipped, notes), new Coverage(context)];
+    const shared = new SharedPositions(context, skipped, notes);
+    const coverage = new Coverage(context);
     const { finalChanges } = coverage;
     if (finalChanges.length > 0 && !history.timed) skipped.partly('expected times, to check the final writes');
     for (const { op } of log.writes)

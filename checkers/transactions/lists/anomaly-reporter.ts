@@ -21,7 +21,8 @@ export class ListAnomalyReporter {
   /** A read contains an element that no transaction appended (`append` is `ABSENT`) or that a failed one did. */
   unwritten(read: number, element: number, append: number): void {
     const { micro } = this;
-    const [reader, writer] = [micro.op[read]!, append === ABSENT ? ABSENT : micro.op[append]!];
+    const reader = micro.op[read]!;
+    const writer = append === ABSENT ? ABSENT : micro.op[append]!;
     const elementName = () => canonical(micro.atoms.parts.get(element));
     if (writer === ABSENT) {
       this.add(
@@ -55,7 +56,8 @@ export class ListAnomalyReporter {
   /** A committed append follows the append of a failed transaction in the list. */
   dirtyUpdate(failed: number, append: number): void {
     const { micro } = this;
-    const [op, by] = [micro.op[failed]!, micro.op[append]!];
+    const op = micro.op[failed]!;
+    const by = micro.op[append]!;
     this.add('dirty-update', [], (name) => {
       return `${name(op)} ${describeAppend(micro, failed)} and failed, but the ${elementText(micro, append)} of ${name(by)} follows it in the list`;
     });
@@ -71,7 +73,8 @@ export class ListAnomalyReporter {
   /** Two reads returned lists of which neither is a prefix of the other. */
   divergentReads(read: number, other: number): void {
     const { micro } = this;
-    const [op, by] = [micro.op[read]!, micro.op[other]!];
+    const op = micro.op[read]!;
+    const by = micro.op[other]!;
     this.add('incompatible-order', [read, other], (name) => {
       return `${name(op)} ${describeRead(micro, read)}, and ${name(by)} ${describeRead(micro, other)}: neither list is a prefix of the other`;
     });
@@ -100,7 +103,8 @@ export class ListAnomalyReporter {
   /** A read ends with an append that was not its transaction's last append to the key. */
   intermediateRead(read: number, append: number): void {
     const { micro } = this;
-    const [op, writer] = [micro.op[read]!, micro.op[append]!];
+    const op = micro.op[read]!;
+    const writer = micro.op[append]!;
     this.add('G1b', [read], (name) => {
       return `${name(op)} ${describeRead(micro, read)}, and ${name(writer)} appended more after that, in the same transaction`;
     });
@@ -120,7 +124,8 @@ export class ListAnomalyReporter {
   /** A transaction saw one append of another transaction, but missed a second one. */
   fracturedRead(read: number, append: number, otherRead: number, missing: number): void {
     const { micro } = this;
-    const [op, by] = [micro.op[read]!, micro.op[append]!];
+    const op = micro.op[read]!;
+    const by = micro.op[append]!;
     this.add('fractured-read', [read], (name) => {
       const both = `${name(by)} ${describeAppend(micro, append)} and ${describeAppend(micro, missing)}`;
       return `${both}, and ${name(op)} saw only one of them: it ${describeRead(micro, read)}, and ${describeRead(micro, otherRead)}`;
@@ -130,7 +135,8 @@ export class ListAnomalyReporter {
   /** A transaction read a key and then appended to it after another transaction's append, which it had not seen. */
   lostUpdate({ read, append }: Update, other: Update): void {
     const { micro, seen } = this;
-    const [op, by] = [micro.op[append]!, micro.op[other.append]!];
+    const op = micro.op[append]!;
+    const by = micro.op[other.append]!;
     this.add('lost-update', [read, other.append], (name) => {
       if (other.read === ABSENT || seen[other.read] !== seen[read]) {
         const late = `${name(op)} ${describeRead(micro, read)}, and then ${describeAppend(micro, append)}`;

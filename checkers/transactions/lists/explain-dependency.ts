@@ -24,7 +24,8 @@ export function listDependencyExplainer(
     }
     const reader = longest[key[a]!]!;
     if (!micro.isWrite(a) || !micro.isWrite(b) || reader === ABSENT) return undefined;
-    const [first, second] = [indexInRead(a, reader), indexInRead(b, reader)];
+    const first = indexInRead(a, reader);
+    const second = indexInRead(b, reader);
     if (first === ABSENT || (second !== ABSENT && second < first)) return undefined;
     const both = `${name(op[a]!)} ${describeAppend(micro, a)} and ${name(op[b]!)} appended ${elementText(micro, b)}`;
     const witness = name(op[reader]!);

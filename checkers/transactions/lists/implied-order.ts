@@ -44,7 +44,8 @@ export function findImpliedCycle(
   const orders =
     level === 'cursor-stability' ? cursors(lists) : conflicts(lists, (op) => number[op] !== ABSENT, checkpoint);
   for (const [earlier, later] of orders) {
-    const [from, to] = [number[earlier]!, number[later]!];
+    const from = number[earlier]!;
+    const to = number[later]!;
     if (from === ABSENT || to === ABSENT) continue;
     if (!implied.has(from)) implied.set(from, new Set());
     implied.get(from)!.add(to);

@@ -16,7 +16,8 @@ export class LastAppends {
   /** The row, or `ABSENT`. */
   find(op: number, key: number): number {
     const { micro } = this;
-    const [first, end] = [micro.first[op]!, micro.first[op + 1]!];
+    const first = micro.first[op]!;
+    const end = micro.first[op + 1]!;
     if (end - first > maxRowsWithoutIndex) return this.indexOf(op).get(key) ?? ABSENT;
     for (let row = end - 1; row >= first; row--) if (micro.key[row] === key && micro.isWrite(row)) return row;
     return ABSENT;

@@ -101,7 +101,8 @@ export class WriteOrderSearch {
     );
     const isKnown = relation(earlier);
     const parts = path.nodes.map((node, at): DependencyPath => {
-      const [kind, next] = [path.kinds[at]!, path.nodes[at + 1] ?? to];
+      const kind = path.kinds[at]!;
+      const next = path.nodes[at + 1] ?? to;
       return kind === WW && isKnown(node, next)
         ? this.explain([node, next], earlier)
         : { nodes: [node], kinds: [kind] };

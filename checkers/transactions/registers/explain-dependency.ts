@@ -36,7 +36,8 @@ export function registerDependencyExplainer(
     if (witnesses === undefined) return undefined;
     const [early, late] = witnesses;
     if (early === op[a] && late === op[b]) return `${fact} after that`;
-    const [first, second] = [valueText(micro, a), valueText(micro, b)];
+    const first = valueText(micro, a);
+    const second = valueText(micro, b);
     const order = inOneProcess
       ? `one process observed ${first} in ${name(early)} and then ${second} in ${name(late)}`
       : `${name(early)}, which observed ${first}, had completed before the start of ${name(late)}, which observed ${second}`;

@@ -58,7 +58,8 @@ function sortedBy(rank: Int32Array, limit: number): Int32Array {
 /** For each transaction, the first one invoked after it completed, or the number of transactions if there is none. */
 function afterEach(transactions: Int32Array, { invokedAt, completedAt }: OperationTimes): Int32Array {
   return transactions.map((op) => {
-    let [low, high] = [0, transactions.length];
+    let low = 0;
+    let high = transactions.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (invokedAt[transactions[middle]!]! > completedAt[op]!) high = middle;

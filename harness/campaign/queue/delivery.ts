@@ -21,7 +21,8 @@ import {
   withoutEvidence,
 } from './protocol.ts';
 
-const [firstPollMs, maxPollMs] = [50, 1000];
+const firstPollMs = 50;
+const maxPollMs = 1000;
 /** Longer than a submitter needs to reconnect to a server that lost its heartbeat. */
 const absenceLimitMs = 15_000;
 

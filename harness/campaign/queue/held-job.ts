@@ -36,7 +36,8 @@ export class HeldJob {
 
   /** Records the start of an attempt. Returns the job's outcome instead if it has no attempts left. */
   start(unit: WorkUnit): Outcome | undefined {
-    const [job, worker] = [this.#job, this.#lostWorker];
+    const job = this.#job;
+    const worker = this.#lostWorker;
     this.#unit = unit;
     if (worker !== undefined) {
       const why = 'the worker stopped responding';

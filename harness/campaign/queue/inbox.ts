@@ -37,7 +37,8 @@ export class Inbox {
       this.problem = oneLine(`the report of ${violation?.worker ?? 'an unknown worker'} is malformed`);
       return 'unreadable';
     }
-    const [{ job, unit, worker }, { result, receipt }] = [violation, read];
+    const { job, unit, worker } = violation;
+    const { result, receipt } = read;
     if (this.#resolve(job, result)) this.markCounted(job);
     else if (!this.#counted.has(job) && !this.late.results.has(unit)) {
       this.late.add(unit, result);

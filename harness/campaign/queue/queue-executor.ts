@@ -65,7 +65,8 @@ interface Job extends PendingJob {
 }
 
 /** A command that stops at its first failure wastes little, and a long one has work queued while it is detached. */
-const [firstCapacity, maxCapacity] = [2000, 100_000];
+const firstCapacity = 2000;
+const maxCapacity = 100_000;
 const defaultOutageLimitMs = 30_000;
 const settling = { pollMs: 50, replyLimitMs: 3000, reportAfterMs: 2000 };
 const errorClasses = { usage: UsageError, environment: EnvironmentError, other: Error };
@@ -170,7 +171,8 @@ class QueueExecutor implements Executor {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const [{ redis, warn }, { signal }] = [this.#connection, this.#options];
+    const { redis, warn } = this.#connection;
+    const { signal } = this.#options;
     clearInterval(this.#timer);
     this.#isClosed = true;
     this.#abandon(() => true, new NoResult('the queue was closed'));
@@ -183,7 +185,8 @@ class QueueExecutor implements Executor {
 
   /** Waits until no worker holds a job or a violation of this submission. Resolves to the reason if that is unknown. */
   async #awaitWorkers(limitMs: number): Promise<string | undefined> {
-    const [{ redis, address, warn }, { signal, notify }] = [this.#connection, this.#options];
+    const { redis, address, warn } = this.#connection;
+    const { signal, notify } = this.#options;
     // In this order, because a worker sends its violations before it stops listing the submission.
     const look = async (): Promise<boolean | undefined> => {
       const { isIdle } =
@@ -199,12 +202,14 @@ class QueueExecutor implements Executor {
       );
     };
     const startMs = monotonicMs();
-    let [seenMs, isReported] = [startMs, false];
+    let seenMs = startMs;
+    let isReported = false;
     while (!this.#isClosed && this.#exchange.pending.size === 0) {
       const isIdle = redis.status === 'ready' ? await look().catch(warn) : undefined;
       if (isIdle) break;
       if (signal.aborted) return `the command was ${signal.reason} before all workers had finished`;
-      const [nowMs, { holders }] = [monotonicMs(), this.#fleet];
+      const nowMs = monotonicMs();
+      const { holders } = this.#fleet;
       if (isIdle === false) seenMs = nowMs;
       if (nowMs - startMs >= limitMs || nowMs - seenMs >= this.#outageLimitMs)
         return isIdle === false ? undefined : `cannot use ${address}`;
@@ -220,7 +225,8 @@ class QueueExecutor implements Executor {
 
   /** Workers cannot even take jobs from such a server, so waiting may never end. */
   #onRefusal(why: string): void {
-    const [{ pending }, { address }] = [this.#exchange, this.#connection];
+    const { pending } = this.#exchange;
+    const { address } = this.#connection;
     if (pending.size === 0) this.#workedMs = monotonicMs();
     if (pending.size === 0 || monotonicMs() - this.#workedMs < this.#outageLimitMs) return;
     this.#failure = new EnvironmentError(
@@ -237,7 +243,8 @@ class QueueExecutor implements Executor {
 
   #submit(unit: WorkUnit, signal: AbortSignal): Promise<SeedResult | RunResult> {
     const { submission, jobTimeoutMs } = this.#options;
-    const [id, code] = [jobIdOf(submission, unit), requiredCode(unit)];
+    const id = jobIdOf(submission, unit);
+    const code = requiredCode(unit);
     if (signal.aborted) return Promise.reject(signal.reason);
     const known = this.#inbox.take(id, keyOf(unit)) ?? this.#exchange.pending.get(id)?.result;
     if (known !== undefined) return Promise.resolve(known);

@@ -62,7 +62,8 @@ export class Submission {
 
   /** Replaces each violation with the receipt that `handle` returns. It gets undefined for a malformed one. */
   async readViolations(handle: (given: Violation | undefined) => Promise<Receipt>): Promise<void> {
-    const [{ redis }, key] = [this.#connection, violationsKeyOf(this.#jobPrefix)];
+    const { redis } = this.#connection;
+    const key = violationsKeyOf(this.#jobPrefix);
     for (const ids of batches(await redis.hkeys(key), runsPerRead)) {
       const receipts = [];
       for (const [at, text] of (await redis.hmget(key, ...ids)).entries()) {
@@ -81,7 +82,8 @@ export class Submission {
 
   /** Deletes the notices only after `handle` has resolved. Resolves to their number. */
   async readNotices(handle: (notices: Notice[]) => Promise<void>): Promise<number> {
-    const [{ redis }, key] = [this.#connection, noticesKeyOf(this.#jobPrefix)];
+    const { redis } = this.#connection;
+    const key = noticesKeyOf(this.#jobPrefix);
     const texts = await redis.lrange(key, 0, batchSize - 1);
     if (texts.length === 0) return 0;
     await handle(texts.flatMap((text) => parsed(notice, text) ?? []));

@@ -40,9 +40,11 @@ export interface WorkerOptions {
 }
 
 /** A worker whose jobs fail pauses, so that other workers get the next attempts. */
-const [firstPauseMs, maxPauseMs] = [250, 4000];
+const firstPauseMs = 250;
+const maxPauseMs = 4000;
 /** How long a worker that is stopping waits for the server, and for the submitters of its violations. */
-const [handBackLimitMs, deliveryLimitMs] = [5000, 10_000];
+const handBackLimitMs = 5000;
+const deliveryLimitMs = 10_000;
 
 /** Executes the jobs of the queues for this process's code. It fetches them itself, because the queues share slots. */
 export class QueueWorker {
@@ -72,7 +74,8 @@ export class QueueWorker {
 
   /** Resolves after the signal, once the jobs are handed back. @throws EnvironmentError if the server refuses it */
   async serve(): Promise<void> {
-    const [{ redis, address, warn }, { signal, slots, notify }] = [this.#connection, this.#options];
+    const { redis, address, warn } = this.#connection;
+    const { signal, slots, notify } = this.#options;
     await watchOfferedCode(notify);
     await this.#heartbeat().catch((error: unknown) => {
       throw new EnvironmentError(`--queue: cannot use ${address}: ${messageOf(error)}`);
@@ -156,7 +159,8 @@ export class QueueWorker {
   /** A submitter waits for the workers that hold its jobs, so a change is announced at once. */
   #count(job: Job, change: 1 | -1): void {
     const submission = submissionOf(job.id!);
-    const [before, { redis, warn }] = [this.#submissions.get(submission) ?? 0, this.#connection];
+    const before = this.#submissions.get(submission) ?? 0;
+    const { redis, warn } = this.#connection;
     if (before + change === 0) this.#submissions.delete(submission);
     else this.#submissions.set(submission, before + change);
     if ((before === 0 || before + change === 0) && redis.status === 'ready') this.#announce().catch(warn);
@@ -224,7 +228,8 @@ export class QueueWorker {
 
   async #announce(): Promise<void> {
     if (this.#hasLeft) return;
-    const [{ size, busy }, submissions] = [this.#slots, [...this.#submissions.keys()]];
+    const { size, busy } = this.#slots;
+    const submissions = [...this.#submissions.keys()];
     const status = { name: processName(), codes: [...offeredCode()], slots: size, busy, finished: this.#finished };
     await beat(this.#connection.redis, 'workers', this.#id, { ...status, submissions });
   }

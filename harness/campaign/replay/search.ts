@@ -70,7 +70,9 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
   const others = new Map<string | undefined, CheckedRun>();
   const judging: Promise<unknown>[] = [];
   let best: Best | undefined;
-  let [replays, failed, errorsInARow] = [0, 0, 0];
+  let replays = 0;
+  let failed = 0;
+  let errorsInARow = 0;
 
   async function failsOnce(schedule: Schedule, stop: AbortSignal): Promise<boolean> {
     const attempt = await replayer.replay(schedule, stop);
@@ -93,7 +95,8 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
 
   async function meets(standard: Standard, schedule: Schedule, stop: AbortSignal): Promise<boolean> {
     if (!isValid(schedule)) return false;
-    let [failures, misses] = [0, 0];
+    let failures = 0;
+    let misses = 0;
     while (failures < standard.failures) {
       const count = failures === 0 ? 1 : Math.min(standard.failures - failures, replayer.slots);
       const results = await Promise.all(Array.from({ length: count }, () => failsOnce(schedule, stop)));

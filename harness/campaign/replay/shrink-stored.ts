@@ -136,7 +136,8 @@ async function measure(
   schedule: Schedule,
   { replayer, times, signal, progress }: ShrinkStoredOptions,
 ): Promise<ShrinkOutcome['rate']> {
-  let [failed, replays] = [0, 0];
+  let failed = 0;
+  let replays = 0;
   if (!signal.aborted) progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}`);
   while (replays < times) {
     const attempt = await replayer.replay(schedule, signal);

@@ -52,7 +52,8 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
   let started: Attempt[] = [];
   let obsolete = new AbortController();
   let schedule: Schedule | undefined;
-  let [runs, runsAtProgress] = [0, 0];
+  let runs = 0;
+  let runsAtProgress = 0;
 
   function nextUntried(): Omit<Attempt, 'fails'> | undefined {
     for (let next = candidates.next(); !next.done; next = candidates.next()) {

@@ -26,12 +26,14 @@ const maxEventLength = 300;
 export function divergenceOf(first: Trace, second: Trace): Divergence | undefined {
   const cause = second.whyShared === undefined ? {} : { whyShared: second.whyShared };
   if (first.history === second.history) {
-    const [one, other] = [describeCrashes(first), describeCrashes(second)];
+    const one = describeCrashes(first);
+    const other = describeCrashes(second);
     return one === other
       ? undefined
       : { event: first.history.split('\n').length - 1, ...excerpts(one, other), ...cause };
   }
-  const [these, those] = [first.history.split('\n'), second.history.split('\n')];
+  const these = first.history.split('\n');
+  const those = second.history.split('\n');
   const event = these.findIndex((line, at) => line !== those[at]);
   return { event, ...excerpts(describeEvent(these[event]), describeEvent(those[event])), ...cause };
 }

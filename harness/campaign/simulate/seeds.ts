@@ -43,7 +43,9 @@ export async function simulateSeeds(options: SeedsOptions): Promise<SeedReport[]
   const failing: number[] = [];
   const errors = new Map<number, unknown>();
   const pending = new Set<number>();
-  let [next, last, lowestPending] = [from, options.to, from];
+  let next = from;
+  let last = options.to;
+  let lowestPending = from;
   let leftovers: Promise<Leftovers> | undefined;
 
   function unitOf(seed: number): SeedUnit {
@@ -115,7 +117,8 @@ export function digestOf(reports: readonly SeedReport[]): string {
 /** Parses `1..1000` or `7`. `what` names the option. @throws UsageError */
 export function seedRange(given: string, what: string): { from: number; to: number } {
   const match = /^(\d+)(?:\.\.(\d+))?$/.exec(given);
-  const [from, to] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
+  const from = Number(match?.[1]);
+  const to = Number(match?.[2] ?? match?.[1]);
   if (match !== null && from <= to && Number.isSafeInteger(to)) return { from, to };
   throw new UsageError(`${what}: expected a range such as 1..1000, or a single seed, got '${given}'`);
 }

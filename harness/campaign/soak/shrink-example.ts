@@ -65,7 +65,8 @@ export async function shrinkExample({ request, toBeat, store, maxRuns }: ShrinkJ
 
 /** Deletes a stored run, the `latest` links to it, and its parent directory if that is then empty. */
 export function removeExample(store: string, run: string): void {
-  const [directory, parent] = [join(store, run), join(store, dirname(run))];
+  const directory = join(store, run);
+  const parent = join(store, dirname(run));
   const unlink = (link: string, target: string) => () => readlinkSync(link) === target && rmSync(link);
   for (const step of [
     unlink(join(store, latest), run),

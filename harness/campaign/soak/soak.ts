@@ -123,7 +123,8 @@ function observer({ record, executor, isLocal }: SoakOptions, feeder: SeedFeeder
   const seedsBefore = record.totals.seeds;
   let failuresSeen = 0;
   return () => {
-    const [atMs, { seeds }] = [nowMs(), record.totals];
+    const atMs = nowMs();
+    const { seeds } = record.totals;
     samples.push({ atMs, seeds });
     while (atMs - samples[1]!.atMs >= rateWindowMs) samples.shift();
     record.seedsPerMinute = Math.round((60_000 * (seeds - samples[0]!.seeds)) / Math.max(1, atMs - samples[0]!.atMs));

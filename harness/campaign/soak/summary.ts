@@ -94,7 +94,8 @@ export function doubtsOf(record: SoakRecord): CiProblem[] {
     ...listed('checker undecided', totals.undecided, record.undecided),
     ...listed('not deterministic', totals.nondeterministic, record.nondeterministic),
     ...unmetRequirements(totals).map((name) => {
-      const [title, miss] = [`coverage missing in most seeds: ${name}`, firstMisses[name]];
+      const title = `coverage missing in most seeds: ${name}`;
+      const miss = firstMisses[name];
       return miss === undefined ? note(title, '') : ofSeed(title, miss, 'undecided');
     }),
     ...(givenUp > 0 ? [note('no result', `${counted(givenUp, 'seed')} given up after machine failures`)] : []),
@@ -132,7 +133,8 @@ export function formatSoak(record: SoakRecord): string {
 /** One case for the soak, and one for each group, so that CI tracks when a kind of failure first appeared. */
 export function resultsOfSoak(record: SoakRecord): CiResults {
   const { system, title } = record;
-  const [failures, doubts] = [mostFrequentFirst(record.groups).map(problemOfGroup), doubtsOf(record)];
+  const failures = mostFrequentFirst(record.groups).map(problemOfGroup);
+  const doubts = doubtsOf(record);
   const verdict = soakVerdict(record);
   const group = `${system}.soak`;
   const whole: CiCase = {

@@ -190,7 +190,8 @@ const keyOf = (settings: unknown): string =>
 
 /** Oldest first. */
 function pathsOf({ store, settings }: CheckpointOptions): string[] {
-  const [directory, key] = [directoryOf(store), keyOf(settings)];
+  const directory = directoryOf(store);
+  const key = keyOf(settings);
   try {
     const names = readdirSync(directory).filter((name) => name.startsWith(`${key}-`));
     return names.sort().map((name) => join(directory, name));

@@ -79,7 +79,8 @@ async function nodePrograms(
   const addresses = byNode((node) =>
     Object.fromEntries(Object.entries(portsOf(node).ports).map(([name, port]) => [name, `${host}:${port}`])),
   );
-  const [scratch, finished] = [await mkdtemp(join(tmpdir(), 'faultline-programs-')), new AbortController()];
+  const scratch = await mkdtemp(join(tmpdir(), 'faultline-programs-'));
+  const finished = new AbortController();
   const timeout = sleep(maxWaitMs, undefined, { signal: finished.signal }).then(() => {
     throw new Error(`the start commands were not returned within ${maxWaitMs / 1000} s`);
   });

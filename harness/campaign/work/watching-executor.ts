@@ -8,7 +8,8 @@ import type { Executor, WorkUnit } from './unit.ts';
 
 /** Reports a change of the code when it is noticed, and again at the end, below the summary. */
 export function watchingLocally(inner: Executor, watch: CodeWatch, notify: Notify): Executor {
-  let [unaffected, affected] = [0, 0];
+  let unaffected = 0;
+  let affected = 0;
   const warn = (consequence: string): void =>
     notify(oneLine(`warning: ${describeFiles(watch.changed)} changed while this command was running; ${consequence}`));
   async function watched<Result>({ request }: WorkUnit, work: () => Promise<Result>): Promise<Result> {

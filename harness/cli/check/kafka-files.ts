@@ -28,7 +28,8 @@ export async function withCompanion(
 ): Promise<History> {
   const companion = companionOf(path, history);
   if (companion === undefined) return history;
-  const [file, otherFile] = [displayPath(path), displayPath(companion.path)];
+  const file = displayPath(path);
+  const otherFile = displayPath(companion.path);
   const alone = (why: string): History => {
     logToStderr(oneLine(`${file}: warning: ${why}; only ${file} is used`));
     return history;
@@ -74,7 +75,8 @@ function isKafkaHistory(history: History): boolean {
 function fillInPolls(edn: History, text: History): { filled: number } | { difference: string } {
   const outputs = new Map<number, Value>();
   for (let op = 0; op < Math.min(edn.length, text.length); op++) {
-    const [ours, theirs] = [factsOf(edn, op), factsOf(text, op)];
+    const ours = factsOf(edn, op);
+    const theirs = factsOf(text, op);
     const output = mergedOutput(ours.output, theirs.output);
     const field = (['process', 'f', 'outcome', 'argument', 'order'] as const).find((one) => ours[one] !== theirs[one]);
     if (field !== undefined || output === undefined)

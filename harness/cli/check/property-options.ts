@@ -29,10 +29,8 @@ export const propertyOptions = (argv: Argv): Argv =>
 export function propertyOptionsOf(args: Args): PropertyOptions {
   const initial = initialOf(args);
   const accounts = accountsOf(args);
-  const [negativeBalances, linearizable] = [
-    optionalFlag(args, 'negative-balances'),
-    optionalFlag(args, 'linearizable'),
-  ];
+  const negativeBalances = optionalFlag(args, 'negative-balances');
+  const linearizable = optionalFlag(args, 'linearizable');
   return {
     ...(initial === undefined ? {} : { initial }),
     ...(accounts === undefined ? {} : { accounts }),

@@ -16,7 +16,8 @@ const verdictWaitMs = 1000;
 
 /** The checks of `--workload`, or else those of the run that the history belongs to. @throws UsageError */
 export async function checksWithoutModel(path: string, args: Args): Promise<readonly PropertyCheck[]> {
-  const [name, isolation] = [text(args, 'workload'), text(args, 'isolation')];
+  const name = text(args, 'workload');
+  const isolation = text(args, 'isolation');
   return name === undefined ? await checksOfRun(path, isolation) : await checksOfWorkload(name, isolation);
 }
 

@@ -6,7 +6,8 @@ import type { Request } from './findings.ts';
 import { mapping, type Project } from './project.ts';
 import { sampleValue } from './sample-value.ts';
 
-const [maxWrites, maxReads] = [8, 2];
+const maxWrites = 8;
+const maxReads = 2;
 
 type Names = ReadonlyMap<ApiOperation, string>;
 

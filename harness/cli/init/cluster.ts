@@ -31,7 +31,8 @@ type Proposal = ReturnType<typeof proposeCompose>;
 /** Writes a starter file for a cluster, unless the path exists. */
 export function initCluster(args: Args, path: string): number {
   const workload = text(args, 'workload') ?? 'register';
-  const [command, composeFile] = [text(args, 'command'), text(args, 'compose')];
+  const command = text(args, 'command');
+  const composeFile = text(args, 'compose');
   if (composeFile === '') throw new UsageError('--compose: expected the path of a Compose file, such as compose.yaml');
   if (composeFile !== undefined && command !== undefined)
     throw new UsageError('--command does not apply with --compose: the Compose file starts the nodes');

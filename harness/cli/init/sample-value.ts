@@ -57,7 +57,8 @@ function sampleNumber({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: 
     if (typeof value !== 'number') return -Infinity;
     return exclusive === undefined || exclusive === false ? Math.ceil(sign * value) : Math.floor(sign * value) + 1;
   };
-  const [min, max] = [lowest(minimum, exclusiveMinimum, 1), -lowest(maximum, exclusiveMaximum, -1)];
+  const min = lowest(minimum, exclusiveMinimum, 1);
+  const max = -lowest(maximum, exclusiveMaximum, -1);
   const low = Math.max(min, Math.min(1, max));
   const high = Math.min(max, low + 9);
   return high > low ? `{{$randomInt(${low}, ${high})}}` : low;
@@ -70,7 +71,8 @@ function sampleText(schema: Node, name: string): string {
   const example = string(schema.example ?? list(schema.examples)[0] ?? schema.default);
   // An example may be a real credential, and a constant would violate a unique constraint.
   if (example !== undefined && !/token|secret|key|auth|user_?name|slug/i.test(name)) return literal(example);
-  const [min, max] = [Math.min(Number(schema.minLength ?? 0), 100), Number(schema.maxLength ?? Infinity)];
+  const min = Math.min(Number(schema.minLength ?? 0), 100);
+  const max = Number(schema.maxLength ?? Infinity);
   const stem = `${name.replaceAll(/\W/g, '') || 'text'}-`.padEnd(min, 'x');
   return stem.length + 4 > max ? 'x'.repeat(Math.max(min, 1)) : `${stem}{{$randomInt(1, 1000)}}`;
 }

@@ -26,11 +26,9 @@ export function historyOf({ directory }: StoredRun): History {
 /** Writes `history.edn`, `history.txt` and the operations in `jepsen.log`, and counts the operations as written. */
 export function writeHistories({ directory, record }: StoredRun, history: History, logsJson: boolean): Stats {
   const fileNamed = (name: string): LineFile => new LineFile(join(directory, name));
-  const [edn, text, log] = [
-    fileNamed(maelstromFiles.history),
-    fileNamed(maelstromFiles.text),
-    fileNamed(maelstromFiles.log),
-  ];
+  const edn = fileNamed(maelstromFiles.history);
+  const text = fileNamed(maelstromFiles.text);
+  const log = fileNamed(maelstromFiles.log);
   const stats = new Stats();
   const startMs = Date.parse(record.startedAt);
   for (const event of jepsenEvents(history)) {
@@ -72,7 +70,8 @@ class LineFile {
 export function linkNodeLogs({ directory, record }: StoredRun): void {
   mkdirSync(join(directory, maelstromFiles.nodeLogs));
   for (const name of record.nodes.map(files.nodeLog)) {
-    const [from, to] = [join(directory, name), join(directory, maelstromFiles.nodeLogs, name)];
+    const from = join(directory, name);
+    const to = join(directory, maelstromFiles.nodeLogs, name);
     if (!existsSync(from)) continue;
     try {
       linkSync(from, to);

@@ -86,7 +86,8 @@ export class AssertionTally {
     const endLine = (atNs: number, ifUnreadable: LineProblem): void => {
       if (isTooLong) this.#ignore(node, 'long');
       else this.#addLine(node, pending, atNs, ifUnreadable);
-      [pending, isTooLong] = ['', false];
+      pending = '';
+      isTooLong = false;
     };
     return {
       write(text, atNs) {

@@ -47,7 +47,8 @@ const chunk = Buffer.allocUnsafeSlow(2 ** 20);
 export const digestOfFile = perFile((path) => (isFile(path) && attempt(() => hashed(path))) || 'missing');
 
 function hashed(path: string): string {
-  const [file, hash] = [openSync(path, 'r'), createHash('sha256')];
+  const file = openSync(path, 'r');
+  const hash = createHash('sha256');
   try {
     let length = readSync(file, chunk);
     if (chunk.subarray(0, length).includes(0)) {

@@ -92,7 +92,8 @@ function filesOf(
   if (kind === 'installed') return { base: dirname(path), files: [path] };
   if (kind === 'program') {
     const base = dirname(real(path));
-    const [files, roots] = [new Set([real(path)]), [...new Set([base, real(directory)])]];
+    const files = new Set([real(path)]);
+    const roots = [...new Set([base, real(directory)])];
     for (const file of files) {
       note(file);
       for (const imported of importsOf(file, roots)) if (!isOutput(imported)) files.add(real(imported));

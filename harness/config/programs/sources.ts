@@ -26,7 +26,8 @@ export function filesUnder(
   maxEntries: number,
   accepts = (name: string): boolean => isCode(name) || settingsName.test(name),
 ): string[] | undefined {
-  const [paths, visited] = [[] as string[], new Set<string>()];
+  const paths = [] as string[];
+  const visited = new Set<string>();
   let entries = 0;
 
   function visit(directory: string): void {

@@ -41,7 +41,8 @@ export function readRow(fields: Fields, columns: readonly Column[], isBinary: bo
 }
 
 export function readBinary(fields: Fields, flaggedType: number): Json {
-  const [type, isSigned] = [flaggedType & 0xff, (flaggedType & unsigned) === 0];
+  const type = flaggedType & 0xff;
+  const isSigned = (flaggedType & unsigned) === 0;
   const size = integerSizes[type];
   if (size !== undefined) return isSigned ? fields.bytes(size).readIntLE(0, size) : fields.littleEndian(size);
   if (type === types.longLong) return integerOf(fields.bytes(8)[isSigned ? 'readBigInt64LE' : 'readBigUInt64LE']());

@@ -102,13 +102,16 @@ export class PostgresDecoder extends Decoder<Batch> {
       this.#prepared.set(name, { text: fields.string(), types: integers(fields, 4) });
       subjects.push(this.#simple);
     } else if (type === 'B') {
-      const [name, prepared, formats] = [fields.string(), this.#statement(fields.string()), integers(fields, 2)];
+      const name = fields.string();
+      const prepared = this.#statement(fields.string());
+      const formats = integers(fields, 2);
       const count = fields.bigEndian(2);
       const parameters = fields.list(count, (at) => readValue(fields, isBinary(formats, at), prepared.types[at]));
       this.#portals.set(name, { prepared, parameters, formats: integers(fields, 2) });
       subjects.push(this.#simple);
     } else if (type === 'D' || type === 'C') {
-      const [isPortal, name] = [fields.bytes(1).toString() === 'P', fields.string()];
+      const isPortal = fields.bytes(1).toString() === 'P';
+      const name = fields.string();
       subjects.push(isPortal ? this.#portal(name) : unbound(this.#statement(name)));
       if (type === 'C') (isPortal ? this.#portals : this.#prepared).delete(name);
     } else if (type === 'E') {

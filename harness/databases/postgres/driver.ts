@@ -12,7 +12,8 @@ type Parser = (text: string) => Json;
 const float: Parser = (text) => (Number.isFinite(Number(text)) ? Number(text) : text);
 const asIs: Parser = (text) => text;
 const libraryParser = pg.types.getTypeParser as (oid: number) => (text: string) => unknown;
-const [bytea, textArray] = [17, 1009];
+const bytea = 17;
+const textArray = 1009;
 
 /** By the OID of a type and of its array type, from pg_type. Other types stay text. */
 const types: readonly (readonly [number, number, Parser])[] = [

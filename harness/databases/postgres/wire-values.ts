@@ -50,7 +50,9 @@ function arrayOf(fields: Fields): Json {
 
 /** The digits are in base 10000, and `weight` is the exponent of the first. */
 function numericOf(bytes: Buffer): string {
-  const [weight, sign, scale] = [bytes.readInt16BE(2), bytes[4]!, bytes.readUInt16BE(6)];
+  const weight = bytes.readInt16BE(2);
+  const sign = bytes[4]!;
+  const scale = bytes.readUInt16BE(6);
   if (sign >= 0xc0) return sign === 0xc0 ? 'NaN' : sign === 0xd0 ? 'Infinity' : '-Infinity';
   const digit = (at: number): number => (at >= 0 && at < bytes.readUInt16BE() ? bytes.readUInt16BE(8 + 2 * at) : 0);
   const digits = (from: number, length: number): string =>

@@ -31,7 +31,8 @@ export class StatementRecorder {
   /** For one connection. */
   tap(link: Link, protocol: Protocol): Tap {
     const awaited = new WeakMap<Call, RecordedStatement>();
-    let [transaction, unansweredBytes] = [0, 0];
+    let transaction = 0;
+    let unansweredBytes = 0;
     let decoder: Decoder | undefined = createDecoder(protocol, {
       request: (_, call) => {
         if (call === undefined) return;
@@ -60,7 +61,11 @@ export class StatementRecorder {
 
   #add(record: RecordedStatement): RecordedStatement {
     this.#newerBytes += bytesPerRecord + record.text.length + JSON.stringify(record.parameters).length;
-    if (this.#newerBytes > max.totalBytes / 2) [this.#older, this.#newer, this.#newerBytes] = [this.#newer, [], 0];
+    if (this.#newerBytes > max.totalBytes / 2) {
+      this.#older = this.#newer;
+      this.#newer = [];
+      this.#newerBytes = 0;
+    }
     this.#newer.push(record);
     return record;
   }

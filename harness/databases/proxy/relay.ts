@@ -168,7 +168,8 @@ export class Relay implements ProxiedConnection {
 
   #onClosed(): void {
     if (this.isClosed) return;
-    [this.isClosed, this.isBusy] = [true, false];
+    this.isClosed = true;
+    this.isBusy = false;
     this.#sources.server.socket.destroy();
     this.#loan?.onReply?.(closedReply);
     this.#listener.onChange(this);

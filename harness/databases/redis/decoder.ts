@@ -57,8 +57,10 @@ export class RedisDecoder extends Decoder<Commands> {
       this.respond(isReply ? call : undefined);
       if (!isReply || call === undefined || command === undefined) continue;
       if (command.text === 'RESET') for (const names of Object.values(this.#subscribed)) names.clear();
-      if (command.text === 'MULTI' && !isError(value)) [this.isInTransaction, this.#queued] = [true, []];
-      else if (endsTransaction.test(command.text)) this.isInTransaction = false;
+      if (command.text === 'MULTI' && !isError(value)) {
+        this.isInTransaction = true;
+        this.#queued = [];
+      } else if (endsTransaction.test(command.text)) this.isInTransaction = false;
       else if (this.isInTransaction) this.#queued.push(command);
       if (++call.answered < call.commands.length) continue;
       const error = [value, ...(value.items ?? [])].find(isError);
@@ -119,7 +121,8 @@ export class RedisDecoder extends Decoder<Commands> {
 
 function* readValue(queue: ByteQueue): Parsing<Value> {
   const line = yield* queue.line();
-  const [type, text] = [line[0] ?? ' ', line.slice(1)];
+  const type = line[0] ?? ' ';
+  const text = line.slice(1);
   if ('+-:,(#'.includes(type)) return { type, text };
   if (type === '_' || text === '-1') return { type, text: 'null' };
   if (!/^[$!=*~>%|]\d+$/.test(line)) throw new Error(`expected a Redis value, got byte ${type.charCodeAt(0)}`);

@@ -34,7 +34,8 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
     const inContainers = nodes === 'containers';
     for (const role of declared.filter(({ name }) => !provided.has(name)))
       provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, nodes));
-    const [topology, processes] = [system.topology!, system.processes!];
+    const topology = system.topology!;
+    const processes = system.processes!;
     async function command(launch: NodeLaunch): Promise<Command> {
       const { name: role, service } = roleOf(topology, launch.id)!;
       if (service !== undefined) return provided.get(role)!.command!(launch, service);

@@ -47,7 +47,8 @@ export class LoadedContents implements ContentAccess {
     for (const table of tables) {
       const { name } = table.copy;
       const migrated = this.#migrated.get(name) ?? [];
-      const [now, next] = [this.#loaded.get(name) ?? migrated, wanted.get(name) ?? migrated];
+      const now = this.#loaded.get(name) ?? migrated;
+      const next = wanted.get(name) ?? migrated;
       for (const image of onlyIn(now, next)) delta.add(table, image, 1);
       for (const image of onlyIn(next, now)) delta.add(table, image, -1);
     }

@@ -25,7 +25,8 @@ export const anyRow: Filter = new Map();
 export const changesRows = ({ kind }: RowUse): boolean => kind === 'insert' || kind === 'update' || kind === 'delete';
 
 function differIn(column: string, a: RowUse, b: RowUse): boolean {
-  const [own, others] = [a.filter.get(column), b.filter.get(column)];
+  const own = a.filter.get(column);
+  const others = b.filter.get(column);
   return own !== undefined && others !== undefined && !own.some((value) => others.includes(value));
 }
 

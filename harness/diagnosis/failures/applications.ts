@@ -71,7 +71,8 @@ function keyFailure(subject: Subject, evidence: Evidence): Failure | undefined {
   const events = [...lines.values()].slice(0, maxLostRepliesShown);
   if (subject !== jobs) return { ...failure, events };
   const workers = recordsIn(fieldsOf(output).executions).map(({ worker }) => String(worker));
-  const [fromNs, toNs] = [history.invokedNs[sent[0] ?? exposing]!, momentOf(exposing, history)];
+  const fromNs = history.invokedNs[sent[0] ?? exposing]!;
+  const toNs = momentOf(exposing, history);
   return { ...failure, events, background: { workers, fromNs, toNs } };
 }
 

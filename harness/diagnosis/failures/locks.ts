@@ -47,7 +47,8 @@ function grantBefore(history: History, second: number): Grants {
   const released = new Set<string>();
   for (let op = second + countInvokedDuring(history, second); op >= 0; op--) {
     if (history.key[op] !== history.key[second] || history.outcome[op] === FAILED) continue;
-    const [f, name] = [history.names.get(history.f[op]!), ownerOf(history, op)];
+    const f = history.names.get(history.f[op]!);
+    const name = ownerOf(history, op);
     if (f === 'release') released.add(name);
     const isEarlier = history.completedAt[op]! < history.completedAt[second]!;
     if (f === 'acquire' && name !== owner && isEarlier && succeeded(history, op) && !released.has(name)) {
@@ -79,7 +80,8 @@ function usesBetween(history: History, first: number, second: number): number[] 
  * there is one, it is the culprit rather than the second grant.
  */
 function renewedAfter(history: History, first: number, second: number): number | undefined {
-  const [owner, ttlMs] = [ownerOf(history, first), requestField(history, first, 'ttlMs')];
+  const owner = ownerOf(history, first);
+  const ttlMs = requestField(history, first, 'ttlMs');
   if (typeof ttlMs !== 'number') return undefined;
   const grantedNs = history.completedNs[second]!;
   let leaseEndNs = history.invokedNs[first]! + ttlMs * 1e6;

@@ -20,7 +20,9 @@ export function watchFailure(evidence: Evidence): Failure | undefined {
     const listed = recordsIn(anomalies).filter((it) => it.kind === name && row(it.watch) >= 0);
     const anomaly = listed.find(({ watch }) => row(watch) === focus) ?? listed[0];
     if (anomaly === undefined) continue;
-    const [watch, write, subscribe] = [row(anomaly.watch), row(anomaly.write), row(anomaly.subscribe)];
+    const watch = row(anomaly.watch);
+    const write = row(anomaly.write);
+    const subscribe = row(anomaly.subscribe);
     const earlier = fieldsOf(anomaly.earlier);
     const earlierWatch = row(earlier.watch);
     const revealing = describedAt(history, watch, anomaly.message);

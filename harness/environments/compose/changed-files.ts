@@ -57,7 +57,8 @@ export function changedFileIn(root: string, search: Search, relative = ''): stri
     return relative === '' && search.counts(path) && modifiedMs(path) > search.sinceMs ? path : undefined;
   }
   for (const entry of entries) {
-    const [inner, full] = [posix.join(relative, entry.name), join(path, entry.name)];
+    const inner = posix.join(relative, entry.name);
+    const full = join(path, entry.name);
     if (entry.isFile() && search.counts(inner) && modifiedMs(full) > search.sinceMs) return full;
     const isSkipped = entry.name === '.git' || entry.name === 'node_modules' || full === search.store;
     if (!entry.isDirectory() || isSkipped || search.enters?.(inner) === false) continue;
@@ -69,7 +70,8 @@ export function changedFileIn(root: string, search: Search, relative = ''): stri
 
 export function changedSourceOf(build: Build, sinceMs: number, store: string): string | undefined {
   if (modifiedMs(build.dockerfile) > sinceMs) return build.dockerfile;
-  const [sources, rules] = [build.sources.map(patternOf), ignoreRules(build)];
+  const sources = build.sources.map(patternOf);
+  const rules = ignoreRules(build);
   const isIgnored = (path: string): boolean =>
     rules.findLast(({ pattern }) => pattern.test(path))?.isException === false;
   return changedFileIn(build.context, {

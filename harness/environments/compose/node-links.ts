@@ -49,7 +49,9 @@ export async function probe(
   to: AttachedNode,
   request: Request,
 ): Promise<ProbeResult> {
-  const [sender, receiver, ports] = [from.helper, to.helper, to.probePorts];
+  const sender = from.helper;
+  const receiver = to.helper;
+  const ports = to.probePorts;
   const hosts = sharedAddresses(from.network, to.network);
   if (!sender || !receiver || !ports || !from.probePorts) return { kind: 'closed', how: 'a node is restarting' };
   if (hosts.length === 0) return { kind: 'closed', how: `${from.name} and ${to.name} share no network` };

@@ -106,7 +106,8 @@ async function removeRules(engine: Docker, { project, owner }: ProjectState): Pr
 
 /** Releases the projects of harnesses that have died. Returns what was done, and what could not be. */
 export async function cleanCompose(engine: Docker | undefined): Promise<{ lines: string[]; errors: string[] }> {
-  const [lines, errors]: [string[], string[]] = [[], []];
+  const lines: string[] = [];
+  const errors: string[] = [];
   for (const path of projectStateFiles()) {
     try {
       const state = readState(path);

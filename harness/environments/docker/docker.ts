@@ -687,7 +687,8 @@ class DockerCluster implements RunningCluster {
 async function measureClockOffsetMs(host: Host): Promise<number> {
   let best = { ahead: 0, tookMs: Number.POSITIVE_INFINITY };
   for (let sample = 0; sample < 5; sample++) {
-    const [sentAtMs, startMs] = [Date.now(), performance.now()];
+    const sentAtMs = Date.now();
+    const startMs = performance.now();
     const remoteMs = await host.wallMs();
     const tookMs = performance.now() - startMs;
     if (tookMs < best.tookMs) best = { ahead: remoteMs - sentAtMs - tookMs / 2, tookMs };

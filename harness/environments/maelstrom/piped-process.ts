@@ -49,10 +49,8 @@ export function startPiped(
     return { child, stdin: child.stdin, stdout: child.stdout, stderr: child.stderr };
   }
   const [input, output, errors] = openPipes(directory);
-  const [own, inherited] = [
-    [input.write, output.read, errors.read],
-    [input.read, output.write, errors.write],
-  ];
+  const own = [input.write, output.read, errors.read];
+  const inherited = [input.read, output.write, errors.write];
   try {
     // execa's types allow only a few descriptors, but it accepts any.
     const child: ChildProcess = execa(program, words, { ...options, stdio: inherited as [0, 1, 2] });

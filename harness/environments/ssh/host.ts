@@ -133,7 +133,8 @@ export class Host {
   }
 
   async readClock(time: Time): Promise<ClockReading> {
-    const [fromNs, fromWallMs] = [time.nowNs(), Date.now()];
+    const fromNs = time.nowNs();
+    const fromWallMs = Date.now();
     const [seconds] = await this.session.request('time');
     const uncertaintyMs = (time.nowNs() - fromNs) / 2 / nsPerMs;
     const wallOffsetMs = 1000 * Number(seconds) - fromWallMs - uncertaintyMs;

@@ -43,7 +43,8 @@ export class Follower {
     if (wanted === undefined) return;
     this.moves++;
     this.hasDiverged ||= lane !== wanted;
-    const [expected = '', found] = [this.#plan.labels?.[this.#at], this.#nextLabel(lane)];
+    const expected = this.#plan.labels?.[this.#at] ?? '';
+    const found = this.#nextLabel(lane);
     const isExtra = !this.hasDiverged && expected !== '' && found !== expected && isRead(found);
     if (!isExtra) this.#at++;
   }
@@ -55,7 +56,8 @@ export class Follower {
 
   #isMissing(): boolean {
     const { requests, labels = [] } = this.#plan;
-    const [lane, expected = ''] = [requests[this.#at], labels[this.#at]];
+    const lane = requests[this.#at];
+    const expected = labels[this.#at] ?? '';
     if (lane === undefined || !isRead(expected)) return false;
     const found = this.#nextLabel(lane);
     if (found === '' || found === expected) return false;

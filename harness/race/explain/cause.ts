@@ -33,7 +33,8 @@ function sharedStory(scene: Scene, { reads, writes }: Conflict, wording: Wording
     (write) => reads.find(({ lane, line }) => lane === write.lane && line < write.line) ?? [],
   );
   const phrasesOf = (actions: readonly Action[]): string[] => [...new Set(actions.map((one) => wording.phrase(one)))];
-  const [read, written] = [phrasesOf(seen), phrasesOf(writes)];
+  const read = phrasesOf(seen);
+  const written = phrasesOf(writes);
   const who = everyone(
     scene,
     writes.map(({ lane }) => lane),

@@ -68,7 +68,8 @@ export class Effects {
     );
     const own = new Set(found);
     const inData = [...groups.values()].flatMap((items) => {
-      const [here, there] = [items.filter((item) => own.has(item)), items.filter((item) => !own.has(item))];
+      const here = items.filter((item) => own.has(item));
+      const there = items.filter((item) => !own.has(item));
       return items[0]!.isKey ? this.#key(items[0]!) : this.#table(here, there);
     });
     return [...inData, ...this.#laterRead(), ...this.#responses()];
@@ -139,7 +140,8 @@ export class Effects {
       return isCertain ? columns.flatMap((column) => this.#cell(row, peers[0]!, before, column)) : [];
     });
     if (cells.length > 0) return cells;
-    const [own, serial] = [this.#rows(here), this.#rows(there)];
+    const own = this.#rows(here);
+    const serial = this.#rows(there);
     const count = this.#count(item);
     if (count === undefined)
       return [{ subject: this.#redactor.text(item.subject), here: own, serial, clause: undefined }];
@@ -154,7 +156,8 @@ export class Effects {
   }
 
   #cell({ subject, owner, value }: Item, peer: Item, start: Fields | undefined, column: string): Effect[] {
-    const [here, there] = [(value as Fields)[column], (peer.value as Fields)[column]];
+    const here = (value as Fields)[column];
+    const there = (peer.value as Fields)[column];
     if (isSame(here, there)) return [];
     const valueIn = ({ changes }: Outcome): string | undefined => {
       const change = changes.find(

@@ -109,7 +109,8 @@ function forInsert(read: Action, own: Action | undefined, code: Code): string {
 
 function forOverwrite(read: Action, { sql }: Action, column: string | undefined, code: Code): string[] {
   if (column === undefined) return [];
-  const [seen, written] = [cellOf(read, column)?.[1], constantOf(sql!.assigned.get(column)!, sql!.values)];
+  const seen = cellOf(read, column)?.[1];
+  const written = constantOf(sql!.assigned.get(column)!, sql!.values);
   if (seen === undefined || written === undefined) return [];
   if (String(seen) === String(written) && sql!.assigned.size > 1)
     return [`write only the changed columns, since this UPDATE writes the old ${code(column)} back`];

@@ -57,7 +57,8 @@ export class CausedWork {
       const isPending = ({ state }: Job): boolean => state === 'ready' || state === 'delayed';
       const without = (jobs: Job[], others: Job[]): Job[] =>
         jobs.filter((job) => isPending(job) && !others.some((other) => JSON.stringify(other) === JSON.stringify(job)));
-      const [before, after] = [on('before'), on('after')];
+      const before = on('before');
+      const after = on('after');
       return [
         ...without(before, after).map((job): UnrunJob => ({ queue, job, why: 'cancelled' })),
         ...without(after, before).map(

@@ -75,7 +75,8 @@ export class Drain {
     const jobs = queue.jobsIn(await this.#testbed.traffic.databases.get(queue.role)!.changes(), 'after');
     const idsOf = (state: string): string[] =>
       jobs.filter((job) => job.state === state && queue.hasWorkerFor(job)).map(({ id }) => `${queue.name} ${id}`);
-    const [ready, active] = [idsOf('ready'), idsOf('active')];
+    const ready = idsOf('ready');
+    const active = idsOf('active');
     if (active.length === 0 && queue.isExhaustedSince(sinceMs)) for (const id of ready) this.#left.add(id);
     return [...ready, ...active];
   }

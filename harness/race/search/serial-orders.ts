@@ -172,7 +172,8 @@ export class SerialOrders {
 
   /** Whether the outcome is wrong in data that late work can affect neither itself nor through a request. */
   #isWrongInAnyOrder(outcome: Outcome, units: ReturnType<typeof unitsOf>): boolean {
-    const [late, ofRequests] = [new Footprint(), new Footprint()];
+    const late = new Footprint();
+    const ofRequests = new Footprint();
     for (const { isLate, footprint } of units) (isLate ? late : ofRequests).add(footprint);
     late.reads.clear();
     for (const { name } of this.#testbed.traffic.queues.all) late.writes.delete(name);

@@ -102,7 +102,8 @@ export class KnownTrace {
     this.#events = requests.map(() => []);
     const numbers: number[] = [];
     for (const [at, { request, label = '' }] of events.entries()) {
-      const [enabledAfter, dependsOn] = [requests.map(() => 0), requests.map(() => 0)];
+      const enabledAfter = requests.map(() => 0);
+      const dependsOn = requests.map(() => 0);
       const causedAt = events.findIndex(({ causes }) => causes?.includes(request));
       for (const [before, other] of events.slice(0, at).entries()) {
         if (other.request === request) continue;

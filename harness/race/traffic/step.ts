@@ -45,7 +45,8 @@ export function stepOf(exchange: Exchange, role: string, accessOf: (statement: S
   if (kind !== 'session' && kind !== 'none') usedConnections.add(connection);
   const isSetup = kind === 'session' && setsUpConnection(connection, shape);
   const rows = rowsOf(exchange, role, accesses);
-  const [access, footprint] = [Footprint.of(role, accesses).narrow(rows), Footprint.of(role, accesses).narrow(rows)];
+  const access = Footprint.of(role, accesses).narrow(rows);
+  const footprint = Footprint.of(role, accesses).narrow(rows);
   const sql = statements.flatMap((statement) => sqlOf(statement, connection.protocol) ?? []);
   const verb = sql[0]?.verb ?? statements[0]!.text.split(' ', 1)[0]!.toLowerCase();
   const tables = sql.flatMap((one) => one.tables);

@@ -48,7 +48,8 @@ export function anomalyOf(details: unknown, operations: Operations): Anomaly | u
   }
   const cycle: Dependency[] = [];
   for (const { from: earlier, to: later, kind, why } of recordsIn(dependencies)) {
-    const [from, to] = [transactions.get(earlier), transactions.get(later)];
+    const from = transactions.get(earlier);
+    const to = transactions.get(later);
     if (from === undefined || to === undefined) return undefined;
     const describe = kinds[String(kind)] ?? ((first, second) => `${first} comes before ${second}`);
     cycle.push({ from, to, kind: describe(from.name, to.name), why: typeof why === 'string' ? why : '' });

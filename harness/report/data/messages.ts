@@ -64,7 +64,8 @@ export function packMessages({ list, ...rest }: Messages): Uint8Array<ArrayBuffe
 export function unpackMessages(packed: Uint8Array): Messages {
   const { meta, columns } = unpack<Meta>(packed);
   const { names, texts, ...rest } = meta;
-  let [id, endNs] = [0, 0];
+  let id = 0;
+  let endNs = 0;
   const list = texts.map((text, at): Message => {
     const value = (name: string): number => columns[name]![at]!;
     id += value('id');

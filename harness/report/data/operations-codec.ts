@@ -76,8 +76,11 @@ export function decodeOperations({ unitNs, columns: from }: EncodedOperations): 
 
   runningSum(column('number'), number);
   runningSum(column('index'), index);
-  const [ends, starts, took] = [column('completionIndex'), column('invoked'), column('took')];
-  const [back, processes] = [column('processBack'), column('processes')];
+  const ends = column('completionIndex');
+  const starts = column('invoked');
+  const took = column('took');
+  const back = column('processBack');
+  const processes = column('processes');
   let at = 0;
   let seen = 0;
   for (let row = 0; row < length; row++) {

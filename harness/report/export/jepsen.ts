@@ -32,7 +32,8 @@ export function* jepsenEvents(history: History, key?: Value): Generator<EdnEvent
    * their values, in order.
    */
   const presumed: Value[] = [];
-  let [position, completed] = [0, 0];
+  let position = 0;
+  let completed = 0;
   const hasTimes = hasRealTimes(history);
   for (const recorded of events(history)) {
     const isNote = notes.has(position);

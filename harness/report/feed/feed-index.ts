@@ -80,7 +80,8 @@ export function indexFeed(history: History): FeedIndex {
       const state = subscriptions.get(watcher);
       const messages = messagesIn(result) ?? [];
       if (state === undefined || messages.length === 0) continue;
-      let [low, high] = [Number.POSITIVE_INFINITY, beforeAll];
+      let low = Number.POSITIVE_INFINITY;
+      let high = beforeAll;
       const note = (position: number): void => {
         low = Math.min(low, position);
         high = Math.max(high, position);

@@ -65,7 +65,9 @@ function anomalyOf(history: History, fields: Fields): Anomaly | undefined {
   const kind = String(fields.kind) as Anomaly['kind'];
   if (subscribe === undefined || watch === undefined || !Object.hasOwn(marks, kind)) return undefined;
   const key = typeof fields.key === 'string' ? fields.key : undefined;
-  const [watcher, message, position] = [Number(fields.watcher), numberOf(fields.message), numberOf(fields.position)];
+  const watcher = Number(fields.watcher);
+  const message = numberOf(fields.message);
+  const position = numberOf(fields.position);
   const earlier = before === undefined ? undefined : { watch: before, message: Number(cited.message) };
   return { kind, why: String(fields.why), watcher, subscribe, watch, write, message, position, key, earlier };
 }
@@ -182,7 +184,8 @@ function unplacedOf(index: FeedIndex, anomaly: Anomaly, shown: readonly number[]
   const { history, positionOf } = index;
   const centre = anomaly.write ?? shown[shown.length >> 1] ?? anomaly.watch;
   const distance = (op: number): number => Math.abs(op - centre);
-  const [first, last] = [Math.min(centre, ...shown), Math.max(centre, ...shown)];
+  const first = Math.min(centre, ...shown);
+  const last = Math.max(centre, ...shown);
   const isRelevant = (op: number): boolean =>
     op >= first - radius &&
     op <= last + radius &&

@@ -105,7 +105,8 @@ function describeData({ environment }: RunRecord, data: KeptData | undefined): s
       .filter(({ isKept }) => isKept === wanted)
       .map(({ node, bytes }) => `${node} (${bytes === 0 ? 'empty' : size(bytes)})`)
       .join(', ');
-  const [kept, dropped] = [listed(true), listed(false)];
+  const kept = listed(true);
+  const dropped = listed(false);
   const sentences = [
     kept && `Kept on the machine that ran the test, as they were after the nodes had stopped: ${kept}.`,
     dropped && `Not kept, because the limit for a run is ${size(limitBytes)}: ${dropped}.`,

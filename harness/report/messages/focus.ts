@@ -89,7 +89,8 @@ function mentionTests(operation: Cited, request: Message | undefined): ((payload
   return (keys.length > 0 ? keys : fields.filter(({ field }) => field !== 'delta')).map(({ term, field }) => {
     const anywhere = patternOf([term]);
     if (field === undefined) return (payload) => anywhere.test(payload);
-    const [named, inField] = [new RegExp(`"${field}":[^[{]`), new RegExp(`"${field}":\\s?"?${tokenOf(term)}`)];
+    const named = new RegExp(`"${field}":[^[{]`);
+    const inField = new RegExp(`"${field}":\\s?"?${tokenOf(term)}`);
     return (payload) => (named.test(payload) ? inField : anywhere).test(payload);
   });
 }

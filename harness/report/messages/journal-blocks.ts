@@ -25,7 +25,8 @@ const [newline, openingBrace, closingBrace] = Buffer.from('\n{}');
 export async function indexJournal(file: FileHandle): Promise<JournalIndex> {
   const buffer = Buffer.allocUnsafe(blockBytes);
   const blocks: Block[] = [];
-  let [total, hasOtherLines] = [0, false];
+  let total = 0;
+  let hasOtherLines = false;
   for (let offset = 0; ; ) {
     const { bytesRead } = await file.read(buffer, 0, blockBytes, offset);
     if (bytesRead === 0) return { blocks, total, hasOtherLines };

@@ -27,7 +27,8 @@ export function comparisonOf(a: RunDetails, b: RunDetails): readonly ComparisonS
     ['Faults', faults],
   ];
   return parts.flatMap(([title, propertiesOf]) => {
-    const [one, other] = [propertiesOf(a), propertiesOf(b)];
+    const one = propertiesOf(a);
+    const other = propertiesOf(b);
     const names = new Set([...Object.keys(one), ...Object.keys(other)]);
     const lines = [...names]
       .map((what) => ({ what, values: [one[what] ?? '', other[what] ?? ''] as const }))

@@ -8,7 +8,8 @@ export function prepareCanvas(
 ): CanvasRenderingContext2D | undefined {
   if (canvas === null || width === 0) return undefined;
   const scale = devicePixelRatio;
-  const [pixelWidth, pixelHeight] = [Math.round(width * scale), Math.round(height * scale)];
+  const pixelWidth = Math.round(width * scale);
+  const pixelHeight = Math.round(height * scale);
   if (canvas.width !== pixelWidth) canvas.width = pixelWidth;
   if (canvas.height !== pixelHeight) canvas.height = pixelHeight;
   const context = canvas.getContext('2d') ?? undefined;

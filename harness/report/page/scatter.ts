@@ -33,7 +33,8 @@ export function eachLatency(
 export function drawScatter(plot: uPlot, selection: LatencySelection, colours: Colours): void {
   const { left, top, width, height } = plot.bbox;
   const size = Math.max(2, Math.round(1.6 * devicePixelRatio));
-  const [columns, rows] = [Math.ceil(width / size), Math.ceil(height / size)];
+  const columns = Math.ceil(width / size);
+  const rows = Math.ceil(height / size);
   const worstOutcome = new Uint8Array(columns * rows);
   const { invokedNs, outcome } = selection.operations.columns;
   const xOf = linearScale(plot, 'x', selection.view.fromNs / 1e9, selection.view.toNs / 1e9, (second) => second);
@@ -46,7 +47,8 @@ export function drawScatter(plot: uPlot, selection: LatencySelection, colours: C
     if (worstOutcome[cell]! <= outcome[row]!) worstOutcome[cell] = outcome[row]! + 1;
   });
   const dots = document.createElement('canvas');
-  [dots.width, dots.height] = [columns, rows];
+  dots.width = columns;
+  dots.height = rows;
   const context = dots.getContext('2d', { willReadFrequently: true })!;
   const pixelColours = pixelColoursOf(context, colours);
   const pixels = context.createImageData(columns, rows);

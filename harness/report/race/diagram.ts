@@ -82,7 +82,8 @@ export function diagramOf(evidence: RaceEvidence, requests: RaceVerdict['request
 
 /** Adds responses, faults and retries, and the waits and commits of the chosen statements. */
 function withContext(lines: readonly RaceLine[], chosen: ReadonlySet<RaceLine>): RaceLine[] {
-  const [started, uncommitted] = [new Set<number>(), new Set<number>()];
+  const started = new Set<number>();
+  const uncommitted = new Set<number>();
   const latest = new Map<number, RaceLine>();
   return lines.filter((line, at) => {
     const { kind, request, text } = line;

@@ -125,7 +125,8 @@ export function shortSql(
     text = text.replaceAll(/\b(\w+)\./g, (whole, name) => (name === outline.table ? '' : whole));
   if (text.length > maxLength.statement) text = text.replaceAll(joinCondition, '$1 …');
   function fold(list: RegExp, isKept: (item: string, at: number) => boolean): void {
-    const [span, items] = [spanOf(text, list), listIn(text, list)];
+    const span = spanOf(text, list);
+    const items = listIn(text, list);
     const kept = items.filter(isKept);
     if (span && kept.length < items.length)
       text = text.slice(0, span[0]) + [...kept, '…'].join(', ') + text.slice(span[1]);

@@ -14,14 +14,18 @@ export class HostTimeline {
   readonly #overloaded: Interval[] = [];
 
   async sample(time: Time, usage: () => HostUsage, stop: AbortSignal): Promise<void> {
-    let [before, fromNs] = [usage(), time.nowNs()];
+    let before = usage();
+    let fromNs = time.nowNs();
     while (!stop.aborted) {
       await sleep(time, sampleMs, stop);
-      const [after, toNs] = [usage(), time.nowNs()];
-      const [busyMs, idleMs] = [after.hostBusyMs - before.hostBusyMs, after.hostIdleMs - before.hostIdleMs];
+      const after = usage();
+      const toNs = time.nowNs();
+      const busyMs = after.hostBusyMs - before.hostBusyMs;
+      const idleMs = after.hostIdleMs - before.hostIdleMs;
       const isLate = (toNs - fromNs) / nsPerMs > sampleMs + maxDelayMs;
       if (isLate || busyMs > saturatedShare * (busyMs + idleMs)) this.#overloaded.push({ fromNs, toNs });
-      [before, fromNs] = [after, toNs];
+      before = after;
+      fromNs = toNs;
     }
   }
 

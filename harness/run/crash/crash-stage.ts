@@ -152,7 +152,8 @@ export class CrashStage {
     const before = structuredClone(counts.load ?? {});
     const unserved = await this.untilServed();
     const isBroken = (f: string): boolean => {
-      const [was, is] = [before[f], counts.load?.[f]];
+      const was = before[f];
+      const is = counts.load?.[f];
       return (
         was !== undefined && was.ok > 0 && is!.ok === was.ok && is!.failed + is!.unknown > was.failed + was.unknown
       );

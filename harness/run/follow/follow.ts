@@ -55,14 +55,20 @@ export async function followFile(path: string, options: FollowFileOptions): Prom
 async function followUntilEnd(tail: Tail, options: FollowFileOptions): Promise<FollowResult> {
   const { signal, isOver, idleMs = Number.POSITIVE_INFINITY, onVerdict } = options;
   const startMs = monotonicMs();
-  let [size, grewAtMs] = [0, startMs];
-  let [checkedSize, dueAtMs, workMs] = [0, startMs, 0];
+  let size = 0;
+  let grewAtMs = startMs;
+  let checkedSize = 0;
+  let dueAtMs = startMs;
+  let workMs = 0;
   let verdict = notYetChecked;
   for (;;) {
     // Poll before reading, so that the last read includes everything written before the end.
     const isLast = signal.aborted || (await isOver());
     const nowMs = monotonicMs();
-    if (tail.size() > size) [size, grewAtMs] = [tail.size(), nowMs];
+    if (tail.size() > size) {
+      size = tail.size();
+      grewAtMs = nowMs;
+    }
     const end = signal.aborted ? 'interrupted' : isLast ? 'over' : nowMs - grewAtMs >= idleMs ? 'idle' : undefined;
     if (size > checkedSize && (nowMs >= dueAtMs || end !== undefined)) {
       checkedSize = size;

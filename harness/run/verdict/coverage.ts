@@ -200,7 +200,8 @@ function exercised(
   const servedBy = (unserved === undefined ? input.servedBy : undefined) ?? faultKindNamed(fault)?.mayInterrupt;
   const name = `operations during ${fault}`;
   if (input.minCounts !== undefined) {
-    const [tried, min] = [countTried(history, windows), input.minCounts.duringFault];
+    const tried = countTried(history, windows);
+    const min = input.minCounts.duringFault;
     const what = `while '${fault}' was active, ${counted(tried, 'operation')} ran (at least ${min} needed)`;
     return { name, ok: tried >= min, what };
   }

@@ -94,7 +94,8 @@ function measure(
   windows: readonly FaultWindow[],
 ): Measurement | undefined {
   const { system, workload, nodes } = state.options.plan;
-  const [load, recover] = [phaseOf(state, 'load'), phaseOf(state, 'recover')];
+  const load = phaseOf(state, 'load');
+  const recover = phaseOf(state, 'recover');
   if (load === undefined) return undefined;
   const requirement = requirementOf(system, nodes);
   const leaders = leadersOf(state, facts);

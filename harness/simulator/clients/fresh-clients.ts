@@ -41,7 +41,8 @@ export async function loadClients(
 
 /** What the modules log while they load was printed when the command started. A logger may keep these methods. */
 async function withoutConsole<T>({ globals }: SimulatedProcess, load: () => Promise<T>): Promise<T> {
-  const [real, own] = [console, { ...console }];
+  const real = console;
+  const own = { ...console };
   let isLoading = true;
   for (const name of ['debug', 'log', 'info', 'warn', 'error'] as const)
     own[name] = (...args) => void (isLoading || outsideSimulation(() => real[name](...args)));

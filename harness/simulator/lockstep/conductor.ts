@@ -27,7 +27,8 @@ const kinds = [
   'exited',
   'refused',
 ] as const;
-const [requestBytes, replyBytes] = [56, 24];
+const requestBytes = 56;
+const replyBytes = 24;
 export const maxConnections = 512;
 
 export interface Request {

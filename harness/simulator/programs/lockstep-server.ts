@@ -38,7 +38,9 @@ export class LockstepServer implements BuiltInProgram {
 
   run(process: SimulatedProcess): void {
     const { home, command } = this.#options;
-    [this.#process, this.#connections, this.#alarm] = [process, [], undefined];
+    this.#process = process;
+    this.#connections = [];
+    this.#alarm = undefined;
     process.onExit(() => {
       this.#alarm?.timer.cancel();
       try {
@@ -58,7 +60,8 @@ export class LockstepServer implements BuiltInProgram {
   }
 
   powerLoss(): Remains {
-    const [{ home }, process] = [this.#options.home.conductor, this.#process];
+    const { home } = this.#options.home.conductor;
+    const process = this.#process;
     return outsideSimulation(() => losePower(home, process.simulation.nowNs(), process.random('power')));
   }
 
@@ -81,7 +84,8 @@ export class LockstepServer implements BuiltInProgram {
   }
 
   #step(request: Request): void {
-    const [{ home, volume }, process] = [this.#options, this.#process];
+    const { home, volume } = this.#options;
+    const process = this.#process;
     if (!process.isAlive || !home.conductor.isUsable) return;
     const sync = volume.startSync(volume.root);
     const now = {

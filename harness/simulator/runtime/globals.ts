@@ -61,7 +61,10 @@ function virtualize(name: PropertyKey, create?: Create): void {
     set(value: unknown) {
       const process = currentProcess();
       if (process && hasOwnGlobals(process)) process.globals[name] = value;
-      else [hostValue, getHostValue] = [value, undefined];
+      else {
+        hostValue = value;
+        getHostValue = undefined;
+      }
     },
   };
   Object.defineProperty(hostGlobal, name, accessor);

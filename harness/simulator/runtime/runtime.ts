@@ -178,7 +178,9 @@ export class Runtime {
   }
 
   #onTimeout(): void {
-    const [stuck, cpuMs, timeoutMs] = [currentProcess(), callbackCpuMs(), this.#callbackTimeoutMs];
+    const stuck = currentProcess();
+    const cpuMs = callbackCpuMs();
+    const timeoutMs = this.#callbackTimeoutMs;
     if (cpuMs < timeoutMs) {
       slack *= Math.min(4, (1.5 * timeoutMs) / cpuMs);
       const cause = `the machine is overloaded, or the command was suspended; ${timeoutVariable} allows more time`;

@@ -100,7 +100,8 @@ export function withCurrentZone([locales, options]: readonly unknown[]): unknown
 
 function patchMethod(name: string, inZone: (zone: TimeZone, timeMs: number, args: unknown[], self: Date) => unknown) {
   patchFunction(RealDate.prototype, name, (_, args, real, self) => {
-    const [zone, timeMs] = [currentZone(), getTime.call(self)];
+    const zone = currentZone();
+    const timeMs = getTime.call(self);
     const staysInvalid = Number.isNaN(timeMs) && name !== 'setFullYear';
     return zone === undefined || staysInvalid ? real.apply(self, args) : inZone(zone, timeMs, args, self as Date);
   });

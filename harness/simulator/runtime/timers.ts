@@ -208,7 +208,8 @@ function patchTimeout(prototype: Timeout): void {
       return this[virtual]?.isAdopted ? this[virtual].isReferenced : hasRef.call(this);
     },
     refresh(this: Timeout) {
-      const [timer, process] = [this[virtual], currentProcess()];
+      const timer = this[virtual];
+      const process = currentProcess();
       if (timer === undefined) return refresh.call(this);
       if (timer.process.isAlive || timer.process.isNode) {
         timer.refresh();

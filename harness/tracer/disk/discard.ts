@@ -38,7 +38,8 @@ export function discardData(
     const { size } = open;
     const cached = writtenRanges(changes).map(({ start, end }) => ({ start, bytes: open.slice(start, end) }));
     rebuild(open, changes, journal, survival);
-    let [count, first] = [0, Infinity];
+    let count = 0;
+    let first = Infinity;
     for (const { start, bytes } of cached) {
       const left = open.slice(start, start + bytes.length);
       for (let at = 0; at < bytes.length; at++) {

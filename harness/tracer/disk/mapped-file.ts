@@ -75,7 +75,8 @@ export class MappedFile {
           hasFailed ||
           byte !== previous[at] ||
           (isWritten && range.start <= position + at && position + at < range.end);
-        const [from, to] = [page.findIndex(isChanged), page.findLastIndex(isChanged) + 1];
+        const from = page.findIndex(isChanged);
+        const to = page.findLastIndex(isChanged) + 1;
         if (from < 0) continue;
         writes.push({
           kind: 'write',

@@ -30,7 +30,8 @@ export function transactions(shape: TransactionShape, series: string | number): 
   });
   const go = (keys: readonly KeyInUse[], created: number): Generator => ({
     next({ free, random }) {
-      let [inUse, used] = [keys, created];
+      let inUse = keys;
+      let used = created;
       const steps = Array.from({ length: integer(random, 1, shape.maxSteps + 1) }, (): Value => {
         const at = drawKey(random, inUse.length);
         const { name, written } = inUse[at]!;

@@ -38,7 +38,8 @@ const load = (state: State): Generator => ({
     const next = state.steps.next(context);
     if (next.kind !== 'operation') throw new Error(`expected a transaction, found '${next.kind}'`);
     const [[f, number, element]] = next.operation.value as [[string, number, number]];
-    const [key, process] = [String(number), context.processOf(worker)];
+    const key = String(number);
+    const process = context.processOf(worker);
     if (random() < assignChance || (f === 'r' && state.assigned.get(worker) !== process)) {
       const keys = new Set([key, ...(random() < catchUpChance ? state.unpolled.keys() : [])]);
       return emit({ f: 'assign', value: [...keys] }, { assigned: new Map(state.assigned).set(worker, process) });

@@ -111,7 +111,8 @@ export function compileStartSteps(
 
   return new Map(
     ownersOf(definition, roles).map((owner) => {
-      const [bootstrap, afterStart] = [bootstrapOf(owner), afterStartOf(owner)];
+      const bootstrap = bootstrapOf(owner);
+      const afterStart = afterStartOf(owner);
       return [owner.role, (setting) => ({ ...bootstrap(setting), ...afterStart(setting) })];
     }),
   );

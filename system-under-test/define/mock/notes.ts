@@ -8,7 +8,9 @@ const requests = (count: number): string => `${count} ${count === 1 ? 'request' 
 export function mockNotes(role: string, entries: readonly JournalEntry[]): string[] {
   const ofKind = <Kind extends JournalEntry['kind']>(kind: Kind) =>
     entries.filter((entry): entry is Extract<JournalEntry, { kind: Kind }> => entry.kind === kind);
-  const [calls, unmatched, failed] = [ofKind('call'), ofKind('unmatched'), ofKind('failed')];
+  const calls = ofKind('call');
+  const unmatched = ofKind('unmatched');
+  const failed = ofKind('failed');
   const notes: string[] = [];
   if (unmatched.length > 0) {
     const distinct = [...new Set(unmatched.map(({ request }) => request))];

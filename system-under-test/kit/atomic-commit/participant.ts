@@ -244,6 +244,7 @@ function isFinal(state: State): state is Decision | 'read' {
 }
 
 function isLaterThan(one: Transaction, other: Transaction): boolean {
-  const [{ call, attempt }, before] = [partsOf(one), partsOf(other)];
+  const { call, attempt } = partsOf(one);
+  const before = partsOf(other);
   return call > before.call || (call === before.call && attempt > before.attempt);
 }

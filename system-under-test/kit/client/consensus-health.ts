@@ -80,7 +80,8 @@ export const replicaHealth = {
  * "Consensus: Bridging Theory and Practice", 2014).
  */
 export const needlessElection: NonNullable<Progress['disruption']> = (before, statuses) => {
-  const [led, leads] = [leaderIn(before), leaderIn(statuses)];
+  const led = leaderIn(before);
+  const leads = leaderIn(statuses);
   if (led === undefined || leads === undefined) return undefined;
   if (leads.id === led.id && leads.term === led.term) return undefined;
   return `a needless election: ${led.id} led a majority in term ${led.term}, and was deposed when the other nodes rejoined; ${leads.id} now leads in term ${leads.term}`;

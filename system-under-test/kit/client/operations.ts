@@ -30,7 +30,8 @@ const codecs: Readonly<Record<string, Codec>> = {
   append: { encode: (call) => ['append', { key: keyOf(call), value: argumentOf(call) }], decode: decodeAck },
   add: {
     encode: (call) => {
-      const [key, value] = [keyOf(call), argumentOf(call)];
+      const key = keyOf(call);
+      const value = argumentOf(call);
       return call.object === 'set' ? ['append', { key, value }] : ['add', { key, delta: value }];
     },
     decode(value, call) {

@@ -466,7 +466,8 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
   }
 
   #changeRole({ role, term, leader }: Extract<Effect, { kind: 'role' }>): void {
-    const [before, termBefore] = [this.#role, this.#term];
+    const before = this.#role;
+    const termBefore = this.#term;
     if (role !== before || term !== termBefore || leader !== this.#leader) {
       this.#parts.log(`${role} in term ${term}, leader ${leader ?? 'unknown'}`);
     }

@@ -121,7 +121,9 @@ function parseChanges(given: Json): readonly FeedChange[] {
 
 function parseWatch(fields: Fields): Extract<Request, { op: 'feed-watch' }> {
   const optional = (field: string): Json => (fields.has(field) ? fields.json(field) : null);
-  const [prefix, after, progress] = [fields.json('prefix'), optional('after'), optional('progress') ?? false];
+  const prefix = fields.json('prefix');
+  const after = optional('after');
+  const progress = optional('progress') ?? false;
   if (prefix !== '' && !isName(prefix)) throw new Malformed(`"prefix" ${nameRule}, or empty`);
   if (after !== null && !(typeof after === 'number' && Number.isSafeInteger(after) && after >= 0))
     throw new Malformed('"after" must be a whole number from 0, or null');

@@ -5,7 +5,9 @@ import type { Random } from '../../contract/world.ts';
  * schedules, not for secrets. Equal seeds give equal sequences on every host.
  */
 export function seededRandom(seed: string): Random {
-  let [a, b, c] = [hashOf(`${seed}/a`), hashOf(`${seed}/b`), hashOf(`${seed}/c`)];
+  let a = hashOf(`${seed}/a`);
+  let b = hashOf(`${seed}/b`);
+  let c = hashOf(`${seed}/c`);
   let counter = 1;
   const next = (): number => {
     const sum = (((a + b) | 0) + counter) | 0;

@@ -14,7 +14,8 @@ import { sqlRoutes, tables } from '../gateway/sql.mjs';
 const { directory, node, nodes, host, options } = launch;
 const { createConnection } = /** @type {{ createConnection(options: object): Promise<Connection> }} */ (loadClient());
 const packages = 'mariadb-server galera-4 rsync';
-const [data, config] = [join(directory, 'mysql'), join(directory, 'my.cnf')];
+const data = join(directory, 'mysql');
+const config = join(directory, 'my.cnf');
 /** ER_LOCK_DEADLOCK: Galera uses it to report a conflict with a transaction on another node. */
 const conflict = 1213;
 const user = 'faultline';

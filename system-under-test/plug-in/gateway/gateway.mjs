@@ -47,7 +47,8 @@ if (secret === '') throw new Error("FAULTLINE_SECRET is not set: set it to '{{se
 
 /** @param {string} text */
 export function isSecret(text) {
-  const [given, expected] = [Buffer.from(text), Buffer.from(secret)];
+  const given = Buffer.from(text);
+  const expected = Buffer.from(secret);
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
 

@@ -22,7 +22,8 @@ startEtcd().on('exit', (code) => process.exit(code ?? 1));
 void runPatroni();
 
 /** Commits that wait for a standby keep their connections, so status checks have their own pool. */
-const [pool, forStatus] = [poolOf(20), poolOf(1)];
+const pool = poolOf(20);
+const forStatus = poolOf(1);
 let isSetUp = false;
 let hasServed = false;
 

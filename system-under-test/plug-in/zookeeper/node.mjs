@@ -13,7 +13,8 @@ import { keepSession } from './session.mjs';
 
 startServer();
 // A server handles a session's requests in order, so a hanging write would block the reads that reveal stale values.
-const [reader, writer] = [keepSession(), keepSession()];
+const reader = keepSession();
+const writer = keepSession();
 
 serve({
   async status() {

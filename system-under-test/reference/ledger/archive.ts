@@ -238,7 +238,8 @@ export class Archive {
 
   #sendBlocks(node: NodeId, heights: readonly number[]): void {
     const blocks = heights.flatMap((height) => {
-      const [block, votes] = [this.#blocks.get(height), this.#certificates.get(height)];
+      const block = this.#blocks.get(height);
+      const votes = this.#certificates.get(height);
       return block === undefined || votes === undefined ? [] : [{ block, votes }];
     });
     if (blocks.length > 0) this.#parts.network.send(node, { blocks } satisfies Message);

@@ -32,7 +32,8 @@ export const program: NodeProgram = {
     const rules = plant(hosting.bugs, { rules: correctRules, bugs });
     const fatal = once(hosting.fatal);
     const partOf = partsOfWorld(world);
-    const [outputsPart, logPart] = [partOf('outputs'), partOf('jobs')];
+    const outputsPart = partOf('outputs');
+    const logPart = partOf('jobs');
 
     const life = Math.floor(random.next() * 2 ** 32);
     const about = () => ({ life, generation });

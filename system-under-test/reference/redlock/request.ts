@@ -20,7 +20,9 @@ function requestIn(operation: string, fields: Fields, maxTtlMs: number): Request
   switch (operation) {
     case 'set':
     case 'extend': {
-      const [lock, value, ttlMs] = [fields.name('lock'), fields.name('value'), fields.integer('ttlMs', 1, maxTtlMs)];
+      const lock = fields.name('lock');
+      const value = fields.name('value');
+      const ttlMs = fields.integer('ttlMs', 1, maxTtlMs);
       return { kind: 'command', command: { kind: operation, lock, value, ttlMs } };
     }
     case 'delete':

@@ -29,7 +29,8 @@ export const program = coordinatedProgram<SagaRules, Saga, SagaOperation, Reques
 });
 
 function startIn(fields: Fields): SagaOperation {
-  const [id, steps] = [fields.name('saga'), changesIn(fields, 'steps')];
+  const id = fields.name('saga');
+  const steps = changesIn(fields, 'steps');
   const pivot = fields.has('pivot') ? fields.integer('pivot', 0, steps.length) : steps.length;
   return { op: 'start', id, steps, pivot };
 }

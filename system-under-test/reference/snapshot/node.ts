@@ -179,7 +179,8 @@ export class SnapshotNode {
   }
 
   #onPacket(from: NodeId, packet: Packet): void {
-    const [inbox, outbox] = [this.#inboxes.get(from), this.#outboxes.get(from)];
+    const inbox = this.#inboxes.get(from);
+    const outbox = this.#outboxes.get(from);
     if (this.#stopped || inbox === undefined || outbox === undefined) return;
     if ('taken' in packet) outbox.acknowledged(packet.taken);
     else this.#arrive(from, inbox, packet.frames);

@@ -156,7 +156,9 @@ export class ThreePhaseProtocol implements NodeProtocol<ThreePhaseRequest> {
       return undefined;
     }
     const count = (expected: State): number => states.filter((state) => state === expected).length;
-    const [prepared, commits, aborts] = [count('prepared'), count('precommitted'), count('preaborted')];
+    const prepared = count('prepared');
+    const commits = count('precommitted');
+    const aborts = count('preaborted');
     const quorums = rules.quorums(mode, tally);
     // With a quorum of one, a preaborted participant means that an earlier termination found no precommit.
     const canCommit = commits > 0 && commits + prepared >= quorums.commit && !(mode === 'classic' && aborts > 0);

@@ -76,7 +76,8 @@ class Follower {
 async function paced(from: string, to: string, atOnce: number, onSecond: () => void): Promise<void> {
   const perTick = (operationsPerSecond * 2) / 20;
   let began = performance.now();
-  let [written, ticks] = [0, 0];
+  let written = 0;
+  let ticks = 0;
   let lines: string[] = [];
   for await (const line of createInterface({ input: createReadStream(from) })) {
     const isEarly = written < atOnce;

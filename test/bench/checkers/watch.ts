@@ -19,12 +19,15 @@ const writesPerRound = 20;
 /** Puts, deletes and batches. Half of the watchers subscribe again in every fifth round. */
 function writeFeed(path: string, eventCount: number): void {
   const file = openSync(path, 'w');
-  let [index, position, value, lines] = [0, 0, 0, ''];
+  let index = 0;
+  let position = 0;
+  let value = 0;
+  let lines = '';
   const add = (call: object, result: unknown): void => {
     for (const part of [{ type: 'invoke' }, { type: 'ok', result }])
       lines += `${JSON.stringify({ index, time: 1000 * index++, process: 0, ...call, ...part })}\n`;
   };
-  for (let [round, delivered] = [0, 0]; delivered < eventCount; round++) {
+  for (let round = 0, delivered = 0; delivered < eventCount; round++) {
     const after = position;
     const messages = Array.from({ length: writesPerRound }, (_, at) => {
       position++;
@@ -54,12 +57,14 @@ function writeFeed(path: string, eventCount: number): void {
 
 async function measure(path: string): Promise<Record<string, number>> {
   const peakMb = (): number => process.resourceUsage().maxRSS / 1024;
-  const [idleMb, beganMs] = [peakMb(), performance.now()];
+  const idleMb = peakMb();
+  const beganMs = performance.now();
   const reader = new HistoryReader();
   for await (const chunk of createReadStream(path)) reader.push(chunk);
   const read = reader.end();
   if (read.kind !== 'history') throw new Error(`cannot read ${path}: ${read.problems[0]?.what}`);
-  const [readMb, readMs] = [peakMb(), performance.now()];
+  const readMb = peakMb();
+  const readMs = performance.now();
   const { verdict, details } = watch().check(read.history, { timeMs: 1e9, memoryBytes: 1e12, now: () => 0 });
   if (verdict.kind !== 'pass') throw new Error(`expected a pass, got ${verdict.kind}: ${verdict.why}`);
   return {

@@ -34,7 +34,8 @@ export async function compareCorpus(set: keyof typeof sets, options: HistoryOpti
     const { stdout, wallMs } = await measure([...command, ...names.map((name) => join(corpus!, name))]);
     const answers = stdout.split('\n').flatMap((line): Answer[] => (line === '' ? [] : [JSON.parse(line)]));
     for (const [at, name] of names.entries()) {
-      const [expected, found] = [known[name]!.linearizable ? 'pass' : 'violation', answers[at]?.verdict];
+      const expected = known[name]!.linearizable ? 'pass' : 'violation';
+      const found = answers[at]?.verdict;
       if (found !== expected) throw new Error(`${contender}: expected ${expected} for ${name}, got ${found}`);
     }
     return { wallMs, checkMs: answers.reduce((sum, { checkMs }) => sum + checkMs, 0) };

@@ -19,7 +19,8 @@ const historyThatReads = (value: number | null): string =>
     .join('');
 
 export async function compareStartup(builds: readonly Build[], scratch: string, rounds: number): Promise<void> {
-  const [empty, path] = [join(scratch, 'empty.js'), join(scratch, 'tiny.jsonl')];
+  const empty = join(scratch, 'empty.js');
+  const path = join(scratch, 'tiny.jsonl');
   writeFileSync(empty, '');
   if (node20 === undefined) console.warn(`skipped: ${noNode20}`);
   const rows = [];

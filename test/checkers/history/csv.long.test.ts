@@ -140,7 +140,8 @@ describe('a row per operation', () => {
         fc.integer({ min: 1, max: 40 }),
         (steps, tick) => {
           const free = [0, 0, 0];
-          let [now, held] = [0, ''];
+          let now = 0;
+          let held = '';
           const rows = steps.map(({ isWrite, client, after }, at) => {
             const start = free[client]!;
             now = Math.max(now, start) + 1;

@@ -69,7 +69,9 @@ describe('one damaged field', () => {
 
   function misspelled(name: string, random: Random): string {
     const at = random.below(name.length);
-    const [head, letter, tail] = [name.slice(0, at), name[at]!, name.slice(at + 1)];
+    const head = name.slice(0, at);
+    const letter = name[at]!;
+    const tail = name.slice(at + 1);
     return random.pick([`${head}q${tail}`, `${head}${letter}${letter}${tail}`, `${name}s`]);
   }
 
@@ -117,7 +119,8 @@ describe('a placeholder in a table', () => {
 
   test('that is read is null, unless it is written', () => {
     for (const none of spellings) {
-      const [read, write] = [`1,read,k,${none},,,3,4`, '0,write,k,5,,,1,2'];
+      const read = `1,read,k,${none},,,3,4`;
+      const write = '0,write,k,5,,,1,2';
       expect(outcomeOf(table(read))).toEqual(naming('pass', `${JSON.stringify(none)} is read as null`));
       expect(outcomeOf(table(read, write)).verdict).toBe('violation');
       expect(outcomeOf(table(read, `0,write,k,${none},,,1,2`))).toEqual(quiet('pass'));

@@ -34,7 +34,8 @@ test('two decimals parse to the same value if and only if they are equal', () =>
   fc.assert(
     fc.property(digits, fc.bigInt(0n, 3n), ([whole, fraction], more) => {
       const numeral = (tail: bigint) => `${whole}.${String(tail).padStart(19, '0')}`;
-      const [a, b] = [numeral(fraction), numeral(fraction + more)];
+      const a = numeral(fraction);
+      const b = numeral(fraction + more);
       expect(exactNumber(a) === exactNumber(b)).toBe(more === 0n);
     }),
   );

@@ -116,7 +116,8 @@ describe('reading bytes matches reading text', () => {
       let text = writeJsonLines(recorded(random, random.below(40), { wrong }));
       if (random.chance(mutating)) text = mutated(random, text);
       if (random.chance(0.1)) text = text.slice(0, -1);
-      const [slow, fast] = [new Pairing(options), new Counting(options)];
+      const slow = new Pairing(options);
+      const fast = new Counting(options);
       pushText(new JsonLinesReader(slow), text.replace(/^\uFEFF/, ''));
       pushBytes(new JsonBytesReader(fast), encoder.encode(text), random);
       const expected = slow.finish();
@@ -135,7 +136,8 @@ describe('reading bytes matches reading text', () => {
       const random = new Random(seed);
       let text = writeJsonLines(recorded(random, random.below(20), { wrong: 0.05 }));
       if (random.chance(0.5)) text = mutated(random, text);
-      const [slow, fast] = [new Log(), new Log()];
+      const slow = new Log();
+      const fast = new Log();
       pushText(new JsonLinesReader(slow), text.replace(/^\uFEFF/, ''));
       pushBytes(new JsonBytesReader(fast), encoder.encode(text), random);
       expect(fast.said, `seed ${seed}`).toEqual(slow.said);

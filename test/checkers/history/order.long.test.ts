@@ -42,7 +42,8 @@ describe('concatenated files of several clients', () => {
     });
     fc.assert(
       fc.property(joined, ({ clients, files }) => {
-        const [right, read] = [historyFrom(clients), historyFrom(files)];
+        const right = historyFrom(clients);
+        const read = historyFrom(files);
         expect(contents(read)).toEqual(contents(right));
         // Operations are identified by client and time; a client may have several with the same time.
         const name = (history: History, op: number) =>

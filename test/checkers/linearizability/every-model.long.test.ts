@@ -177,7 +177,8 @@ describe.each(objects)('$model', { timeout: 3_600_000 }, (object) => {
       const calls = shared(all, random);
       const performed = calls.map(({ call, process }) => ({ call: standIn(call), process }));
       const provable = !sequentiallyExplainable(oracle, performed, 'ignore');
-      const [found, context] = [sequential(calls), JSON.stringify(calls)];
+      const found = sequential(calls);
+      const context = JSON.stringify(calls);
       expect(found, context).not.toBe('pass');
       if (!provable || complete.includes(object.model))
         expect(found, context).toBe(provable ? 'violation' : 'undecided');

@@ -92,10 +92,8 @@ describe('an operation with an unknown name', () => {
 });
 
 test('a malformed operation that failed prevents a pass wherever it is', () => {
-  const [good, bad] = [
-    { ...write(1), outcome: 'failed' },
-    { f: 'write', outcome: 'failed' },
-  ] as const;
+  const good = { ...write(1), outcome: 'failed' } as const;
+  const bad = { f: 'write', outcome: 'failed' } as const;
   expect(checked([good, bad, read(null)]).verdict.kind).toBe('undecided');
   expect(checked([bad, good, read(null)]).verdict.kind).toBe('undecided');
 });

@@ -91,7 +91,9 @@ interface Client {
 
 /** Clients take turns on one queue. A drain removes one element per turn until the queue is empty. */
 function queueInUse(turns: readonly (readonly [client: number, f: string])[], lost: number): Short[] {
-  const [waiting, history, busy] = [[] as number[], [] as Short[], new Map<number, Client>()];
+  const waiting = [] as number[];
+  const history = [] as Short[];
+  const busy = new Map<number, Client>();
   const step = (process: number, f: string, value: number) => {
     const client = busy.get(process);
     if (client === undefined) {

@@ -741,7 +741,8 @@ describe('laws', () => {
 });
 
 test('a multi-register with another initial value can be set to null', () => {
-  const [write, read] = [[['w', 'x', null]], [['r', 'x', null]]];
+  const write = [['w', 'x', null]];
+  const read = [['r', 'x', null]];
   const calls: TestCall[] = [
     ['txn', write, output(write)],
     ['txn', read, output(read)],

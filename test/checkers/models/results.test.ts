@@ -22,7 +22,8 @@ function historyOf(steps: readonly Step[]): History {
 
 /** The verdict, on which the fast procedures, the search and, for one client, sequential consistency must agree. */
 function verdictOf(name: string, steps: readonly Step[]) {
-  const [model, history] = [models.get(name)!, drainsAsDequeues(historyOf(steps))];
+  const model = models.get(name)!;
+  const history = drainsAsDequeues(historyOf(steps));
   const { verdict } = checkLinearizability(model, history);
   expect(checkLinearizability(model, history, { searchOnly: true }).verdict.kind).toBe(verdict.kind);
   if (!model.timed) expect(checkSequential(model, history).verdict.kind).toBe(verdict.kind);

@@ -28,7 +28,8 @@ export function reachableCuts(nodes: readonly string[], plan: Plan, balance: num
       const channel = channelOf(from, to);
       const amounts = plan[channel] ?? [];
       const { balances, sent, received } = state;
-      const [out, taken] = [sent[channel]!, received[channel]!];
+      const out = sent[channel]!;
+      const taken = received[channel]!;
       if (out < amounts.length) {
         const after = { ...balances, [from]: balances[from]! - amounts[out]! };
         queue.push({ balances: after, sent: { ...sent, [channel]: out + 1 }, received });

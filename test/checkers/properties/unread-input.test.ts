@@ -67,11 +67,10 @@ const generate = returning('generate');
 const refused = { result: false };
 const final = { phase: 'final' };
 const timedOut = { type: 'info', error: 'timeout', process: 9 } as const;
-const [n1, n2] = [
-  { ...final, node: 'n1' },
-  { ...final, node: 'n2' },
-];
-const [a, b] = [{ owner: 'a' }, { owner: 'b' }];
+const n1 = { ...final, node: 'n1' };
+const n2 = { ...final, node: 'n2' };
+const a = { owner: 'a' };
+const b = { owner: 'b' };
 const delivery = { element: 1, receipt: 7 };
 const balances = [read([4, 6]), read([5, 5])];
 const readBoth = txn(

@@ -49,7 +49,8 @@ describe('two successes with the data of one', () => {
     ["another request's removal", [update, { ...removal, table: 'u' }], acting('DELETE /items/7'), 'illegal'],
   ])('%s', (_, changes, success, expected) => {
     for (const refusal of [error(400), error(404), error(409), error(410), error(500)]) {
-      const [serial, found] = [both(changes, refusal, success), both(changes, success, success)];
+      const serial = both(changes, refusal, success);
+      const found = both(changes, success, success);
       expect(resultOf(serial, found)).toBe(expected);
       expect(resultOf(serial, found, false)).toBe('illegal');
     }
@@ -157,7 +158,8 @@ describe('a log', () => {
     ['is no catalog', [update], entry('catalog_entries'), ok(), 'illegal'],
     ['is not about activities', [update], entry('activity_bookings'), ok(), 'illegal'],
   ])('%s', (_, others, one, response, expected) => {
-    const [serial, found] = [both([...others, one], response), both([...others, one, one], response)];
+    const serial = both([...others, one], response);
+    const found = both([...others, one, one], response);
     expect(resultOf(serial, found)).toBe(expected);
     expect(resultOf(serial, found, false)).toBe('illegal');
   });
@@ -198,7 +200,8 @@ describe('a number that drifts with the time', () => {
 
 describe('the content of a session', () => {
   const session = (data: Data, seats = 0) => ({ ...row({ data, seats }, { data: {}, seats: 0 }), table: 'sessions' });
-  const [full, joined] = [session({ flash: 'Full' }), session({ flash: 'Joined' })];
+  const full = session({ flash: 'Full' });
+  const joined = session({ flash: 'Joined' });
   test.each<[string, RowChange[], RowChange[], Data[], string, string]>([
     ['may differ in a flash message', [update, full], [update, joined], ['Joined', 'page'], 'db/sessions', 'session'],
     ['must not change later reads', [update, full], [update, joined], ['cart', 'cart'], 'db/sessions', 'illegal'],

@@ -63,7 +63,8 @@ test('reports G0 if and only if no order of whole transactions explains the fina
 
 test('a transaction that arrives between final reads is not G0', () => {
   const writes = [1, 2].map((value): Call => ({ node: 'n0', steps: keys.map((key) => ['w', key, value]) }));
-  const [early, late] = [read('n1', [1, 1, 1], [0]), read('n1', [2, 2, 2], [1])];
+  const early = read('n1', [1, 1, 1], [0]);
+  const late = read('n1', [2, 2, 2], [1]);
   for (const reads of [
     [early, late],
     [early, early, late, late],

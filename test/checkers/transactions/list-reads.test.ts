@@ -130,11 +130,9 @@ describe('with several attempts to append an element', () => {
   });
 
   test('the attempt that did not fail explains only reads that completed after it started', () => {
-    const [failed, tried, seen] = [
-      at(0, 'fail', append('x', 1)),
-      at(1, 'ok', append('x', 1)),
-      at(2, 'ok', read('x', 1)),
-    ];
+    const failed = at(0, 'fail', append('x', 1));
+    const tried = at(1, 'ok', append('x', 1));
+    const seen = at(2, 'ok', read('x', 1));
     expect(verdict(failed, tried, seen).kind).toBe('pass');
     expect(verdict(failed, seen, tried)).toMatchObject({ kind: 'violation', operations: [0, 2] });
   });

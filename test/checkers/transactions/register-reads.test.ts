@@ -119,10 +119,8 @@ describe('the state before the first write', () => {
 });
 
 test('explains a read that completed before its only writer, which failed, started', () => {
-  const [reader, writer]: TransactionSpec[] = [
-    ['ok', ['r', 'x', 15]],
-    ['fail', ['w', 'x', 15]],
-  ];
+  const reader: TransactionSpec = ['ok', ['r', 'x', 15]];
+  const writer: TransactionSpec = ['fail', ['w', 'x', 15]];
   const { anomalies } = checkTransactions('rw-register', sequential(reader!, writer!));
   expect(anomalies).toMatchObject([
     {

@@ -69,7 +69,9 @@ test("does not copy the nodes' data", async () => {
 });
 
 test('reports a missing shard and accepts it later, in any order', async () => {
-  const [one, two, three] = [await shard(1, [0, 1]), await shard(2, [2, 3]), await shard(3, [4, 5])];
+  const one = await shard(1, [0, 1]);
+  const two = await shard(2, [2, 3]);
+  const three = await shard(3, [4, 5]);
   const { campaigns } = await mergeStores([two!, three!], target);
   expect(gapsOf(campaigns[0]!)).toEqual(['missing: shard 1 of 3', '2 of 6 runs were not executed']);
   const { campaigns: whole, notes } = await mergeStores([one!, two!], target);
@@ -112,7 +114,8 @@ test('does not report unrelated campaigns that were already in the target', asyn
 });
 
 test('an interrupted merge leaves only complete runs and can be resumed', async () => {
-  const [one, two] = [await shard(1, [0, 1]), await shard(2, [2, 3])];
+  const one = await shard(1, [0, 1]);
+  const two = await shard(2, [2, 3]);
   const interrupted = mergeStores([one!, two!], target, AbortSignal.abort('Ctrl-C'));
   await expect(interrupted).rejects.toBe('Ctrl-C');
   // A killed merge may leave a partial copy.

@@ -51,7 +51,8 @@ describe('the search for the smallest schedule that fails', async () => {
 
   test('the quick search ends at a short result, and starts again after a long one', async () => {
     const options = { ...limits, starts: [whole] };
-    const [quick, thorough] = [await shrinkQuickly({ ...options, fails }), await shrink({ ...options, fails })];
+    const quick = await shrinkQuickly({ ...options, fails });
+    const thorough = await shrink({ ...options, fails });
     expect(quick.schedule!.operations).toHaveLength(1);
     expect(quick.runs).toBeLessThan(thorough.runs / 2);
     const needsReadOrTen = async ({ operations }: Schedule) =>

@@ -36,7 +36,8 @@ describe('--resume', () => {
   });
 
   it('continues an interrupted campaign with its seeds and its record, and repeats no finished run', async () => {
-    const [store, file] = [join(folder.path, 'runs'), join(folder.path, 'campaign.yaml')];
+    const store = join(folder.path, 'runs');
+    const file = join(folder.path, 'campaign.yaml');
     const cells = 'systems: snowflake\nworkloads: unique-ids\nnemeses: none\nenvironment: simulated\n';
     writeFileSync(file, `${cells}time-limit: 2s\nrepeat: 5\n`);
     const interrupted = start(['campaign', file, '--store', store]);

@@ -21,7 +21,8 @@ afterEach(() => {
 
 function selfSigned(): { key: string; certificate: string } {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));
-  const [key, certificate] = [join(directory, 'key'), join(directory, 'certificate')];
+  const key = join(directory, 'key');
+  const certificate = join(directory, 'certificate');
   const subject = ['-subj', '/CN=faultline', '-addext', 'subjectAltName=IP:127.0.0.1'];
   const files = ['-keyout', key, '-out', certificate];
   execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '2', ...files, ...subject], {

@@ -65,7 +65,8 @@ test('a log that a node holds open keeps its head and its tail', () => {
 test('the log of a container keeps its head and its tail, and stays small inside', async () => {
   vi.useFakeTimers({ toFake: ['setInterval'] });
   const folder = scratchDirectory();
-  const [inside, outside] = [join(folder, 'node.log'), join(folder, 'n1.log')];
+  const inside = join(folder, 'node.log');
+  const outside = join(folder, 'n1.log');
   await fc.assert(
     fc.asyncProperty(bursts, async (texts) => {
       for (const path of [inside, outside]) writeFileSync(path, '');
@@ -78,7 +79,8 @@ test('the log of a container keeps its head and its tail, and stays small inside
         expect(statSync(inside).size).toBeLessThanOrEqual(small.headBytes);
       }
       await finished(stream.end());
-      const [log, written] = [readFileSync(outside, 'utf8'), texts.join('')];
+      const log = readFileSync(outside, 'utf8');
+      const written = texts.join('');
       if (written.length <= small.maxBytes) expect(log).toBe(written);
       expect(log.length).toBeLessThanOrEqual(small.maxBytes);
       expect(log.slice(0, small.headBytes)).toBe(written.slice(0, small.headBytes));

@@ -93,7 +93,8 @@ test('passes options and profiles to Compose', () => {
 });
 
 test('keeps the hooks and clientsUse of roles with the same name', () => {
-  const [isReady, bootstrap] = [async () => true, async () => undefined];
+  const isReady = async () => true;
+  const bootstrap = async () => undefined;
   const declared = topologyOf({ web: {}, orderDb: {} }, 'web');
   const topology = { ...declared, roles: [declared.roles[0]!, { ...declared.roles[1]!, isReady, bootstrap }] };
   const system = { ...systemWith(shop), topology };

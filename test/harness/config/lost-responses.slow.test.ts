@@ -14,7 +14,8 @@ import { systemIn } from '../../../system-under-test/define/system-in.ts';
 const values = new Map<string, number>();
 const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url!, 'http://server');
-  const [add, set] = [searchParams.get('add'), searchParams.get('set')];
+  const add = searchParams.get('add');
+  const set = searchParams.get('set');
   if (add !== null) values.set(pathname, (values.get(pathname) ?? 0) + Number(add));
   if (set !== null) values.set(pathname, Number(set));
   response.end(String(values.get(pathname) ?? 0));

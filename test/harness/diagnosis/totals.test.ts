@@ -65,7 +65,8 @@ test('no total of a correct counter is refuted', () => {
     const random = randomFrom(seed, 'totals');
     let total = 0;
     const calls = Array.from({ length: 25 }, (_, step): Call => {
-      const [from, to] = [100 + 3 * step - integer(random, 1, 20), 100 + 3 * step + integer(random, 1, 20)];
+      const from = 100 + 3 * step - integer(random, 1, 20);
+      const to = 100 + 3 * step + integer(random, 1, 20);
       const value = integer(random, -3, 5);
       const kind = pick(random, ['read', 'add', 'add', 'applied', 'dropped']);
       if (kind === 'read') return [from, to, 'read', { value: total }];

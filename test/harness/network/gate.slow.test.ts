@@ -52,7 +52,8 @@ test.runIf(canIdentifySocketOwners)(
     await once(node, 'listening');
     cleanups.push(() => node.close());
     const target = { host, port: (node.address() as AddressInfo).port };
-    const [forward, reverse] = [await LinkProxy.open(host, () => 0.9), await LinkProxy.open(host, () => 0.9)];
+    const forward = await LinkProxy.open(host, () => 0.9);
+    const reverse = await LinkProxy.open(host, () => 0.9);
     const candidates: { name: string; pid: number }[] = [];
     const known = new SocketOwners('run', () => candidates);
     const callers: string[] = [];
@@ -144,7 +145,8 @@ test.runIf(canIdentifySocketOwners)('abandoned connections do not delay others',
   node.listen(0, host);
   await once(node, 'listening');
   cleanups.push(() => node.close());
-  const [forward, reverse] = [await LinkProxy.open(host, () => 0), await LinkProxy.open(host, () => 0)];
+  const forward = await LinkProxy.open(host, () => 0);
+  const reverse = await LinkProxy.open(host, () => 0);
   const known = new SocketOwners('run', () => [{ name: 'here', pid: process.pid }]);
   const gate = await Gate.open(host, async (socket) => {
     const { kind } = await known.of(socket);

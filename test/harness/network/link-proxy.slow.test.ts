@@ -287,10 +287,8 @@ test('a client that has half-closed its connection still gets a late response', 
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const [forward, reverse] = [
-    await LinkProxy.open('127.0.0.1', () => 0.5),
-    await LinkProxy.open('127.0.0.1', () => 0.5),
-  ];
+  const forward = await LinkProxy.open('127.0.0.1', () => 0.5);
+  const reverse = await LinkProxy.open('127.0.0.1', () => 0.5);
   reverse.shape({ delayMs: 60 });
   const gate = await Gate.open('127.0.0.1', () => ({ forward, reverse }));
   gate.setTarget({ host: '127.0.0.1', port: (server.address() as AddressInfo).port });

@@ -75,7 +75,8 @@ test('a scope comes from the registry of the workspace root, and no token or add
 });
 
 test('a copy from one registry is not used for another, in either order', async () => {
-  const [plain, scoped] = [project(''), project(privateScope())];
+  const plain = project('');
+  const scoped = project(privateScope());
   expect(await fetched(plain)).toMatchObject({ origin: 'public', wasCached: false });
   expect(await fetched(scoped)).toMatchObject({ origin: 'private', wasCached: false });
   await Promise.all([open.close(), closed.close()]);

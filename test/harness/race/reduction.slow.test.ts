@@ -62,7 +62,8 @@ async function compareSearches(group: Group, given: readonly object[], maxPreemp
       });
       const executed = new Map<string, Executed>();
       const outcomesOf = async (reducesFrom: number) => {
-        const [outcomes, counts] = [new Set<string>(), new SearchCounts()];
+        const outcomes = new Set<string>();
+        const counts = new SearchCounts();
         const execute = async (prefix: Plan) => {
           const key = `${prefix.requests}`;
           if (!executed.has(key)) executed.set(key, await runner.execute({ isSerial: false, ...prefix }));
@@ -74,7 +75,8 @@ async function compareSearches(group: Group, given: readonly object[], maxPreemp
         await search({ maxPreemptions, reducesFrom, execute, async checkpoint() {} }, counts);
         return { outcomes, ...counts };
       };
-      const [every, reduced] = [await outcomesOf(Infinity), await outcomesOf(1)];
+      const every = await outcomesOf(Infinity);
+      const reduced = await outcomesOf(1);
       expect.soft(reduced.outcomes, decodeURIComponent(JSON.stringify(given[at]))).toEqual(every.outcomes);
       totals.outcomes += every.outcomes.size;
       totals.all += every.executed;

@@ -56,7 +56,9 @@ function bruteForce(programs: Instruction[][], left: number, order: number[] = [
 }
 
 async function searched(programs: Instruction[][], maxPreemptions: number, reducesFrom: number, firstJob = Infinity) {
-  const [outcomes, preemptions, counts] = [new Set<string>(), [] as number[], new SearchCounts()];
+  const outcomes = new Set<string>();
+  const preemptions = [] as number[];
+  const counts = new SearchCounts();
   async function execute({ requests: prefix }: { requests: readonly number[] }) {
     const machine = new Machine(programs);
     const events: RaceEvent[] = [];

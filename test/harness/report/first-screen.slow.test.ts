@@ -165,7 +165,8 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
   test('shows a feed beside its writes as text, and links each anomaly to the timeline', async () => {
     const key = `w/<img src=x onerror="alert(1)">${'long'.repeat(10)}`;
     const feed = new SampleFeed();
-    const [subscribe] = [feed.subscribe(0, 0), feed.subscribe(1, 0)];
+    const subscribe = feed.subscribe(0, 0);
+    feed.subscribe(1, 0);
     const write = feed.put(key, 1, 1);
     feed.put('w/a', 2, 2);
     feed.watch(1, events([1, key, 1]));

@@ -146,7 +146,8 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     const whole = await picture();
     await timeline().press('v');
     const violation = await addressWith(/#from=[\d.]+&to=[\d.]+&operation=\d+$/);
-    const [seen, detailsText] = [await picture(), await textIn(details())];
+    const seen = await picture();
+    const detailsText = await textIn(details());
     await page.getByRole('combobox', { name: /^rows/ }).selectOption('by node');
     await addressWith('rows=nodes');
     await page.goBack();
@@ -252,7 +253,8 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     expect(await textIn(page.getByRole('region', { name: 'Availability and traffic' }))).toContain('99.9 %');
 
     const section = page.locator('#messages');
-    const [canvas, selected] = [section.locator('canvas'), section.locator('aside')];
+    const canvas = section.locator('canvas');
+    const selected = section.locator('aside');
     const click = (name: string) => section.getByRole('button', { name }).click();
     const hasRows = (rows: number) => eventually(() => section.locator('tbody tr').count()).toBe(rows);
     await section.getByText('Visible messages as a table').click();

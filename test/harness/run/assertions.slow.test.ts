@@ -20,7 +20,8 @@ test("a node's failed assertion is a violation of the run and of its stored copy
     'notes.yaml': files['notes.yaml']!.replace('nodes: 1', "nodes: 1, environment: { PASSWORD: '{{secrets.run}}' }"),
     'notes.mjs': asserting + notesServer(),
   });
-  const [system, store] = [join(project, 'notes.yaml'), join(project, 'store')];
+  const system = join(project, 'notes.yaml');
+  const store = join(project, 'store');
   const run = await faultline('run', '--system', system, '--store', store, '--workload=register', '--time-limit=1s');
   expect(run.code, run.stderr).toBe(1);
   expect(run.stdout).toContain('violation: Assertion always "seats remain" failed at notes.mjs:3');

@@ -14,7 +14,8 @@ let attempts: Attempt[] = [];
 vi.mock(import('../../../harness/environments/simulated/simulated.ts'), async (original) => {
   const real = await original();
   function simulatedEnvironment(): ReturnType<typeof real.simulatedEnvironment> {
-    const [environment, attempt] = [real.simulatedEnvironment(), attempts.shift()];
+    const environment = real.simulatedEnvironment();
+    const attempt = attempts.shift();
     const crashes = () =>
       typeof attempt === 'number' ? [{ node: 'n1', atNs: attempt * 1e9, how: endlessLoop, logTail: '' }] : [];
     environment.time.after(1000, () => {

@@ -70,7 +70,8 @@ test.each([
 ])('failing only while requests are in flight, with isAtomic %s, gives %s', async (isAtomic, reason, outcome) => {
   let inFlight = 0;
   const { time, checks, last } = checking({ it: { state: () => inFlight === 0, isAtomic } });
-  const [gate, stop] = [new IdleGate(), new AbortController()];
+  const gate = new IdleGate();
+  const stop = new AbortController();
   time.after(3000, () => stop.abort());
   for (const ms of [70, 110])
     void (async () => {

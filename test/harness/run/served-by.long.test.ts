@@ -22,6 +22,7 @@ test.each([
 
 test('finding the leader is deterministic on virtual time', async () => {
   const request = { ...leaderOnly, nemesis: 'kill', seed: 4 };
-  const [one, other] = [await simulate(request), await simulate(request)];
+  const one = await simulate(request);
+  const other = await simulate(request);
   expect(other.history).toBe(one.history);
 });

@@ -7,6 +7,7 @@ const open = () =>
     server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port));
   });
 
-const [clientPort, peerPort] = [await open(), await open()];
+const clientPort = await open();
+const peerPort = await open();
 process.stdout.write(`${JSON.stringify({ event: 'listening', clientPort, peerPort })}\n`);
 process.stdin.resume().once('end', () => process.exit(0));

@@ -19,7 +19,8 @@ const request = {
 };
 
 test('the record has what the environment says that its nodes run', async () => {
-  const [environment, tested] = [simulatedEnvironment(), [{ name: 'api', digest: 'sha256:12' }]];
+  const environment = simulatedEnvironment();
+  const tested = [{ name: 'api', digest: 'sha256:12' }];
   const start = environment.start.bind(environment);
   environment.start = async (...args) => Object.assign(await start(...args), { tested: () => tested });
   const { record } = await simulatedRun(request, { environment: () => environment });

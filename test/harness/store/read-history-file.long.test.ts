@@ -26,7 +26,8 @@ test.each([
 ])('%s in several chunks parses the same as from memory', (name, write) => {
   const text = write(recorded(new Random(1), 10_000, { wrong: 0 }));
   expect(text.length).toBeGreaterThan(3 * 256 * 1024);
-  const [fromFile, fromMemory] = [readHistoryFile(file(name, text)), readHistory(text)];
+  const fromFile = readHistoryFile(file(name, text));
+  const fromMemory = readHistory(text);
   expect(JSON.stringify(dumpPaired(fromFile))).toBe(JSON.stringify(dumpPaired(fromMemory)));
 });
 

@@ -27,7 +27,8 @@ async function start(files: Record<string, string> = {}) {
 function treeOf(directory: string, prefix = ''): Record<string, string> {
   const tree: Record<string, string> = {};
   for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
-    const [path, name] = [join(directory, entry.name), prefix + entry.name];
+    const path = join(directory, entry.name);
+    const name = prefix + entry.name;
     if (entry.isDirectory()) Object.assign(tree, { [name]: '/' }, treeOf(path, `${name}/`));
     else tree[name] = entry.isFile() ? fs.readFileSync(path, 'latin1') : `-> ${fs.readlinkSync(path)}`;
   }

@@ -57,7 +57,8 @@ describe.runIf(canTrace)('traced sockets', () => {
 
   test.each(['sendto', 'sendmsg', 'sendmmsg'])('%s silently loses exactly the dropped datagrams', async (call) => {
     const { ask, kill, router, sockets } = await start();
-    const [cut, open] = [await receiver(), await receiver()];
+    const cut = await receiver();
+    const open = await receiver();
     router.drops.mockImplementation(async ({ port }) => port === cut.port);
     const random = stream(1, call);
     const expected: (readonly [string, number])[] = [];

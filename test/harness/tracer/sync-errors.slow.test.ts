@@ -77,7 +77,8 @@ describe.runIf(canTrace).each(['in a run', 'at a crash point'])('a sync that fai
 
 describe.runIf(canTrace)('a crash point of a synchronous write', () => {
   const write = "os.write(file('a', os.O_DSYNC), b'n' * 8192)";
-  const [old, fresh] = ['o'.repeat(4096), 'n'.repeat(4096)];
+  const old = 'o'.repeat(4096);
+  const fresh = 'n'.repeat(4096);
 
   test.each(["os.write(file('a', os.O_SYNC), b'n' * 8192)", "os.pwritev(file('a'), [b'n' * 8192], 0, os.RWF_DSYNC)"])(
     'tears %s, which does not return',

@@ -187,11 +187,9 @@ describe('generators', () => {
           }),
         ),
       );
-    const [one, two, other] = [
-      await performed(plan(), { seed: 9 }),
-      await performed(plan(), { seed: 9 }),
-      await performed(plan(), { seed: 10 }),
-    ];
+    const one = await performed(plan(), { seed: 9 });
+    const two = await performed(plan(), { seed: 9 });
+    const other = await performed(plan(), { seed: 10 });
     expect(two).toEqual(one);
     expect(other).not.toEqual(one);
   });

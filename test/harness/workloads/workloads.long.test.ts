@@ -229,7 +229,8 @@ class SingleCopy {
   }
 
   #transfer({ from, to, amount }: { from: string; to: string; amount: number }, strikes: boolean): Value {
-    const [payer, payee] = [this.#account(from), this.#account(to)];
+    const payer = this.#account(from);
+    const payee = this.#account(to);
     const number = (payer.sent[to] ?? 0) + 1;
     this.#accounts.set(from, { ...payer, balance: payer.balance - amount, sent: { ...payer.sent, [to]: number } });
     if (!(strikes && this.fault === 'lost update')) {

@@ -59,7 +59,9 @@ test('a generator gets scoped arguments, is read on demand, and is closed', asyn
 });
 
 test('a blocked generator gets a signal, and blocked streams are closed', async () => {
-  const [nodeStream, cancel, onAbort] = [new PassThrough({ objectMode: true }), vi.fn(), vi.fn()];
+  const nodeStream = new PassThrough({ objectMode: true });
+  const cancel = vi.fn();
+  const onAbort = vi.fn();
   const systems = [
     watching(() => nodeStream),
     watching(() => new ReadableStream({ cancel })),

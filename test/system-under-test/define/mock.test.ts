@@ -60,7 +60,8 @@ test('an idempotency key makes one call, also concurrently and after a kill that
 });
 
 test('only new calls are fetched, and those of another run on the same port are dropped', async () => {
-  const [one, other] = [await start(), await start({ run: 'b' })];
+  const one = await start();
+  const other = await start({ run: 'b' });
   const read = callsReader('payments');
   const fetched: number[] = [];
   const amountsAt = async ({ endpoint }: typeof one) => {

@@ -21,7 +21,8 @@ serves: [acquire, renew, release]
 test('clients in their own processes get the secret of the run', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'run-secret-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [file, store] = [join(folder, 'guarded.yaml'), join(folder, 'store')];
+  const file = join(folder, 'guarded.yaml');
+  const store = join(folder, 'store');
   writeFileSync(join(folder, 'server.mjs'), server);
   writeFileSync(file, system);
   const load = '--workload lock --nodes 1 --concurrency 2 --time-limit 5m'.split(' ');

@@ -97,7 +97,8 @@ function evidence(
   { early, late }: LevelConflict,
   level: Int32Array,
 ): Illegal {
-  const [before, after] = [describeOp(subproblem, late), describeOp(subproblem, early)];
+  const before = describeOp(subproblem, late);
+  const after = describeOp(subproblem, early);
   const core = [early, late];
   const add = (op: number): boolean => addedBy[op] !== NONE;
   if (!add(late)) {

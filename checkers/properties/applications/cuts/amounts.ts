@@ -28,7 +28,8 @@ export class PaymentAmounts {
       return sum === undefined ? undefined : -sum;
     }
     const { numbers, prefixSums } = this.#known(channelOf(from, to));
-    const [begin, end] = [upperBound(numbers, after), upperBound(numbers, last)];
+    const begin = upperBound(numbers, after);
+    const end = upperBound(numbers, last);
     return end - begin === last - after ? prefixSums[end]! - prefixSums[begin]! : undefined;
   }
 
@@ -46,7 +47,8 @@ export class PaymentAmounts {
 
 /** The index of the first element greater than `number`. */
 function upperBound(numbers: Float64Array, number: number): number {
-  let [low, high] = [0, numbers.length];
+  let low = 0;
+  let high = numbers.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (numbers[middle]! > number) high = middle;

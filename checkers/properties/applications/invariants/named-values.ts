@@ -85,7 +85,8 @@ const ownWords = (name: string): string[] => wordsOf(name).filter((word) => !gen
 export const likeness = { same: 1, generic: 0.7, unrelated: 0.15, none: 0 } as const;
 
 export function likenessOf(ofRow: NamedValue, ofRequest: NamedValue): number {
-  const [column, field] = [ownWords(ofRow.name), ownWords(ofRequest.name)];
+  const column = ownWords(ofRow.name);
+  const field = ownWords(ofRequest.name);
   const rowWords = column.length > 0 ? column : ownWords(ofRow.context);
   const requestWords = field.length > 0 ? field : ownWords(ofRequest.context);
   const isStem = (stem: string, word: string): boolean =>

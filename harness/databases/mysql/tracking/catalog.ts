@@ -148,7 +148,8 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
   }
   const cascades = actions.rows.flatMap((action): Cascade[] => {
     const parts = references.of(action).filter(({ key }) => key === action.key);
-    const [child, parent] = [tables.get(idOf(action))!, tables.get(quoted(parts[0]!.parentDb, parts[0]!.parent))];
+    const child = tables.get(idOf(action))!;
+    const parent = tables.get(quoted(parts[0]!.parentDb, parts[0]!.parent));
     if (parent === undefined) return [];
     const pairs = parts.map(({ name, target }) => ({
       inParent: indexIn(parent, target),

@@ -56,7 +56,8 @@ export class Copies {
   }
 
   noticeUpdate(table: MysqlTable, before: string, after: string): void {
-    const [old, now] = [cellsOf(before), cellsOf(after)];
+    const old = cellsOf(before);
+    const now = cellsOf(after);
     const changed = table.columns.filter((_, at) => old[at] !== now[at]);
     // If an update changes nothing, MariaDB shows the trigger an `ON UPDATE` time that it does not store.
     const mayBeUnchanged = changed.length > 0 && changed.every(({ isAutomatic }) => isAutomatic);
@@ -81,10 +82,12 @@ export class Copies {
   next({ earlier, recent }: Deltas): Comparison | undefined {
     const [first] = this.#suspects;
     if (first === undefined) return undefined;
-    const [table, suspects] = [first[0], [...first[1]]];
+    const table = first[0];
+    const suspects = [...first[1]];
     const known = [earlier, recent].flatMap(({ counts }) => [...(counts.get(table)?.keys() ?? [])]);
     const conditions = new Set([...suspects, ...known.map((one) => rowOf(table, one))]);
-    const [image, where] = [imageOf(table.columns), [...conditions].join(' OR ')];
+    const image = imageOf(table.columns);
+    const where = [...conditions].join(' OR ');
     return {
       query: `SELECT NULL, NULL, ${image}, NULL, NULL FROM ${this.#copies.get(table)} WHERE ${where}
         UNION ALL SELECT NULL, NULL, NULL, ${image}, NULL FROM ${table.sql} WHERE ${where}`,

@@ -33,7 +33,10 @@ export function redisAccess(commands: readonly CommandInfo[]): (statement: State
       return { kind: 'write', reads: [], writes: [tableOfChannel('PUBLISH', String(parameters[0]))] };
     const command = byName.get(`${name}|${String(parameters[0]).toLowerCase()}`) ?? byName.get(name);
     if (command === undefined || unbounded.test(name)) return writesAll;
-    const [flags, first, last, step] = [command[2], Number(command[3]), Number(command[4]), Number(command[5])];
+    const flags = command[2];
+    const first = Number(command[3]);
+    const last = Number(command[4]);
+    const step = Number(command[5]);
     const isRead = flags.includes('readonly') || name === 'watch';
     if (first === 0 || flags.includes('movablekeys')) return isRead ? readsAll : writesAll;
     const keys = parameters

@@ -42,7 +42,8 @@ function updateOf(target: Source, assignments: Terms): Change {
     const column = columnOf(target, left);
     if (column === undefined) throw new Unsupported();
     columns.push(column.name);
-    const [before, after] = [filter.get(column.name), valuesOf([assignment.slice(left.length + 1)], column)];
+    const before = filter.get(column.name);
+    const after = valuesOf([assignment.slice(left.length + 1)], column);
     if (before && after) filter.set(column.name, [...before, ...after]);
     else filter.delete(column.name);
   }

@@ -33,7 +33,8 @@ export function termsOf(tokens: readonly Token[], parameters: readonly Json[], s
 }
 
 function isKeywordAt(terms: Terms, at: number, keywords: ReadonlySet<string>): boolean {
-  const [previous, word] = [wordOf(terms[at - 1]), wordOf(terms[at])];
+  const previous = wordOf(terms[at - 1]);
+  const word = wordOf(terms[at]);
   return keywords.has(word) && previous !== '.' && previous !== 'as' && `${previous} ${word}` !== 'distinct from';
 }
 

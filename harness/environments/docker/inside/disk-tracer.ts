@@ -81,7 +81,8 @@ export class DiskTracer {
 
   /** Clears all state for a new process. */
   reset(): Promise<void> {
-    [this.#isStalled, this.#isSuspended] = [false, false];
+    this.#isStalled = false;
+    this.#isSuspended = false;
     this.#watchesWrites = false;
     return this.slow(0);
   }

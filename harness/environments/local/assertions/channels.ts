@@ -34,7 +34,8 @@ const maxBytesPerPoll = 256 * 1024;
 export const maxUnreadBytes = 64 * 2 ** 20;
 
 function decoding({ stream, nowNs }: ChannelOptions): { write(chunk: Buffer): void; end(): void } {
-  const [lines, decoder] = [stream(), new StringDecoder()];
+  const lines = stream();
+  const decoder = new StringDecoder();
   return { write: (chunk) => lines.write(decoder.write(chunk), nowNs()), end: () => lines.end(nowNs()) };
 }
 
@@ -46,7 +47,8 @@ export function pipeChannel(options: ChannelOptions): Channel {
   const pipe = openSync(options.path, constants.O_RDONLY | constants.O_NONBLOCK);
   const buffer = Buffer.allocUnsafe(pipeBytes);
   const output = decoding(options);
-  let [wasOpened, wasWritten] = [false, false];
+  let wasOpened = false;
+  let wasWritten = false;
   function poll(): boolean {
     try {
       const length = readSync(pipe, buffer);

@@ -43,7 +43,8 @@ export interface Candidates {
 export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boolean): Candidates {
   const offers = new Map<string, Candidate[]>();
   const shapes = new Map(script.map(({ shape }, at) => [shape, at]));
-  const [writers, users] = [new Latest(), new Latest()];
+  const writers = new Latest();
+  const users = new Latest();
   const common = commonTables(script);
   const usual = new Set(
     script.flatMap(({ kind, route, written }) =>
@@ -171,7 +172,8 @@ function pairOf(
   second: number,
   common: ReadonlySet<string>,
 ): Candidate | undefined {
-  const [a, b] = [script[first]!, script[second]!];
+  const a = script[first]!;
+  const b = script[second]!;
   const rank = rankOf(a, b, common);
   if (rank === undefined || rank > maxRankOf(a, b)) return undefined;
   // The same request has behaved differently, so the state before the first one is on a boundary.

@@ -12,7 +12,8 @@ export function isSameResponse(recorded: ScriptedRequest['recorded'], { status, 
 }
 
 function isSamePage(recorded: string, replayed: string): boolean {
-  const [before, now] = [partsOf(recorded), partsOf(replayed)];
+  const before = partsOf(recorded);
+  const now = partsOf(replayed);
   return (
     before.length === now.length &&
     before.every(

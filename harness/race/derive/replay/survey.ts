@@ -170,7 +170,8 @@ const anyRow = '';
 /** The tables and keys in which `writer` probably changes a row that `other` uses. */
 export function sharedRows(writer: SurveyedRequest, other: SurveyedRequest): string[] {
   return [...writer.footprint.writes].filter((name) => {
-    const [written, used] = [writer.values.get(name)!, other.values.get(name)];
+    const written = writer.values.get(name)!;
+    const used = other.values.get(name);
     return (
       used !== undefined && (written.has(anyRow) || used.has(anyRow) || [...written].some((value) => used.has(value)))
     );

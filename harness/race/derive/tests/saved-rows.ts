@@ -70,7 +70,8 @@ function select(
   maxWhole: number,
 ): Selection {
   const candidates = tables.map((table) => {
-    const [rows, values] = [table.rows(), valuesFor(table)];
+    const rows = table.rows();
+    const values = valuesFor(table);
     const isNamed = (row: NamedRow): boolean =>
       Object.entries(row).some(
         ([column, cell]) => cell && values.has(`${cell}`) && (isReference(column) || /\D/.test(`${cell}`)),

@@ -16,7 +16,8 @@ interface CompareProps {
 
 /** Shows two runs side by side and highlights the differences. */
 export function Compare({ a, b, runs }: CompareProps) {
-  const [one, other] = [useDetails(a), useDetails(b)];
+  const one = useDetails(a);
+  const other = useDetails(b);
   return (
     <>
       <h1>Compare two runs</h1>

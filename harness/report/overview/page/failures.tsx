@@ -50,7 +50,8 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
 }
 
 function Seen({ runs }: { readonly runs: readonly RunDot[] }) {
-  const [first, last] = [runs[0]!, runs.at(-1)!];
+  const first = runs[0]!;
+  const last = runs.at(-1)!;
   const at = ({ startedAt, commit }: RunDot): string =>
     `${formatMinute(startedAt)}${commit === undefined ? '' : ` at ${commit}`}`;
   return (

@@ -59,7 +59,8 @@ function blockOf(
 
 /** A line above the lanes, labelled if there is space. */
 function leaderOf({ text, fromNs, toNs }: NodeSpan, plot: Plot, lanes: Lanes): { box: Box; text?: Text } {
-  const [from, to] = [xAt(plot, fromNs), xAt(plot, toNs)];
+  const from = xAt(plot, fromNs);
+  const to = xAt(plot, toNs);
   const title = `${text}, ${seconds(fromNs)} to ${seconds(toNs)}`;
   const box: Box = { x: from, y: 0, width: Math.max(1, to - from), height: leaderHeight, tone: 'leader', title };
   const width = textWidth('leader') + 2 * padding;

@@ -30,7 +30,8 @@ export function sceneOf(subject: PictureContent, width: number): Scene {
     boxes.push(...histogram(affected, over, captionHeight));
     y = captionHeight + histogramHeight + rowGap;
     if (over !== plot) {
-      const [from, to] = [xAt(over, plot.fromNs), xAt(over, plot.toNs)];
+      const from = xAt(over, plot.fromNs);
+      const to = xAt(over, plot.toNs);
       lens = [
         [from, captionHeight],
         [Math.max(to, from + 2), captionHeight],

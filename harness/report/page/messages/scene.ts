@@ -57,7 +57,8 @@ export interface Line {
 
 export function lineOf(scene: Scene, { message, fromStep, toStep }: Arrow): Line {
   const xOf = (name: string): number => xOfLane(scene, scene.lanes.indexOf(laneOf(name, scene.foldsClients)));
-  const [x1, targetX] = [xOf(message.src), xOf(message.dest)];
+  const x1 = xOf(message.src);
+  const targetX = xOf(message.dest);
   const shortfall = message.fate === 'delivered' ? 0 : Math.sign(targetX - x1) * 0.35 * laneWidthOf(scene);
   const x2 = x1 === targetX ? x1 + 16 : targetX - shortfall;
   return { x1, y1: yOf(scene, fromStep + 0.7), x2, y2: yOf(scene, toStep + 0.7), targetX };
@@ -68,13 +69,18 @@ const hitTolerance = 12;
 
 /** The arrow nearest to this point, if it is near enough. */
 export function arrowAt(scene: Scene, x: number, y: number): Arrow | undefined {
-  let [best, bestDistance]: [Arrow | undefined, number] = [undefined, hitTolerance];
+  let best: Arrow | undefined = undefined;
+  let bestDistance: number = hitTolerance;
   for (const arrow of y < headerHeight ? [] : scene.visible) {
     const { x1, y1, x2, y2 } = lineOf(scene, arrow);
-    const [dx, dy] = [x2 - x1, y2 - y1];
+    const dx = x2 - x1;
+    const dy = y2 - y1;
     const along = Math.min(1, Math.max(0, ((x - x1) * dx + (y - y1) * dy) / (dx * dx + dy * dy)));
     const distance = Math.hypot(x1 + along * dx - x, y1 + along * dy - y);
-    if (distance < bestDistance) [best, bestDistance] = [arrow, distance];
+    if (distance < bestDistance) {
+      best = arrow;
+      bestDistance = distance;
+    }
   }
   return best;
 }

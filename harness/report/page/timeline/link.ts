@@ -39,7 +39,8 @@ export function parseHash(hash: string): TimelineState | undefined {
     const text = fields.get(name);
     return text !== null && /^\d+(\.\d+)?$/.test(text) ? Number(text) : undefined;
   };
-  const [from, to] = [number('from'), number('to')];
+  const from = number('from');
+  const to = number('to');
   const hasRange = from !== undefined && to !== undefined && from < to;
   return {
     ...(hasRange ? { fromNs: Math.round(from * 1e9), toNs: Math.round(to * 1e9) } : {}),

@@ -124,7 +124,8 @@ function drawFrame(
   { endNs, width, colours }: { endNs: number; width: number; colours: Colours },
 ): void {
   const xOf = (ns: number): number => labelWidth + (ns / Math.max(1, endNs)) * (width - labelWidth);
-  const [from, to] = [xOf(view.fromNs), xOf(view.toNs)];
+  const from = xOf(view.fromNs);
+  const to = xOf(view.toNs);
   context.fillStyle = colours.surface;
   context.globalAlpha = 0.65;
   context.fillRect(labelWidth, 0, from - labelWidth, height);

@@ -57,7 +57,8 @@ export function rowAt(scene: Scene, x: number, y: number): number | undefined {
 
 /** Describes the faults at this point; empty if there are none. */
 export function faultTextAt(scene: Scene, x: number, y: number): string {
-  const [from, to] = [nsAt(scene, x - hitTolerance), nsAt(scene, x + hitTolerance)];
+  const from = nsAt(scene, x - hitTolerance);
+  const to = nsAt(scene, x + hitTolerance);
   const fault = scene.layout.faults.find(({ top, height }) => {
     const at = yOf(scene, top);
     return at <= y && y < at + height && (top < scene.layout.fixedHeight || y >= scrolledFrom(scene));

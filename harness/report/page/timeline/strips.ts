@@ -38,7 +38,8 @@ export function stripsOf({ columns, length }: Operations, { lanes, laneOf, endNs
   }
   return Array.from({ length: lanes }, (_, lane) =>
     outcomes.map((_, outcome) => {
-      const [begin, end] = [from[lane * kinds + outcome], from[lane * kinds + outcome + 1]];
+      const begin = from[lane * kinds + outcome];
+      const end = from[lane * kinds + outcome + 1];
       return {
         rows: rows.subarray(begin, end),
         startNs: starts.subarray(begin, end),

@@ -39,9 +39,11 @@ export function violationViewOf(
   involved: Int32Array,
 ): View | undefined {
   if (verdict?.diagnosis !== undefined) return clamped(verdict.diagnosis.window, runEndNs);
-  const [first, last] = [involved[0], involved.at(-1)];
+  const first = involved[0];
+  const last = involved.at(-1);
   if (first === undefined || last === undefined) return undefined;
-  const [fromNs, toNs] = [columns.invokedNs[first]!, endNs[last]!];
+  const fromNs = columns.invokedNs[first]!;
+  const toNs = endNs[last]!;
   const margin = Math.max((toNs - fromNs) * 0.15, 1_000_000);
   return clamped({ fromNs: fromNs - margin, toNs: toNs + margin }, runEndNs);
 }

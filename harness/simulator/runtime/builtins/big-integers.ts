@@ -9,7 +9,10 @@ export const toBytes = (value: bigint, length = Math.ceil(bitLength(value) / 8))
 
 /** Undefined if the two have a common factor. */
 export function inverse(value: bigint, modulus: bigint): bigint | undefined {
-  let [a, b, x, y] = [value, modulus, 1n, 0n];
+  let a = value;
+  let b = modulus;
+  let x = 1n;
+  let y = 0n;
   while (b !== 0n) [a, b, x, y] = [b, a % b, y, x - (a / b) * y];
   return a === 1n ? (x + modulus) % modulus : undefined;
 }

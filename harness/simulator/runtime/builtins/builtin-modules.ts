@@ -50,7 +50,8 @@ const special: Record<string, (context: Context) => unknown> = {
     return Object.assign(path, { [real === real.posix ? 'posix' : 'win32']: path });
   },
   url({ process }) {
-    const [real, { isAbsolute, sep }] = [original<typeof import('node:url')>('url'), original<PlatformPath>('path')];
+    const real = original<typeof import('node:url')>('url');
+    const { isAbsolute, sep } = original<PlatformPath>('path');
     const absolute = (path: string): string =>
       typeof path !== 'string' || isAbsolute(path) ? path : process.cwd() + (path && sep + path);
     const convert = real.pathToFileURL as AnyFunction;

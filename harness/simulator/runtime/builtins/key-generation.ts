@@ -99,7 +99,8 @@ function ecKeyLike(sample: KeyObject): KeyObject {
   const key = sample.export({ format: 'der', type: 'sec1' });
   const parse = () => crypto.createPrivateKey({ key, format: 'der', type: 'sec1' });
   const exchange = crypto.createECDH(parse().asymmetricKeyDetails!.namedCurve!);
-  const [point, secret] = [exchange.generateKeys(), ecSecretIn(key)];
+  const point = exchange.generateKeys();
+  const secret = ecSecretIn(key);
   secret.set(toBytes(toInteger(exchange.getPrivateKey()), secret.length));
   key.set(point, key.length - point.length);
   return parse();
@@ -117,7 +118,8 @@ function rsaKey({ simulation }: SimulatedProcess, bits: number, exponent: bigint
 function findRsaKey(name: string, bits: number, e: bigint): crypto.JsonWebKey {
   const random = randomFrom(0, name);
   for (;;) {
-    const [p, q] = [drawPrime(random, Math.ceil(bits / 2)), drawPrime(random, Math.floor(bits / 2))];
+    const p = drawPrime(random, Math.ceil(bits / 2));
+    const q = drawPrime(random, Math.floor(bits / 2));
     const d = inverse(e, (p - 1n) * (q - 1n));
     if (d === undefined) continue;
     const numbers = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p)! };

@@ -69,7 +69,8 @@ export class Lifecycle implements ProcessHooks {
 
   /** An `exit` listener may block on a worker thread to flush a log, and that thread cannot run inside a microtask. */
   #withFreeStack(finish: () => void): void {
-    const [node, { _exiting }] = [this.#node, this.process];
+    const node = this.#node;
+    const { _exiting } = this.process;
     if (!_exiting && this.process.listenerCount('exit') > 0 && node.otherThreads.length > 0) node.unwind(finish);
     else if (node.isAlive) finish();
   }

@@ -61,7 +61,8 @@ function timelineOf(owner: SimulatedProcess) {
     }
 
     disconnect(): void {
-      [this.#types, this.#pending] = [[], []];
+      this.#types = [];
+      this.#pending = [];
       observers.delete(this);
     }
 

@@ -35,12 +35,14 @@ export const bytesOf = (data: string | ArrayBuffer | ArrayBufferView, encoding?:
 export function patchRandomizedSchemes(): void {
   patchFunction(crypto, 'sign', (owner, args, sign) => {
     const [given, data, input] = args as [string | null, Buffer, KeyInput];
-    const [signature, algorithm] = [sign(...args), given ?? 'sha256'];
+    const signature = sign(...args);
+    const algorithm = given ?? 'sha256';
     return signAgain(owner, input, algorithm, () => digestOf(algorithm, bytesOf(data))) ?? signature;
   });
   for (const name of ['createSign', 'Sign'])
     patchFunction(crypto, name, (_, args, create) => {
-      const [signer, algorithm] = [create(...args) as object, args[0] as string];
+      const signer = create(...args) as object;
+      const algorithm = args[0] as string;
       messages.set(signer, { algorithm, hash: crypto.createHash(algorithm) });
       return signer;
     });
@@ -50,7 +52,8 @@ export function patchRandomizedSchemes(): void {
     return self;
   });
   patchFunction(crypto.Sign.prototype, 'sign', (owner, [input, encoding], sign, self) => {
-    const [signature, message] = [sign.call(self, input, encoding), messages.get(self as object)];
+    const signature = sign.call(self, input, encoding);
+    const message = messages.get(self as object);
     const seeded = message && signAgain(owner, input as KeyInput, message.algorithm, () => message.hash.digest());
     return (typeof signature === 'string' ? seeded?.toString(encoding as BufferEncoding) : seeded) ?? signature;
   });
@@ -86,7 +89,8 @@ function signAgain(owner: SimulatedProcess, input: KeyInput, hash: string, diges
 
 function signEcdsa(key: KeyObject, digest: Buffer, { dsaEncoding }: KeyInput): Buffer {
   const curve = key.asymmetricKeyDetails!.namedCurve!;
-  const [order, nonce] = [orderOf(curve), crypto.createECDH(curve)];
+  const order = orderOf(curve);
+  const nonce = crypto.createECDH(curve);
   const secret = ecSecretIn(key.export({ format: 'der', type: 'sec1' }));
   const point = nonce.generateKeys();
   const r = toInteger(point.subarray(1, (point.length + 1) / 2)) % order;

@@ -58,7 +58,8 @@ function patchAsyncHooks(): void {
 
 function patchDiagnosticsChannels(): void {
   // A channel has another prototype while it has subscribers, and every subscription goes through that one.
-  const [probe, listener] = [diagnostics.channel(Symbol('probe')), (): void => undefined];
+  const probe = diagnostics.channel(Symbol('probe'));
+  const listener = (): void => undefined;
   probe.subscribe(listener);
   const active = Object.getPrototypeOf(probe);
   probe.unsubscribe(listener);

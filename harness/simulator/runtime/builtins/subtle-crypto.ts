@@ -84,7 +84,8 @@ function compute<T>(work: () => T): T {
 
 function cipher(usage: webcrypto.KeyUsage, algorithm: Algorithm, key: Key, data: Bytes): Buffer | undefined {
   const { name, label } = algorithm;
-  const [secret, isEncrypting] = [keyFor(usage, algorithm, key), usage === 'encrypt' || usage === 'wrapKey'];
+  const secret = keyFor(usage, algorithm, key);
+  const isEncrypting = usage === 'encrypt' || usage === 'wrapKey';
   if (/^AES-(GCM|CBC|KW)$/.test(name)) return compute(() => aes(isEncrypting, algorithm, secret, bytesOf(data)));
   if (name !== 'RSA-OAEP') return undefined;
   const options = { key: secret, oaepHash: keyHashOf(key), ...(label && { oaepLabel: bytesOf(label) }) };
@@ -93,7 +94,8 @@ function cipher(usage: webcrypto.KeyUsage, algorithm: Algorithm, key: Key, data:
 
 function aes(isEncrypting: boolean, algorithm: Algorithm, secret: KeyObject, input: Buffer): Buffer {
   const { name, additionalData, tagLength = 128 } = algorithm;
-  const [bits, authTagLength] = [secret.symmetricKeySize! * 8, name === 'AES-GCM' ? tagLength / 8 : 0];
+  const bits = secret.symmetricKeySize! * 8;
+  const authTagLength = name === 'AES-GCM' ? tagLength / 8 : 0;
   const [mode, iv] =
     name === 'AES-KW'
       ? [`id-aes${bits}-wrap`, keyWrapIv]

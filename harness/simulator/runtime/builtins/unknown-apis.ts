@@ -45,7 +45,8 @@ export function withoutUnknownMembers(node: SimulatedProcess, module: string, re
     const isReplaced = own !== undefined && (own.value !== original.value || !own.configurable);
     if (isReplaced) continue;
     defineLazy(copy, name, () => {
-      const [value, realValue] = [own?.get?.call(copy), read(real, name)];
+      const value = own?.get?.call(copy);
+      const realValue = read(real, name);
       return value === undefined || value === realValue ? standIn(node, `${module}.${name}`, realValue) : value;
     });
   }

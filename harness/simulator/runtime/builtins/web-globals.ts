@@ -26,7 +26,8 @@ const stampOf = (object: object, now: () => number): number =>
   stamps.get(object) ?? stamps.set(object, now()).get(object)!;
 
 export function patchWebGlobals(): void {
-  const [loadedMs, realNow] = [Date.now(), () => outsideSimulation(Date.now)];
+  const loadedMs = Date.now();
+  const realNow = () => outsideSimulation(Date.now);
   patchGetter(Event.prototype, 'timeStamp', (_, event) => stampOf(event, () => performance.now()));
   patchGetter(File.prototype, 'lastModified', (_, file, real) => {
     const ms = real() as number;

@@ -18,7 +18,9 @@ import { fail, invalidType, throwIfAborted } from './errors.ts';
 import { request, type Steps } from './steps.ts';
 
 function open(files: Descriptors, path: unknown, flags?: unknown, mode?: unknown): Steps<number> {
-  const [name, bits, permissions] = [toPath(path), toFlags(flags), toMode(mode, 0o666)];
+  const name = toPath(path);
+  const bits = toFlags(flags);
+  const permissions = toMode(mode, 0o666);
   return request('open', () => files.open(name, bits, permissions), name);
 }
 
@@ -105,7 +107,8 @@ const writeWith = (defaultFlag: string) => (files: Descriptors, file: unknown, d
 };
 
 function copyFile(files: Descriptors, source: unknown, target: unknown, mode?: unknown): Steps {
-  const [from, to] = [toPath(source, 'src'), toPath(target, 'dest')];
+  const from = toPath(source, 'src');
+  const to = toPath(target, 'dest');
   const { O_WRONLY, O_CREAT, O_EXCL, COPYFILE_EXCL } = constants;
   const flags = O_WRONLY | O_CREAT | (toInteger(mode ?? 0, 'mode', 0, 7) & COPYFILE_EXCL ? O_EXCL : 0);
   const copy = (): void => {
@@ -139,7 +142,8 @@ export const fileCalls = {
     return onFd('read', fd, (valid) => (into.length === 0 ? 0 : files.read(valid, into, position)));
   },
   readv(files: Descriptors, fd: unknown, buffers: unknown, position?: unknown): Steps<number> {
-    const [views, start] = [toViews(buffers), toPosition(position)];
+    const views = toViews(buffers);
+    const start = toPosition(position);
     return onFd('read', fd, (valid) =>
       views.reduce((sum, view) => sum + files.read(valid, view, start === undefined ? start : start + sum), 0),
     );

@@ -130,7 +130,8 @@ export class Namespace {
   }
 
   rename(oldPath: string, newPath: string): void {
-    const [from, to] = [this.#locateExisting(oldPath), this.locate(newPath, false)];
+    const from = this.#locateExisting(oldPath);
+    const to = this.locate(newPath, false);
     if (isDots(from.name) || isDots(to.name)) fail('EBUSY');
     const inode = from.inode ?? fail('ENOENT');
     if (inode.kind !== 'directory' && (from.hasSlash || to.hasSlash)) fail('ENOTDIR');

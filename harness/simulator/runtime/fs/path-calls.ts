@@ -72,7 +72,8 @@ const utimes = (variant: Variant) => (files: Descriptors, file: unknown, atime: 
   });
 
 const withTwoPaths = (syscall: 'rename' | 'link' | 'symlink') => (files: Descriptors, one: unknown, other: unknown) => {
-  const [from, to] = [toPath(one), toPath(other)];
+  const from = toPath(one);
+  const to = toPath(other);
   return request(syscall, () => files.paths[syscall](from, to), from, to);
 };
 
@@ -165,7 +166,8 @@ export const pathCalls = {
     );
   },
   mkdtemp(files: Descriptors, prefix: unknown, given?: unknown): Steps<string | Buffer> {
-    const [start, options] = [toPath(prefix, 'prefix'), toOptions(given)];
+    const start = toPath(prefix, 'prefix');
+    const options = toOptions(given);
     return onPath('mkdtemp', `${start}XXXXXX`, () => {
       const path = start + Array.from({ length: 6 }, () => pick(files.random, temporaryLetters)).join('');
       files.paths.mkdir(path, 0o700);

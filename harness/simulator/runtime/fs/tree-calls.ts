@@ -23,7 +23,8 @@ function* removeTree(files: Descriptors, path: string): Steps {
 }
 
 function* rm(files: Descriptors, given: unknown, options?: unknown): Steps {
-  const [path, { force, recursive }] = [toPath(given), toOptions(options)];
+  const path = toPath(given);
+  const { force, recursive } = toOptions(options);
   const stats = yield* pathCalls.lstat(files, path, { throwIfNoEntry: !force });
   if (stats?.isDirectory() && !recursive) throw treeError('ERR_FS_EISDIR', 'EISDIR', 'rm', path, 'Path is a directory');
   if (stats !== undefined) yield* removeTree(files, path);

@@ -21,7 +21,8 @@ class StatWatcher extends EventEmitter {
     const poll = (): void => {
       if (this.#timer === undefined) return;
       const inode = tryFind(files, path);
-      const [current, before] = [inode && statsOf(inode, bigint), previous];
+      const current = inode && statsOf(inode, bigint);
+      const before = previous;
       const hasChanged =
         wasMissing !== (current === undefined) ||
         (current && before && compared.some((field) => current[field] !== before[field]));

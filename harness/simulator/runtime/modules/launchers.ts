@@ -64,7 +64,8 @@ function executable(invocation: Invocation, refuse: Refuse): Invocation {
 }
 
 function headOf(file: string): string {
-  const [descriptor, bytes] = [openSync(file, 'r'), Buffer.alloc(8192)];
+  const descriptor = openSync(file, 'r');
+  const bytes = Buffer.alloc(8192);
   try {
     return bytes.toString('utf8', 0, readSync(descriptor, bytes));
   } finally {
@@ -79,7 +80,8 @@ function assign(variables: Record<string, string>, assignment: string): string {
 }
 
 function env(invocation: Invocation, refuse: Refuse): Invocation {
-  const [words, environment] = [invocation.words.slice(1), { ...invocation.environment }];
+  const words = invocation.words.slice(1);
+  const environment = { ...invocation.environment };
   while (isAssignment(words[0] ?? '')) assign(environment, words.shift()!);
   if (words[0]?.startsWith('-')) refuse(`runs env with ${words[0]}`, 'remove that flag');
   return { ...invocation, words, environment };

@@ -34,7 +34,8 @@ export function onOriginalLines(code: string): string {
     return isExact ? entry.originalLine : undefined;
   });
   const inOrder = longestAscending(lines);
-  let [result, line] = ['', 0];
+  let result = '';
+  let line = 0;
   for (const [at, { start, end, type }] of tokens.entries()) {
     const previous = tokens[at - 1];
     const mayBreak = !previous || (beforeBreak.test(previous.type.label) && !neverAfterBreak.test(type.label));

@@ -3,7 +3,9 @@ import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ThreadCache } from './thread-cache.ts';
 
-const [paths, urls, directories] = [new ThreadCache<string>(), new ThreadCache<string>(), new ThreadCache<string>()];
+const paths = new ThreadCache<string>();
+const urls = new ThreadCache<string>();
+const directories = new ThreadCache<string>();
 
 export const fileOf = (url: string): string => paths.get(url, fileURLToPath);
 export const urlOf = (file: string): string => urls.get(file, () => pathToFileURL(file).href);

@@ -47,7 +47,9 @@ export interface CompiledModule {
 const importFunction = '$$impt';
 const redirectFunction = '$$redirect';
 export const importParameters = [importFunction, redirectFunction];
-const [linkFunction, metaFunction, defaultVariable] = ['$$link', '$$metaOf', '$$default'];
+const linkFunction = '$$link';
+const metaFunction = '$$metaOf';
+const defaultVariable = '$$default';
 
 class Edits {
   readonly #code: string;
@@ -64,7 +66,8 @@ class Edits {
   }
 
   apply(): string {
-    let [result, at] = ['', 0];
+    let result = '';
+    let at = 0;
     for (const [start, end, text] of this.#edits.sort((a, b) => a[0] - b[0] || a[1] - b[1])) {
       result += this.#code.slice(at, start) + text;
       at = end;

@@ -263,7 +263,8 @@ export class SocketHandle {
   #update(): void {
     const { loop } = this.#process;
     const endpoint = this.#endpoint;
-    const [isConnecting, isWriting] = [this.#connecting !== undefined, this.#writing !== undefined];
+    const isConnecting = this.#connecting !== undefined;
+    const isWriting = this.#writing !== undefined;
     const holdsLoop = isConnecting || isWriting || (this.#isReading && this.#isReferenced);
     if (holdsLoop && !this.#holdsLoop) loop.ref();
     else if (!holdsLoop && this.#holdsLoop) loop.unref();
@@ -306,7 +307,8 @@ export class SocketHandle {
   };
 
   #continueWrite(): void {
-    const [writing, bytes] = [this.#writing!, this.#unwritten!];
+    const writing = this.#writing!;
+    const bytes = this.#unwritten!;
     const count = this.#endpoint.write(bytes);
     if (count >= 0 && count < bytes.length) {
       this.#unwritten = bytes.subarray(count);

@@ -91,7 +91,8 @@ function checkDestination(host: Host, { path, port: givenPort, host: givenName, 
       );
     return;
   }
-  const [name, port] = [givenName || 'localhost', Number(givenPort)];
+  const name = givenName || 'localhost';
+  const port = Number(givenPort);
   if (typeof name !== 'string' || !Number.isInteger(port) || port < 0 || port > 65_535) return;
   if (network.ports.routedAddress(name) !== undefined) return;
   const action = `connects to ${hostAndPort(name, port)}`;

@@ -255,7 +255,8 @@ export class Connection implements DatabaseUser {
     if (name === '' || name === ':memory:') return name;
     const uri = this.#driver.hasUris ? /^file:(?:\/\/[^/]*)?([^?#]*)\??([^#]*)/.exec(name) : null;
     if (uri === null) return this.#acquire(name, creates, schema);
-    const [path, query] = [decode(uri[1]!), new URLSearchParams(uri[2])];
+    const path = decode(uri[1]!);
+    const query = new URLSearchParams(uri[2]);
     if (path === '') return name;
     if (path === ':memory:') query.set('mode', 'memory');
     if (query.get('mode') === 'memory' || query.get('vfs') === 'memdb')

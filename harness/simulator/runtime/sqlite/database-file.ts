@@ -28,7 +28,8 @@ export interface DatabaseUser {
 }
 
 /** The values of `PRAGMA synchronous`. */
-const [off, normal] = [0, 1];
+const off = 0;
+const normal = 1;
 const walHeaderBytes = 32;
 
 export class DatabaseFile {
@@ -169,7 +170,8 @@ export class DatabaseFile {
 }
 
 function readWalHeader(path: string): Buffer {
-  const [fd, header] = [openSync(path, 'r'), Buffer.alloc(walHeaderBytes)];
+  const fd = openSync(path, 'r');
+  const header = Buffer.alloc(walHeaderBytes);
   try {
     return header.subarray(0, readSync(fd, header));
   } finally {

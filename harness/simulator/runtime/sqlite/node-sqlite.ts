@@ -16,7 +16,9 @@ interface Session {
   native: Sqlite.DatabaseSync;
 }
 
-const [busy, ioError, full] = [5, 10, 13];
+const busy = 5;
+const ioError = 10;
+const full = 13;
 let original: Original | undefined;
 
 function originalsFor(real: typeof Sqlite): Original {

@@ -28,7 +28,8 @@ export function scratchParent(): string {
 export function ownScratchDirectories(): string {
   const known = getEnvironmentData(prefixKey) as string | undefined;
   if (known !== undefined) return known;
-  const [parent, prefix] = [scratchParent(), `faultline-sqlite-${randomUUID()}-`];
+  const parent = scratchParent();
+  const prefix = `faultline-sqlite-${randomUUID()}-`;
   setEnvironmentData(prefixKey, join(parent, prefix));
   process.on('exit', () => {
     for (const name of existsSync(parent) ? readdirSync(parent) : [])

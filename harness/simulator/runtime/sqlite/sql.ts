@@ -52,7 +52,8 @@ function describe(source: string, start: number, end: number, tokens: readonly T
   let text = source.slice(start, end);
   const name = fileNameOf(tokens);
   if (name.length > 0) {
-    const [from, to] = [name[0]!.start, name.at(-1)!.end];
+    const from = name[0]!.start;
+    const to = name.at(-1)!.end;
     let expression = source.slice(from, to);
     // ATTACH reads an identifier as a string.
     if (tokens[0]!.word === 'attach' && name.length === 1 && /^["`[a-z_]/i.test(expression))
@@ -77,13 +78,16 @@ export function splitSql(source: string): Sql[] {
   const statements: Sql[] = [];
   /** Those outside parentheses. */
   let tokens: Token[] = [];
-  let [start, depth] = [0, 0];
+  let start = 0;
+  let depth = 0;
   for (const { 0: text, 1: comment, index } of source.matchAll(tokenPattern)) {
     if (comment !== undefined || (text === ';' && tokens.length === 0)) continue;
     const end = index + text.length;
     if (text === ';' && !isInTrigger(tokens)) {
       statements.push(describe(source, start, end, tokens));
-      [tokens, start, depth] = [[], end, 0];
+      tokens = [];
+      start = end;
+      depth = 0;
       continue;
     }
     if (text === ')') depth--;

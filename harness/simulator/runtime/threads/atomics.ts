@@ -138,7 +138,8 @@ function runOtherThreads(owner: SimulatedProcess, timeoutAheadMs: number, isWait
  * callbacks have now run too early, and the simulation must end.
  */
 function isMicrotaskQueueFree(): boolean {
-  let [wasEmpty, canRun] = [true, false];
+  let wasEmpty = true;
+  let canRun = false;
   const onActivity = (): void => {
     wasEmpty = false;
   };

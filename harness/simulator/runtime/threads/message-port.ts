@@ -49,8 +49,10 @@ export class ChannelEnd {
   #isStarted = false;
 
   static pair(first: SimulatedProcess, second: SimulatedProcess): [ChannelEnd, ChannelEnd] {
-    const [one, other] = [new ChannelEnd().adopt(first), new ChannelEnd().adopt(second)];
-    [one.peer, other.peer] = [other, one];
+    const one = new ChannelEnd().adopt(first);
+    const other = new ChannelEnd().adopt(second);
+    one.peer = other;
+    other.peer = one;
     return [one, other];
   }
 
@@ -198,7 +200,8 @@ function createPort(object: object, end: ChannelEnd): MessagePort {
 /** A port is cloned as a plain object, which then becomes a port wherever it is in the message. */
 export function pack(sender: SimulatedProcess, value: unknown, given?: Transfer): Message {
   const list = [...(given && Symbol.iterator in given ? given : (given?.transfer ?? []))];
-  const [ports, transfer] = [list.filter(isSimulatedPort), list.filter(types.isArrayBuffer)];
+  const ports = list.filter(isSimulatedPort);
+  const transfer = list.filter(types.isArrayBuffer);
   const other = list.find((item) => !isSimulatedPort(item) && !types.isArrayBuffer(item));
   if (other !== undefined)
     sender.refuse(

@@ -44,7 +44,8 @@ class WorkerThread extends EventEmitter {
     const thread = node.spawn('thread');
     thread.loop.block(startupMs);
     const [end, { port: parentPort }] = ChannelEnd.pair(node, thread);
-    const [stdout, stderr] = [outputPipe(node, thread), outputPipe(node, thread)];
+    const stdout = outputPipe(node, thread);
+    const stderr = outputPipe(node, thread);
     const threadId = ++node.mainThread.local(threadIds).last;
     const threadName = options.name ?? '';
     const resourceLimits = { ...options.resourceLimits };

@@ -140,8 +140,13 @@ export function tryStartView(replica: Replica, now: Now): void {
   if (hasJoined(replica)) all.set(id, own);
   const summaries = fromLatestGenerations(all, rules.hasEnded);
   if (!rules.mayChangeView(summaries.size, members.length)) return;
-  let [best, bestLog] = [id, own];
-  for (const [node, summary] of summaries) if (rules.isBetter(summary, bestLog)) [best, bestLog] = [node, summary];
+  let best = id;
+  let bestLog = own;
+  for (const [node, summary] of summaries)
+    if (rules.isBetter(summary, bestLog)) {
+      best = node;
+      bestLog = summary;
+    }
   if (best !== id) {
     requestState(replica, best, now);
     return;

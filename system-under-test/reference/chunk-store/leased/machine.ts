@@ -98,7 +98,10 @@ export class LeaseMachine extends LoggedMachine implements StateMachine<LeaseOpe
   }
 
   snapshot(): LeaseSnapshot {
-    const [applied, digest, chunks, spared] = [this.applied, this.digest, this.#chunks, this.#spared];
+    const applied = this.applied;
+    const digest = this.digest;
+    const chunks = this.#chunks;
+    const spared = this.#spared;
     return { applied, digest, chunks, spared, reports: [...this.#reports], leases: [...this.#leases] };
   }
 

@@ -65,7 +65,8 @@ export class MetadataMachine extends LoggedMachine implements StateMachine<Metad
   }
 
   snapshot(): MetadataSnapshot {
-    const [applied, digest] = [this.applied, this.digest];
+    const applied = this.applied;
+    const digest = this.digest;
     return { applied, digest, files: [...this.#files], reserved: [...this.#reserved] };
   }
 

@@ -25,7 +25,8 @@ export function merkleRoot(
   while (level.length > 1) {
     const above: string[] = [];
     for (let at = 0; at < level.length; at += 2) {
-      const [left, right] = [level[at]!, level[at + 1]];
+      const left = level[at]!;
+      const right = level[at + 1];
       const pair = right === undefined ? single(left) : ([left, right] as const);
       above.push(typeof pair === 'string' ? pair : innerNode(pair[0], pair[1]));
     }

@@ -27,7 +27,8 @@ const numbered = (session: SessionCall | undefined, entry: 0 | 1): { readonly se
 
 function merged(isFirst: readonly boolean[], one: Outcome & { readonly ok: true }, two: Outcome): Outcome {
   if (!two.ok) return { ...two, definite: false }; // the first entry took effect
-  const [first, second] = [[...(one.value as Json[])], [...(two.value as Json[])]];
+  const first = [...(one.value as Json[])];
+  const second = [...(two.value as Json[])];
   return { ...two, value: isFirst.map((inFirst) => (inFirst ? first : second).shift() as Json) };
 }
 

@@ -27,7 +27,8 @@ export const ringRules: RingRules = {
 
   /** The first token clockwise, wrapping around after the last (Karger et al., STOC 1997). */
   tokenAt(tokens, point) {
-    let [from, to] = [0, tokens.length];
+    let from = 0;
+    let to = tokens.length;
     while (from < to) {
       const middle = (from + to) >>> 1;
       if (tokens[middle]!.point < point) from = middle + 1;

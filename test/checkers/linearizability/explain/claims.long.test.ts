@@ -283,7 +283,8 @@ function randomCalls(seed: number, withExchanges: boolean): Call[] {
     const outcome = random.pick(['ok', 'ok', 'ok', 'ok', 'unknown', 'failed'] as const);
     const returnedAt = outcome === 'unknown' ? Number.POSITIVE_INFINITY : invokedAt + random.fraction() * 4;
     const common = { outcome, invokedAt, returnedAt };
-    const [value, other] = [random.below(2), random.below(2)];
+    const value = random.below(2);
+    const other = random.below(2);
     if (withExchanges && random.chance(0.3)) {
       return {
         f: 'cas',

@@ -38,7 +38,8 @@ function cases(checker: Checker, all: readonly Case[]): void {
   });
 }
 
-const [phase, unknown] = ['final', op('repair', undefined)];
+const phase = 'final';
+const unknown = op('repair', undefined);
 const garbled = (f: string, key?: string) => op(f, key, { output: 7, phase });
 
 {
@@ -47,7 +48,8 @@ const garbled = (f: string, key?: string) => op(f, key, { output: 7, phase });
     op('statement', key, { output: { balance, entries }, phase });
   const status = (output: string, process = 0) => op('saga-status', 's', { output, phase, process });
   const move = start('s', ['a', -1], ['b', 1]);
-  const [debited, credited] = [statement('a', -1, ['s', 0, -1]), statement('b', 1, ['s', 1, 1])];
+  const debited = statement('a', -1, ['s', 0, -1]);
+  const credited = statement('b', 1, ['s', 1, 1]);
   const halfway = [move, debited, statement('b', 0)];
   const tenths = (balance: number) => [
     start('s', ['a', 0.7], ['a', 0.1]),
@@ -105,7 +107,8 @@ const garbled = (f: string, key?: string) => op(f, key, { output: 7, phase });
   const submit = (key: string, texts: Value, type: 'ok' | 'fail' = 'ok') =>
     op('submit-job', key, { input: { texts }, type });
   const result = (output: Value, process = 0) => op('job-result', 'j', { output, phase, process });
-  const [job, right] = [submit('j', ['a']), result({ words: { a: 1 } })];
+  const job = submit('j', ['a']);
+  const right = result({ words: { a: 1 } });
   cases(jobs(), [
     ['the texts of a failed attempt do not count', [submit('j', ['b'], 'fail'), job, right], 'pass'],
     ['a job that was never read', [job, submit('k', ['a']), right], 'undecided'],

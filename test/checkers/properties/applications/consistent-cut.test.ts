@@ -111,13 +111,15 @@ const patched = fc
     const nodes = ['n1', 'n2', 'n3'].slice(0, size);
     const plan: Record<string, number[]> = {};
     const made = payments.flatMap(([one, other, amount]) => {
-      const [from, to] = [nodes[one % size]!, nodes[other % size]!];
+      const from = nodes[one % size]!;
+      const to = nodes[other % size]!;
       if (from === to) return [];
       plan[channelOf(from, to)] ??= [];
       return [payment(from, to, plan[channelOf(from, to)]!.push(amount), amount)];
     });
     const cuts = reachableCuts(nodes, plan, 10);
-    const [a, b] = [cuts[first % cuts.length]!, cuts[second % cuts.length]!];
+    const a = cuts[first % cuts.length]!;
+    const b = cuts[second % cuts.length]!;
     const parts = nodes.map((node, at) => {
       const part = (ofSecond[at] ? b : a)[node]!;
       return [node, { ...part, balance: part.balance + (at === 0 ? change : 0) }] as const;

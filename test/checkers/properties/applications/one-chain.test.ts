@@ -31,8 +31,11 @@ const balance = (key: string, amount: number, height: number) =>
   call(2, 'get-balance', { key }, { balance: amount, height });
 const kinds = (...events: readonly Short[][]): string[] => kindsOf(checkShorts(oneChain(), events.flat()));
 
-const [t1, t2, t3] = [pay('t1', 'a', 'b', 2), pay('t2', 'b', 'a', 5), pay('t3', 'a', 'b', 1)];
-const [one, two] = [block(1, [t1]), block(2, [t2])];
+const t1 = pay('t1', 'a', 'b', 2);
+const t2 = pay('t2', 'b', 'a', 5);
+const t3 = pay('t3', 'a', 'b', 1);
+const one = block(1, [t1]);
+const two = block(2, [t2]);
 const chain = [issue, one, two];
 
 test.each<[what: string, events: readonly Short[][], kinds: readonly string[]]>([

@@ -57,7 +57,8 @@ const phase = 'final';
   const submit = (input: Value) => op('job-submit', 'j', { input });
   const status = (effects: number, more = {}) =>
     op('job-status', 'j', { output: { finished: true, effects, ...more } });
-  const [once, alone] = [submit({ effects: 'exactly-once' }), submit({ effects: 'exactly-once', mayOverlap: false })];
+  const once = submit({ effects: 'exactly-once' });
+  const alone = submit({ effects: 'exactly-once', mayOverlap: false });
   const runs = (end: object) => ({ executions: [1, 2].map((startedMs) => ({ worker: 'w', startedMs, ...end })) });
   const lost = [status(0), status(0)];
   cases(jobQueue(), [
@@ -129,7 +130,8 @@ const phase = 'final';
   const plan = (backends: Value) => op('get-plan', undefined, { output: { node: 'n', epoch: 1, backends } });
   const finalAt = (node: string, type: 'ok' | 'fail') =>
     op('served', undefined, { output: { node, calls: ['x'], refused: [] }, phase, node, type });
-  const [x, read] = [call('x', 'a'), served('a', 'x')];
+  const x = call('x', 'a');
+  const read = served('a', 'x');
   cases(calls(), [
     ['pass', '', [x, plan(['a']), finalAt('a', 'fail'), finalAt('a', 'ok')]],
     ['undecided', 'the final served at index 4', [x, finalAt('a', 'ok'), finalAt('b', 'fail')]],
@@ -162,10 +164,8 @@ const phase = 'final';
 }
 
 {
-  const [n1, n2] = [
-    { balance: 1, sent: { n2: 1 }, received: {} },
-    { balance: 1, sent: {}, received: { n1: 1 } },
-  ];
+  const n1 = { balance: 1, sent: { n2: 1 }, received: {} };
+  const n2 = { balance: 1, sent: {}, received: { n1: 1 } };
   const snapshot = (key: string, output: Value) => [
     ...op('start-snapshot', key),
     ...op('get-snapshot', key, { output }),

@@ -128,7 +128,8 @@ export function simulateLeases(simulation: LeaseSimulation): HistoryEvent[] {
   while (queue.length > 0) {
     let next = 0;
     for (let i = 1; i < queue.length; i++) {
-      const [a, b] = [queue[i]!, queue[next]!];
+      const a = queue[i]!;
+      const b = queue[next]!;
       if (a.at < b.at || (a.at === b.at && a.order < b.order)) next = i;
     }
     const [{ at, run }] = queue.splice(next, 1) as [(typeof queue)[number]];

@@ -39,8 +39,10 @@ test('a committed offset is wrong if and only if it passes a record that was not
   for (let seed = 0; seed < sweep(300); seed++) {
     const random = randomFrom(seed, 'committed offsets');
     const offsets = [0, 1, 2, 3, 4, 5, 6].filter(() => random() < 0.5);
-    const [polled, listed] = [integer(random, 0, offsets.length + 1), integer(random, -1, 8)];
-    const [before, later] = [offsets.slice(0, polled), offsets.slice(polled)];
+    const polled = integer(random, 0, offsets.length + 1);
+    const listed = integer(random, -1, 8);
+    const before = offsets.slice(0, polled);
+    const later = offsets.slice(polled);
     const finding = check([...offsets.map(send), seek(0), poll(...before), list(listed), poll(...later)]);
     expect(kindsOf(finding), `seed ${seed}`).toEqual(
       later.some((offset) => offset < listed) ? ['committed-ahead'] : [],

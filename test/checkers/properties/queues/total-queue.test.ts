@@ -149,7 +149,9 @@ function served(
   lost: ReadonlySet<number>,
 ): { calls: Call[]; missing: number; taken: number } {
   const waiting: Value[] = [];
-  let [enqueued, missing, taken] = [0, 0, 0];
+  let enqueued = 0;
+  let missing = 0;
+  let taken = 0;
   const answered = requests
     .toSorted((a, b) => effectAt(a) - effectAt(b))
     .map((call): Call => {

@@ -194,7 +194,9 @@ const finds = (read: Call, write: Call, count = 3): boolean =>
 function expected(all: readonly Call[], name: Name): 'pass' | 'undecided' | 'violation' {
   const writes = all.filter(({ added }) => added !== undefined);
   const reads = all.filter(({ added, outcome }) => added === undefined && outcome === 'ok');
-  let [isTested, isBroken, isOpen] = [false, false, false];
+  let isTested = false;
+  let isBroken = false;
+  let isOpen = false;
   for (const read of reads) {
     const earlier = reads.filter(({ process, began }) => process === read.process && began < read.began);
     const foundEarlier = writes.filter((write) => earlier.some((other) => finds(other, write)));

@@ -143,7 +143,8 @@ describe('a part that cannot be checked', () => {
   });
 
   test('a data type that the property does not apply to is named', () => {
-    const [register, set] = [plain(calls('0 write x 1, 0 read x 1')), plain(calls('0 add x 1, 0 read x [1]'))];
+    const register = plain(calls('0 write x 1, 0 read x 1'));
+    const set = plain(calls('0 add x 1, 0 read x [1]'));
     expect([checkShorts(causalReverse(), register).verdict, checkShorts(causal(), set).verdict]).toEqual([
       { kind: 'undecided', why: 'causal-reverse expects sets or lists, found registers' },
       { kind: 'undecided', why: 'causal expects registers, found sets or lists' },
@@ -157,7 +158,8 @@ function randomCalls(random: Random): Call[] {
   const processes = [0, 1, 2].slice(0, 2 + random.below(2));
   const keys = ['x', 'y'].slice(0, 1 + random.below(2));
   for (let count = 4 + random.below(12); all.length < count; ) {
-    const [client, key] = [random.below(processes.length), random.pick(keys)];
+    const client = random.below(processes.length);
+    const key = random.pick(keys);
     const process = processes[client]!;
     const writes = all.filter(({ f }) => f === 'write');
     if (writes.length < 5 && random.chance(0.4)) {

@@ -166,7 +166,8 @@ function breachesOf(calls: readonly Call[]): { kinds: string[]; neverRead: numbe
     const sees = (r: Call, e: Value) => (r.answer as Value[]).includes(e);
     const last = reads.toSorted((a, b) => a.invoked - b.invoked).at(-1);
     for (const e of [0, 1, 2, 3]) {
-      const [mine, seen] = [adds.filter(({ value }) => value === e), reads.filter((r) => sees(r, e))];
+      const mine = adds.filter(({ value }) => value === e);
+      const seen = reads.filter((r) => sees(r, e));
       const possible = mine.filter(({ outcome }) => outcome !== 'fail');
       const sure = [...mine.filter(({ outcome }) => outcome === 'ok'), ...seen];
       const missedBy = reads.filter((r) => !sees(r, e) && sure.some((known) => before(known, r)));

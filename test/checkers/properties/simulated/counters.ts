@@ -99,7 +99,8 @@ const bankSimulator: Simulator = {
     for (let at = 0, count = 6 + random.below(12); at < count; at++) {
       const one = random.pick(banks);
       const defect = at === victim ? scenario.defect : undefined;
-      const [from, amount] = [random.below(3), 1 + random.below(99)];
+      const from = random.below(3);
+      const amount = 1 + random.below(99);
       const to = (from + 1) % 3;
       const credit = defect === 'loses a credit' ? 0 : amount;
       if (random.chance(0.6) || defect)

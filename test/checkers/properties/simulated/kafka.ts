@@ -163,7 +163,8 @@ function plant(broker: Broker, defect: string, random: Random, client: Client): 
     return damages[defect]!(broker, key, broker.logs[key]!.indexOf(slot));
   }
   for (const key of keys) broker.committed[key] = broker.logs[key]!.length;
-  [broker.isScripted, broker.withoutOffset] = [true, 0];
+  broker.isScripted = true;
+  broker.withoutOffset = 0;
   script.play(broker, client);
   return true;
 }

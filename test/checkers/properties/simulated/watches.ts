@@ -49,9 +49,12 @@ export const eventsOf = (calls: readonly Call[]): HistoryEvent[] =>
 const plain = (entry: Entry): WatchEvent[] => entry.map(({ atMs, ...event }) => event);
 
 function writes(random: Random): { calls: Call[]; log: Entry[] } {
-  const [calls, log, present] = [[] as Call[], [] as Entry[], new Set<string>()];
+  const calls = [] as Call[];
+  const log = [] as Entry[];
+  const present = new Set<string>();
   const tellsPositions = random.chance(0.6);
-  let [position, values] = [0, 0];
+  let position = 0;
+  let values = 0;
   for (const atMs of [...Array.from({ length: 16 }, (_, at) => 100 * (at + 2)), finalMs + 400]) {
     const isFinal = atMs > finalMs;
     const isBatch = !isFinal && random.chance(0.35);
@@ -90,7 +93,8 @@ function messagesFor(random: Random, due: Entry[], old: Entry[], guarantees: Gua
   const units: Entry[] = guarantees.atomic ? kept : kept.flat().map((event) => [event]);
   for (let swaps = guarantees.order === 'per-key' ? 2 * units.length : 0; swaps > 0; swaps--) {
     const at = random.below(units.length);
-    const [a, b] = [units[at]!, units[at + 1]];
+    const a = units[at]!;
+    const b = units[at + 1];
     if (b?.every(({ key }) => !a.some((it) => it.key === key))) units.splice(at, 2, b, a);
   }
   if (guarantees.duplicates && old.length > 0 && random.chance(0.5))

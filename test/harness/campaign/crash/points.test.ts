@@ -26,7 +26,8 @@ describe('the name of a step', () => {
     const kinds = fc.array(fc.constantFrom('creation', 'write', 'sync', 'truncation'), { maxLength: 8 });
     fc.assert(
       fc.property(kinds, kinds, fc.infiniteStream(fc.boolean()), (own, other, turns) => {
-        const [alone, shared] = [new StepNames(), new StepNames()];
+        const alone = new StepNames();
+        const shared = new StepNames();
         for (const kind of own) {
           while (other.length > 0 && turns.next().value) shared.next({ kind: other.pop()!, name: 'db', text: '' });
           const operation = { kind, name: 'log', text: '' };

@@ -27,7 +27,8 @@ test('the total stays the same when the search adds runs', () => {
 
 test('the estimate omits the observation, and counts each expected run once', () => {
   const tally = new SearchTally();
-  const [observation, tests] = [plansAt('list'), plansAt('a', 'b', 'c')];
+  const observation = plansAt('list');
+  const tests = plansAt('a', 'b', 'c');
   tally.add(observation);
   execute(tally, observation, 0);
   tally.add(tests);

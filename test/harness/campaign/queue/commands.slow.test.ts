@@ -107,7 +107,9 @@ const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 test.skipIf(serverProgram === undefined || !hasOpenssl)(
   'a worker connects with TLS, a user and a password',
   async () => {
-    const [key, certificate, port] = [at('key.pem'), at('certificate.pem'), await freePort()];
+    const key = at('key.pem');
+    const certificate = at('certificate.pem');
+    const port = await freePort();
     const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=queue -addext';
     const files = ['-keyout', key, '-out', certificate];
     execFileSync('openssl', [...request.split(' '), 'subjectAltName=IP:127.0.0.1', ...files], { stdio: 'pipe' });

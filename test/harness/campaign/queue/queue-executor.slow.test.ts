@@ -66,7 +66,8 @@ describe.skipIf(serverProgram === undefined)('a queue', () => {
   }
 
   async function worker(perform: Perform, lockMs = 60_000): Promise<() => Promise<void>> {
-    const [connection, abort] = [await connect(url, notify), new AbortController()];
+    const connection = await connect(url, notify);
+    const abort = new AbortController();
     const serving = new QueueWorker(connection, { slots: 1, lockMs, perform, signal: abort.signal, notify }).serve();
     const stop = (): Promise<void> => {
       abort.abort('stopped by SIGTERM');
@@ -170,7 +171,8 @@ describe.skipIf(serverProgram === undefined)('a queue', () => {
   });
 
   test('worker and submitter report different versions once, with both of them', async () => {
-    const [ours, other] = [offeredCode()[0]!, 'faultline 0.0.1'];
+    const ours = offeredCode()[0]!;
+    const other = 'faultline 0.0.1';
     const refusals = () => lines.filter((line) => line.includes('refus'));
     const { executor, simulate } = await submitter();
     simulate(1).catch(() => undefined);

@@ -49,7 +49,8 @@ beforeAll(async () => {
 afterAll(scratch.remove);
 
 async function startFleet() {
-  const [server, store] = [await QueueServer.start(), temporaryStore()];
+  const server = await QueueServer.start();
+  const store = temporaryStore();
   const lines: string[] = [];
   const notify = (line: string): void => void lines.push(line);
   const { redis } = await connect(server.url, () => undefined);
@@ -81,7 +82,8 @@ async function startFleet() {
       }, 100);
     },
     async worker(): Promise<() => Promise<void>> {
-      const [connection, abort] = [await connect(server.url, notify), new AbortController()];
+      const connection = await connect(server.url, notify);
+      const abort = new AbortController();
       const options = { slots: 2, lockMs: 1000, perform, signal: abort.signal, notify };
       const serving = new QueueWorker(connection, options).serve().finally(() => connection.redis.disconnect());
       const stop = (): Promise<void> => {

@@ -8,7 +8,8 @@ import { checkpointed, QueueServer, serverProgram, startWorker } from '../../../
 import { canRun } from '../../race/suite/installed.ts';
 import { all, definitionOf, groups, pair, sequentially } from '../../race/suite/suite.ts';
 
-const [project, stores] = [temporaryStore(), temporaryStore()];
+const project = temporaryStore();
+const stores = temporaryStore();
 afterAll(project.remove);
 afterAll(stores.remove);
 const at = (name: string): string => join(stores.path, name);

@@ -18,7 +18,8 @@ describe('faultline simulate with a system from the config', () => {
   test('has the same digest on one thread and on two', async () => {
     const on = async (jobs: string) =>
       JSON.parse((await simulateCommand('correct', '--seeds', '1..4', '--jobs', jobs, '--json')).stdout);
-    const [one, two] = [await on('1'), await on('2')];
+    const one = await on('1');
+    const two = await on('2');
     expect(one).toMatchObject({ verdict: 'pass', seeds: 4, digest: two.digest });
     expect(one).not.toHaveProperty('nondeterministic');
   });

@@ -20,7 +20,8 @@ function inOrder(outcomes: readonly string[], stopAfter: number): number[] | str
 }
 
 test('the result does not depend on the order in which seeds finish, or on which are withdrawn', async () => {
-  const [outcomes, small] = [fc.array(outcome, { minLength: 1, maxLength: 25 }), fc.integer({ min: 1, max: 3 })];
+  const outcomes = fc.array(outcome, { minLength: 1, maxLength: 25 });
+  const small = fc.integer({ min: 1, max: 3 });
   const property = fc.asyncProperty(fc.scheduler(), outcomes, small, small, async (order, given, stopAfter, size) => {
     let isWithdrawn = false;
     const result = simulateSeeds({

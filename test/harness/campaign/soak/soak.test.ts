@@ -183,7 +183,8 @@ test('errors in a row end the soak, and their seeds stay pending', async () => {
 test('resumes for the remaining time and counts each seed once, after an interrupt or from any saved state', async () => {
   // The events of a seed identify it, so their sum shows a seed that is missing or counted twice.
   const outcome = (seed: number) => ({ events: seed });
-  const [first, interrupt] = [new Fleet(outcome), new AbortController()];
+  const first = new Fleet(outcome);
+  const interrupt = new AbortController();
   first.machineFailures.push({ unit: 'seed 1', worker: 'w', why: 'killed', isFinal: false });
   first.time.after(7000, () => interrupt.abort());
   expect(soakVerdict(await first.soak(9, { signal: interrupt.signal }))).toBe('undecided');
@@ -217,7 +218,8 @@ test('after the deadline, each group is shrunk once however long that takes, unl
   const slow = new Fleet(outcome);
   const { groups } = await slow.soak(1, { shrink: slow.shrink(200) });
   expect([groups.filter(({ example }) => example.shrunk).length, Math.floor(slow.seconds)]).toEqual([4, 800]);
-  const [hung, interrupt] = [new Fleet(outcome), new AbortController()];
+  const hung = new Fleet(outcome);
+  const interrupt = new AbortController();
   hung.time.after(5000, () => interrupt.abort());
   const shrink: Shrink = (_task, signal) => aborted(signal).then(() => ({}));
   const record = await hung.soak(1, { shrink, signal: interrupt.signal });
@@ -262,7 +264,8 @@ test('counts the late violation of a seed that passed or was withdrawn', async (
 
 test('an interrupted soak counts its late violations, and does not count them again when it is resumed', async () => {
   const seeds = [2, 3, 4, 5, 6, 7, 8];
-  const [first, interrupt] = [withLateViolations(...seeds), new AbortController()];
+  const first = withLateViolations(...seeds);
+  const interrupt = new AbortController();
   first.time.after(500, () => interrupt.abort());
   const record = await first.soak(1, { signal: interrupt.signal });
   expect(record.totals.failed).toBe(seeds.length);

@@ -110,7 +110,8 @@ test('a variable replaces the hash', () => {
 });
 
 test('the version of a Maelstrom program covers its executable', () => {
-  const [a, b] = [write('a', 'one'), write('b', 'two')];
+  const a = write('a', 'one');
+  const b = write('b', 'two');
   expect(new Set([[], [`maelstrom:${a}`], [`maelstrom:${JSON.stringify([a, b])}`]].map(codeVersion)).size).toBe(3);
 });
 

@@ -20,7 +20,9 @@ const forgetful = { 'dist/notes.mjs': notesServer({ isForgetful: true }) };
 /** A project with commands whose jobs only write files. */
 function project(files: Files = {}) {
   const directory = writeProject({ ...notesProject(), ...files });
-  const [system, store, lines] = [join(directory, 'notes.yaml'), join(directory, 'store'), [] as string[]];
+  const system = join(directory, 'notes.yaml');
+  const store = join(directory, 'store');
+  const lines = [] as string[];
   const notify = (line: string): void => void lines.push(line);
   const request = { ...defaults, system, workload: 'register', seed: 1, bugs: [], options: {} };
   const newCode = () => commandCode([system], notify);

@@ -16,7 +16,8 @@ import { storedRuns } from '../../../../harness/store/stored-runs.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-evidence-'));
 const newStore = (): string => mkdtempSync(join(scratch, 'store-'));
-const [worker, signal] = [newStore(), new AbortController().signal];
+const worker = newStore();
+const signal = new AbortController().signal;
 const request = {
   ...defaults,
   workload: 'register',

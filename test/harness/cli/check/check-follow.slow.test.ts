@@ -112,7 +112,8 @@ test('follows a run until it finishes, then applies its final checks', async () 
 
 test('events out of index order are not a violation', async () => {
   index = 0;
-  const [first, second] = [write(1), read(1)];
+  const first = write(1);
+  const second = read(1);
   const { code, stdout } = await follow(file('turned.jsonl', second + first), '--idle', '300ms', '--json').ended;
   expect({ code, ...JSON.parse(stdout) }).toMatchObject({ code: 0, verdict: 'pass', operations: 2 });
 });

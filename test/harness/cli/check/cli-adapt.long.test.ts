@@ -31,7 +31,10 @@ function file(events: readonly Event[]): string {
 
 const run = (...words: string[]) => host.run({ directory: store.path, words });
 const check = (events: readonly Event[], options: string) => run('check', file(events), ...options.split(' '));
-const [pass, violation, undecided, refused] = [0, 1, 2, 64];
+const pass = 0;
+const violation = 1;
+const undecided = 2;
+const refused = 64;
 
 test('--no-explain gives the same verdict and names the key, without shrinking', async () => {
   const onKey = (events: Event[]) =>
@@ -46,7 +49,8 @@ test('--no-explain gives the same verdict and names the key, without shrinking',
     const answer = async (seen: number, option: string) =>
       JSON.parse((await check(reading(seen), `--model kv --json --per-key ${option}`)).stdout);
     expect(await answer(2, '--no-explain')).toMatchObject({ verdict: 'pass' });
-    const [full, brief] = [await answer(1, '--explain'), await answer(1, '--no-explain')];
+    const full = await answer(1, '--explain');
+    const brief = await answer(1, '--no-explain');
     expect(full).toMatchObject({ verdict: 'violation', weaker: expect.any(String), perKey: [{ shrunk: {} }] });
     expect(brief).toMatchObject({ verdict: 'violation', why: expect.stringContaining('"x"'), perKey: [{ key: 'x' }] });
     expect(brief.notes).toEqual([expect.stringContaining('without --no-explain')]);

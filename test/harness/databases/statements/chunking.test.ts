@@ -69,7 +69,9 @@ test.for(Object.keys(dialogues) as Protocol[])('any chunking of %s gives the sam
         },
       });
     const sockets = { client: socketOf('client'), server: socketOf('server') };
-    const [held, replied, lines]: [Exchange[], Exchange[], string[]] = [[], [], []];
+    const held: Exchange[] = [];
+    const replied: Exchange[] = [];
+    const lines: string[] = [];
     new Relay(link, protocol, sockets, {
       onExchange: (exchange) => held.push(exchange),
       onReply: (exchange) => replied.push(exchange),

@@ -113,7 +113,8 @@ test('MySQL drivers', { timeout: 120_000 }, async (context) => {
 
 test('Redis drivers', { timeout: 120_000 }, async (context) => {
   const { url, lines, python } = await start('redis', context);
-  const [subscriber, client] = [new Redis(url, { protocol: 2 }), await createClient({ url, RESP: 3 }).connect()];
+  const subscriber = new Redis(url, { protocol: 2 });
+  const client = await createClient({ url, RESP: 3 }).connect();
   await subscriber.multi().hset('h', 'f', 'v').hgetall('h').exec();
   await subscriber.subscribe('a', 'b');
   await client.subscribe('a', () => undefined);

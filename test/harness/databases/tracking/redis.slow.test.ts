@@ -27,7 +27,8 @@ async function dump(client: Redis): Promise<Record<string, unknown>> {
   for (let database = 0; database < 4; database++) {
     await client.select(database);
     for (const key of await client.keys('*')) {
-      const [type, expires] = [await client.type(key), (await client.ttl(key)) > 0];
+      const type = await client.type(key);
+      const expires = (await client.ttl(key)) > 0;
       all[`${database} ${key}`] = {
         key,
         type,
@@ -43,7 +44,8 @@ async function dump(client: Redis): Promise<Record<string, unknown>> {
 test('redis is tracked', { timeout: 600_000 }, async (context) => {
   needs('redis-server')(context);
   const server = await startServer('redis', context.onTestFinished);
-  const [app, reader] = [new Redis(server.url, { protocol: 2 }), new Redis(server.url, { protocol: 2 })];
+  const app = new Redis(server.url, { protocol: 2 });
+  const reader = new Redis(server.url, { protocol: 2 });
   for (const client of [app, reader]) context.onTestFinished(() => client.disconnect());
   const random = stream(1, 'redis');
   async function change(count: number, from = commands): Promise<void> {

@@ -183,7 +183,8 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
       return session;
     }
     const name = `${new URL(url).pathname.slice(1)}_tenant`;
-    const [tenant, foreign] = [await create(name), await create('developer')];
+    const tenant = await create(name);
+    const foreign = await create('developer');
     const database = await track();
     for (const session of [tenant, foreign]) await session('insert into t values (1)');
     expect(await database.changes()).toEqual([{ role: 'db', table: `${name}.t`, after: { a: 1 } }]);
@@ -272,7 +273,8 @@ async function testOwnServer(
   defer: Defer,
 ) {
   const schema = schemas[kind];
-  const [app, reader] = [await connectSql(server.adminUrl, defer), await connectSql(server.adminUrl, defer)];
+  const app = await connectSql(server.adminUrl, defer);
+  const reader = await connectSql(server.adminUrl, defer);
   for (const session of [app, reader]) await session(schema.everySession);
   await reader(schema.create);
   await app(schema.oddSession);
@@ -309,7 +311,8 @@ async function testOwnServer(
   const start = await dump();
   for (let round = 0; round < rounds; round++) {
     await change(25);
-    const [found, changes] = [await dump(), await database.changes()];
+    const found = await dump();
+    const changes = await database.changes();
     const labels = (side: 'before' | 'after') =>
       changes.flatMap(({ table, [side]: row }) => (row ? [`${table} ${row.a} ${row.b}`] : [])).sort();
     expect([labels('before'), labels('after')]).toEqual([without(start, found), without(found, start)]);

@@ -41,7 +41,8 @@ test('a read of a register is stale exactly if one other operation contradicts i
    * Brute force: tries all orders of a read, the writes of its value, and one other operation that completed before it.
    */
   function contradictedReads(calls: readonly Call[]): { stale: number[]; unwritten: number[] } {
-    const [stale, unwritten]: [number[], number[]] = [[], []];
+    const stale: number[] = [];
+    const unwritten: number[] = [];
     const reads = [...calls.entries()].filter(([, { f, outcome }]) => f === 'read' && outcome === 'ok');
     for (const [at, read] of reads.toSorted(([, a], [, b]) => a.returnedAt - b.returnedAt)) {
       const value = read.output ?? null;

@@ -18,7 +18,8 @@ test('a lock that is lost soon after a renewal is not explained by a duplicated 
     { index: 2 * at, time: fromMs * 1e6, process: 0, type: 'invoke', f, value },
     { index: 2 * at + 1, time: toMs * 1e6, process: 0, type: 'ok', f, value, result },
   ]);
-  const [model, history] = [models.get('fenced-mutex')!, historyOf(events)];
+  const model = models.get('fenced-mutex')!;
+  const history = historyOf(events);
   expect(checkLinearizability(model, history).perKey[0]!.kind).toBe('violation');
   expect(findDuplicatedOperations(model, history, ABSENT)).toEqual([]);
 });

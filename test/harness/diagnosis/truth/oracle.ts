@@ -83,7 +83,8 @@ export class Oracle {
     const plain = /^(?:by ((?:n\d(?:, | and )?)+) )?(?:at (\S+) s|between (\S+) s and (\S+) s)(.*)$/.exec(text);
     if (plain !== null) {
       const [, where, at, from = at, to = at, rest = ''] = plain;
-      const [fromMs, toMs] = [this.#msOf(Number(from) * 1e9), this.#msOf(Number(to) * 1e9)];
+      const fromMs = this.#msOf(Number(from) * 1e9);
+      const toMs = this.#msOf(Number(to) * 1e9);
       return ({ node, endMs }) => {
         if (endMs < fromMs - 0.51 || endMs > toMs + 0.51 || where?.includes(node) === false) return false;
         if (rest === '; no fault stands out') return true;
@@ -210,7 +211,8 @@ export class Oracle {
     const { events } = this.#truth;
     const invocation = events[index]!;
     const completion = events.slice(index + 1).find(({ process }) => process === invocation.process)!;
-    const [startMs, endMs] = [this.#msOf(invocation.time), this.#msOf(completion.time)];
+    const startMs = this.#msOf(invocation.time);
+    const endMs = this.#msOf(completion.time);
     return { invocation, completion, node: completion.node!, startMs, endMs };
   }
 

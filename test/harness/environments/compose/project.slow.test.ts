@@ -233,7 +233,8 @@ describe('Compose', () => {
         for (const name of [own, ...(await untagged())]) await engine.getImage(name).remove();
       });
       await up();
-      const [{ Id: before }, stages] = [await engine.getImage(own).inspect(), await untagged()];
+      const { Id: before } = await engine.getImage(own).inspect();
+      const stages = await untagged();
 
       await (await start()).stop();
       expect(notices.join()).toMatch(/^joining.*with a prefix.*already running$/);

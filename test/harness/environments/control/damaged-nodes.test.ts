@@ -16,7 +16,9 @@ import { VirtualTime } from '../../../support/virtual-time.ts';
 function setUp(size: number, refuses: () => boolean, hasData = true) {
   const time = new VirtualTime();
   const nodes = Array.from({ length: size }, (_, index) => `n${index + 1}`);
-  const [down, broken, hasServed] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const down = new Set<string>();
+  const broken = new Set<string>();
+  const hasServed = new Set<string>();
   const seen = { maxBroken: 0, rollbacks: 0, unsafeRollbacks: 0, damage: [] as [string, Damage][] };
   const filesOf = (node: string): NodeFiles => {
     let wasBroken = false;
@@ -117,7 +119,8 @@ test('without live data, nothing is proven and no exit is excused', async () => 
 });
 
 test('a replay repeats the damage', async () => {
-  const [original, replay] = [setUp(3, () => true), setUp(3, () => true)];
+  const original = setUp(3, () => true);
+  const replay = setUp(3, () => true);
   const { actions } = await original.inject('disk:flip');
   await replay.time.run(replayActions({ ...replay.stage, actions, untilMs: Infinity }));
   expect(original.seen.damage.length).toBeGreaterThan(3);

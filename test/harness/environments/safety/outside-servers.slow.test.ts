@@ -51,7 +51,8 @@ test('also over a Unix socket', async (context) => {
 });
 
 test('does not start a role whose environment names another server', async () => {
-  const [url, trace] = [`redis://:hidden@127.0.0.1:${port}`, join(directory, 'started')];
+  const url = `redis://:hidden@127.0.0.1:${port}`;
+  const trace = join(directory, 'started');
   const program = `fs.writeFileSync('${trace}', '')`;
   await expect(startMigration(program, { CACHE: url })).rejects.toThrow(
     `CACHE names the Redis server at 127.0.0.1:${port},`,

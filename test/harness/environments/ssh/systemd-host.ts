@@ -35,7 +35,9 @@ export type SystemdHost = Awaited<ReturnType<typeof startSystemdHost>>;
 export async function startSystemdHost(engine: Docker, directory: string) {
   const image = await hostImage(engine, 'systemd iproute2 procps daemontools', setUp);
   mkdirSync(directory, { recursive: true });
-  const [key, knownHosts, config] = [join(directory, 'key'), join(directory, 'known_hosts'), join(directory, 'config')];
+  const key = join(directory, 'key');
+  const knownHosts = join(directory, 'known_hosts');
+  const config = join(directory, 'config');
   await execa('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
   const files = [`${key}.pub`, new URL('register.pl', import.meta.url)].map((file) => readFileSync(file, 'utf8'));
   const run = [

@@ -35,7 +35,9 @@ const alone = (path: string) => ({ ...all(path), within: '200ms' });
 const at = (level: string, ...paths: string[]) =>
   all(...paths.map((path) => `${path}${path.includes('?') ? '&' : '?'}level=${level}`));
 
-const [dirty, committed, repeatable] = ['read uncommitted', 'read committed', 'repeatable read'];
+const dirty = 'read uncommitted';
+const committed = 'read committed';
+const repeatable = 'repeatable read';
 const lostUpdate = 'lost update in accounts.balance';
 
 export const groups: Readonly<Record<string, Group>> = {

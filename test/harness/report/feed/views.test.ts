@@ -66,7 +66,8 @@ test('a lost delete is shown with its compaction and the watcher that received i
   ]);
 });
 
-const [first, second] = [events([1, 'w/a', 1]), events([2, 'w/a', 2], [2, 'w/b', 3])];
+const first = events([1, 'w/a', 1]);
+const second = events([2, 'w/a', 2], [2, 'w/b', 3]);
 
 test.each<[WatchAnomaly['kind'], number, WatcherMessage[], Partial<WatchAnomaly>, string[]]>([
   ['duplicate-event', 0, [first, first], { position: 1, key: 'w/a' }, ['1 | put w/a 1 (ok) | #1, #2 | REPEATED']],
@@ -162,7 +163,8 @@ test.each(['lost-event', 'stalled-watch'] as const)('the view of a %s in a long 
 test("the diagnosis's example comes first", () => {
   const feed = new SampleFeed();
   const common = { kind: 'stalled-watch', watcher: 0, subscribe: feed.subscribe(0, 0) } as const;
-  const [early, late] = [feed.watch(0), feed.watch(0)];
+  const early = feed.watch(0);
+  const late = feed.watch(0);
   const finding = findingOf({ ...common, watch: early }, { ...common, watch: late });
   const views = feedViewsOf(feed.history(), [finding], [{ operation: late, role: 'culprit' }]);
   expect(views.map(({ watch }) => watch)).toEqual([late, early]);

@@ -15,7 +15,8 @@ const failed = (kind: string, changes: Partial<RunDot> = {}): RunDot => dot({ ve
 
 describe('cells', () => {
   test('hold the runs of one system, workload and set of faults, oldest first', () => {
-    const [old, young] = [dot({ nemesis: 'kill,partition' }), dot({ nemesis: 'partition, kill' })];
+    const old = dot({ nemesis: 'kill,partition' });
+    const young = dot({ nemesis: 'partition, kill' });
     const cells = overviewOf([young, dot({ workload: 'set' }), old]).cells;
     expect(cells.map(({ workload, nemesis, runs }) => [workload, nemesis, runs.length])).toEqual([
       ['register', 'kill,partition', 2],

@@ -60,7 +60,8 @@ async function expectContract<C>(
   scenario: (server: Server<C>) => Promise<{ seen: object; varying: string }>,
 ) {
   const real = await observe(kind, scenario);
-  const [first, other] = [await observe(kind, scenario, 1), await observe(kind, scenario, 2)];
+  const first = await observe(kind, scenario, 1);
+  const other = await observe(kind, scenario, 2);
   expect([first.seen, other.seen]).toEqual([real.seen, real.seen]);
   expect(other.varying).not.toBe(first.varying);
   expect(await observe(kind, scenario, 1)).toEqual(first);

@@ -45,7 +45,10 @@ const anomalies = {
 };
 
 export async function onPostgres({ open, killAndRestart }: Server<Client>) {
-  const [a, b, c, admin] = [await open(), await open(), await open(), await open()];
+  const a = await open();
+  const b = await open();
+  const c = await open();
+  const admin = await open();
   const clients = [a, b, c];
   const seen: Record<string, unknown> = {};
   const isBlocked = async (client: Client) =>
@@ -106,7 +109,8 @@ export async function onPostgres({ open, killAndRestart }: Server<Client>) {
 }
 
 export async function onRedis({ open, killAndRestart }: Server<Redis>) {
-  const [a, b] = [await open(), await open()];
+  const a = await open();
+  const b = await open();
   const seen: Record<string, unknown> = {};
   seen.lock = [await a.set('lock', 'a', 'PX', 600_000, 'NX'), await b.set('lock', 'b', 'PX', 600_000, 'NX')];
   await a.pexpire('lock', 50);

@@ -43,7 +43,8 @@ test.each<[string, () => unknown]>([
 
 test('what a node changes or subscribes to ends with it', async () => {
   const before = [Error.stackTraceLimit, EventEmitter.defaultMaxListeners, EventEmitter.prototype.off];
-  const [shared, received] = [channel('shared'), [] as unknown[]];
+  const shared = channel('shared');
+  const received = [] as unknown[];
   await simulated(async ({ runtime, within }) => {
     const node = runtime.spawn('n1', 1, quiet);
     restoreSharedObjectsAfter(node);

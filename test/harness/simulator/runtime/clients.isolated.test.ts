@@ -85,7 +85,8 @@ test.each([
 
 async function useFiles(): Promise<unknown> {
   const folder = await files.mkdtemp(join(directory, 'inline-'));
-  const [first, second] = [join(folder, 'first'), join(folder, 'second')];
+  const first = join(folder, 'first');
+  const second = join(folder, 'second');
   await promisify(fs.writeFile)(first, 'a');
   await files.appendFile(first, 'b');
   await files.copyFile(first, second);

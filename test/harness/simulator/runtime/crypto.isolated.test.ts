@@ -6,7 +6,8 @@ import { simulated } from './in-process.ts';
 const data = Buffer.from('data');
 const rsa = () => crypto.generateKeyPairSync('rsa', { modulusLength: 512 }).privateKey;
 const ec = () => crypto.generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
-const [rsaKey, ecKey] = [rsa(), ec()];
+const rsaKey = rsa();
+const ecKey = ec();
 const run = <T>(work: () => T, seed = 1) => simulated(async () => work(), { seed });
 
 test.each<[string, () => unknown]>([
@@ -37,8 +38,10 @@ const signs = ({ privateKey, publicKey }: crypto.KeyPairKeyObjectResult): boolea
   crypto.verify('sha256', data, publicKey, crypto.sign('sha256', data, privateKey));
 
 function agreesOnSecret(): boolean {
-  const [alice, bob] = [crypto.getDiffieHellman('modp14'), crypto.getDiffieHellman('modp14')];
-  const [ofAlice, ofBob] = [alice.generateKeys(), bob.generateKeys()];
+  const alice = crypto.getDiffieHellman('modp14');
+  const bob = crypto.getDiffieHellman('modp14');
+  const ofAlice = alice.generateKeys();
+  const ofBob = bob.generateKeys();
   return alice.computeSecret(ofBob).equals(bob.computeSecret(ofAlice));
 }
 

@@ -29,7 +29,8 @@ describe('timers', () => {
   test('a paused process runs its timers late, and a killed one never', async () => {
     const fired: [string, number][] = [];
     await simulated(async ({ runtime, within, sleep }) => {
-      const [paused, killed] = [runtime.spawn('n1', 1, quiet), runtime.spawn('n2', 1, quiet)];
+      const paused = runtime.spawn('n1', 1, quiet);
+      const killed = runtime.spawn('n2', 1, quiet);
       for (const one of [paused, killed])
         await within(one, () => void setTimeout(() => fired.push([one.name, Date.now() - epochMs]), 10));
       paused.loop.pause();
@@ -99,7 +100,8 @@ test('the seed varies the order in which requests complete', async () => {
 test('processes share no globals, however they set them', async () => {
   const read = () => new Function('return [typeof assigned, typeof defined, typeof undeclared, typeof URL]')();
   const seen = await simulated(async ({ runtime, within }) => {
-    const [first, second] = [runtime.spawn('n1', 1, quiet), runtime.spawn('n2', 1, quiet)];
+    const first = runtime.spawn('n1', 1, quiet);
+    const second = runtime.spawn('n2', 1, quiet);
     await within(first, () => {
       Object.assign(globalThis, { assigned: 1, URL: 'replaced' });
       Object.defineProperty(global, 'defined', { value: 2 });
@@ -146,7 +148,8 @@ const loops = {
 test.each(Object.entries(loops))('an endless loop in %s ends only its process', async (_, loop) => {
   const seen = await simulated(
     async ({ runtime, within, sleep }) => {
-      const [stuck, other] = [runtime.spawn('n1', 1, quiet), runtime.spawn('n2', 1, quiet)];
+      const stuck = runtime.spawn('n1', 1, quiet);
+      const other = runtime.spawn('n2', 1, quiet);
       await within(stuck, () => void setTimeout(loop, 5));
       await sleep(10);
       return [stuck.exitStatus, await within(other, () => delay(5, 'alive'))];

@@ -83,7 +83,8 @@ describe('faults', () => {
   test('a kill closes sockets, resets those with unread data, and frees the port', () =>
     networked(async ({ network, node, serve, sleep }) => {
       await serve(echo);
-      const [idle, busy] = [net.connect(port), net.connect(port)];
+      const idle = net.connect(port);
+      const busy = net.connect(port);
       await sleep(100);
       node.loop.pause();
       busy.write('unread');
@@ -149,7 +150,9 @@ test('clients that were loaded earlier use the simulated network, and equal seed
       const dates = [(await fetch(url)).headers.get('date'), (await hostFetch(url)).headers.get('date')];
       return { dates: [...dates, (await request(url)).headers.date], atNs: simulation.nowNs() };
     }, seed);
-  const [first, other, again] = [await run(1), await run(2), await run(1)];
+  const first = await run(1);
+  const other = await run(2);
+  const again = await run(1);
   expect(first.dates).toEqual(Array(3).fill('Thu, 01 Jan 2026 00:00:02 GMT'));
   expect(again).toEqual(first);
   expect(other.atNs).not.toBe(first.atNs);
@@ -157,7 +160,9 @@ test('clients that were loaded earlier use the simulated network, and equal seed
 
 describe('TLS and HTTP/2', () => {
   const pem = (name: string) => readFileSync(`${import.meta.dirname}/programs/certificates/${name}.pem`);
-  const [key, cert, shortLived] = [pem('key'), pem('localhost'), pem('short-lived')];
+  const key = pem('key');
+  const cert = pem('localhost');
+  const shortLived = pem('short-lived');
   const connect = () => http2.connect(`https://localhost:${port}`, { ca: cert });
   const serverWith = (respond: (stream: http2.ServerHttp2Stream) => void) => () =>
     http2.createSecureServer({ key, cert }).on('stream', respond);

@@ -34,7 +34,9 @@ test('time is virtual, and randomness is seeded', async () => {
       await sleep(61_000);
       return run((fs) => row(open(fs, create + insert, ':memory:'), sql));
     });
-  const [first, again, other] = [await sample(1), await sample(1), await sample(2)];
+  const first = await sample(1);
+  const again = await sample(1);
+  const other = await sample(2);
   expect(again).toEqual(first);
   expect(other.filter((value) => first.includes(value))).toEqual(['2026-01-01 00:01:01', '2026-01-01', '01']);
 });

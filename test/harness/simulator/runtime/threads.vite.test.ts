@@ -7,7 +7,8 @@ test.each(['thread', 'process'] as const)('the faults of a node apply to its chi
   await simulated(async ({ runtime, within, sleep }) => {
     const node = runtime.spawn('n1', 1, () => undefined);
     const child = node.spawn('process').spawn(kind);
-    const [startMs, times] = [Date.now(), [] as number[]];
+    const startMs = Date.now();
+    const times = [] as number[];
     await within(child, () => setInterval(() => times.push(Date.now() - startMs), 10));
     await sleep(15);
     node.pause();

@@ -47,7 +47,8 @@ describe('kafka', () => {
 });
 
 describe('transactions', () => {
-  const [lists, registers] = ['txn-list-append', 'txn-rw-register'];
+  const lists = 'txn-list-append';
+  const registers = 'txn-rw-register';
 
   test.each([
     [lists, 'arrival-order', 'strict-serializable', { nodes: 1 }],

@@ -5,7 +5,8 @@ import http from 'node:http';
 import https from 'node:https';
 
 const { port, directory, tls } = JSON.parse(readFileSync(process.argv[2], 'utf8'));
-const [keysPath, logPath] = [`${directory}/keys`, `${directory}/log`];
+const keysPath = `${directory}/keys`;
+const logPath = `${directory}/log`;
 const lines = existsSync(logPath) ? readFileSync(logPath, 'utf8').trim().split('\n') : [];
 const values = new Map(lines.map((line) => JSON.parse(line)));
 let isSealed = true;

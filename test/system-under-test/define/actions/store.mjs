@@ -5,7 +5,8 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 
 const [host, port, directory, compaction] = process.argv.slice(2);
-const [older, newer] = [`${directory}/older`, `${directory}/newer`];
+const older = `${directory}/older`;
+const newer = `${directory}/newer`;
 const lineOf = (entry) => `${JSON.stringify(entry)}\n`;
 const entriesIn = (path) =>
   existsSync(path)

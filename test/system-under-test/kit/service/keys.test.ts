@@ -94,7 +94,8 @@ describe('keys', () => {
   test('any sequence of operations gives the same responses and state as the naive implementation', () => {
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), (operations) => {
-        const [real, naive] = [new RecordedMachine(), new NaiveKeys()];
+        const real = new RecordedMachine();
+        const naive = new NaiveKeys();
         for (const one of operations) {
           expect(normalize(real.do(one))).toEqual(naive.perform(one));
           for (const name of ['x', 'y', 'z']) expect(real.machine.read(name)).toEqual(naive.read(name));

@@ -98,7 +98,8 @@ describe('lease locks', () => {
   test('waiters are granted first come, first served, on release and on expiry', () => {
     const machine = new RecordedMachine();
     machine.do(acquire('a'));
-    const [b, c] = [machine.submit(acquire('b', 500)), machine.submit(acquire('c', 500))];
+    const b = machine.submit(acquire('b', 500));
+    const c = machine.submit(acquire('c', 500));
     expect([machine.answers.get(b), machine.answers.get(c)]).toEqual([undefined, undefined]);
     machine.do(release('a', 1));
     expect([machine.answers.get(b), machine.answers.get(c)]).toEqual([granted(2), undefined]);
@@ -141,7 +142,8 @@ describe('lease locks', () => {
   test('all waits end with the term, since the new leader cannot know how long they lasted', () => {
     const machine = new RecordedMachine();
     machine.do(acquire('a'));
-    const [b, c] = [machine.submit(acquire('b', 500)), machine.submit(acquire('c', 500))];
+    const b = machine.submit(acquire('b', 500));
+    const c = machine.submit(acquire('c', 500));
     machine.machine.beginTerm(machine.machine.applied + 1);
     expect([machine.answers.get(b), machine.answers.get(c)]).toEqual([held, held]);
     expect(machine.machine.locks.lease('l')?.owner).toBe('a');
@@ -152,7 +154,8 @@ describe('lease locks', () => {
   test('waiters survive a snapshot, in their order', () => {
     const machine = new RecordedMachine();
     machine.do(acquire('a'));
-    const [b, c] = [machine.submit(acquire('b', 500)), machine.submit(acquire('c', 500))];
+    const b = machine.submit(acquire('b', 500));
+    const c = machine.submit(acquire('c', 500));
     const restored = machine.restored();
     restored.do(release('a', 1));
     restored.do(release('b', 2));

@@ -47,7 +47,8 @@ describe('the state machine is a function of the log', () => {
   test('two machines that applied the same log have equal digests, responses and snapshots', () => {
     fc.assert(
       fc.property(fc.array(entry, { maxLength: 60 }), (entries) => {
-        const [one, two] = [new RecordedMachine(), new RecordedMachine()];
+        const one = new RecordedMachine();
+        const two = new RecordedMachine();
         applyTo(one, entries);
         applyTo(two, JSON.parse(JSON.stringify(entries)) as typeof entries);
         expect(two.machine.digest).toBe(one.machine.digest);

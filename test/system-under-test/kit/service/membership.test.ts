@@ -5,7 +5,8 @@ const append = (value: number) => ({ op: 'append', key: 'list', value }) as cons
 
 test('a node that lost its data is not a member until it is added as a new one', async () => {
   const cluster = await SimulatedCluster.start();
-  const [leader, lost] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const lost = await cluster.follower();
   for (let n = 0; n < 3; n++) expect(await cluster.update(lost, append(n))).toMatchObject({ ok: true });
 
   cluster.crash(lost);
@@ -29,7 +30,8 @@ test('a node that lost its data is not a member until it is added as a new one',
 
 test('a removed node refuses its clients at once, and serves them when it is back', async () => {
   const cluster = await SimulatedCluster.start();
-  const [leader, removed] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const removed = await cluster.follower();
   expect(await cluster.order(leader, { kind: 'remove', server: removed })).toMatchObject({ ok: true });
   await cluster.universe.pass(1000);
   expect(await cluster.update(removed, append(1))).toMatchObject({ ok: false, code: 'no-leader', definite: true });
@@ -49,7 +51,8 @@ test('a leader can be removed: the others continue without it', async () => {
 
 test('impossible admin commands fail definitely; one that may still complete is indefinite', async () => {
   const cluster = await SimulatedCluster.start();
-  const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const follower = await cluster.follower();
   const refused = (code: string) => ({ ok: false, code, definite: true });
   expect(await cluster.order(follower, { kind: 'remove', server: 'n1' })).toMatchObject({
     ...refused('not-leader'),

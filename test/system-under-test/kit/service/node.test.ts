@@ -58,7 +58,8 @@ describe('requests', () => {
 
   test('a request that was forwarded and may have arrived is indefinite, and executed at most once', async () => {
     const cluster = await start();
-    const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const follower = await cluster.follower();
     cluster.universe.cut = (from, to) => from === leader && to === follower;
     expect(await cluster.update(follower, append(1))).toMatchObject({ ok: false, definite: false });
     cluster.heal();
@@ -79,7 +80,8 @@ describe('requests', () => {
 
   test('a late copy of a forwarded request, received after an election, is neither executed nor refused as definite', async () => {
     const cluster = await start();
-    const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const follower = await cluster.follower();
     let copied: { from: string; to: string; message: unknown } | undefined;
     cluster.universe.copies = (from, to, message) => {
       if (kindOf(message) === 'forward') copied = { from, to, message };
@@ -105,7 +107,8 @@ describe('requests', () => {
 
   test('a transfer moves the leadership', async () => {
     const cluster = await start();
-    const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const follower = await cluster.follower();
     expect(await cluster.order(leader, { kind: 'transfer', to: follower })).toMatchObject({ ok: true });
     expect(await cluster.leader()).toBe(follower);
   });
@@ -124,7 +127,8 @@ describe('crashes', () => {
 
   test('snapshots replace the log; a node that missed them catches up from one, sessions and locks included', async () => {
     const cluster = await start({ options: { 'snapshot-entries': '5' } });
-    const [leader, away] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const away = await cluster.follower();
     const session = (await cluster.update(leader, { op: 'session' })) as { value: string };
     cluster.crash(away);
     for (let n = 0; n < 40; n++) {
@@ -215,7 +219,8 @@ describe('lock timers on the leader', () => {
 
   test('a waiter is granted when the holder releases, and notified when it times out', async () => {
     const cluster = await start();
-    const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const follower = await cluster.follower();
     await cluster.update(leader, acquire('a'));
     const patient = cluster.ask(follower, acquire('b', 400));
     const hasty = cluster.ask(leader, acquire('c', 50));
@@ -264,7 +269,8 @@ describe('planted bugs in reads and storage', () => {
 
   test('stale-follower-read shows at followers too', async () => {
     const cluster = await start({ bugs: ['stale-follower-read'] });
-    const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const follower = await cluster.follower();
     await cluster.update(leader, write('x', 1));
     await cluster.settledDigests();
     cluster.isolate(follower);

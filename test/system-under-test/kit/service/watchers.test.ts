@@ -11,7 +11,8 @@ import { SimulatedCluster } from './cluster.ts';
 /** Writes go to the leader, and watchers to a follower. */
 async function start() {
   const cluster = await SimulatedCluster.start({ options: { 'snapshot-entries': '5' } });
-  const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const follower = await cluster.follower();
   const ask = (request: WatcherRequest): Promise<Outcome> => {
     const answers: Outcome[] = [];
     cluster.nodes.get(follower)!.watch(request, (outcome) => answers.push(outcome));
@@ -74,7 +75,8 @@ test('after a snapshot, watchers of a lagging node continue, start or are cancel
   cluster.isolate(follower);
   await put(20);
   await compact(18);
-  const [passed, future] = [await watch(), await watch({ after: 19, progress: true })];
+  const passed = await watch();
+  const future = await watch({ after: 19, progress: true });
   expect(await future()).toEqual([]);
   cluster.heal();
   await cluster.settledDigests();

@@ -38,7 +38,8 @@ function clocks() {
 
 test('a jump moves wall time alone', () => {
   const { host, clock } = clocks();
-  const [monotonic, wall] = [clock.monotonicMs(), clock.wallMs()];
+  const monotonic = clock.monotonicMs();
+  const wall = clock.wallMs();
   clock.jump(-5000);
   expect(clock.monotonicMs()).toBe(monotonic);
   expect(clock.wallMs()).toBe(wall - 5000);
@@ -48,7 +49,8 @@ test('a jump moves wall time alone', () => {
 
 test('a rate affects both clocks, and setting it makes neither jump', () => {
   const { host, clock } = clocks();
-  const [monotonic, wall] = [clock.monotonicMs(), clock.wallMs()];
+  const monotonic = clock.monotonicMs();
+  const wall = clock.wallMs();
   clock.setRate(1.5);
   expect(clock.monotonicMs()).toBe(monotonic);
   expect(clock.wallMs()).toBe(wall);

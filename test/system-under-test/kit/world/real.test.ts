@@ -11,11 +11,13 @@ describe('the real world keeps the contract', () => worldContract(open));
 
 async function open(): Promise<Stage> {
   const directory = scratchDirectory();
-  const [portA, portB] = [await freePort(), await freePort()];
+  const portA = await freePort();
+  const portB = await freePort();
   const peers = { a: `127.0.0.1:${portA}`, b: `127.0.0.1:${portB}` };
   const world = (id: string): RealWorld =>
     realWorld({ id, cluster: 'test', peers, seed: 1, dataDirectory: path.join(directory, id), log: () => {} });
-  const [a, b] = [world('a'), world('b')];
+  const a = world('a');
+  const b = world('b');
   await a.network.start('127.0.0.1', portA);
   await b.network.start('127.0.0.1', portB);
   return {

@@ -10,7 +10,8 @@ describe.each([
 ])('%s keeps the contract', (_, seen) =>
   worldContract(async () => {
     const universe = new Universe();
-    const [a, b] = [seen(universe.boot('a')), seen(universe.boot('b'))];
+    const a = seen(universe.boot('a'));
+    const b = seen(universe.boot('b'));
     // Disks complete on virtual time, so it must advance while a test waits for one.
     const passing = setInterval(() => void universe.pass(1), 1);
     return {
@@ -29,7 +30,8 @@ describe.each([
 
 test('the parts of a node have separate messages and files', async () => {
   const universe = new Universe();
-  const [a, b] = [partsOfWorld(universe.boot('a')), partsOfWorld(universe.boot('b'))];
+  const a = partsOfWorld(universe.boot('a'));
+  const b = partsOfWorld(universe.boot('b'));
   const heard: unknown[] = [];
   for (const part of ['x', 'y']) b(part).network.receive((from, message) => heard.push([part, from, message]));
   a('x').network.send('b', 1);

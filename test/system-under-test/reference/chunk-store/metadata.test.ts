@@ -30,7 +30,8 @@ const notApplied = { ok: true, value: false };
 
 test('a file has the version that was committed last, not the one started last', () => {
   const { machine, reserve, commit } = metadata();
-  const [first, second] = [reserve(), reserve()];
+  const first = reserve();
+  const second = reserve();
   expect(commit(second)).toEqual(applied);
   expect(commit(first)).toEqual(applied);
   expect(machine.read('f')).toMatchObject({ version: first });
@@ -38,7 +39,9 @@ test('a file has the version that was committed last, not the one started last',
 
 test('a conditional commit fails if the file has changed', () => {
   const { reserve, commit } = metadata();
-  const [first, second, third] = [reserve(), reserve(), reserve()];
+  const first = reserve();
+  const second = reserve();
+  const third = reserve();
   expect(commit(first, 0)).toEqual(applied);
   expect(commit(second, 0)).toEqual(notApplied);
   expect(commit(third, first)).toEqual(applied);
@@ -47,7 +50,9 @@ test('a conditional commit fails if the file has changed', () => {
 test('a chunk is needed while its write may be committed, and as long as a file refers to it there', () => {
   const { machine, apply, reserve, commit } = metadata();
   const chunk = (version: number) => machine.statusOf({ file: 'f', part: 0, version }, 'n1/a');
-  const [first, second, late] = [reserve(), reserve(), reserve()];
+  const first = reserve();
+  const second = reserve();
+  const late = reserve();
   expect(chunk(first)).toBe('reserved');
   commit(first);
   expect(chunk(first)).toBe('in-use');

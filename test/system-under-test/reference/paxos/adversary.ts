@@ -40,7 +40,10 @@ export async function trial(seed: number, rules: PaxosRules): Promise<Tally> {
   const nodes = new Map<NodeId, PaxosNode>();
   const handlers = new Map<NodeId, (from: NodeId, message: unknown) => void>();
   const upTo = (most: number): number => random.next() * most;
-  const [lossy, repeating, crashing, asking] = [upTo(0.6), upTo(0.3), upTo(0.03), upTo(0.2)];
+  const lossy = upTo(0.6);
+  const repeating = upTo(0.3);
+  const crashing = upTo(0.03);
+  const asking = upTo(0.2);
   const reached = new Set<string>();
   let pending: Pending[] = [];
   let nowMs = 0;

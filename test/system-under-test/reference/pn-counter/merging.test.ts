@@ -22,7 +22,8 @@ test('a later tally supersedes an earlier one after any updates', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: -9, max: 9 })), fc.nat(20), (deltas, at) => {
       const count = (some: readonly number[]) => some.reduce((sum, delta) => rules.after(sum, delta), zeroTally);
-      const [earlier, later] = [count(deltas.slice(0, at)), count(deltas)];
+      const earlier = count(deltas.slice(0, at));
+      const later = count(deltas);
       expect(rules.merged(later, earlier)).toEqual(later);
       expect(later.added - later.taken).toBe(deltas.reduce((sum, delta) => sum + delta, 0));
     }),

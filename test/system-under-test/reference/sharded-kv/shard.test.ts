@@ -103,7 +103,8 @@ test('a replica provides no entries until it has caught up in its own log', () =
 });
 
 test('a replica restored from a snapshot during a migration behaves identically', () => {
-  const [one, other] = [new Replica('g1'), new Replica('g1')];
+  const one = new Replica('g1');
+  const other = new Replica('g1');
   for (const key of keys) one.write(key, 1);
   for (const step of steps.slice(0, 3)) one.apply({ op: 'step', step, next, entries: [['new', 1]] });
   other.shard.restore(JSON.parse(JSON.stringify(one.shard.snapshot())));

@@ -12,7 +12,8 @@ const fates = fc.array(fc.record({ copies: fc.nat(2), delay: fc.nat(5) }), { min
 test('a channel delivers every message once and in order, whatever the network does', () => {
   fc.assert(
     fc.property(fates, (fate) => {
-      const [outbox, inbox] = [new Outbox(), new Inbox(rules)];
+      const outbox = new Outbox();
+      const inbox = new Inbox(rules);
       const taken: string[] = [];
       let flying: { readonly frame: Frame; readonly at: number }[] = [];
       let sent = 0;

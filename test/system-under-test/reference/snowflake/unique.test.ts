@@ -7,7 +7,8 @@ import { type Range, rules } from '../../../../system-under-test/reference/snowf
 const startMs = Date.UTC(2026, 0, 1);
 
 test('IDs contain their fields and increase with time, worker and sequence', () => {
-  const [most, last] = [2 ** workerBits - 1, 2 ** sequenceBits - 1];
+  const most = 2 ** workerBits - 1;
+  const last = 2 ** sequenceBits - 1;
   const all = [0, 1].flatMap((ms) =>
     [0, most].flatMap((worker) => [0, last].map((sequence) => idOf({ ms: startMs + ms, worker, sequence }))),
   );

@@ -33,7 +33,9 @@ function serviceWith(before: readonly LockNode[], after: readonly LockNode[]) {
   return { service, calls };
 }
 
-const [holder, waiter, mine] = [node('z', 1), node('a', 2), node('me', 9)];
+const holder = node('z', 1);
+const waiter = node('a', 2);
+const mine = node('me', 9);
 
 test('a client watches the preceding znode, and reads the queue again when it is deleted', async () => {
   const { service, calls } = serviceWith([waiter, holder, mine], [holder]);

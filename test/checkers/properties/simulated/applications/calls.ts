@@ -21,7 +21,8 @@ export const callsSimulator: Simulator = {
     const misrouted: { readonly key: string; readonly balancer: (typeof balancers)[number]; readonly epoch: number }[] =
       [];
     const mixedUp: string[] = [];
-    let [hedged, repeats] = [false, 0];
+    let hedged = false;
+    let repeats = 0;
 
     const call = (key: string, callsBefore: number): void => {
       const balancer = random.pick(balancers);
@@ -29,7 +30,8 @@ export const callsSimulator: Simulator = {
         const { node, epoch } = balancer;
         const turn = balancer.turn++;
         const inService = defect === 'ignores-plan' ? backends : plans[epoch]!;
-        const [first, second] = [inService[turn % inService.length]!, inService[(turn + 1) % inService.length]!];
+        const first = inService[turn % inService.length]!;
+        const second = inService[(turn + 1) % inService.length]!;
         const isRefused = first !== second && 10 * (repeats + 1) <= callsBefore && random.chance(0.5);
         if (isRefused) {
           repeats++;

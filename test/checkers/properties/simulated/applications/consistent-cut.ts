@@ -27,7 +27,8 @@ export const consistentCutSimulator: Simulator = {
     const states = new Map<string, State>(nodes.map((node) => [node, { balance: 100, sent: {}, received: {} }]));
     const channels = new Map<string, (() => void)[]>();
     const snapshots = new Map<string, Snapshot>();
-    let [occurred, acknowledged] = [false, false];
+    let occurred = false;
+    let acknowledged = false;
 
     const send = (from: string, to: string, receive: () => void): void => {
       const queue = channels.get(`${from} ${to}`) ?? [];

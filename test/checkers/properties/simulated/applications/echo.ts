@@ -11,7 +11,8 @@ export const echoSimulator: Simulator = {
   defects: ['previous-request'],
   run(random, { defect, complete }) {
     const execution = new Execution(random);
-    let [previous, occurred] = [undefined as string | undefined, false];
+    let previous = undefined as string | undefined;
+    let occurred = false;
     for (const value of names('text', 1 + random.below(8))) {
       const effect = () => {
         const result = defect !== undefined && random.chance(0.5) ? (previous ?? value) : value;

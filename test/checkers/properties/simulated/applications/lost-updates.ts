@@ -22,7 +22,8 @@ export const lostUpdatesSimulator: Simulator = {
     const session = (owner: string): void => {
       const object = random.pick(objects);
       const { key, holders } = object;
-      let [isExpired, seen] = [false, 0];
+      let isExpired = false;
+      let seen = 0;
       const then = (call: Call, effect: Effect, next: () => void): void => {
         ready.push(() =>
           execution.call(call, effect, {

@@ -18,7 +18,8 @@ export const oneChainSimulator: Simulator = {
     const accounts = names('a', 2 + random.below(2));
     const replicas = names('n', 2).map((node) => ({ node, height: 0 }));
     const chain: Block[] = [];
-    let [occurred, acknowledged] = [false, false];
+    let occurred = false;
+    let acknowledged = false;
 
     const append = (transactions: Transaction[]): number => {
       const height = chain.length;

@@ -128,7 +128,8 @@ const suites = {
     await post(`/use/${readFileSync(MAILBOX)}`);
   },
   async 'with two users'() {
-    const [{ token }] = [await post('/users'), await post('/users')];
+    const { token } = await post('/users');
+    await post('/users');
     await post(`/like/${(await post('/cards')).id}`, token);
   },
   async 'with a session in memory'() {

@@ -26,10 +26,8 @@ const pairs = [
 for (const [type, hash, algorithm] of pairs) {
   const { publicKey, privateKey } = await call('generateKeyPair', type, { namedCurve: 'P-256', modulusLength: 512 });
   console.log(type, await call('verify', hash, data, publicKey, await call('sign', hash, data, privateKey)));
-  const [signer, verifier] = [
-    await subtle.importKey('jwk', privateKey.export({ format: 'jwk' }), algorithm, true, ['sign']),
-    await subtle.importKey('jwk', publicKey.export({ format: 'jwk' }), algorithm, true, ['verify']),
-  ];
+  const signer = await subtle.importKey('jwk', privateKey.export({ format: 'jwk' }), algorithm, true, ['sign']);
+  const verifier = await subtle.importKey('jwk', publicKey.export({ format: 'jwk' }), algorithm, true, ['verify']);
   const signature = await subtle.sign(algorithm, signer, data);
   for (const given of [signature, data]) console.log(await subtle.verify(algorithm, verifier, given, data));
   console.log(hex(await subtle.exportKey('spki', verifier)) === hex(publicKey.export({ type: 'spki', format: 'der' })));

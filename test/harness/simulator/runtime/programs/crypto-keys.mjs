@@ -33,7 +33,8 @@ for (const type of ['ed448', 'x448']) console.log((await generate(type)).publicK
 
 const prime = await promisify(crypto.generatePrime)(70, { bigint: true });
 console.log(prime.toString(2).length, crypto.checkPrimeSync(prime), crypto.generatePrimeSync(70).byteLength);
-const [left, right] = [crypto.createECDH('secp384r1'), crypto.createECDH('secp384r1')];
+const left = crypto.createECDH('secp384r1');
+const right = crypto.createECDH('secp384r1');
 const points = [left.generateKeys('hex', 'compressed'), right.generateKeys()];
 console.log(points[0].length, areEqual(left.computeSecret(points[1]), right.computeSecret(points[0], 'hex')));
 
@@ -47,7 +48,8 @@ for (const name of ['RSA-PSS', 'ECDSA', 'Ed25519']) {
 console.log(await subtle.generateKey('Ed25519', true, ['verify']).catch(nameOf));
 for (const name of ['ECDH', 'X25519']) {
   const create = () => subtle.generateKey({ name, ...parameters }, true, ['deriveBits', 'deriveKey']);
-  const [a, b] = [await create(), await create()];
+  const a = await create();
+  const b = await create();
   const derive = (own, peer, bits) => subtle.deriveBits({ name, public: peer.publicKey }, own.privateKey, bits);
   console.log(areEqual(await derive(a, b, 256), await derive(b, a, null)), await derive(a, b, 264).catch(nameOf));
   console.log(

@@ -28,7 +28,8 @@ show('types', () => fs.readdirSync(data, { withFileTypes: true }).map((one) => [
 show('attributes', () => {
   fs.chmodSync(at('s'), '600');
   fs.utimesSync(at('s'), 1000, new Date(2000));
-  const [stats, big] = [fs.statSync(at('s')), fs.statSync(at('s'), { bigint: true })];
+  const stats = fs.statSync(at('s'));
+  const big = fs.statSync(at('s'), { bigint: true });
   return [stats instanceof fs.Stats, stats.mode, stats.atimeMs, stats.mtime, big.size, big.mtimeNs, big.isFile()];
 });
 show('execute', () => fs.accessSync(at('s'), fs.constants.X_OK));

@@ -69,7 +69,8 @@ server.pauseOnConnect = true;
 {
   const [near, far] = await pair();
   const size = 24 << 20;
-  let [isDrained, received] = [false, 0];
+  let isDrained = false;
+  let received = 0;
   console.log('write:', near.write(Buffer.alloc(size)));
   near.on('drain', () => {
     isDrained = true;

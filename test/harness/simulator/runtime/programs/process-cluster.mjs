@@ -15,7 +15,8 @@ async function start(name) {
 
 if (cluster.isPrimary) {
   for (const event of ['fork', 'online']) cluster.on(event, ({ id }) => console.log(event, id));
-  const [first, second] = [await start('a'), await start('b')];
+  const first = await start('a');
+  const second = await start('b');
   console.log(await ask(), await ask());
   first.send('listen alone');
   console.log((await once(cluster, 'message'))[1]);

@@ -17,7 +17,9 @@ const sources = {
   }),
 };
 for (const [name, read] of Object.entries(sources)) {
-  const [before, time, after] = [Date.now(), read(), Date.now()];
+  const before = Date.now();
+  const time = read();
+  const after = Date.now();
   console.log(name, time > before - 2000 && time < after + 2000);
 }
 console.log(new File([], 'name', { lastModified: 5 }).lastModified, Object.keys(vm.createContext({ own: 1 })));
