@@ -13,7 +13,7 @@ sloppyVariable = 1;
       for (loopVariable of [1]);
     },
     () => {
-      destructured = 1;
+      [destructured] = [1];
     },
   ];
   for (const typo of typos)
