@@ -38,7 +38,8 @@ export async function compareDeciding(options: HistoryOptions): Promise<void> {
   const { builds, rounds, checker, small, rows } = options;
   const sizes = decidingRows.flatMap((row) => (small ? [row] : [row, { ...row, operations: row.operations * 10 }]));
   const names = [...builds.map(({ name }) => name), ...(checker === undefined ? [] : ['other'])];
-  const [deciding, whole] = [[], []] as [Record<string, string | number>[], Record<string, string | number>[]];
+  const deciding: Record<string, string | number>[] = [];
+  const whole: Record<string, string | number>[] = [];
   const workloads = new Map(sizes.map((row) => [nameOf(row), row]));
   const unknown = rows?.find((row) => !workloads.has(row));
   if (unknown !== undefined)
@@ -67,7 +68,8 @@ export async function compareReading(options: HistoryOptions): Promise<void> {
   const { builds, rounds, small } = options;
   const base = { ...tenKeys, operations: small ? 100_000 : 1_000_000 };
   const names = builds.map(({ name }) => name);
-  const [reading, memory] = [[], []] as [Record<string, string | number>[], Record<string, string | number>[]];
+  const reading: Record<string, string | number>[] = [];
+  const memory: Record<string, string | number>[] = [];
   for (const workload of [
     { ...base, name: 'ten-keys' },
     { ...base, name: 'ten-keys-early-timestamps', earlyTimestamps: 0.01 },
