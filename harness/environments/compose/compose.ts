@@ -33,12 +33,12 @@ import { imageExists } from '../engine/base-image.ts';
 import { buildImage, ensureImage, engine as reachEngine } from '../engine/image.ts';
 import { startOfContainer } from './container-start.ts';
 import { connectToContainer } from './databases.ts';
-import { compose as descriptor } from './descriptor.ts';
 import { Interception } from './interception.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { outOfDate } from './out-of-date.ts';
 import { Project } from './project.ts';
 import { ProjectNodes } from './project-nodes.ts';
+import { readyTimeoutMs } from './ready-timeout.ts';
 import { volumeArchives } from './volume-archives.ts';
 
 const readyCheckTimeoutMs = 2000;
@@ -97,7 +97,7 @@ class ComposeCluster implements RunningCluster {
       time,
       engine,
       notify,
-      limitMs: descriptor.readyTimeoutMs!(plan.system),
+      limitMs: readyTimeoutMs(plan.system),
       signal: this.#stopping.signal,
       restarted: async (node, ...rest) => {
         this.#control.steps.started(node);
@@ -228,7 +228,7 @@ class ComposeCluster implements RunningCluster {
 
   /** Also waits for the running nodes, and bootstraps the roles. */
   #startInOrder(system: ClusterPlan['system'], stopped: readonly NodeName[]): Promise<void> {
-    const processes = { ...system.processes!, readyWithinMs: descriptor.readyTimeoutMs!(system) };
+    const processes = { ...system.processes!, readyWithinMs: readyTimeoutMs(system) };
     return startInOrder({
       steps: this.#control.steps,
       plan: { ...this.#plan, system: { ...system, processes } },

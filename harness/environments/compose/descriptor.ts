@@ -1,6 +1,7 @@
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
 import { resolveCompose, withComposeRoles } from '../../config/compose-project.ts';
+import { readyTimeoutMs } from './ready-timeout.ts';
 
 export const compose: EnvironmentDescriptor = {
   name: 'compose',
@@ -14,7 +15,7 @@ export const compose: EnvironmentDescriptor = {
     return { system: withComposeRoles(keyed, project), compose: project };
   },
   hasLinks: (system, options) => resolveCompose(system, options).nodes.length > 1,
-  readyTimeoutMs: (system) => 1000 * (system.compose?.readyWithinSeconds ?? 60),
+  readyTimeoutMs,
   create: async (notify) => (await import('./compose.ts')).composeEnvironment(notify),
   async checkTools() {
     try {
