@@ -2,6 +2,7 @@
  * The final liveness test: a minority stays broken until the end, and the healthy, connected majority must make
  * progress without it (the liveness phase of TigerBeetle's simulator).
  */
+import { capabilityOf } from './capability.ts';
 import type { Cluster, Link, NodeName } from './cluster.ts';
 import type { Time } from './fault.ts';
 import { allLinks } from './faults/partition-shapes.ts';
@@ -80,11 +81,11 @@ export const preparationMs = 1500;
 export async function prepareOutage(cluster: Cluster, { outage, nodes }: Minority, time: Time): Promise<void> {
   if (outage !== 'new') return;
   const [node] = nodes as [NodeName];
-  await cluster.membership!.replace(node);
-  await cluster.disks!.slowSync(node, newcomerSyncMs);
+  await capabilityOf(cluster, 'membership').replace(node);
+  await capabilityOf(cluster, 'disks').slowSync(node, newcomerSyncMs);
   const leader = await cluster.leader();
   // Not awaited: the response arrives only once the new server has caught up.
-  if (leader !== undefined) cluster.membership!.order!(leader, 'add', node).catch(() => undefined);
+  if (leader !== undefined) capabilityOf(cluster, 'membership').order!(leader, 'add', node).catch(() => undefined);
   await time.sleep(preparationMs);
 }
 

@@ -1,4 +1,5 @@
 /** Resolves the field `compose` of a system into roles and nodes, without starting anything. */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ComposeProject } from '../../system-under-test/contract/existing-cluster.ts';
@@ -6,6 +7,7 @@ import { standardPorts } from '../../system-under-test/contract/service.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { mockRoles, type Role, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { healthWithRoles } from '../../system-under-test/define/roles.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { setting } from '../support/settings.ts';
 import type { Build } from './compose-builds.ts';
@@ -49,7 +51,7 @@ export function resolveCompose(
   options: Readonly<Record<string, string>>,
   nemesis?: string,
 ): ResolvedCompose {
-  const given = system.compose!;
+  const given = defined(system.compose, 'only a system with a Compose file gets here');
   const defaults = Object.fromEntries(Object.entries(system.options).map(([name, one]) => [name, one.default]));
   const call = given.file === undefined ? undefined : callOf(given, given.folder, { ...defaults, ...options });
   const configured = call && configuredProject(call, given.profiles ?? []);
@@ -78,7 +80,10 @@ export function resolveCompose(
   const served = servedRole(roles, given.clientsUse, system.topology?.clientsUse);
   const nodes = roles.flatMap((role) =>
     role.nodes.map((node) => {
-      const service = role.services.find(({ name }) => name === node.service)!;
+      const service = defined(
+        role.services.find(({ name }) => name === node.service),
+        'each node belongs to a service of its role',
+      );
       const port =
         role === served ? (given.port ?? clientPort(service)) : (only(service.published) ?? only(service.exposed));
       const kind = ownRole(system, role.name)?.service?.kind;

@@ -1,8 +1,10 @@
 /** Explains a violation after a crash point. Its cause is known, so it need not be correlated with faults. */
+
 import type { History } from '../../checkers/history/history.ts';
 import { type CrashTarget, faultOfEffect, formatPoint, isLoss, parseCrashPlan } from '../config/crash-point.ts';
 import type { CrashEvent, CrashRecord } from '../store/crash-record.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
+import { defined } from '../support/defined.ts';
 import { counted } from '../support/format.ts';
 import { describeOperation } from './describe-operation.ts';
 import type { Affected, Failure } from './failure.ts';
@@ -45,7 +47,7 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
     ...rest,
     ...(isDown && {
       kind: isFirstStart ? failedFirstStart : failedRestart,
-      headline: `${crash.failure!.node} did not recover from a crash${isFirstStart ? ' in its first start' : ''}`,
+      headline: `${defined(crash.failure, 'only a failed crash point is diagnosed').node} did not recover from a crash${isFirstStart ? ' in its first start' : ''}`,
     }),
     sentence: followsRecovery
       ? `The writes were acknowledged after the recovery from ${points}. They were missing after another power loss.`

@@ -1,10 +1,12 @@
 /** Validates what `faultline race` is asked to do, before anything starts. */
+
 import { rules } from '../../checkers/races/tolerances.ts';
 import { clientNodes, mockRoles, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
 import { environmentNamed, environments } from '../environments/catalogue.ts';
 import { clusterOf } from '../run/plan.ts';
 import type { RaceRecord, RaceSettings, RaceVerdict } from '../store/race-record.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { durationMs } from '../support/units.ts';
 import type { DerivationPlan } from './derive/derived-races.ts';
@@ -75,7 +77,10 @@ export function planReplay(
     found.filter(({ entry }) => entry !== undefined),
   );
   const tasks = plan.tasks.map(({ race }): RaceTask => {
-    const { findings, restarts, requests } = found.find((result) => result.race === race.name)!;
+    const { findings, restarts, requests } = defined(
+      found.find((result) => result.race === race.name),
+      'each race has a result',
+    );
     const orders = findings.map(orderToReplay);
     const size = Math.max(
       requests.length,

@@ -1,5 +1,6 @@
 import { readAuditProgress } from '../store/audit-progress.ts';
 import type { RaceVerdict } from '../store/race-record.ts';
+import { defined } from '../support/defined.ts';
 import { Testbed } from './application/testbed.ts';
 import type { Part } from './derive/choose/parts.ts';
 import { DerivedRaces } from './derive/derived-races.ts';
@@ -50,7 +51,10 @@ export class RaceSession {
     this.#started ??= this.#start();
     await this.#started;
     if (audit === undefined) {
-      const task = tasks.find((one) => one.race.name === race)!;
+      const task = defined(
+        tasks.find((one) => one.race.name === race),
+        'the session has a task for this race',
+      );
       const { result } = await decide(task, this.#options);
       return [await this.#scope.addTo(result, task.race.redactor)];
     }

@@ -43,8 +43,8 @@ export async function loadWithFaults(
 ): Promise<void> {
   const { plan, schedule, environment, signal, hostUsage, stopEarly: onViolation } = state.options;
   const { time } = environment;
-  const clients = state.clients!;
-  const recording = state.recording!;
+  const clients = state.activeClients;
+  const recording = state.activeRecording;
   const limits = (schedule?.majority ?? true) ? progressLimits(state) : undefined;
   const endNs = time.nowNs() + (script === undefined ? plan.timeLimitMs : maxScriptMs) * nsPerMs;
 
@@ -255,7 +255,7 @@ async function checkProgress(
   const { plan, environment } = state.options;
   const { time } = environment;
   const { health } = plan.system;
-  const clients = state.clients!;
+  const clients = state.activeClients;
   await sleep(time, Math.max(0, endNs - time.nowNs()) / nsPerMs, stop);
   if (stop.aborted) return;
   // Check this first: the next election could bring back a node that was unable to rejoin by itself.
@@ -264,7 +264,7 @@ async function checkProgress(
   state.notConverged = ready.missing;
   if (state.notConverged !== undefined) return;
   state.progress = await testLiveness({
-    cluster: state.recording!.cluster,
+    cluster: state.activeRecording.cluster,
     time,
     seed: plan.seed,
     withinMs: limits.servedMs,

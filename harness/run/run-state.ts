@@ -11,6 +11,7 @@ import type { RoleTracker } from '../schedule/role-tracker.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { CrashRecord } from '../store/crash-record.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
+import { defined } from '../support/defined.ts';
 import { HostTimeline } from './availability/host-timeline.ts';
 import { StatusLog } from './availability/status-log.ts';
 import type { Clients } from './clients.ts';
@@ -173,6 +174,14 @@ export class RunState {
     if (phase?.name === 'final')
       this.finalStallNs = Math.max(this.finalStallNs, atNs - Math.max(phase.startNs, this.succeededNs));
     this.succeededNs = atNs;
+  }
+
+  get activeClients(): Clients {
+    return defined(this.clients, 'the clients start before the load');
+  }
+
+  get activeRecording(): ScheduleRecording {
+    return defined(this.recording, 'the schedule is recorded from the start of the load');
   }
 
   get nowNs(): number {

@@ -1,4 +1,5 @@
 /** The harness's own connections to the databases, mocks and servers of an application. They bypass the faults on links. */
+
 import type { StateReaders } from '../../system-under-test/contract/application.ts';
 import type { HttpRequest, HttpResponse } from '../../system-under-test/contract/http.ts';
 import type { Json } from '../../system-under-test/contract/json.ts';
@@ -14,6 +15,7 @@ import { RequestContext } from '../client/request-context.ts';
 import { explainTimeout } from '../client/request-timeout.ts';
 import { sendOnce } from '../client/send-once.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
+import { defined } from '../support/defined.ts';
 import type { Time } from '../support/time.ts';
 import { DataChanges } from './data-changes.ts';
 
@@ -50,7 +52,10 @@ export function openReaders(
   let usedNodes: readonly string[] | undefined;
 
   function roleNamed(name: string): Role {
-    const role = topology!.roles.find((one) => one.name === name)!;
+    const role = defined(
+      topology!.roles.find((one) => one.name === name),
+      'the topology has this role',
+    );
     if (usedNodes === undefined || usedNodes.includes(role.nodes[0]!)) return role;
     throw new Error(neverConnected(name));
   }

@@ -6,6 +6,7 @@ import { type Json, observeAll, type Time } from '../../nemesis/fault.ts';
 import { healAll } from '../../nemesis/heal-all.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import { type Firing, missedTriggerNote, notedTrigger } from '../../nemesis/trigger.ts';
+import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { Completed, Generator, Next } from '../workloads/generator/generator.ts';
 import type { Adapt } from '../workloads/workload.ts';
@@ -45,14 +46,14 @@ export function playbackGenerator({ operations, adapt, beganNs, endNs, roles }: 
         return late ? { kind: 'wait', rest: this } : { kind: 'done' };
       }
       const { client: worker, atMs: _, ...recorded } = operations[first]!;
-      const client = clients.get(worker)!;
+      const client = defined(clients.get(worker), 'each worker of the schedule has a client');
       const rest = generatorOf(new Map(clients).set(worker, { ...client, done: client.done + 1 }));
       const node = roles?.actualOf(recorded.node) ?? recorded.node;
       const operation = adapt({ ...recorded, node }, context.processOf(worker), client.seen);
       return operation === undefined ? rest.next(context) : { kind: 'operation', worker, operation, rest };
     },
     update(completed) {
-      const client = clients.get(completed.worker)!;
+      const client = defined(clients.get(completed.worker), 'each worker of the schedule has a client');
       const seen = completed.type === 'info' ? [] : [...client.seen, completed];
       return generatorOf(new Map(clients).set(completed.worker, { ...client, seen }));
     },

@@ -1,7 +1,9 @@
 /** Gives the nodes of a replay on real processes the roles that they had in the schedule. */
+
 import { type Action, type DirectedLink, linkName, swapNodes } from '../../nemesis/actions/action.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Time } from '../../nemesis/fault.ts';
+import { defined } from '../support/defined.ts';
 import { seconds } from '../support/format.ts';
 import { nsPerMs } from '../support/time.ts';
 import { withActionLeaders } from './action-leaders.ts';
@@ -132,7 +134,7 @@ export class RoleTracker {
   }
 
   #noteMisses(starting: readonly Action[], recorded: string): void {
-    const { alignment, atMs } = this.#last!;
+    const { alignment, atMs } = defined(this.#last, 'an alignment precedes its use');
     const actual = this.#leader;
     // A fault that has deposed the leader leaves the cluster without one, in the recorded run too.
     if (alignment === 'found' || (alignment === 'deposed' && actual === undefined)) return;

@@ -1,8 +1,10 @@
 /** The parts of `system check` for a system with `requests`. */
+
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { InvariantChecks } from '../run/invariant-checks.ts';
 import { openReaders } from '../run/state-readers.ts';
+import { defined } from '../support/defined.ts';
 import type { Time } from '../support/time.ts';
 import { placeIn, SystemFileError } from './trial.ts';
 
@@ -16,7 +18,7 @@ export async function checkInvariants(
   time: Time,
   signal: AbortSignal,
 ): Promise<void> {
-  const application = system.application!;
+  const application = defined(system.application, 'only an application gets this check');
   const place = placeIn(system, 'invariants');
   if (application.invariants.length === 0)
     throw new SystemFileError(

@@ -10,6 +10,7 @@ import { tracerFor, whySkipped } from '../environments/local/tracer-choice.ts';
 import { notListeningNote } from '../run/failed-start.ts';
 import { setUp } from '../run/set-up.ts';
 import { StartedSystem } from '../run/started-system.ts';
+import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import type { Time } from '../support/time.ts';
 import { knownWorkloads, operationNames, requiredOperations, workloads } from '../workloads/catalogue.ts';
@@ -277,7 +278,10 @@ async function becomesReady(
   if (allResponded)
     throw new SystemFileError(placeIn(system, 'status', 'leads'), `according to this expression, ${missing}`);
   // Dependencies come first, so this is the most likely cause.
-  const node = nodes.find((one) => statuses.get(one) === undefined)!;
+  const node = defined(
+    nodes.find((one) => statuses.get(one) === undefined),
+    'some node has no status',
+  );
   const role = roleOf(system.topology, node);
   if (
     role !== undefined &&

@@ -1,4 +1,5 @@
 /** Checks that the system file reports no definite outcome for an operation whose effect is unknown. */
+import { capabilityOf } from '../../nemesis/capability.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { noConnection } from '../../system-under-test/define/client-slot.ts';
 import { describeResponse } from '../../system-under-test/define/excerpt.ts';
@@ -49,11 +50,11 @@ export async function lostMajorityIsUnknown(trial: Trial, { cluster }: RunningCl
   const target = (await cluster.leader()) ?? (await trial.server());
   const others = trial.nodes.filter((node) => node !== target);
   const each = (act: (node: string) => Promise<void>) => Promise.all(others.map(act));
-  await each((node) => cluster.processes!.pause(node));
+  await each((node) => capabilityOf(cluster, 'processes').pause(node));
   const key = trial.key('alone');
   const { outcome, origin, response } = await trial
     .exchange(['write', key, 1], target, { withinMs: giveUpMs })
-    .finally(() => each((node) => cluster.processes!.resume(node)));
+    .finally(() => each((node) => capabilityOf(cluster, 'processes').resume(node)));
   if (outcome.kind !== 'fail') return undefined;
   if (!isDecidedByUser(trial.system, outcome)) return new NotTried(`the write was not sent: ${outcome.error}`);
   // A rule may replace the text of the response.
@@ -75,7 +76,7 @@ export async function deadAndPausedNodes(
 ): Promise<NotTried | string | undefined> {
   const { nodes, system } = trial;
   const node = nodes.at(-1)!;
-  const { kill, start } = running.cluster.processes!;
+  const { kill, start } = capabilityOf(running.cluster, 'processes');
   await kill(node);
   const key = trial.key('dead');
   const dead = await trial.performOn(node, ['write', key, 1]).finally(() => start(node));
@@ -96,7 +97,7 @@ export async function deadAndPausedNodes(
  */
 async function pausedNode(trial: Trial, { cluster }: RunningCluster, node: string): Promise<NotTried | undefined> {
   const { system } = trial;
-  const { pause, resume } = cluster.processes!;
+  const { pause, resume } = capabilityOf(cluster, 'processes');
   const write = (name: string): Step => ['write', trial.key(name), 1];
   const connected = trial.client();
   let results: [StepResult, StepResult];

@@ -1,7 +1,9 @@
+import { capabilityOf } from '../../nemesis/capability.ts';
 import type { Membership, NodeName } from '../../nemesis/cluster.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { RequestContext } from '../client/request-context.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
+import { defined } from '../support/defined.ts';
 import { now } from '../support/host.ts';
 import type { Time } from '../support/time.ts';
 import { describeReply, InterceptingTransport } from './intercepting-transport.ts';
@@ -32,9 +34,11 @@ export async function checkMembership(system: System, { cluster }: RunningCluste
 }
 
 export async function checkAdmin(system: System, { cluster }: RunningCluster, name: string): Promise<void> {
-  await cluster.administration!.carryOut(name, 0).catch((error: Error) => {
-    throw new SystemFileError(placeIn(system, 'admin', name), error.message, { cause: error });
-  });
+  await capabilityOf(cluster, 'administration')
+    .carryOut(name, 0)
+    .catch((error: Error) => {
+      throw new SystemFileError(placeIn(system, 'admin', name), error.message, { cause: error });
+    });
 }
 
 /** A misread clock would leave every clock fault unproven. */
@@ -45,18 +49,20 @@ export async function checkClock(system: System, running: RunningCluster, time: 
   const context = new RequestContext({ node, nodes, transport, time, timeoutMs: requestTimeoutMs });
   const place = placeIn(system, 'clock', 'milliseconds');
   try {
-    const reading = await system.clocks!.read(context).catch((error: Error) => {
-      const { last } = transport;
-      if (last?.kind === 'response' && last.status < 400)
-        throw new SystemFileError(place, error.message, { cause: error });
-      throw new SystemFileError(
-        placeIn(system, 'clock', 'request'),
-        `${node} did not report its clock: ${describeReply(last)}`,
-        {
-          cause: error,
-        },
-      );
-    });
+    const reading = await defined(system.clocks, 'only a system with clocks gets this check')
+      .read(context)
+      .catch((error: Error) => {
+        const { last } = transport;
+        if (last?.kind === 'response' && last.status < 400)
+          throw new SystemFileError(place, error.message, { cause: error });
+        throw new SystemFileError(
+          placeIn(system, 'clock', 'request'),
+          `${node} did not report its clock: ${describeReply(last)}`,
+          {
+            cause: error,
+          },
+        );
+      });
     const atMs = now().getTime();
     if (reading === undefined || Math.abs(reading.wallMs - atMs) > clockToleranceMs)
       throw new SystemFileError(place, `expected about ${atMs} (milliseconds since 1970), got ${reading?.wallMs}`);

@@ -3,6 +3,7 @@ import { FAILED, type History, OK, type Operation } from '../../checkers/history
 import type { Value } from '../../checkers/history/operation.ts';
 import { canonical } from '../../checkers/history/tables/values.ts';
 import { pass, violation } from '../../checkers/verdict.ts';
+import { defined } from '../support/defined.ts';
 import { counted } from '../support/format.ts';
 import { nsPerSecond } from '../support/time.ts';
 
@@ -71,7 +72,9 @@ function lossesIn(history: History, balances: boolean): Loss[] {
     }
   }
   return [...contents].flatMap(([key, { min, max, write }]) => {
-    const wrong = finalReads.get(key)!.find(({ found }) => found < min || found > max);
+    const wrong = defined(finalReads.get(key), 'each key that is judged has final reads').find(
+      ({ found }) => found < min || found > max,
+    );
     if (wrong === undefined || write === undefined) return [];
     return { key, found: wrong.found, operations: [write, wrong.read.index] };
   });

@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { queue as judgeQueue, queueOrder } from '../../checkers/index.ts';
+import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { ClientOperation, Completed, Context, Generator } from './generator/generator.ts';
 import type { Adapt, Workload } from './workload.ts';
@@ -125,7 +126,7 @@ const draining = (queues: ReadonlyMap<Value, DrainState>, pendingAcks: PendingAc
 function acknowledgement(pendingAcks: PendingAcks, { free, random, processOf }: Context) {
   const worker = free.find((worker) => pendingAcks.get(worker)?.process === processOf(worker));
   if (worker === undefined) return undefined;
-  const { key, value } = pendingAcks.get(worker)!;
+  const { key, value } = defined(pendingAcks.get(worker), 'the worker has an element to acknowledge');
   const thinkMs = random() < longWorkChance ? longWorkMs : random() * maxWorkMs;
   const operation: ClientOperation = { f: 'acknowledge', key, value, thinkMs };
   return { next: { kind: 'operation', worker, operation } as const, loans: without(pendingAcks, worker) };

@@ -1,4 +1,5 @@
 /** The load of an ordinary application: the `requests` of its system file. */
+
 import { invariants } from '../../checkers/properties/applications/invariants.ts';
 import {
   type Application,
@@ -6,6 +7,7 @@ import {
   isHttpError,
   type RequestChoice,
 } from '../../system-under-test/contract/application.ts';
+import { defined } from '../support/defined.ts';
 import { integer, type Random } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import { list } from './generator/combinators.ts';
@@ -79,7 +81,15 @@ function load(state: LoadState): Generator {
       if (completed.type === 'ok')
         return succeeded.includes(f) ? this : load({ ...state, succeeded: [...succeeded, f] });
       const { retry = 0, ...choice } = value as RequestChoice;
-      if (isAnswered(completed) || retry >= requests.find(({ name }) => name === f)!.retries) return this;
+      if (
+        isAnswered(completed) ||
+        retry >=
+          defined(
+            requests.find(({ name }) => name === f),
+            'each operation is a declared request',
+          ).retries
+      )
+        return this;
       return load({ ...state, due: [...due, { f, value: { ...choice, retry: retry + 1 } }] });
     },
   };

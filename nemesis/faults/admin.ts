@@ -3,7 +3,7 @@
  * active. Evidence: the system's response that the command succeeded.
  */
 
-import type { Administration, Cluster } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
 import { defaultRhythm, type Fault, proven, unmeasurable } from '../fault.ts';
 import type { FaultKind } from './kind.ts';
 
@@ -20,10 +20,13 @@ export const admin = (): Fault<AdminTarget> => ({
 
   possible: ({ administration }) => administration !== undefined || 'this cluster has no admin commands',
 
-  aim: ({ cluster, draw, random }) => ({ order: draw(requireAdministration(cluster).orders()), choice: random() }),
+  aim: ({ cluster, draw, random }) => ({
+    order: draw(capabilityOf(cluster, 'administration').orders()),
+    choice: random(),
+  }),
 
   async inject({ cluster, signal }, { order, choice }) {
-    const administration = requireAdministration(cluster);
+    const administration = capabilityOf(cluster, 'administration');
     const isUserDefined = administration.isUserDefined?.();
     const measured = { order, ...(isUserDefined && { required: administration.orders() }) };
     try {
@@ -45,11 +48,6 @@ const untilAborted = (command: Promise<string>, signal: AbortSignal): Promise<st
     signal.addEventListener('abort', abort);
     void command.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
   });
-
-function requireAdministration({ administration }: Cluster): Administration {
-  if (administration === undefined) throw new Error('admin: the system declares no admin commands');
-  return administration;
-}
 
 export const adminKind: FaultKind<AdminTarget> = {
   name: 'admin',

@@ -3,7 +3,8 @@
  * lock it no longer holds. Evidence: as for `pause`.
  */
 
-import type { Cluster, NodeName } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { NodeName } from '../cluster.ts';
 import type { Fault, Stage, TargetingContext } from '../fault.ts';
 import { intBetween, shuffled } from '../random.ts';
 import { type FaultKind, perNode } from './kind.ts';
@@ -28,14 +29,9 @@ export const clientPause = ({ leaseMs }: { readonly leaseMs: number }): Fault<Cl
     return { clients: shuffled(random, cluster.clients).slice(0, size) };
   },
 
-  inject: ({ cluster }: Stage, { clients }) => pauseAndVerify(clientProcesses(cluster), clients),
-  heal: ({ cluster }: Stage, { clients }) => resumeAndVerify(clientProcesses(cluster), clients),
+  inject: ({ cluster }: Stage, { clients }) => pauseAndVerify(capabilityOf(cluster, 'clientProcesses'), clients),
+  heal: ({ cluster }: Stage, { clients }) => resumeAndVerify(capabilityOf(cluster, 'clientProcesses'), clients),
 });
-
-function clientProcesses(cluster: Cluster): NonNullable<Cluster['clientProcesses']> {
-  if (cluster.clientProcesses === undefined) throw new Error('client-pause: this cluster has no client processes');
-  return cluster.clientProcesses;
-}
 
 export const clientPauseKind: FaultKind<ClientPauseTarget> = {
   name: 'client-pause',

@@ -7,7 +7,8 @@
  * readings.
  */
 
-import type { ClockReading, Clocks, Cluster, NodeName } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { ClockReading, Clocks, NodeName } from '../cluster.ts';
 import {
   defaultRhythm,
   type Evidence,
@@ -74,7 +75,9 @@ export const clock = (only?: ClockChange['kind']): Fault<ClockTarget> => ({
       if (signal.aborted) return;
       const direction = change.kind === 'strobe' && leap % 2 === 1 ? -1 : 1;
       // A node that another fault has taken down misses this jump. The heal resets all nodes that are up.
-      await Promise.allSettled(nodes.map((node) => clocks(cluster).jump(node, direction * change.byMs)));
+      await Promise.allSettled(
+        nodes.map((node) => capabilityOf(cluster, 'clocks').jump(node, direction * change.byMs)),
+      );
     }
   },
 
@@ -104,7 +107,7 @@ function drawChange(kind: ClockChange['kind'], random: RandomSource): ClockChang
 }
 
 async function skew(stage: Stage, node: NodeName, change: ClockChange): Promise<Evidence> {
-  const capability = clocks(stage.cluster);
+  const capability = capabilityOf(stage.cluster, 'clocks');
   const before = await queryNode(stage, node, () => capability.read(node)).catch(String);
   if (typeof before === 'string') return unmeasurable(`its clock could not be read: ${before}`, {});
   const done = before && (await queryNode(stage, node, () => applyChange(capability, node, change)));
@@ -116,7 +119,7 @@ async function skew(stage: Stage, node: NodeName, change: ClockChange): Promise<
 
 /** Also undefined if the node is running but does not respond, since another fault may have starved it of CPU. */
 const read = (stage: Stage, node: NodeName): Promise<{ value: ClockReading } | undefined> =>
-  queryNode(stage, node, () => clocks(stage.cluster).read(node)).catch(() => undefined);
+  queryNode(stage, node, () => capabilityOf(stage.cluster, 'clocks').read(node)).catch(() => undefined);
 
 const applyChange = (capability: Clocks, node: NodeName, change: ClockChange): Promise<void> =>
   change.kind === 'drift' ? capability.setRate(node, change.rate) : capability.jump(node, change.byMs);
@@ -162,7 +165,7 @@ async function resetAndVerify({ cluster, time, signal }: Stage, node: NodeName):
   const state = await processStateOf(cluster, node);
   if (state === 'gone') return proven('the process is dead, and a new one has correct clocks', { state });
   if (state === 'stopped') return unproven('paused: its clocks cannot be corrected now', { state });
-  const capability = clocks(cluster);
+  const capability = capabilityOf(cluster, 'clocks');
   await capability.reset(node);
   const from = await capability.read(node);
   await time.sleep(driftIntervalMs, signal);
@@ -191,11 +194,6 @@ async function onEach(nodes: readonly NodeName[], one: (node: NodeName) => Promi
 }
 
 const failed = (error: unknown): Evidence => unproven(`failed: ${String(error)}`, {});
-
-function clocks(cluster: Cluster): Clocks {
-  if (cluster.clocks === undefined) throw new Error('clock: the clocks of this cluster cannot be set');
-  return cluster.clocks;
-}
 
 const round = (value: number, digits = 1): number => Number(value.toFixed(digits));
 

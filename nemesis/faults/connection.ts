@@ -4,6 +4,7 @@
  * arbitrary moments. Evidence: the proxies' own record of each drop and reset.
  */
 
+import { capabilityOf } from '../capability.ts';
 import { type Cluster, clientsEnd, type Disruption, type Link, type NodeName, type ReplyLoss } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -64,7 +65,7 @@ function connectionFault(
 ): Pick<Fault<ConnectionTarget>, 'rhythm' | 'possible' | 'observe' | 'inject' | 'heal'> {
   const label = kind === 'reset' ? 'connections reset' : 'replies dropped';
   const measure = async ({ cluster, time }: Stage): Promise<Evidence> => {
-    const found = await cluster.connections!.events(kind);
+    const found = await capabilityOf(cluster, 'connections').events(kind);
     const nowMs = time.nowMs();
     const events = found
       .map(({ from, to, agoMs }) => ({ from, to, atMs: Math.round((nowMs - agoMs) * 10) / 10 }))
@@ -85,7 +86,7 @@ function connectionFault(
     async inject(stage, { links, share, outcome }) {
       const { cluster, time, signal } = stage;
       const routes = links.map(([from, to]) => ({ from, to }));
-      await cluster.connections!.disrupt(
+      await capabilityOf(cluster, 'connections').disrupt(
         routes,
         kind === 'reset' ? { kind } : { kind, share: share!, outcome: outcome! },
       );
@@ -97,7 +98,7 @@ function connectionFault(
       }
     },
     async heal(stage) {
-      await stage.cluster.connections!.restore(kind);
+      await capabilityOf(stage.cluster, 'connections').restore(kind);
       return measure(stage);
     },
   };

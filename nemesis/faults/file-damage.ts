@@ -2,6 +2,7 @@
  * `disk:flip`, `disk:truncate` and `data-loss` for a program whose file format is unknown. Kills nodes, damages the data
  * that they wrote during the load, and restarts them. Evidence: the files and bytes, and each node's reaction.
  */
+import { capabilityOf } from '../capability.ts';
 import type { Cluster, Damage, DamagedFile, DamageKind, DamageReaction, DamageResult, NodeName } from '../cluster.ts';
 import {
   type Evidence,
@@ -52,7 +53,7 @@ function possible({ fileDamage }: Cluster, how: DamageKind): true | string {
 }
 
 function aim(context: TargetingContext, how: DamageKind, only: TargetSet | undefined): DamageTarget | undefined {
-  const fileDamage = context.cluster.fileDamage!;
+  const fileDamage = capabilityOf(context.cluster, 'fileDamage');
   const drawn = chooseTargets(context, fileDamage.candidates(how, []), only, minorityTargetSets);
   const nodes: NodeName[] = [];
   for (const node of drawn.nodes) if (fileDamage.candidates(how, nodes).includes(node)) nodes.push(node);
@@ -65,7 +66,7 @@ function aim(context: TargetingContext, how: DamageKind, only: TargetSet | undef
 type NodeResult = DamageResult & { readonly node: NodeName };
 
 async function inject({ cluster }: Stage, { nodes, damage }: DamageTarget): Promise<Evidence> {
-  const fileDamage = cluster.fileDamage!;
+  const fileDamage = capabilityOf(cluster, 'fileDamage');
   const hasData = await Promise.all(nodes.map((node) => fileDamage.findLiveData(node)));
   if (!hasData.includes(true)) return noLiveData(nodes);
   const damageNode = async (node: NodeName): Promise<NodeResult[]> => {
@@ -89,8 +90,8 @@ const noLiveData = (nodes: readonly NodeName[]): Evidence => ({
 });
 
 async function heal({ cluster }: Stage, { nodes }: DamageTarget): Promise<Evidence> {
-  await Promise.all(nodes.map((node) => cluster.fileDamage!.repair(node)));
-  const states = await processStates(cluster.processes!, nodes);
+  await Promise.all(nodes.map((node) => capabilityOf(cluster, 'fileDamage').repair(node)));
+  const states = await processStates(capabilityOf(cluster, 'processes'), nodes);
   return inState(states, 'gone').length === 0
     ? proven(`all running: ${formatStates(states)}`, { states })
     : unmeasurable(`a damaged node may stay down: ${formatStates(states)}`, { states });

@@ -3,7 +3,8 @@
  * no longer exists; after the heal, it is running again.
  */
 
-import type { Cluster, NodeName, Processes } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { NodeName } from '../cluster.ts';
 import { type Fault, proven, type Stage, type TargetingContext, unmeasurable, unproven } from '../fault.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
@@ -25,7 +26,7 @@ export const kill = (only?: TargetSet): Fault<KillTarget> => ({
   observe: ({ hits }, { nodes }) => hits?.stop?.(nodes),
 
   async inject({ cluster }: Stage, { nodes }) {
-    const capability = processes(cluster);
+    const capability = capabilityOf(cluster, 'processes');
     const before = inState(await processStates(capability, nodes), 'gone');
     if (before.length === nodes.length) return unmeasurable(`already dead: ${before.join(', ')}`, { before });
     await Promise.all(nodes.map((node) => capability.kill(node)));
@@ -37,7 +38,7 @@ export const kill = (only?: TargetSet): Fault<KillTarget> => ({
   },
 
   async heal({ cluster }: Stage, { nodes }) {
-    const capability = processes(cluster);
+    const capability = capabilityOf(cluster, 'processes');
     const gone = inState(await processStates(capability, nodes), 'gone');
     await Promise.all(gone.map((node) => capability.start(node)));
     const states = await processStates(capability, nodes);
@@ -46,11 +47,6 @@ export const kill = (only?: TargetSet): Fault<KillTarget> => ({
       : unproven(`after the restart: ${formatStates(states)}`, { states });
   },
 });
-
-function processes(cluster: Cluster): Processes {
-  if (cluster.processes === undefined) throw new Error('kill: this cluster cannot kill and start nodes');
-  return cluster.processes;
-}
 
 export const killKind: FaultKind<KillTarget, TargetSet> = {
   name: 'kill',

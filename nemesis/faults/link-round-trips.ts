@@ -2,6 +2,7 @@
  * Evidence of delay, jitter, loss and limited bandwidth: end-to-end round-trip times over the degraded links, before
  * and after.
  */
+import { capabilityOf } from '../capability.ts';
 import { type LinkProbe, type LinkQualities, retransmissionMs } from '../cluster.ts';
 import { type Evidence, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { linksIn } from './link-scope.ts';
@@ -50,7 +51,7 @@ const payloadOf = ({ bytesPerSecond }: Target): number =>
 async function probeBaseline({ cluster, time, signal }: Stage, target: Target, payload: number): Promise<LinkProbe[]> {
   const deadlineMs = time.nowMs() + timeoutMs;
   for (let round = 1; ; round++) {
-    const probes = await cluster.linkQualities!.probe(linksIn(cluster), payload);
+    const probes = await capabilityOf(cluster, 'linkQualities').probe(linksIn(cluster), payload);
     const times = roundTrips(probes);
     if (signal.aborted || (times.length > 0 && !showsDefect(target, times))) return [...probes];
     if (round < minBaselineRounds) continue;
@@ -61,7 +62,7 @@ async function probeBaseline({ cluster, time, signal }: Stage, target: Target, p
 
 /** Probes until the defect shows, enough replies have arrived to rule it out, or the timeout expires. */
 async function probeUntilSeen({ cluster, time, signal }: Stage, target: Target): Promise<LinkProbe[]> {
-  const capability = cluster.linkQualities!;
+  const capability = capabilityOf(cluster, 'linkQualities');
   const deadlineMs = time.nowMs() + timeoutMs;
   const probes: LinkProbe[] = [];
   let links = linksOf(target);

@@ -1,4 +1,5 @@
 /** Evidence of duplication and reordering: the arrival order of volleys of numbered probes. */
+import { capabilityOf } from '../capability.ts';
 import type { LinkQualities } from '../cluster.ts';
 import { type Evidence, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { type LinkTarget, linksOf } from './link-target.ts';
@@ -16,7 +17,7 @@ interface VolleyCounts {
 }
 
 export async function verifyByVolleys(stage: Stage, target: LinkTarget, shape: () => Promise<void>): Promise<Evidence> {
-  const capability = stage.cluster.linkQualities!;
+  const capability = capabilityOf(stage.cluster, 'linkQualities');
   const before = await volley(capability, target);
   await shape();
   let after = await volley(capability, target);

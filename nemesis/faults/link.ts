@@ -3,6 +3,7 @@
  * Message-based links also get late duplicates and reordering, as a reconnect can cause.
  */
 
+import { capabilityOf } from '../capability.ts';
 import type { Cluster, Link, LinkQualities, NodeName } from '../cluster.ts';
 import { defaultRhythm, type Fault, type Stage, type TargetingContext } from '../fault.ts';
 import { between, logBetween, pick, pickWeighted, type RandomSource, shuffled } from '../random.ts';
@@ -48,19 +49,22 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
     const pairs = links.map(({ from, to }) => [from, to] as const);
     if (delayMs !== undefined) return { trouble: 'delay', delayMs, links: pairs };
     if (gentle && only === undefined) return { ...plainDelay(random), links: pairs };
-    return { ...drawQuality(only ?? context.draw(supportedDefects(qualities(cluster))), random), links: pairs };
+    return {
+      ...drawQuality(only ?? context.draw(supportedDefects(capabilityOf(cluster, 'linkQualities'))), random),
+      links: pairs,
+    };
   },
 
   observe: ({ hits }, target) => hits?.links?.(linksOf(target), 'shape'),
 
   inject(stage: Stage, target) {
     const { trouble: _, links: __, ...quality } = target;
-    const shape = (): Promise<void> => qualities(stage.cluster).shape(linksOf(target), quality);
+    const shape = (): Promise<void> => capabilityOf(stage.cluster, 'linkQualities').shape(linksOf(target), quality);
     return isStreamDefect(target) ? verifyByRoundTrips(stage, target, shape) : verifyByVolleys(stage, target, shape);
   },
 
   async heal({ cluster }: Stage, target) {
-    const capability = qualities(cluster);
+    const capability = capabilityOf(cluster, 'linkQualities');
     await capability.unshape();
     return isStreamDefect(target)
       ? verifyHealByRoundTrips(capability, target)
@@ -120,11 +124,6 @@ function drawQuality(trouble: LinkDefect, random: RandomSource): Omit<LinkTarget
     default:
       return trouble satisfies never;
   }
-}
-
-function qualities(cluster: Cluster): LinkQualities {
-  if (cluster.linkQualities === undefined) throw new Error('link: the links of this cluster cannot be shaped');
-  return cluster.linkQualities;
 }
 
 const maxDelayMs = 10_000;

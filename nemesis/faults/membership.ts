@@ -4,7 +4,8 @@
  * nodes report them.
  */
 
-import type { Cluster, Membership, NodeName } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { NodeName } from '../cluster.ts';
 import {
   defaultRhythm,
   type Evidence,
@@ -49,7 +50,7 @@ export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
   aim({ cluster, running, leader, random, draw, gentle, logger }: TargetingContext) {
     const others = running.filter((node) => node !== leader);
     if (others.length === 0) return undefined;
-    const known = memberChanges.filter((change) => requireMembership(cluster)[methods[change]] !== undefined);
+    const known = memberChanges.filter((change) => capabilityOf(cluster, 'membership')[methods[change]] !== undefined);
     const change = only ?? draw(gentle || logger !== undefined ? known.filter((one) => one !== 'transfer') : known);
     if (change === 'transfer') return { change, nodes: shuffled(random, others) };
     if (logger !== undefined) return { change, nodes: [logger] };
@@ -58,7 +59,7 @@ export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
   },
 
   async inject(stage: Stage, { change, nodes }) {
-    const members = requireMembership(stage.cluster);
+    const members = capabilityOf(stage.cluster, 'membership');
     const [node] = nodes as [NodeName];
     try {
       await members[methods[change]]!(node);
@@ -73,14 +74,14 @@ export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
     for (let turn = 1; change === 'transfer'; turn++) {
       await time.sleep(leadershipMs, signal);
       if (signal.aborted) return;
-      await requireMembership(cluster).handOver!(nodes[turn % nodes.length]!);
+      await capabilityOf(cluster, 'membership').handOver!(nodes[turn % nodes.length]!);
     }
   },
 
   async heal(stage: Stage, { change, nodes }) {
     if (change === 'transfer') return proven('the current leader stays', {});
     const [node] = nodes as [NodeName];
-    await requireMembership(stage.cluster).add(node);
+    await capabilityOf(stage.cluster, 'membership').add(node);
     return verifyVoter(stage, node, true);
   },
 });
@@ -96,7 +97,7 @@ async function verifyLeader(stage: Stage, node: NodeName): Promise<Evidence> {
 }
 
 async function verifyVoter(stage: Stage, node: NodeName, expected: boolean): Promise<Evidence> {
-  const voters = await pollUntilDefined(stage, () => requireMembership(stage.cluster).voters());
+  const voters = await pollUntilDefined(stage, () => capabilityOf(stage.cluster, 'membership').voters());
   if (voters === undefined) return unmeasurable('no leader reports the voters', {});
   if (voters.length === 0) return unproven("the member list names no node; check 'members.voters'", { voters });
   const what = `the leader reports these voters: ${voters.join(', ')}`;
@@ -114,11 +115,6 @@ async function pollUntilDefined<T>(
     if (result !== undefined || signal.aborted || time.nowMs() >= deadlineMs) return result;
     await time.sleep(pollIntervalMs, signal);
   }
-}
-
-function requireMembership({ membership }: Cluster): Membership {
-  if (membership === undefined) throw new Error('membership: the members of this cluster cannot be changed');
-  return membership;
 }
 
 export const membershipKind: FaultKind<MembershipTarget, MemberChange> = {

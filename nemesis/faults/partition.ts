@@ -4,7 +4,8 @@
  * before.
  */
 
-import type { Cluster, Link, LinkProbe, NodeName, Partitioning } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { Cluster, Link, LinkProbe, NodeName } from '../cluster.ts';
 import {
   defaultRhythm,
   type Evidence,
@@ -67,7 +68,7 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
   },
 
   async heal({ cluster }: Stage, target) {
-    const capability = partitioning(cluster);
+    const capability = capabilityOf(cluster, 'partitioning');
     await capability.cut([]);
     return evaluateHeal(await capability.probe(linksOf(target)));
   },
@@ -78,7 +79,7 @@ export async function cutLinks(
   { cluster, time, signal }: Stage,
   target: PartitionTarget,
 ): Promise<() => Promise<Evidence>> {
-  const capability = partitioning(cluster);
+  const capability = capabilityOf(cluster, 'partitioning');
   const before = await capability.probe(linksOf(target));
   await capability.cut(linksOf(target));
   return async () => {
@@ -120,11 +121,6 @@ function target(cluster: Cluster, shape: string, links: readonly Link[]): Partit
 }
 
 const linksOf = (target: PartitionTarget): Link[] => target.cut.map(([from, to]) => ({ from, to }));
-
-function partitioning(cluster: Cluster): Partitioning {
-  if (cluster.partitioning === undefined) throw new Error('partition: this cluster cannot cut links');
-  return cluster.partitioning;
-}
 
 function evaluateCut(target: PartitionTarget, first: readonly LinkProbe[], after: readonly LinkProbe[]): Evidence {
   const isCut = new Set(target.cut.map(([from, to]) => `${from}>${to}`));

@@ -4,7 +4,8 @@
  * and later as not stopped.
  */
 
-import type { Cluster, NodeName, Processes } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { NodeName, Processes } from '../cluster.ts';
 import {
   defaultRhythm,
   type Evidence,
@@ -33,8 +34,8 @@ export const pause = (only?: TargetSet): Fault<PauseTarget> => ({
     return target.nodes.length > 0 ? target : undefined;
   },
   observe: ({ hits }, { nodes }) => hits?.stop?.(nodes),
-  inject: ({ cluster }: Stage, { nodes }) => pauseAndVerify(processes(cluster), nodes),
-  heal: ({ cluster }: Stage, { nodes }) => resumeAndVerify(processes(cluster), nodes),
+  inject: ({ cluster }: Stage, { nodes }) => pauseAndVerify(capabilityOf(cluster, 'processes'), nodes),
+  heal: ({ cluster }: Stage, { nodes }) => resumeAndVerify(capabilityOf(cluster, 'processes'), nodes),
 });
 
 /** Pauses the processes and verifies it. A process that another fault has killed counts neither way. */
@@ -55,11 +56,6 @@ export async function resumeAndVerify(capability: Pausing, names: readonly NodeN
   return inState(states, 'stopped').length === 0
     ? proven(`resumed: ${formatStates(states)}`, { states })
     : unproven(`after SIGCONT: ${formatStates(states)}`, { states });
-}
-
-function processes(cluster: Cluster): Processes {
-  if (cluster.processes === undefined) throw new Error('pause: this cluster cannot pause nodes');
-  return cluster.processes;
 }
 
 export const pauseKind: FaultKind<PauseTarget, TargetSet> = {

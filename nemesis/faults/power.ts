@@ -3,7 +3,8 @@
  * changes, or else two marker files, of which only the synced one survives.
  */
 
-import type { Cluster, NodeName, Power, Remains, TracedRemains } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { NodeName, Remains, TracedRemains } from '../cluster.ts';
 import { type Evidence, type Fault, proven, type Stage, unproven } from '../fault.ts';
 import { type KillTarget, kill } from './kill.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
@@ -20,7 +21,7 @@ export const power = (only?: TargetSet): Fault<KillTarget> => ({
   observe: ({ hits }, { nodes }) => hits?.power?.(nodes),
 
   async inject({ cluster }: Stage, { nodes }) {
-    const supply = powerOf(cluster);
+    const supply = capabilityOf(cluster, 'power');
     const left = await Promise.all(nodes.map((node) => supply.cut(node)));
     if (left.length > 0 && left.every((one) => 'discarded' in one)) return describeLosses(nodes, left);
     const measured = { left: Object.fromEntries(nodes.map((node, index) => [node, { ...(left[index] as Remains) }])) };
@@ -41,11 +42,6 @@ function describeLosses(nodes: readonly NodeName[], left: readonly TracedRemains
   });
   const stored = left.map((one, at) => [nodes[at], { ...one, discarded: one.discarded.slice(0, maxStored) }]);
   return proven(lines.join('; '), { left: Object.fromEntries(stored) });
-}
-
-function powerOf({ power }: Cluster): Power {
-  if (power === undefined) throw new Error('power: this environment cannot cut the power of nodes');
-  return power;
 }
 
 export const powerKind: FaultKind<KillTarget, TargetSet> = {

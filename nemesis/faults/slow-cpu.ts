@@ -3,6 +3,7 @@
  * late and in bursts while its clocks stay correct. Evidence: the time for which the kernel throttled it.
  */
 
+import { capabilityOf } from '../capability.ts';
 import type { NodeName, Processors } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -38,7 +39,7 @@ export const slowCpu = (only?: TargetSet): Fault<SlowCpuTarget> => ({
   },
 
   async inject(stage: Stage, { nodes, share }) {
-    const capability = processors(stage);
+    const capability = capabilityOf(stage.cluster, 'processors');
     const { time, signal } = stage;
     const before = await throttledTimes(capability, nodes);
     await Promise.all(nodes.map((node) => capability.limit(node, share)));
@@ -54,7 +55,7 @@ export const slowCpu = (only?: TargetSet): Fault<SlowCpuTarget> => ({
   },
 
   async heal(stage: Stage, { nodes }) {
-    const capability = processors(stage);
+    const capability = capabilityOf(stage.cluster, 'processors');
     await Promise.all(nodes.map((node) => capability.limit(node, undefined)));
     const before = await throttledTimes(capability, nodes);
     await stage.time.sleep(pollIntervalMs, stage.signal);
@@ -67,11 +68,6 @@ export const slowCpu = (only?: TargetSet): Fault<SlowCpuTarget> => ({
 
 const throttledTimes = (capability: Processors, nodes: readonly NodeName[]): Promise<readonly number[]> =>
   Promise.all(nodes.map((node) => capability.withheldMs(node)));
-
-function processors({ cluster }: Stage): Processors {
-  if (cluster.processors === undefined) throw new Error('slow-cpu: the CPUs of this cluster cannot be limited');
-  return cluster.processors;
-}
 
 export const slowCpuKind: FaultKind<SlowCpuTarget, TargetSet> = {
   name: 'slow-cpu',

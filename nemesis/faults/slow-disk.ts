@@ -2,7 +2,8 @@
  * Slow disks: every sync of a node takes longer. Evidence: the median duration of its recent syncs, before and after.
  */
 
-import type { Cluster, Disks, NodeName } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { Disks, NodeName } from '../cluster.ts';
 import {
   defaultRhythm,
   type Evidence,
@@ -42,7 +43,7 @@ export const slowDisk = (only?: TargetSet): Fault<SlowDiskTarget> => ({
   observe: ({ hits }, { nodes }) => hits?.slowDisk?.(nodes),
 
   async inject(stage: Stage, { nodes, syncMs }) {
-    const capability = disks(stage.cluster);
+    const capability = capabilityOf(stage.cluster, 'disks');
     const before = await syncs(capability, nodes);
     await Promise.all(nodes.map((node) => queryNode(stage, node, () => capability.slowSync(node, syncMs))));
     return verifySlow(stage, nodes, syncMs, before);
@@ -52,7 +53,7 @@ export const slowDisk = (only?: TargetSet): Fault<SlowDiskTarget> => ({
     const states = await Promise.all(nodes.map((node) => processStateOf(cluster, node)));
     const there = nodes.filter((_, index) => states[index] === 'running');
     const stopped = nodes.filter((_, index) => states[index] === 'stopped');
-    await Promise.all(there.map((node) => disks(cluster).slowSync(node, 0)));
+    await Promise.all(there.map((node) => capabilityOf(cluster, 'disks').slowSync(node, 0)));
     // A dead node's delay ended with its process. Fast syncs cannot be observed until new ones happen.
     const measured = { acknowledged: there, stopped };
     if (stopped.length > 0) return unproven(`${stopped.join(', ')} paused: the delay cannot be removed now`, measured);
@@ -72,7 +73,7 @@ async function verifySlow(stage: Stage, nodes: readonly NodeName[], askedMs: num
     // A node that another fault kills loses the delay with its process, so it counts neither way.
     const states = await Promise.all(watched.map((node) => processStateOf(cluster, node)));
     watched = watched.filter((_, index) => states[index] !== 'gone');
-    const after = await syncs(disks(cluster), watched);
+    const after = await syncs(capabilityOf(cluster, 'disks'), watched);
     const measured = { askedMs, before, after };
     const slow = watched.filter((node) => (after[node] ?? 0) >= askedMs);
     if (slow.length > 0) return proven(`recent syncs take ${askedMs} ms or more on ${slow.join(', ')}`, measured);
@@ -90,11 +91,6 @@ async function verifySlow(stage: Stage, nodes: readonly NodeName[], askedMs: num
 async function syncs(capability: Disks, nodes: readonly NodeName[]): Promise<Syncs> {
   const entries = nodes.map(async (node) => [node, await capability.syncMs(node).catch(() => null)] as const);
   return Object.fromEntries(await Promise.all(entries));
-}
-
-function disks(cluster: Cluster): Disks {
-  if (cluster.disks === undefined) throw new Error('slow-disk: the disks of this cluster cannot be slowed');
-  return cluster.disks;
 }
 
 export const slowDiskKind: FaultKind<SlowDiskTarget, TargetSet> = {

@@ -10,6 +10,7 @@
  * Evidence: the processes are stopped, and the first link that was cut is silent.
  */
 
+import { capabilityOf } from '../capability.ts';
 import type { Link, NodeName } from '../cluster.ts';
 import { type Fault, observeAll, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { intBetween, shuffled } from '../random.ts';
@@ -72,9 +73,9 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
     observeAll([hits?.stop?.(nodes), lost.length === 0 ? undefined : hits?.links?.(between(nodes, lost), 'cut')]),
 
   async inject({ cluster, time, signal }: Stage, { nodes, lost }) {
-    if (lost.length === 0) return pauseAndVerify(cluster.processes!, nodes);
+    if (lost.length === 0) return pauseAndVerify(capabilityOf(cluster, 'processes'), nodes);
     const [leader] = nodes;
-    const links = cluster.partitioning!;
+    const links = capabilityOf(cluster, 'partitioning');
     const toLeader = lost.map(({ node }): Link => ({ from: node, to: leader }));
     const first = toLeader.slice(0, 1);
     await links.cut(first);
@@ -88,7 +89,7 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
       await time.sleep(thenMs, signal);
     }
     await links.cut(between(nodes, lost));
-    const paused = await pauseAndVerify(cluster.processes!, nodes);
+    const paused = await pauseAndVerify(capabilityOf(cluster, 'processes'), nodes);
     if (!paused.proven) return paused;
     const deadlineMs = time.nowMs() + electionMs;
     while (
@@ -102,8 +103,8 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
 
   async heal({ cluster, time, signal }: Stage, { nodes, found }) {
     const [leader, ...loyal] = nodes;
-    const links = cluster.partitioning!;
-    const processes = cluster.processes!;
+    const links = capabilityOf(cluster, 'partitioning');
+    const processes = capabilityOf(cluster, 'processes');
     const successor = await cluster.leader().catch(() => undefined);
     if (found.length > 0 && (await processes.state(leader)) === 'stopped') {
       // The successor, and any node that received a message from the old leader, would reveal the new term to it.

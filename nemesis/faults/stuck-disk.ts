@@ -3,7 +3,8 @@
  * and is still blocked.
  */
 
-import type { Cluster, NodeName, Stalls } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { NodeName, Stalls } from '../cluster.ts';
 import { defaultRhythm, type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
@@ -29,7 +30,7 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
   observe: ({ hits }, { nodes }) => hits?.stuckDisk?.(nodes),
 
   async inject({ cluster, time, signal }: Stage, { nodes }) {
-    const stalls = stallsOf(cluster);
+    const stalls = capabilityOf(cluster, 'stalls');
     await Promise.all(nodes.map((node) => stalls.stall(node)));
     const deadlineMs = time.nowMs() + timeoutMs;
     for (;;) {
@@ -44,7 +45,7 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
   },
 
   async heal({ cluster }: Stage, { nodes }) {
-    const stalls = stallsOf(cluster);
+    const stalls = capabilityOf(cluster, 'stalls');
     await Promise.all(nodes.map((node) => stalls.release(node)));
     const waitingMs = await waits(stalls, nodes);
     const stuck = nodes.filter((node) => waitingMs[node]! >= stuckMs);
@@ -56,11 +57,6 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
 
 const waits = async (stalls: Stalls, nodes: readonly NodeName[]): Promise<Record<NodeName, number>> =>
   Object.fromEntries(await Promise.all(nodes.map(async (node) => [node, await stalls.waitingMs(node)] as const)));
-
-function stallsOf({ stalls }: Cluster): Stalls {
-  if (stalls === undefined) throw new Error('stuck-disk: the disks of this cluster cannot be stalled');
-  return stalls;
-}
 
 export const stuckDiskKind: FaultKind<StuckDiskTarget, TargetSet> = {
   name: 'stuck-disk',

@@ -3,7 +3,8 @@
  * old ones. Evidence: each node becomes ready again.
  */
 
-import type { Cluster, NodeName, Upgrades } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { NodeName, Upgrades } from '../cluster.ts';
 import { type Evidence, type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
@@ -37,7 +38,7 @@ async function roll(
   const serving: NodeName[] = [];
   for (const node of nodes) {
     if (signal.aborted && direction === 'upgrade') break;
-    const outcome = await upgradesOf(cluster)[direction](node);
+    const outcome = await capabilityOf(cluster, 'upgrades')[direction](node);
     if (outcome === 'silent')
       return unproven(`${node} did not become ready with ${options}`, { serving, silent: node });
     if (outcome === 'serves') serving.push(node);
@@ -45,11 +46,6 @@ async function roll(
   return serving.length > 0
     ? proven(`serving with ${options}: ${serving.join(', ')}`, { serving })
     : unmeasurable('no node was restarted and became ready', { serving });
-}
-
-function upgradesOf({ upgrades }: Cluster): Upgrades {
-  if (upgrades === undefined) throw new Error('upgrade: no upgrade is configured for this cluster');
-  return upgrades;
 }
 
 export const upgradeKind: FaultKind<UpgradeTarget, TargetSet> = {

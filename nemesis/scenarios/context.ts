@@ -1,4 +1,4 @@
-import type { CapabilityName } from '../actions/definition.ts';
+import { capabilityOf } from '../capability.ts';
 import type { Cluster, Link, LinkQuality, MemberOrder, NodeName } from '../cluster.ts';
 import type { Stage } from '../fault.ts';
 import { allLinks } from '../faults/partition-shapes.ts';
@@ -51,31 +51,31 @@ export class ScenarioContext {
   /** Makes each sync of these nodes take at least `delayMs`; 0 heals. */
   async slowSync(delayMs: number, ...nodes: readonly NodeName[]): Promise<void> {
     this.#log(`syncs of ${nodes.join(', ')} take ${delayMs} ms longer`);
-    await Promise.all(nodes.map((node) => this.#capability('disks').slowSync(node, delayMs)));
+    await Promise.all(nodes.map((node) => capabilityOf(this.#cluster, 'disks').slowSync(node, delayMs)));
   }
 
   /** 1 is real time. */
   async setClockRate(node: NodeName, rate: number): Promise<void> {
     this.#throwIfAborted();
     this.#log(`the clock of ${node} runs at rate ${rate}`);
-    await this.#capability('clocks').setRate(node, rate);
+    await capabilityOf(this.#cluster, 'clocks').setRate(node, rate);
   }
 
   /** Also kills the node. */
   async destroyData(node: NodeName): Promise<void> {
     this.#throwIfAborted();
     this.#log(`destroy the data of ${node}`);
-    await this.#capability('dataLoss').destroy(node);
+    await capabilityOf(this.#cluster, 'dataLoss').destroy(node);
   }
 
   async shape(links: readonly Link[], quality: LinkQuality): Promise<void> {
     this.#log(`${links.map(nameOf).join(' ')}: ${JSON.stringify(quality)}`);
-    await this.#capability('linkQualities').shape(links, quality);
+    await capabilityOf(this.#cluster, 'linkQualities').shape(links, quality);
   }
 
   async unshape(): Promise<void> {
     this.#log('no link is degraded');
-    await this.#capability('linkQualities').unshape();
+    await capabilityOf(this.#cluster, 'linkQualities').unshape();
   }
 
   /** Removes these nodes from the cluster, one at a time. */
@@ -83,7 +83,7 @@ export class ScenarioContext {
     for (const node of nodes) {
       this.#throwIfAborted();
       this.#log(`remove ${node}`);
-      await this.#capability('membership').remove!(node);
+      await capabilityOf(this.#cluster, 'membership').remove!(node);
     }
   }
 
@@ -101,7 +101,7 @@ export class ScenarioContext {
 
   /** Runs every admin command. Those of a user's system go to this node first. */
   async administer(node: NodeName): Promise<void> {
-    const administration = this.#capability('administration');
+    const administration = capabilityOf(this.#cluster, 'administration');
     const { nodes } = this.#cluster;
     const choice = (nodes.indexOf(node) + 0.5) / nodes.length;
     for (const order of administration.orders()) {
@@ -137,29 +137,23 @@ export class ScenarioContext {
   #send(to: NodeName, order: MemberOrder, node: NodeName): Promise<void> {
     this.#throwIfAborted();
     this.#log(`command to ${to}: ${order} ${node}`);
-    return this.#capability('membership').order!(to, order, node);
+    return capabilityOf(this.#cluster, 'membership').order!(to, order, node);
   }
 
   async #cut(links: readonly Link[]): Promise<void> {
     this.#throwIfAborted();
     this.#log(links.length === 0 ? 'all links restored' : `cut ${links.map(nameOf).join(' ')}`);
-    await this.#capability('partitioning').cut(links);
+    await capabilityOf(this.#cluster, 'partitioning').cut(links);
   }
 
   async #each(what: 'kill' | 'start' | 'pause' | 'resume', nodes: readonly NodeName[]): Promise<void> {
     this.#throwIfAborted();
     this.#log(`${what} ${nodes.join(', ')}`);
-    await Promise.all(nodes.map((node) => this.#capability('processes')[what](node)));
+    await Promise.all(nodes.map((node) => capabilityOf(this.#cluster, 'processes')[what](node)));
   }
 
   get #cluster(): Cluster {
     return this.#stage.cluster;
-  }
-
-  #capability<Name extends CapabilityName>(name: Name): NonNullable<Cluster[Name]> {
-    const capability = this.#cluster[name];
-    if (capability === undefined) throw new Error(`this cluster cannot control ${name}`);
-    return capability;
   }
 
   #throwIfAborted(): void {

@@ -50,7 +50,7 @@ export class IdRanges {
       .map(({ role, counters }) => [role, counters] as const)
       .filter(([, keys]) => keys.length > 0);
     for (const [role, keys] of [...ofQueues, ...counters])
-      await this.#traffic.databases.get(role)!.spreadIds(++this.#round, keys);
+      await this.#traffic.database(role).spreadIds(++this.#round, keys);
   }
 
   async #spread(): Promise<void> {

@@ -1,9 +1,11 @@
 /** Starts, kills and restarts the nodes of the system. */
+import { capabilityOf } from '../../../nemesis/capability.ts';
 import type { Topology } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
 import { createEnvironment } from '../../environments/catalogue.ts';
 import { StartedSystem } from '../../run/started-system.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { type Observed, untilFetching } from '../queues/waits.ts';
 
@@ -35,13 +37,13 @@ export class Processes {
 
   constructor(plan: TestbedPlan, activity: Activity, signal: AbortSignal) {
     this.#plan = plan;
-    this.#topology = plan.system.topology!;
+    this.#topology = defined(plan.system.topology, 'a system with races has a topology');
     this.#activity = activity;
     this.#signal = signal;
   }
 
   get running(): RunningCluster {
-    return this.started!.running;
+    return defined(this.started, 'the application has started').running;
   }
 
   get crashes(): readonly Crash[] {
@@ -72,7 +74,10 @@ export class Processes {
   }
 
   nodesOf(role: string): readonly string[] {
-    return this.#topology.roles.find(({ name }) => name === role)!.nodes;
+    return defined(
+      this.#topology.roles.find(({ name }) => name === role),
+      'the topology has this role',
+    ).nodes;
   }
 
   /** With the port. Undefined if the node is down. */
@@ -96,7 +101,7 @@ export class Processes {
   }
 
   async kill(nodes: readonly string[] = this.application): Promise<void> {
-    await Promise.all(nodes.map((node) => this.running.cluster.processes!.kill(node)));
+    await Promise.all(nodes.map((node) => capabilityOf(this.running.cluster, 'processes').kill(node)));
     for (const node of nodes) this.#onDown(node);
   }
 
@@ -113,7 +118,7 @@ export class Processes {
     traffic.mode = 'free';
     for (const { nodes } of this.#topology.roles) {
       const own = nodes.filter((node) => killed.includes(node));
-      await Promise.all(own.map((node) => this.running.cluster.processes!.start(node)));
+      await Promise.all(own.map((node) => capabilityOf(this.running.cluster, 'processes').start(node)));
       if (own.length > 0) await this.#untilReady(own, limitMs);
     }
     await this.#untilWorking(traffic.queues.workers.filter((node) => killed.includes(node)));
@@ -147,7 +152,11 @@ export class Processes {
   async #untilReady(nodes: readonly string[], limitMs?: number): Promise<void> {
     const { system, runDirectory } = this.#plan;
     const health = { status: system.health.status };
-    const { missing } = await this.started!.untilReady({ nodes, health, ...(limitMs && { limitMs }) });
+    const { missing } = await defined(this.started, 'the application has started').untilReady({
+      nodes,
+      health,
+      ...(limitMs && { limitMs }),
+    });
     if (missing === undefined) return;
     const crash = this.crashes[this.#restartedCrashes];
     const cause =

@@ -10,6 +10,7 @@ import { timeoutOfAtLeast } from '../../client/request-timeout.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { protocolOf, StatementProxy } from '../../databases/proxy/statement-proxy.ts';
 import type { OpenReaders } from '../../run/state-readers.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nowMs, sleep } from '../../support/time.ts';
@@ -77,7 +78,11 @@ export class Testbed {
       outside: this.outside,
     };
     this.servers = clientNodes(plan.system.topology, plan.nodes);
-    this.traffic = new Traffic(plan.system.topology!, this.time, this.contexts);
+    this.traffic = new Traffic(
+      defined(plan.system.topology, 'a system with races has a topology'),
+      this.time,
+      this.contexts,
+    );
     this.traffic.onArrival = (exchange) => {
       this.#schema.onExchange(exchange);
       this.variables.onExchange(exchange);
@@ -108,7 +113,7 @@ export class Testbed {
   async hasTables(): Promise<boolean> {
     const role = serviceRoles(this.topology).find((one) => protocolOf(one) !== 'redis');
     if (role === undefined) return true;
-    const readers = this.processes.started!.openReaders();
+    const readers = defined(this.processes.started, 'the application has started').openReaders();
     // The tracking reports a database that cannot be read.
     const rows = await readers.query(role.name, findTable).catch(() => undefined);
     await readers.close();
@@ -168,7 +173,7 @@ export class Testbed {
   }
 
   get topology(): Topology {
-    return this.#plan.system.topology!;
+    return defined(this.#plan.system.topology, 'a system with races has a topology');
   }
 
   get isGuarded(): boolean {
@@ -183,7 +188,7 @@ export class Testbed {
   get readers(): StateReaders {
     const http: StateReaders['http'] = (request) => {
       this.traffic.mode = 'serving';
-      return this.#readers!.http(request);
+      return defined(this.#readers, 'the readers open when the application starts').http(request);
     };
     return { ...this.#readers!, http };
   }

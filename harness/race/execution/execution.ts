@@ -6,6 +6,7 @@
 
 import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
 import type { RaceFault, RaceOrder } from '../../store/race-record.ts';
+import { defined } from '../../support/defined.ts';
 import { nowMs, sleep } from '../../support/time.ts';
 import { settleMs } from '../attribution/silence.ts';
 import { CausedWork } from '../jobs/caused-work.ts';
@@ -436,7 +437,7 @@ export class Execution implements Scheduler, Trace {
     const { testbed, profile, checkLimits, time } = this.#options;
     const earlier = testbed.traffic.background.held;
     const { gate } = testbed.traffic;
-    const lane = this.#current!;
+    const lane = defined(this.#current, 'a lane has moved before one is awaited');
     const endMs = nowMs(time) + testbed.hangMs;
     for (let ms = patienceMs + profile.gapMs(lane.state); !(await this.#progress.comesWithin(ms)); ms = 20) {
       checkLimits();
@@ -457,7 +458,7 @@ export class Execution implements Scheduler, Trace {
   #adopt(earlier: readonly Step[]): boolean {
     const { testbed, profile } = this.#options;
     const { background } = testbed.traffic;
-    const lane = this.#current!;
+    const lane = defined(this.#current, 'a lane has moved before one is awaited');
     const own = background.held
       .filter((step) => !earlier.includes(step))
       .find((step) => step.exchange.connection.link.from === lane.node || !background.recognizes(step));

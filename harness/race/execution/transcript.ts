@@ -2,6 +2,7 @@ import type { Redactor } from '../../../system-under-test/contract/application.t
 import type { RaceAnswer } from '../../../system-under-test/contract/race.ts';
 import type { Statement } from '../../databases/statements/exchange.ts';
 import type { RaceLine } from '../../store/race-record.ts';
+import { defined } from '../../support/defined.ts';
 import { sourceFieldsOf } from '../sources/locations.ts';
 import type { Step } from '../traffic/step.ts';
 
@@ -75,7 +76,11 @@ export class Transcript {
   resume(request: number, { exchange }: Step): void {
     if (!this.#waiting.has(exchange)) return;
     for (const one of this.sent) if (one.step.exchange === exchange) one.repliedAt = this.#entries.length;
-    const shown = { text: 'the wait ends', parameters: [], result: exchange.reply!.summary };
+    const shown = {
+      text: 'the wait ends',
+      parameters: [],
+      result: defined(exchange.reply, 'the server has replied').summary,
+    };
     this.#entries.push((redactor) => ({ request, kind: 'wait', ...redactor.statement(shown) }));
   }
 

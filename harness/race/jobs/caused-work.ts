@@ -1,5 +1,7 @@
 /** Gives a lane to each job and webhook of an execution, and follows the jobs in the data of their queues. */
+
 import { type Data, idsOf, type RowChange } from '../../../checkers/races/outcome.ts';
+import { defined } from '../../support/defined.ts';
 import { nowMs } from '../../support/time.ts';
 import { Undrained } from '../errors.ts';
 import type { ExecutionOptions } from '../execution/execution-options.ts';
@@ -113,7 +115,7 @@ export class CausedWork {
       this.#names.set(connection, [...(this.#names.get(connection) ?? []), ...names]);
       if (queues.length === 0 || (connection.isInTransaction && step.queue?.use !== 'fetch' && step.kind !== 'end'))
         return;
-      const changes = await traffic.databases.get(step.role)!.changes();
+      const changes = await traffic.database(step.role).changes();
       this.#changes.set(step.role, changes);
       for (const queue of queues) this.#update(queue, this.#jobsOf(queue, 'after'), step);
       this.#names.delete(connection);
@@ -178,7 +180,7 @@ export class CausedWork {
   }
 
   #takeFetched(lanes: readonly JobLane[], fetch: Step, count: number): void {
-    const { summary } = fetch.exchange.reply!;
+    const { summary } = defined(fetch.exchange.reply, 'the server has replied');
     const scoreOf = (lane: JobLane): number =>
       2 * Number(summary.split(/[ ,=]/).includes(lane.job.id)) + Number(!lane.isTaken);
     const waiting = lanes.filter(

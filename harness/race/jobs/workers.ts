@@ -1,5 +1,6 @@
 /** Lets the real workers take the jobs of an execution, one fetch at a time, and waits for what they do. */
 
+import { defined } from '../../support/defined.ts';
 import { nowMs } from '../../support/time.ts';
 import { settleMs } from '../attribution/silence.ts';
 import { Undrained } from '../errors.ts';
@@ -198,7 +199,7 @@ export class Workers {
 
   #heldPops(queue: Queue): number {
     return [...this.#gate.held, ...this.#gate.fetching].filter(
-      (step) => step.queue!.queue === queue && queue.isWait(step),
+      (step) => defined(step.queue, 'a step of a queue names it').queue === queue && queue.isWait(step),
     ).length;
   }
 

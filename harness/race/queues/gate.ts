@@ -2,6 +2,7 @@
 
 import { encodeCommand } from '../../databases/redis/decoder.ts';
 import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
+import { defined } from '../../support/defined.ts';
 import { nowMs, type Time } from '../../support/time.ts';
 import type { Step } from '../traffic/step.ts';
 import { mayBlock } from './queue.ts';
@@ -76,7 +77,7 @@ export class Gate {
   async onReply(exchange: Exchange): Promise<void> {
     const step = this.#sent.get(exchange);
     if (step === undefined) return;
-    const { queue, use } = step.queue!;
+    const { queue, use } = defined(step.queue, 'a step of a queue names it');
     this.#sent.delete(exchange);
     if (mayBlock(step) && reissueIfEndless(exchange)) return;
     if (use === 'fetch') queue.onFetched(step, nowMs(this.#time));

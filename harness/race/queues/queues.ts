@@ -3,6 +3,7 @@
 import type { Topology } from '../../../system-under-test/contract/topology.ts';
 import { type Sql, sqlOf } from '../../databases/sql/reader.ts';
 import type { ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
+import { defined } from '../../support/defined.ts';
 import { Footprint } from '../traffic/footprint.ts';
 import type { Sender, Step } from '../traffic/step.ts';
 import { Claims } from './claims.ts';
@@ -82,7 +83,11 @@ export class Queues {
     for (const statement of statements) {
       this.#discover(step, statement, sender);
       if (connection.protocol === 'redis')
-        this.#claims.get(step.role)!.observe(connection.link.from, statement, sender);
+        defined(this.#claims.get(step.role), 'each role with a queue has claims').observe(
+          connection.link.from,
+          statement,
+          sender,
+        );
     }
     const mark = this.#inTransaction(step, this.#markOf(step));
     if (mark?.use !== 'enqueue') return mark === undefined ? step : { ...step, queue: mark };

@@ -72,7 +72,7 @@ export class Drain {
   }
 
   async #pendingIn(queue: Queue, sinceMs: number): Promise<string[]> {
-    const jobs = queue.jobsIn(await this.#testbed.traffic.databases.get(queue.role)!.changes(), 'after');
+    const jobs = queue.jobsIn(await this.#testbed.traffic.database(queue.role).changes(), 'after');
     const idsOf = (state: string): string[] =>
       jobs.filter((job) => job.state === state && queue.hasWorkerFor(job)).map(({ id }) => `${queue.name} ${id}`);
     const ready = idsOf('ready');

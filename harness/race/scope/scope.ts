@@ -1,8 +1,10 @@
 /** Adds to a result what the application does beyond the statements that were raced. */
+
 import type { Redactor } from '../../../system-under-test/contract/application.ts';
 import type { Topology } from '../../../system-under-test/contract/topology.ts';
 import { canIdentifySocketOwners } from '../../network/socket-owners.ts';
 import type { RaceVerdict } from '../../store/race-record.ts';
+import { defined } from '../../support/defined.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { Jobs } from './jobs.ts';
 import { listing, phrase } from './listing.ts';
@@ -19,7 +21,7 @@ export class Scope {
   /** Must precede the start of the testbed, since a worker may connect once and then wait silently. */
   constructor(testbed: Testbed, files: WrittenFiles) {
     this.#testbed = testbed;
-    this.#topology = files.system.topology!;
+    this.#topology = defined(files.system.topology, 'a system with races has a topology');
     this.#files = files;
     this.#jobs = new Jobs(this.#topology, [...testbed.servers, ...testbed.processes.helpers]);
     testbed.traffic.observer = {

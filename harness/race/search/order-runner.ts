@@ -1,4 +1,5 @@
 /** Executes the orders of one race, each from the same state. */
+
 import { isRead, type Outcome, type RaceResponse } from '../../../checkers/races/outcome.ts';
 import type { Turn } from '../../../checkers/races/overwrites.ts';
 import type { Invariant } from '../../../system-under-test/contract/application.ts';
@@ -7,6 +8,7 @@ import { timeoutSetting } from '../../client/request-timeout.ts';
 import type { AssertionResult } from '../../cluster/assertions/tally.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import type { RaceOrder } from '../../store/race-record.ts';
+import { defined } from '../../support/defined.ts';
 import type { SystemData } from '../application/stored-state.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { LateStatements, NeedsNewProcesses, SkippedWork, Undecided, Undrained } from '../errors.ts';
@@ -72,7 +74,7 @@ export class OrderRunner {
   }
 
   get prepared(): PreparedRace {
-    return this.#prepared!;
+    return defined(this.#prepared, 'the race is prepared before an order runs');
   }
 
   get knowsReads(): boolean {

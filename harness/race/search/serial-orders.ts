@@ -4,6 +4,7 @@ import { nameOf, type Outcome, type SerialOutcome, withoutChanges } from '../../
 import { Specification } from '../../../checkers/races/specification.ts';
 import { Tolerances } from '../../../checkers/races/tolerances.ts';
 import type { Race } from '../../../system-under-test/contract/race.ts';
+import { defined } from '../../support/defined.ts';
 import { sleep } from '../../support/time.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { CausedByIdRanges, LateStatements, NothingToRace, Undecided, Unrepeatable } from '../errors.ts';
@@ -76,7 +77,7 @@ export class SerialOrders {
   }
 
   get specification(): Specification {
-    return this.#specification!;
+    return defined(this.#specification, 'the serial orders run before their specification is read');
   }
 
   /**

@@ -3,6 +3,7 @@
 import { roleOf, type Topology } from '../../../system-under-test/contract/topology.ts';
 import type { Exchange, ProxiedConnection, ProxyListener, Statement } from '../../databases/statements/exchange.ts';
 import type { Access, TrackedDatabase } from '../../databases/tracking/tracked-database.ts';
+import { defined } from '../../support/defined.ts';
 import type { Contexts } from '../attribution/contexts.ts';
 import { Gate } from '../queues/gate.ts';
 import { mayBlock } from '../queues/queue.ts';
@@ -76,6 +77,10 @@ export class Traffic implements ProxyListener {
     this.#topology = topology;
     this.queues = new Queues(topology);
     this.gate = new Gate(time, ({ exchange }) => this.#inBackground.add(exchange.connection));
+  }
+
+  database(role: string): TrackedDatabase {
+    return defined(this.databases.get(role), 'each database is tracked once the application is ready');
   }
 
   set mode(mode: Mode) {

@@ -10,6 +10,7 @@ import type { AssertionResult } from '../../cluster/assertions/tally.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding } from '../../store/race-record.ts';
+import { defined } from '../../support/defined.ts';
 import { counted } from '../../support/format.ts';
 import { responseText } from '../execution/transcript.ts';
 import { type Explained, explainFailure, explainMismatch } from '../explain/explain.ts';
@@ -174,7 +175,7 @@ export function invariantFinding(
 }
 
 export function crashFinding(race: Race, executed: Executed, scene: Scene): RaceFinding {
-  const { node, how, logTail } = executed.crash!;
+  const { node, how, logTail } = defined(executed.crash, 'the finding is made only after a crash');
   const explained = explainFailure(scene, 'crash', `${node} terminates with ${how}`, race.redactor);
   return findingOf(race, executed, explained, 'crash', () => [
     { title: `It terminated with ${how}`, items: [{ subject: node, text: race.redactor.text(exitMessage(logTail)) }] },

@@ -6,6 +6,7 @@ import type { GuessName } from '../../../checkers/races/tolerances.ts';
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding, RaceOrder } from '../../store/race-record.ts';
+import { defined } from '../../support/defined.ts';
 import { nowMs, sleep } from '../../support/time.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { Undecided, Unrepeatable } from '../errors.ts';
@@ -182,7 +183,7 @@ export class Oracle {
     const broken = await invariants.firstBroken(runner.invariants, order.isSerial);
     if (serial.sendsReads) executed = await runner.withLaterReads(executed);
     if (isRecovering() && background.hasWrittenShared)
-      await serial.addSettled(this.#withinMs, order.fault!.kind !== 'lost-reply');
+      await serial.addSettled(this.#withinMs, defined(order.fault, 'this order has a fault').kind !== 'lost-reply');
     return { ...executed, broken };
   }
 

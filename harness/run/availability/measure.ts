@@ -1,5 +1,7 @@
 /** The availability figures of each fault. */
+
 import type { FaultAvailability, Outage } from '../../store/availability.ts';
+import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { type Attempts, type AttemptsOfKind, lengthOf } from './attempts.ts';
 import type { Interval, Period } from './periods.ts';
@@ -71,7 +73,12 @@ function longestOutage(
   return {
     fromNs,
     toNs,
-    healthy: [...span.periods.find((period) => period.toNs > fromNs)!.healthy],
+    healthy: [
+      ...defined(
+        span.periods.find((period) => period.toNs > fromNs),
+        'the periods cover the whole span',
+      ).healthy,
+    ],
     unsuccessful: kind.unsuccessfulIn(longest).length,
     ...(isOpen && mayStayOpen(span) && { isOpen }),
   };

@@ -1,6 +1,7 @@
 /** The steps that the runs with crash points share: those that observe the points, and those that test one. */
 
 import type { Value } from '../../../checkers/history/operation.ts';
+import { capabilityOf } from '../../../nemesis/capability.ts';
 import { type Evidence, type Json, proven, unproven } from '../../../nemesis/fault.ts';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { admin } from '../../../nemesis/faults/admin.ts';
@@ -10,6 +11,7 @@ import type { RunningCluster } from '../../cluster/environment.ts';
 import { readyWithinField } from '../../cluster/ready-within.ts';
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
 import type { CrashRecord } from '../../store/crash-record.ts';
+import { defined } from '../../support/defined.ts';
 import { nowMs, nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { faultTime } from '../inject-faults.ts';
 import type { RunPlan } from '../plan.ts';
@@ -43,7 +45,7 @@ export class CrashStage {
     this.time = environment.time;
     this.started = started;
     this.running = started.running;
-    this.control = started.running.crashPoints!;
+    this.control = defined(started.running.crashPoints, 'the plan requires an environment with crash points');
     this.stop = signal;
     this.record = { at: plan.request.at!, crashes: [], points: [] };
     this.#fault = faultNameIn(plan.nemesis);
@@ -83,7 +85,7 @@ export class CrashStage {
     const nodes = this.plan.system.admin![order]!.userDefined?.nodes ?? this.plan.nodes;
     const choice = (Math.max(0, nodes.indexOf(node)) + 0.5) / nodes.length;
     const stage = {
-      cluster: this.state.recording!.cluster,
+      cluster: this.state.activeRecording.cluster,
       time: faultTime(this.time),
       signal: AbortSignal.any([this.stop, interrupt]),
     };
@@ -100,12 +102,14 @@ export class CrashStage {
   }
 
   async kill(nodes: readonly string[]): Promise<void> {
-    await Promise.all(nodes.map((node) => this.state.recording!.cluster.processes!.kill(node)));
+    await Promise.all(nodes.map((node) => capabilityOf(this.state.activeRecording.cluster, 'processes').kill(node)));
   }
 
   /** A start that fails shows as a crash, or as a node that is not ready. */
   async restart(nodes: readonly string[]): Promise<void> {
-    await Promise.allSettled(nodes.map((node) => this.state.recording!.cluster.processes!.start(node)));
+    await Promise.allSettled(
+      nodes.map((node) => capabilityOf(this.state.activeRecording.cluster, 'processes').start(node)),
+    );
   }
 
   /** Records a crash as an injection of the run's fault, which `heal` ends. */
@@ -118,7 +122,7 @@ export class CrashStage {
     note('start', { target, evidence: evidenceAsJson(inject) });
     note('stop', { target });
     await heal?.();
-    const states = await Promise.all(nodes.map((node) => this.running.cluster.processes!.state(node)));
+    const states = await Promise.all(nodes.map((node) => capabilityOf(this.running.cluster, 'processes').state(node)));
     const healed = states.includes('gone') ? unproven('a node is down', { states }) : proven('restarted', { states });
     note('stop', { target, evidence: evidenceAsJson(healed) });
     const healedAtMs = nowMs(this.time);
@@ -141,14 +145,14 @@ export class CrashStage {
 
   /** Waits until each kind of operation has succeeded often enough, and returns the kinds that have not. */
   async untilServed(): Promise<string[]> {
-    const unserved = this.state.clients!.watch(minCountsOf(this.plan)!.ok);
+    const unserved = this.state.activeClients.watch(minCountsOf(this.plan)!.ok);
     await this.waitFor(this.#limitMs, () => unserved().size === 0);
     return [...unserved().keys()];
   }
 
   /** Ends the run if a kind of operation that worked before the crash no longer does. */
   async untilServedAgain(node: string): Promise<void> {
-    const { counts } = this.state.clients!;
+    const { counts } = this.state.activeClients;
     const before = structuredClone(counts.load ?? {});
     const unserved = await this.untilServed();
     const isBroken = (f: string): boolean => {

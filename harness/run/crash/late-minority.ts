@@ -1,4 +1,6 @@
 /** Lets a majority recover from a crash of all nodes by itself, so that the others cannot repair what it has lost. */
+import { capabilityOf } from '../../../nemesis/capability.ts';
+import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { CrashStage } from './crash-stage.ts';
 
@@ -17,11 +19,15 @@ export async function serveWithout(
 ): Promise<void> {
   const { control, state, running } = stage;
   const early = crashed.filter((node) => !late.includes(node));
-  const firstStartMs = state.phases.find(({ name }) => name === 'load')!.startNs / nsPerMs;
+  const firstStartMs =
+    defined(
+      state.phases.find(({ name }) => name === 'load'),
+      'the load has started',
+    ).startNs / nsPerMs;
   control.allowsExits = true;
   await stage.restart(early);
-  const states = await Promise.all(early.map((node) => running.cluster.processes!.state(node)));
-  const unserved = state.clients!.watch(1);
+  const states = await Promise.all(early.map((node) => capabilityOf(running.cluster, 'processes').state(node)));
+  const unserved = state.activeClients.watch(1);
   const limitMs = states.includes('gone') ? 0 : Math.max(minWaitMs, firstStartFactor * firstStartMs);
   if (!(await stage.waitFor(limitMs, () => unserved().size === 0)))
     state.crashNotes.push(

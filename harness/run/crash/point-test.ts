@@ -1,10 +1,12 @@
 /** Leads a node to a crash point, restarts it after the crash, and lets the load continue. */
+
 import type { HitCheck } from '../../../nemesis/cluster.ts';
 import { unlessBypassed } from '../../../nemesis/confirm-hit.ts';
 import { type Evidence, observeAll, proven, unmeasurable } from '../../../nemesis/fault.ts';
 import type { ArmedCrash } from '../../cluster/crash-control.ts';
 import { adminActionOf, type CrashTarget, formatPoint, isLoss } from '../../config/crash-point.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
+import { defined } from '../../support/defined.ts';
 import { setting } from '../../support/settings.ts';
 import { backgroundMs, type CrashScript, type CrashStage } from './crash-stage.ts';
 import { serveWithout } from './late-minority.ts';
@@ -22,7 +24,7 @@ export class PointTest implements CrashScript {
 
   constructor(stage: CrashStage) {
     this.stage = stage;
-    this.#targets = stage.plan.crash!.targets;
+    this.#targets = defined(stage.plan.crash, 'a run with crash points has their plan').targets;
   }
 
   async afterStart(): Promise<boolean> {
@@ -68,7 +70,9 @@ export class PointTest implements CrashScript {
     }
     const { node } = record.crashes.at(-1)!;
     if (!(await stage.untilReady(node))) return;
-    record.points = pointsIn(control.takeSteps().get(node)!).map((point) => ({ phase: 'recovery', ...point }));
+    record.points = pointsIn(
+      defined(control.takeSteps().get(node), 'the file operations of each node are recorded'),
+    ).map((point) => ({ phase: 'recovery', ...point }));
     record.fileNames = control.takeFileNames();
     await stage.untilServedAgain(node);
   }

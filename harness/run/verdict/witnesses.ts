@@ -1,10 +1,12 @@
 /** Checkers for the harness's observations outside the history. Diagnosis reads their `details`. */
+
 import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import type { Statuses } from '../../../system-under-test/contract/health.ts';
 import type { ProtocolError } from '../../client/client.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
+import { defined } from '../../support/defined.ts';
 import { counted, seconds } from '../../support/format.ts';
 import type { LivenessFailure } from '../liveness.ts';
 
@@ -52,7 +54,10 @@ function differingPair(statuses: Statuses): string[] {
     status?.applied === undefined || status.digest === undefined ? [] : [{ ...status, node }],
   );
   for (const { node, applied, digest } of reported) {
-    const first = reported.find((other) => other.applied === applied)!;
+    const first = defined(
+      reported.find((other) => other.applied === applied),
+      'some node reported this position',
+    );
     if (first.digest !== digest) return [first.node, node];
   }
   return [];

@@ -1,3 +1,4 @@
+import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { Completed, Generator } from '../generator/generator.ts';
 import { offsetsSeenBy, pollOperation } from './kafka-client.ts';
@@ -51,7 +52,7 @@ export function finalPolls(nodes: readonly string[], ends: ReadonlyMap<string, n
 
   function after(round: Round, completed: Completed): Round {
     const { worker, type } = completed;
-    const { batch, isAssigned } = round.readers.get(worker)!;
+    const { batch, isAssigned } = defined(round.readers.get(worker), 'each worker of the round has a reader');
     const advanced = offsetsSeenBy(completed)
       .filter(([key, offset]) => Object.hasOwn(batch.positions, key) && offset >= batch.positions[key]!)
       .map(([key, offset]) => [key, offset + 1] as const);
@@ -73,7 +74,10 @@ export function finalPolls(nodes: readonly string[], ends: ReadonlyMap<string, n
       const { nowNs, free } = context;
       const reading = free.find((worker) => readers.has(worker));
       if (reading !== undefined) {
-        const operation = { ...pollOperation, node: readers.get(reading)!.batch.node };
+        const operation = {
+          ...pollOperation,
+          node: defined(readers.get(reading), 'each worker of the round has a reader').batch.node,
+        };
         return { kind: 'operation', worker: reading, operation, rest: this };
       }
       const [batch, ...others] = waiting;

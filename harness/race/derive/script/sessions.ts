@@ -1,7 +1,9 @@
 /** Finds where the credentials of a recorded request came from, and those of another user. */
+
 import type { Json } from '../../../../system-under-test/contract/json.ts';
 import type { NamedRow } from '../../../../system-under-test/contract/race.ts';
 import { isSecretName } from '../../../../system-under-test/define/application/secret-names.ts';
+import { defined } from '../../../support/defined.ts';
 import { isSafeMethod, type RecordedExchange } from '../record/recording.ts';
 import { minTokenLength } from './carried-values.ts';
 
@@ -91,8 +93,9 @@ export class Sessions {
     const sentBy = ({ exchange: { request } }: Issue): string | undefined =>
       request.text ?? JSON.stringify(request.body) ?? request.headers?.authorization;
     const isOther = (one: Issue): boolean => sentBy(one) === undefined || sentBy(one) !== sentBy(own);
-    return this.#byPlace.get(own.place)!.find((one) => one.value !== value && isOther(one) && mayExist(one.exchange))
-      ?.value;
+    return defined(this.#byPlace.get(own.place), 'each session is indexed by its place').find(
+      (one) => one.value !== value && isOther(one) && mayExist(one.exchange),
+    )?.value;
   }
 
   /** For credentials that the tests have made themselves, such as signed tokens. */

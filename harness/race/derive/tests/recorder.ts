@@ -2,6 +2,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { capabilityOf } from '../../../../nemesis/capability.ts';
 import { servers } from '../../../databases/catalogue.ts';
 import type { Variables } from '../../application/race-variables.ts';
 import type { Testbed } from '../../application/testbed.ts';
@@ -60,7 +61,15 @@ export class Recorder {
     const nodes = programs.filter((node) => traffic.nodes.has(node));
     this.#pausing ??= traffic
       .pause()
-      .then(() => Promise.all(nodes.map((node) => running.cluster.processes!.pause(node).then(() => node))))
+      .then(() =>
+        Promise.all(
+          nodes.map((node) =>
+            capabilityOf(running.cluster, 'processes')
+              .pause(node)
+              .then(() => node),
+          ),
+        ),
+      )
       .catch((error: unknown) => void this.failure.abort(error));
     await this.#pausing;
   }
@@ -75,7 +84,7 @@ export class Recorder {
       if (name !== servers.postgres.login.database) return;
       this.#pausing = Promise.resolve([]);
       await testbed.processes.kill();
-      await testbed.traffic.databases.get(role)!.close();
+      await testbed.traffic.database(role).close();
     } catch (error) {
       this.failure.abort(error);
     }
@@ -87,7 +96,7 @@ export class Recorder {
     const { running } = this.#testbed.processes;
     const paused = this.hasProxied ? undefined : this.#pausing;
     this.hasProxied = true;
-    for (const node of (await paused) ?? []) await running.cluster.processes!.resume(node);
+    for (const node of (await paused) ?? []) await capabilityOf(running.cluster, 'processes').resume(node);
     if (this.recording.hasDirectAccess) await this.#testbed.processes.startKilled();
     traffic.mode = 'serving';
     const observation = new Observation(await this.states.capture(false), false);

@@ -31,7 +31,7 @@ export function tablesIn({ data }: State, { traffic }: Testbed): StateTable[] {
       name,
       key: `${role}/${name}`,
       size: buckets.reduce((sum, { length }) => sum + length, 0),
-      rows: () => buckets.flat().map((image) => traffic.databases.get(role)!.contents.namedRow(name, image)),
+      rows: () => buckets.flat().map((image) => traffic.database(role).contents.namedRow(name, image)),
     })),
   );
 }

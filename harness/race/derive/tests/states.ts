@@ -10,6 +10,7 @@ import {
   TooManyRows,
 } from '../../../databases/tracking/contents.ts';
 import type { TrackedDatabase } from '../../../databases/tracking/tracked-database.ts';
+import { defined } from '../../../support/defined.ts';
 import { wordSet } from '../../../support/word-set.ts';
 import type { Step } from '../../traffic/step.ts';
 
@@ -121,7 +122,9 @@ export class States {
   #databaseOf(role: string, name = this.#current.get(role)): Database {
     const key = `${role}/${name}`;
     if (!this.#databases.has(key)) {
-      const reader = this.#tracked.get(role)!.contents.reader(name);
+      const reader = defined(this.#tracked.get(role), 'each database of the recording is tracked').contents.reader(
+        name,
+      );
       this.#databases.set(key, { reader, changed: new Set(['*']), uncommitted: new Map() });
     }
     return this.#databases.get(key)!;
