@@ -25,7 +25,7 @@ export async function createNetwork(engine: Docker, cluster: string): Promise<st
   return name;
 }
 
-interface ContainerSpec {
+export interface ContainerSpec {
   readonly cluster: string;
   readonly node: NodeName;
   readonly image: string;

@@ -67,23 +67,28 @@ export interface HostCapabilities {
   readonly canSlowSyncs: boolean;
 }
 
-export interface Host extends NodeFiles {
+export interface Host extends SetupCalls, NodeCalls {}
+
+/** The calls of a configured host, by capability. They share one namespace. */
+export interface NodeCalls
+  extends ProcessCalls,
+    LinkCalls,
+    ClockCalls,
+    DiskCalls,
+    LogDamageCalls,
+    NodeFiles,
+    ClientCalls {}
+
+export interface SetupCalls {
   /** The reason that the tracer cannot run here, if it cannot. */
   tracerObstacle(): Promise<string | undefined>;
-  /** Must be called exactly once, before any of the following methods. */
+  /** Must be called exactly once, before any of the `NodeCalls`. */
   configure(role: NodeAssignment): Promise<HostCapabilities>;
+}
+
+export interface ProcessCalls {
   start(): Promise<void>;
   kill(): Promise<void>;
-  losePower(): Promise<Remains>;
-  /** Makes all writes to the node's disk fail until `freeDisk` or the node's next start. */
-  fillDisk(): Promise<void>;
-  /** Free space available to the node's user. */
-  diskLeftBytes(): Promise<number>;
-  /** How often a call of the node has failed, or the node has exited, while its disk was full. */
-  failedWrites(): Promise<number>;
-  /** The files on the node's disk and elsewhere that it has written since its start and this time (`wallMs`). */
-  writtenFiles(sinceMs: number): Promise<{ readonly onDisk: string[]; readonly elsewhere: string[] }>;
-  freeDisk(): Promise<void>;
   /** Kills the node and restarts it without its data. */
   restartWithoutData(): Promise<void>;
   /** Kills the node and deletes its data. */
@@ -92,17 +97,12 @@ export interface Host extends NodeFiles {
   join(command: Command): Promise<void>;
   /** Sets the node's options or start command, and restarts the node unless it is down. */
   restart(options: NodeAssignment['options'], command?: Command): Promise<void>;
-  /** Blocks the node's syncs until it exits or this is called with false. */
-  stallSyncs(isStalled: boolean): Promise<void>;
-  /** How long the first blocked sync has been waiting. */
-  stalledMs(): Promise<number>;
-  /** Delays each sync by `delayMs` until the node exits. 0 removes the delay. */
-  slowSyncs(delayMs: number): Promise<void>;
-  /** Median duration of the recently delayed syncs. Rejects if there were none. */
-  syncMs(): Promise<number>;
   pause(): Promise<void>;
   resume(): Promise<void>;
   state(): Promise<ProcessState>;
+}
+
+export interface LinkCalls {
   /**
    * Drops inbound traffic from exactly these nodes. Responses to this node's own requests still arrive. From those in
    * `oneWay`, it drops only what `stall` does not reach.
@@ -117,8 +117,9 @@ export interface Host extends NodeFiles {
   control(request: ProxyRequest): Promise<ProxyReport>;
   /** Tests whether bytes reach a peer over the path that the node's own traffic takes. */
   probe(receiver: NodeName, request: Omit<ProbeRequest, 'address'>): Promise<ProbeResult>;
-  /** Sends one request to the node over loopback, the only interface on which test hooks are accepted. */
-  request(request: HttpRequest, timeoutMs: number): Promise<Reply>;
+}
+
+export interface ClockCalls {
   /** The host's real time in milliseconds since the epoch, unaffected by clock faults. */
   wallMs(): Promise<number>;
   /** Moves every non-monotonic clock on this host forward or back. */
@@ -132,6 +133,30 @@ export interface Host extends NodeFiles {
   wasClockRead(): Promise<boolean>;
   /** See `TracedClock.distortion`. */
   clockDistortion(): Promise<string | undefined>;
+}
+
+export interface DiskCalls {
+  losePower(): Promise<Remains>;
+  /** Makes all writes to the node's disk fail until `freeDisk` or the node's next start. */
+  fillDisk(): Promise<void>;
+  /** Free space available to the node's user. */
+  diskLeftBytes(): Promise<number>;
+  /** How often a call of the node has failed, or the node has exited, while its disk was full. */
+  failedWrites(): Promise<number>;
+  /** The files on the node's disk and elsewhere that it has written since its start and this time (`wallMs`). */
+  writtenFiles(sinceMs: number): Promise<{ readonly onDisk: string[]; readonly elsewhere: string[] }>;
+  freeDisk(): Promise<void>;
+  /** Blocks the node's syncs until it exits or this is called with false. */
+  stallSyncs(isStalled: boolean): Promise<void>;
+  /** How long the first blocked sync has been waiting. */
+  stalledMs(): Promise<number>;
+  /** Delays each sync by `delayMs` until the node exits. 0 removes the delay. */
+  slowSyncs(delayMs: number): Promise<void>;
+  /** Median duration of the recently delayed syncs. Rejects if there were none. */
+  syncMs(): Promise<number>;
+}
+
+export interface LogDamageCalls {
   tear(share: number): Promise<void>;
   /** Only for systems whose log supports `rotten`. */
   rot(share: number): Promise<void>;
@@ -140,6 +165,11 @@ export interface Host extends NodeFiles {
   flip(share: number): Promise<void>;
   restore(): Promise<void>;
   hasLog(): Promise<boolean>;
+}
+
+export interface ClientCalls {
+  /** Sends one request to the node over loopback, the only interface on which test hooks are accepted. */
+  request(request: HttpRequest, timeoutMs: number): Promise<Reply>;
 }
 
 export interface NodeExit {

@@ -8,4 +8,4 @@ import { ContainerHost } from './container-host.ts';
 
 const send = (message: object): void => writeMessage({ ...message, ...host.nodeState });
 const host = new ContainerHost((end) => send({ kind: 'ended', ...end }));
-serve(host, () => process.exit(), send);
+serve(host.calls, () => process.exit(), send);

@@ -1,14 +1,16 @@
 /** The harness's side of the tracers that shift the clocks of a user's program in containers. */
-import type { ClockReading, Clocks, HitObserver, NodeName } from '../../../nemesis/cluster.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { observeClockReads } from '../../cluster/misses.ts';
-import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
-import { UsageError } from '../../support/errors.ts';
-import { givenSetting } from '../../support/settings.ts';
-import { nowMs, type Time } from '../../support/time.ts';
-import { settingObstacle } from '../../tracer/build.ts';
-import { describeDistortion, tracedClockNote } from '../../tracer/traced-clock.ts';
-import type { Host, NodeAssignment } from './host.ts';
+import type { ClockReading, Clocks, HitObserver, NodeName } from '../../../../nemesis/cluster.ts';
+import type { ClusterPlan } from '../../../cluster/environment.ts';
+import { observeClockReads } from '../../../cluster/misses.ts';
+import { notInAll, type SkipReason } from '../../../cluster/tracing.ts';
+import { UsageError } from '../../../support/errors.ts';
+import { givenSetting } from '../../../support/settings.ts';
+import { nowMs, type Time } from '../../../support/time.ts';
+import { settingObstacle } from '../../../tracer/build.ts';
+import { describeDistortion, tracedClockNote } from '../../../tracer/traced-clock.ts';
+import type { ClockCalls, NodeAssignment, NodeExit, SetupCalls } from '../host.ts';
+
+type Host = ClockCalls & Pick<SetupCalls, 'tracerObstacle'>;
 
 const remedy = "set the field 'clock', so that libfaketime shifts the wall clock";
 
@@ -41,6 +43,10 @@ export class ContainerTracers {
       return { tracing: { watchesWrites: traced.storage || traced.isOptional, slowestRate: traced.slowestRate } };
     if (this.#isOptional) return {};
     throw new UsageError(`${givenSetting('nemesis')}: clock needs the tracer, but ${this.#obstacle}; ${remedy}`);
+  }
+
+  recordExit(node: NodeName, { tracerProblem }: NodeExit): void {
+    if (tracerProblem !== undefined) this.failure ??= `tracing ${node} failed: ${tracerProblem}`;
   }
 
   get #isOptional(): boolean {

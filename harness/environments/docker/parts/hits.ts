@@ -1,5 +1,5 @@
 /** Confirms that faults hit a user's program in containers, which share nothing but their network. */
-import type { HitCheck, Link, LinkEffect, Miss, NodeName } from '../../../nemesis/cluster.ts';
+import type { HitCheck, HitObserver, Link, LinkEffect, Miss, NodeName } from '../../../../nemesis/cluster.ts';
 import {
   dataOutside,
   isDiagnosticFile,
@@ -9,10 +9,12 @@ import {
   outsideFileNote,
   unlessUsed,
   untilCountRises,
-} from '../../cluster/misses.ts';
-import { unshapedDatagrams } from '../../network/direct-traffic.ts';
-import { usedLinksOf } from '../../network/proxy-control.ts';
-import type { Host } from './host.ts';
+} from '../../../cluster/misses.ts';
+import { unshapedDatagrams } from '../../../network/direct-traffic.ts';
+import { usedLinksOf } from '../../../network/proxy-control.ts';
+import type { DiskCalls, LinkCalls } from '../host.ts';
+
+type Host = Pick<LinkCalls, 'control' | 'directTraffic'> & Pick<DiskCalls, 'failedWrites' | 'writtenFiles'>;
 
 export class ContainerHits {
   /** On the hosts' clock. The files that a node wrote before, such as its configuration, hold no data of clients. */
@@ -28,7 +30,11 @@ export class ContainerHits {
     this.#hostOf = hostOf;
   }
 
-  readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
+  get observer(): HitObserver {
+    return { links: this.#links, power: this.#power, fullDisk: this.#fullDisk };
+  }
+
+  readonly #links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
     const hosts = [...new Set(links.flatMap(({ from, to }) => [from, to]))].map(this.#hostOf);
     return async () => {
       const proxied = await usedLinksOf(hosts.map((host) => (request) => host.control(request)));
@@ -45,13 +51,13 @@ export class ContainerHits {
     };
   };
 
-  readonly fullDisk = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+  readonly #fullDisk = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
     const outside = await this.#dataOutside(nodes);
     if (outside !== undefined) return async () => outside;
     return untilCountRises(nodes, (node) => this.#hostOf(node).failedWrites(), noFailedWrite(nodes));
   };
 
-  readonly power = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+  readonly #power = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
     const outside = await this.#dataOutside(nodes);
     const isUsed = nodes.some((node) => this.#usesDisk.has(node));
     return async () => outside ?? (isUsed ? undefined : noDataWritten(nodes));

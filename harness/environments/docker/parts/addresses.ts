@@ -1,0 +1,96 @@
+/** Where the nodes reach each other, and where the harness and its clients reach them. */
+import type { NodeName } from '../../../../nemesis/cluster.ts';
+import type { NodeLaunch } from '../../../../system-under-test/contract/nodes.ts';
+import type { StartedNode } from '../../../../system-under-test/contract/topology.ts';
+import { addressBookOf, combinations } from '../../../client/address-book.ts';
+import type { Address } from '../../../client/http-transport.ts';
+import type { ClusterPlan } from '../../../cluster/environment.ts';
+import { allPortsOf, assignPorts, type Ports } from '../../../cluster/ports.ts';
+import { peerAddressOf } from '../../../cluster/topology-links.ts';
+import { acceptsConnections } from '../../../processes/node-process.ts';
+import { clientPort, echoPort, peerPort } from '../host.ts';
+import type { HostEndpoint } from './hosts.ts';
+
+const loopback = '127.0.0.1';
+const routeProbeTimeoutMs = 300;
+
+export class NodeAddresses {
+  readonly #plan: ClusterPlan;
+  readonly #isListening: (node: NodeName) => boolean;
+  #endpoints: readonly HostEndpoint[] = [];
+  readonly #forClients = new Map<NodeName, Address>();
+
+  constructor(plan: ClusterPlan, isListening: (node: NodeName) => boolean) {
+    this.#plan = plan;
+    this.#isListening = isListening;
+  }
+
+  assign(endpoints: readonly HostEndpoint[]): void {
+    this.#endpoints = endpoints;
+  }
+
+  /** The same for every node. */
+  get ports(): Ports {
+    const processes = this.#plan.system.processes!;
+    const extraPorts = Array.from(processes.furtherPorts ?? [], (_, at) => peerPort + 1 + at);
+    return assignPorts(processes, [clientPort, peerPort, ...extraPorts]);
+  }
+
+  /** The IP address of each node's container. */
+  get hosts(): Record<NodeName, string> {
+    return this.#byNode((address) => address);
+  }
+
+  /** Each node's peer address, for systems whose command line includes it. */
+  get peers(): Record<NodeName, string> {
+    return this.#byNode((address) => `${address}:${this.ports.peerPort}`);
+  }
+
+  /** The addresses of each node's named ports. */
+  get named(): NodeLaunch['addresses'] {
+    return this.#byNode((address) =>
+      Object.fromEntries(Object.entries(this.ports.ports).map(([name, port]) => [name, `${address}:${port}`])),
+    );
+  }
+
+  /**
+   * Decides once how clients reach the nodes, after the first ones have started. It prefers container addresses: a
+   * published port adds a hop, and turns a dead node's ECONNREFUSED into a reset.
+   */
+  async chooseRoute(): Promise<void> {
+    if (this.#forClients.size > 0) return;
+    const port = this.#plan.system.probesEcho ? echoPort : this.ports.peerPort;
+    const direct = await acceptsConnections({ host: this.#endpoints[0]!.address, port }, routeProbeTimeoutMs);
+    for (const { node, address, published } of this.#endpoints)
+      this.#forClients.set(node, direct ? { host: address, port: clientPort } : { host: loopback, port: published });
+  }
+
+  hasRouteTo(node: NodeName): boolean {
+    return this.#forClients.has(node);
+  }
+
+  /** Undefined while the node is not listening. */
+  readonly addressOf = (node: NodeName): Address | undefined => {
+    const address = this.#isListening(node) ? this.#forClients.get(node) : undefined;
+    const { tls } = this.#plan.system;
+    return address && tls ? { ...address, tls } : address;
+  };
+
+  /** A node's name is also the host name of its container. */
+  readonly addressBook = () =>
+    addressBookOf(this.#plan, (node) => combinations([node, this.hosts[node]!], allPortsOf(this.ports)));
+
+  describe(name: NodeName): StartedNode {
+    const { peers, named } = this;
+    return {
+      name,
+      ...this.#forClients.get(name)!,
+      addresses: named[name],
+      address: peerAddressOf(this.#plan.system, name, { peers, addresses: named }),
+    };
+  }
+
+  #byNode<T>(valueAt: (address: string) => T): Record<NodeName, T> {
+    return Object.fromEntries(this.#endpoints.map(({ node, address }) => [node, valueAt(address)]));
+  }
+}

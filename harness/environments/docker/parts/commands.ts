@@ -1,0 +1,83 @@
+/** The start commands of a user's program, which change when a node is upgraded or rejoins the cluster. */
+import type { NodeName } from '../../../../nemesis/cluster.ts';
+import type { Command, NodeLaunch } from '../../../../system-under-test/contract/nodes.ts';
+import { dependencyAddresses, roleOf } from '../../../../system-under-test/contract/topology.ts';
+import type { ClusterPlan, UpgradePlan } from '../../../cluster/environment.ts';
+import { dataDirectory, type NodeAssignment, packageHome, upgradeHome } from '../host.ts';
+import type { NodeAddresses } from './addresses.ts';
+
+type Addresses = Pick<NodeAddresses, 'ports' | 'peers' | 'named'>;
+type JoinState = Pick<NodeLaunch, 'generation' | 'members'>;
+
+export class NodeCommands {
+  /** The nodes that run the upgraded version. */
+  readonly upgraded = new Set<NodeName>();
+  readonly #plan: ClusterPlan;
+  readonly #clusterId: string;
+  readonly #addresses: Addresses;
+  /** Generation and member list of each node that has rejoined the cluster. */
+  readonly #joinStates = new Map<NodeName, JoinState>();
+  readonly #latest = new Map<NodeName, Command>();
+
+  constructor(plan: ClusterPlan, clusterId: string, addresses: Addresses) {
+    this.#plan = plan;
+    this.#clusterId = clusterId;
+    this.#addresses = addresses;
+  }
+
+  /** Empty for a reference system, whose host computes the command. */
+  async programOf(node: NodeName): Promise<Pick<NodeAssignment, 'program'>> {
+    const { system } = this.#plan;
+    if (system.processes?.fixedPorts === undefined) return {};
+    const command = await this.#commandOf(node);
+    this.#latest.set(node, command);
+    return {
+      program: {
+        command,
+        ports: this.#addresses.ports,
+        supportsFakedClock: system.clocks !== undefined,
+        listens: roleOf(system.topology, node)?.listens ?? true,
+        probesEcho: system.probesEcho === true,
+      },
+    };
+  }
+
+  /** The command that `programOf` returned last. */
+  latestOf(node: NodeName): Command | undefined {
+    return this.#latest.get(node);
+  }
+
+  /** Records that the node rejoins these members, and returns its new command. */
+  rejoin(node: NodeName, members: JoinState['members']): Promise<Command> {
+    this.#joinStates.set(node, { generation: 2, members });
+    return this.#commandOf(node);
+  }
+
+  versionOf(node: NodeName): UpgradePlan {
+    return this.upgraded.has(node) ? this.#plan.upgraded! : this.#plan;
+  }
+
+  async #commandOf(id: NodeName): Promise<Command> {
+    const { nodes, seed, bugs } = this.#plan;
+    const { system, options, npmPackage } = this.versionOf(id);
+    const { ports, peers, named } = this.#addresses;
+    const home = this.upgraded.has(id) ? upgradeHome : packageHome;
+    const joinState = this.#joinStates.get(id) ?? { generation: 1, members: nodes };
+    return system.processes!.command({
+      ...(npmPackage === undefined ? {} : { packageFolder: `${home}/${npmPackage.path}` }),
+      id,
+      ...joinState,
+      peers,
+      host: '0.0.0.0',
+      ...ports,
+      dataDirectory,
+      addresses: named,
+      dependencies: dependencyAddresses(system.topology, id, (to) => peers[to]!),
+      cluster: this.#clusterId,
+      seed,
+      options,
+      bugs,
+      testHooks: false,
+    });
+  }
+}
