@@ -5,6 +5,7 @@ import type { ClusterPlan } from '../../cluster/environment.ts';
 import { allPortsOf, assignPorts, type Ports, peerPortsOf, portsPerNode } from '../../cluster/ports.ts';
 import { freePorts } from '../../network/free-ports.ts';
 import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
+import { defined } from '../../support/defined.ts';
 import type { InterceptedRoutes } from './intercepted-routes.ts';
 
 export const host = '127.0.0.1';
@@ -22,6 +23,10 @@ export class LocalAddresses {
     this.#plan = plan;
     this.#intercepted = intercepted;
     this.#supervisor = supervisor;
+  }
+
+  portsOf(node: NodeName): Ports {
+    return defined(this.ports.get(node), 'in a system with fixed ports, each node has them before it starts');
   }
 
   hasPort(port: number): boolean {

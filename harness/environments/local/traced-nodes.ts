@@ -1,18 +1,17 @@
-/** Starts the tracers of a run's nodes, and offers the faults that they make possible. */
+/** Starts the tracers of a run's nodes, with the interceptors of the clocks, disks and links that get faults. */
 
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clocks, Cluster, HitObserver, NodeName } from '../../../nemesis/cluster.ts';
+import type { HitObserver, NodeName } from '../../../nemesis/cluster.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { observeClockReads } from '../../cluster/misses.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { UserIds } from '../../processes/os-user.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { setting } from '../../support/settings.ts';
 import type { Time } from '../../support/time.ts';
-import { describeDistortion, TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
 import { type Interceptor, type Screen, Tracer } from '../../tracer/tracer.ts';
 import { CrashPoints } from './crash-points.ts';
+import { TracedClocks } from './parts/clocks.ts';
 import { TracedDisks } from './traced-disks.ts';
 import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
 import { traceableNodes } from './tracer-choice.ts';
@@ -28,13 +27,12 @@ export interface TracedNodesOptions {
 }
 
 export class TracedNodes {
+  readonly clocks: TracedClocks;
   readonly disks: TracedDisks | undefined;
   readonly network: TracedNetwork | undefined;
   readonly crashPoints: CrashPoints | undefined;
   readonly #program: string;
-  readonly #nodes: readonly NodeName[];
   readonly #directoryOf: (node: NodeName) => string;
-  readonly #clocks: ReadonlyMap<NodeName, TracedClock>;
   /** Of the latest incarnations. */
   readonly #tracers = new Map<NodeName, Tracer>();
   /** The first one, of any incarnation. */
@@ -43,13 +41,8 @@ export class TracedNodes {
   constructor({ program, plan, time, dataDirectory, network, processOf }: TracedNodesOptions) {
     const root = realpathSync(dataDirectory);
     this.#program = program;
-    this.#nodes = plan.nodes;
     this.#directoryOf = (node) => join(root, node);
-    this.#clocks = new Map(
-      plan.traced!.clock
-        ? traceableNodes(plan).map((node) => [node, new TracedClock(time, plan.traced!.slowestRate)])
-        : [],
-    );
+    this.clocks = new TracedClocks(plan, time);
     this.network = plan.traced!.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
     this.disks = plan.traced!.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
     this.crashPoints = plan.crash && new CrashPoints({ plan, time, disks: this.disks!, processOf });
@@ -65,7 +58,7 @@ export class TracedNodes {
     await this.end(node);
     if (this.failure !== undefined) throw new EnvironmentError(this.failure);
     const interceptors = [
-      this.#clocks.get(node),
+      this.clocks.of(node),
       this.disks?.of(node),
       this.disks?.bootOf(node),
       this.network?.of(node),
@@ -105,38 +98,15 @@ export class TracedNodes {
   }
 
   get distortion(): string | undefined {
-    for (const [node, { distortion }] of this.#clocks)
-      if (distortion !== undefined) return describeDistortion(node, distortion);
-    return this.disks?.distortion;
+    return this.clocks.distortion ?? this.disks?.distortion;
   }
 
   get notes(): string[] {
-    const spared = this.#nodes.filter((node) => !this.#clocks.has(node));
-    const ofSpared = spared.length > 0 ? [`clock faults left out mocks and containers: ${spared.join(', ')}`] : [];
-    const ofClocks = this.#clocks.size > 0 ? [tracedClockNote, ...ofSpared] : [];
     const ofStall = this.#stall === undefined ? [] : [this.#stall];
-    return [...ofStall, ...ofClocks, ...(this.disks?.notes ?? []), ...(this.crashPoints?.notes ?? [])];
-  }
-
-  get capabilities(): Partial<Cluster> {
-    const clockOf = (node: NodeName): TracedClock => {
-      const clock = this.#clocks.get(node);
-      if (clock === undefined) throw new Error(`the clock of ${node} cannot be set: it is a mock or a container`);
-      return clock;
-    };
-    const clocks: Clocks = {
-      canSet: (node) => this.#clocks.has(node),
-      jump: (node, byMs) => clockOf(node).jump(byMs),
-      setRate: (node, rate) => clockOf(node).setRate(rate),
-      // The final heal resets every node.
-      reset: async (node) => this.#clocks.get(node)?.reset(),
-      read: async (node) => clockOf(node).read(),
-    };
-    return { ...(this.#clocks.size > 0 && { clocks }), ...this.disks?.capabilities };
+    return [...ofStall, ...this.clocks.notes, ...(this.disks?.notes ?? []), ...(this.crashPoints?.notes ?? [])];
   }
 
   get hits(): HitObserver {
-    const clock = observeClockReads((node) => this.#clocks.get(node)?.wasRead());
-    return { ...(this.#clocks.size > 0 && { clock }), ...this.disks?.hits };
+    return { ...this.clocks.hits, ...this.disks?.hits };
   }
 }

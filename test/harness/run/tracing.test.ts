@@ -109,11 +109,11 @@ test("the default campaign's own choice of clock faults spares a lock without fe
 
 test('the final heal can reset the clock of a mock, which no fault sets', async () => {
   const topology = { roles: [{ nodes: ['app1'] }, { nodes: ['mail1'], recordedCalls: [] }] };
-  const { clocks } = new TracedNodes({
+  const clocks = new TracedNodes({
     plan: { system: { topology }, nodes: ['app1', 'mail1'], traced: { clock: true } },
     time: realTime(),
     dataDirectory: tmpdir(),
-  } as never).capabilities;
+  } as never).clocks.capability;
   expect(['app1', 'mail1'].map((node) => clocks!.canSet!(node))).toEqual([true, false]);
   await expect(clocks!.reset('mail1')).resolves.toBeUndefined();
 });

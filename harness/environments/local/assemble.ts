@@ -1,0 +1,185 @@
+/** Creates the parts of a local cluster, and gives each one the others that it needs. */
+import { randomUUID } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
+import type { NodeName } from '../../../nemesis/cluster.ts';
+import { onceNodes } from '../../../system-under-test/contract/topology.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { defined } from '../../support/defined.ts';
+import type { Time } from '../../support/time.ts';
+import { NodeControl } from '../control/node-control.ts';
+import { LocalAssertions } from './assertions/local-assertions.ts';
+import { NodeGuard } from './guard/node-guard.ts';
+import { InterceptedRoutes } from './intercepted-routes.ts';
+import { LocalAddresses } from './local-addresses.ts';
+import { OutsideServers } from './outside-servers.ts';
+import { ClusterClients } from './parts/clients.ts';
+import { NodeCommands } from './parts/commands.ts';
+import { createNode } from './parts/create-node.ts';
+import { DataDirectories } from './parts/data-directories.ts';
+import { LocalDisks } from './parts/disks.ts';
+import { ExistingServices } from './parts/existing-services.ts';
+import { NodeExits } from './parts/exits.ts';
+import { HitObservers } from './parts/hits.ts';
+import { Launchers } from './parts/launchers.ts';
+import { LocalLinks } from './parts/links.ts';
+import { LocalNodes } from './parts/nodes.ts';
+import { ProcessTrees } from './parts/process-trees.ts';
+import { RunSupervisor } from './parts/supervisor.ts';
+import { SocketTracers } from './socket-tracers.ts';
+import { TracedNodes } from './traced-nodes.ts';
+
+const readyCheckTimeoutMs = 2000;
+
+export interface AssemblyOptions {
+  readonly plan: ClusterPlan;
+  readonly time: Time;
+  readonly keepData: boolean;
+  /** Absent if no fault needs the tracer. */
+  readonly tracerProgram: string | undefined;
+  /** Aborting it ends a start in progress. */
+  readonly stopping: AbortController;
+  /** Whether `stop` has been called. */
+  isStopped(): boolean;
+  notify(line: string): void;
+}
+
+export type Parts = Readonly<ReturnType<typeof assemble>>;
+
+/** Creates the run's directories, but starts no process. Only callbacks refer to a part that is created later. */
+export function assemble({ plan, time, keepData, tracerProgram, stopping, isStopped, notify }: AssemblyOptions) {
+  const { system } = plan;
+  const clusterId = `run-${randomUUID()}`;
+  const data = new DataDirectories(clusterId, keepData);
+  mkdirSync(plan.runDirectory, { recursive: true });
+  const nodes = new LocalNodes(plan);
+  const trees = new ProcessTrees(clusterId);
+  const supervisor = new RunSupervisor({ plan, clusterId, data });
+  const intercepted = new InterceptedRoutes();
+  const addresses = new LocalAddresses(plan, intercepted, () => supervisor.handle);
+  const assertions = new LocalAssertions(plan, time, data.root);
+
+  const outside: OutsideServers = new OutsideServers({
+    topology: system.topology,
+    isBrief: plan.crash !== undefined && plan.crash.targets.length > 0,
+    processes: () => nodes.names.flatMap((node) => trees.processesOf(node)),
+    harnessPids: () => [process.pid, supervisor.pid],
+    hasPort: (port) => addresses.hasPort(port),
+    onError: (node) => {
+      // After the start, the caller reads the error and stops its requests.
+      if (!outside.isStarting) return;
+      trees.killGroup(node);
+      stopping.abort('stopped');
+    },
+  });
+  const guard = new NodeGuard(plan, outside, data.root);
+  const services = new ExistingServices(system.topology, outside);
+
+  const traced =
+    tracerProgram === undefined
+      ? undefined
+      : new TracedNodes({
+          program: tracerProgram,
+          plan,
+          time,
+          dataDirectory: data.root,
+          network: {
+            ports: addresses.ports,
+            supervisor: () => supervisor.handle,
+            processesOf: (node) => trees.processesOf(node),
+          },
+          processOf: (node) => nodes.processOf(node),
+        });
+  const launchers = new Launchers({ system, traced, sockets: new SocketTracers(plan, addresses, outside), guard });
+  const commands = new NodeCommands({ plan, clusterId, addresses, data, outside, assertions });
+  const exits: NodeExits = new NodeExits({
+    time,
+    nodes,
+    mayExit: (node) =>
+      disks.hasFlippedLog(node) ||
+      control.isRemoved(node) ||
+      traced?.crashPoints?.allowsExits === true ||
+      isStopped() ||
+      // An exit after the guard's refusal is no bug of the system.
+      (system.isGuarded === true && outside.hasError),
+    isExcusedByDamage: (node, how) => disks.damaged?.excusesExit(node, how) ?? false,
+  });
+  for (const [index, name] of [...plan.nodes, ...onceNodes(system.topology)].entries()) {
+    const node = createNode(name, index, {
+      plan,
+      commands,
+      launchers,
+      data,
+      addresses,
+      supervisor,
+      trees,
+      outside,
+      exits,
+      container: { cluster: clusterId, notify, signal: stopping.signal },
+      onStarted: (started) => control.steps.started(started),
+      onWipe: (wiped) => disks.onWipe(wiped),
+    });
+    nodes.add(node);
+  }
+
+  const isReady = async (node: NodeName): Promise<boolean> =>
+    (await control.status(node, readyCheckTimeoutMs)) !== undefined;
+  /** A node that was removed from the cluster stays down. */
+  const startMember = async (node: NodeName): Promise<void> => {
+    if (!control.isRemoved(node)) await nodes.of(node).start();
+  };
+  const disks = new LocalDisks({ plan, time, nodes, data, traced: traced?.disks, start: startMember, isReady });
+  const links = new LocalLinks({ plan, nodes, addresses, supervisor, services, intercepted, network: traced?.network });
+  const hits = new HitObservers({ plan, nodes, trees, addresses, supervisor, outside, traced });
+  const clients = new ClusterClients({
+    plan,
+    time,
+    clusterId,
+    nodes,
+    addresses,
+    supervisor,
+    isQuarantined: (node) => disks.damaged?.isQuarantined(node) ?? false,
+  });
+  const control = new NodeControl({
+    system,
+    cluster: clusterId,
+    nodes: plan.nodes,
+    time,
+    wallMs: () => Date.now(),
+    samples: 3,
+    transport: () => clients.transport(),
+    addressOf: (node) => nodes.address(node),
+    state: (node) => nodes.state(node),
+    restartWithoutData: (node) => nodes.processOf(node).restartWithoutData(),
+    wipe: (node) => nodes.processOf(node).wipe(),
+    hosts: {
+      peers: () => addresses.peersOf(defined(plan.nodes[0], 'a cluster has a node')),
+      join: (node, members) => {
+        commands.members.set(node, members);
+        return nodes.of(node).start();
+      },
+    },
+  });
+
+  return {
+    data,
+    nodes,
+    trees,
+    supervisor,
+    addresses,
+    assertions,
+    outside,
+    guard,
+    services,
+    traced,
+    launchers,
+    commands,
+    exits,
+    disks,
+    links,
+    hits,
+    clients,
+    control,
+    isReady,
+    startMember,
+  };
+}

@@ -1,0 +1,97 @@
+/** Connects the events in the life of a node's process to the other parts. */
+import { join } from 'node:path';
+import type { NodeName } from '../../../../nemesis/cluster.ts';
+import { roleOf } from '../../../../system-under-test/contract/topology.ts';
+import type { ClusterPlan } from '../../../cluster/environment.ts';
+import { imageOf } from '../../../databases/services/server-command.ts';
+import { ConfigFiles } from '../../../processes/config-files.ts';
+import { type LocalNode, NodeProcess, type NodeProcessOptions } from '../../../processes/node-process.ts';
+import { startNode } from '../../../processes/start-child.ts';
+import { files } from '../../../store/names.ts';
+import { ServiceContainer, type ServiceContainerOptions } from '../../engine/service-container.ts';
+import { host, type LocalAddresses } from '../local-addresses.ts';
+import type { OutsideServers } from '../outside-servers.ts';
+import type { NodeCommands } from './commands.ts';
+import type { DataDirectories } from './data-directories.ts';
+import type { NodeExits } from './exits.ts';
+import type { Launchers } from './launchers.ts';
+import type { ProcessTrees } from './process-trees.ts';
+import type { RunSupervisor } from './supervisor.ts';
+
+export interface CreateNodeOptions {
+  readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory'>;
+  readonly commands: Pick<NodeCommands, 'of'>;
+  readonly launchers: Omit<Launchers, 'close'>;
+  readonly data: Pick<DataDirectories, 'create' | 'wipe'>;
+  readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf'>;
+  readonly supervisor: Pick<RunSupervisor, 'handle'>;
+  readonly trees: Pick<ProcessTrees, 'onSpawn' | 'descendantsOf' | 'assertFaultsCanReach'>;
+  readonly outside: Pick<OutsideServers, 'watch'>;
+  readonly exits: Pick<NodeExits, 'onUnexpectedExit'>;
+  /** For a service that runs in a container. */
+  readonly container: Omit<ServiceContainerOptions, 'service'>;
+  onStarted(node: NodeName): void;
+  onWipe(node: NodeName): void;
+}
+
+/** Does not start the node. `index` is its position among all nodes. */
+export function createNode(name: NodeName, index: number, options: CreateNodeOptions): LocalNode {
+  const node = processOptionsOf(name, index, options);
+  const service = roleOf(options.plan.system.topology, name)?.service;
+  if (service === undefined || imageOf(service) === undefined) return new NodeProcess(node);
+  return new ServiceContainer(node, { ...options.container, service });
+}
+
+function processOptionsOf(name: NodeName, index: number, options: CreateNodeOptions): NodeProcessOptions {
+  const { plan, commands, launchers, data, addresses, supervisor, trees, outside, exits } = options;
+  const { system } = plan;
+  const configFiles = new ConfigFiles();
+  return {
+    name,
+    host,
+    logPath: join(plan.runDirectory, files.nodeLog(name)),
+    redact: system.redact,
+    listens: roleOf(system.topology, name)?.listens,
+    ...(system.processes?.fixedPorts !== undefined && {
+      ports: () => addresses.portsOf(name),
+      descendants: (pid) => trees.descendantsOf({ name, pid }),
+    }),
+    command: (incarnation, generation) => commands.of(name, index, incarnation, generation),
+    onStarting: async () => {
+      await launchers.prepare(name);
+      await supervisor.handle.setStarting(name, true);
+      // A node may connect to its own address as soon as it listens. MongoDB leaves its replica set if that fails.
+      const port = addresses.ports.get(name)?.peerPort;
+      if (port !== undefined) await supervisor.handle.setTarget(name, { host, port });
+    },
+    onStartingOnce: () => launchers.prepareOnce(name),
+    spawn: (command, logPath) => {
+      const user = launchers.userOf(name);
+      data.create(name, user);
+      configFiles.write(command, user);
+      return startNode(command, logPath, system.processes?.folder, user, launchers.of(name));
+    },
+    onSpawn: async (pid) => {
+      if (pid === undefined) return supervisor.handle.setStarting(name, false);
+      trees.onSpawn({ name, pid });
+      if (addresses.ports.size > 0) outside.watch({ name, pid });
+      await supervisor.handle.register(name, pid);
+    },
+    onAddressChange: async (peerAddress) => {
+      const ports = addresses.ports.get(name);
+      if (peerAddress !== undefined && ports !== undefined) await trees.assertFaultsCanReach(name, ports);
+      await supervisor.handle.setTarget(name, peerAddress);
+      if (peerAddress !== undefined) options.onStarted(name);
+    },
+    onExit: (pid, how, isExpected, isExcused = false) => {
+      supervisor.handle.unregister(pid).catch(() => undefined); // irrelevant once the supervisor has exited
+      if (!isExpected) exits.onUnexpectedExit(name, how, isExcused);
+    },
+    afterExit: () => launchers.afterExit(name),
+    wipe: () => {
+      options.onWipe(name);
+      configFiles.reset();
+      data.wipe(name);
+    },
+  };
+}

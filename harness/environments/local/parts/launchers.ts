@@ -1,0 +1,61 @@
+import type { NodeName } from '../../../../nemesis/cluster.ts';
+import type { System } from '../../../../system-under-test/contract/system.ts';
+import { roleOf } from '../../../../system-under-test/contract/topology.ts';
+import { type UserIds, userIdsOf } from '../../../processes/os-user.ts';
+import type { NodeGuard } from '../guard/node-guard.ts';
+import type { SocketTracers } from '../socket-tracers.ts';
+import type { TracedNodes } from '../traced-nodes.ts';
+
+export interface LaunchersOptions {
+  readonly system: System;
+  /** Present if faults need the tracer. A process can have only one, so it then also does the work of `sockets`. */
+  readonly traced: Pick<TracedNodes, 'start' | 'end' | 'close'> | undefined;
+  readonly sockets: SocketTracers;
+  readonly guard: Pick<NodeGuard, 'screenOf'>;
+}
+
+/** Chooses the user and the tracer of a node's next process. A launcher is the prefix that runs a command traced. */
+export class Launchers {
+  readonly #options: LaunchersOptions;
+  readonly #launchers = new Map<NodeName, readonly string[]>();
+
+  constructor(options: LaunchersOptions) {
+    this.#options = options;
+  }
+
+  userOf(node: NodeName): UserIds | undefined {
+    const { topology, processes } = this.#options.system;
+    return userIdsOf((roleOf(topology, node) ?? processes)?.user);
+  }
+
+  of(node: NodeName): readonly string[] | undefined {
+    return this.#launchers.get(node);
+  }
+
+  async prepare(node: NodeName): Promise<void> {
+    const { traced, sockets, guard } = this.#options;
+    const user = this.userOf(node);
+    const screen = guard.screenOf(node);
+    const launcher =
+      traced === undefined
+        ? await sockets.start(node, user, screen)
+        : await traced.start(node, user, sockets.interceptorsOf(node), screen);
+    this.#launchers.set(node, launcher);
+  }
+
+  /** A role with `once` gets no faults, so it is traced only if it is guarded. */
+  async prepareOnce(node: NodeName): Promise<void> {
+    const { sockets, guard } = this.#options;
+    const screen = guard.screenOf(node);
+    if (screen !== undefined) this.#launchers.set(node, await sockets.start(node, this.userOf(node), screen));
+  }
+
+  afterExit(node: NodeName): Promise<void> | undefined {
+    return this.#options.traced?.end(node);
+  }
+
+  async close(): Promise<void> {
+    await this.#options.traced?.close();
+    await this.#options.sockets.close();
+  }
+}

@@ -1,0 +1,138 @@
+import type { Cluster, Link, NodeName } from '../../../../nemesis/cluster.ts';
+import { allLinks } from '../../../../nemesis/faults/partition-shapes.ts';
+import type { ProxyLogin } from '../../../../system-under-test/contract/service.ts';
+import {
+  dependenciesOf,
+  onceNodes,
+  roleOf,
+  routesOf,
+  type Topology,
+  unmanagedNodes,
+} from '../../../../system-under-test/contract/topology.ts';
+import type { ClusterPlan } from '../../../cluster/environment.ts';
+import { peerPortsOf } from '../../../cluster/ports.ts';
+import { linksOfTopology, routesBetween } from '../../../cluster/topology-links.ts';
+import { decodableRoutes } from '../../../databases/proxy/protocols.ts';
+import type { ClientProxies } from '../../../network/client-proxies.ts';
+import { linkCapabilities, linkName } from '../../../network/link-capabilities.ts';
+import { connectionCapability } from '../../../network/proxy-control.ts';
+import { canIdentifySocketOwners } from '../../../network/socket-owners.ts';
+import { unusedServiceNotes } from '../../../processes/once-role.ts';
+import { userIdsOf } from '../../../processes/os-user.ts';
+import type { InterceptedRoutes } from '../intercepted-routes.ts';
+import { host, type LocalAddresses } from '../local-addresses.ts';
+import type { TracedNetwork } from '../traced-network.ts';
+import type { ExistingServices } from './existing-services.ts';
+import type { LocalNodes } from './nodes.ts';
+import type { RunSupervisor } from './supervisor.ts';
+
+export interface LocalLinksOptions {
+  readonly plan: ClusterPlan;
+  readonly nodes: Pick<LocalNodes, 'state'>;
+  readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf'>;
+  readonly supervisor: Pick<RunSupervisor, 'start' | 'handle'>;
+  readonly services: Pick<ExistingServices, 'endpoints' | 'listenFor'>;
+  readonly intercepted: InterceptedRoutes;
+  /** Present if the tracer brings the nodes' direct traffic to the proxies. */
+  readonly network: TracedNetwork | undefined;
+}
+
+/** The proxies between nodes, and the faults on links and connections. */
+export class LocalLinks {
+  readonly #options: LocalLinksOptions;
+  #notes: readonly string[] = [];
+
+  constructor(options: LocalLinksOptions) {
+    this.#options = options;
+  }
+
+  /** Starts the supervisor with a proxy for each link. The nodes' ports and the services' endpoints must be known. */
+  async open(): Promise<void> {
+    const { plan, addresses, supervisor, services, intercepted, network } = this.#options;
+    const { system } = plan;
+    const { topology } = system;
+    const ofOnceRoles = routesOfOnceRoles(topology);
+    const routes = [...(topology === undefined ? [] : routesOf(topology, false)), ...ofOnceRoles];
+    const guardPorts = new Map<string, number | undefined>();
+    for (const route of routes) guardPorts.set(linkName(route), await services.listenFor(route));
+    const portOn = (route: Link): number => guardPorts.get(linkName(route)) ?? this.portOf(route.to);
+    await supervisor.start({
+      links: [
+        ...allLinks([...plan.nodes, ...services.endpoints.keys()]),
+        ...ofOnceRoles.flatMap(({ from, to }) => allLinks([from, to])),
+      ],
+      privateGates: routes.map((route) => ({ ...route, port: portOn(route) })),
+      recorded: system.application === undefined ? [] : decodableRoutes(topology),
+      probesEcho: (network?.probe ?? system).probesEcho === true,
+      gates: [...addresses.ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
+    });
+    for (const route of routes) {
+      const login = loginOn(topology, route);
+      if (login !== undefined) await supervisor.handle.setLogin(route, login);
+    }
+    await intercepted.open(plan, host, (route) => ({ host, port: portOn(route), login: loginOn(topology, route) }));
+  }
+
+  /** Points the proxies at the existing services. A node's proxies get their target whenever it starts. */
+  async connectServices(): Promise<void> {
+    const { services, supervisor } = this.#options;
+    await Promise.all([...services.endpoints].map(([node, endpoint]) => supervisor.handle.setTarget(node, endpoint)));
+  }
+
+  /** The port at which a node or an existing service accepts clients. */
+  portOf(node: NodeName): number {
+    const { services, addresses } = this.#options;
+    return services.endpoints.get(node)?.port ?? addresses.portsOf(node).clientPort;
+  }
+
+  async used(): Promise<readonly Link[]> {
+    const { supervisor, intercepted } = this.#options;
+    return [...(await supervisor.handle.control({ do: 'report' })).used, ...intercepted.used];
+  }
+
+  /** Call it once the roles with `once` have run. */
+  async noteUnusedServices(): Promise<void> {
+    const { topology } = this.#options.plan.system;
+    if (topology === undefined || routesOfOnceRoles(topology).length === 0) return;
+    this.#notes = unusedServiceNotes(topology, await this.used());
+  }
+
+  get notes(): readonly string[] {
+    return this.#notes;
+  }
+
+  capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'> {
+    const { plan, nodes, supervisor, network } = this.#options;
+    const { system } = plan;
+    const { topology } = system;
+    const { linkProbe } = network?.probe ?? system;
+    const { fixedPorts, direct } = system.processes ?? {};
+    const proxiesPeers = network !== undefined || (!direct && (fixedPorts === undefined || canIdentifySocketOwners));
+    const routes = routesBetween(system, plan.nodes, proxiesPeers);
+    const canCut = linkProbe !== undefined && (topology === undefined ? proxiesPeers : routes.length > 0);
+    const state = (node: NodeName) => (unmanagedNodes(topology).includes(node) ? 'running' : nodes.state(node));
+    return {
+      ...(canCut && linkCapabilities({ links: network ?? supervisor.handle, linkProbe, state })),
+      ...linksOfTopology(system, routes),
+      ...connectionCapability([...routes, ...ofClients.routes], [supervisor.handle.control, ofClients.control]),
+    };
+  }
+
+  /** Closes the listeners in the harness. The other proxies end with the supervisor. */
+  close(): void {
+    this.#options.intercepted.close();
+  }
+}
+
+function routesOfOnceRoles(topology: Topology | undefined): Link[] {
+  if (topology === undefined) return [];
+  return onceNodes(topology).flatMap((from) => dependenciesOf(topology, from).map((to) => ({ from, to })));
+}
+
+/** The client's role may run as another user than the harness. */
+function loginOn(topology: Topology | undefined, { from, to }: Link): ProxyLogin | undefined {
+  const login = roleOf(topology, to)?.proxyLogin;
+  if (login === undefined) return undefined;
+  const user = userIdsOf(roleOf(topology, from)?.user);
+  return user === undefined ? login : { ...login, uids: [...login.uids, user.uid] };
+}
