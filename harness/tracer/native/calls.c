@@ -123,15 +123,16 @@ static bool is_contended(void) {
   return false;
 }
 
-// How long the call may sleep with the lock. A copy sleeps until its pipe has data, and an open until a lease is released.
+// How long the call may sleep with the lock. A copy sleeps until its pipe has data, and an open until a lease is
+// released.
 static long patience_ns(long call) {
   if (call == SYS_splice || call == SYS_sendfile) return 0;
   bool opens = call == SYS_open || call == SYS_openat || call == SYS_openat2 || call == SYS_creat;
   return opens || call == SYS_truncate ? LOCK_PATIENCE_NS : ENDLESS;
 }
 
-// A holder that sleeps may be waiting for a queued thread. It is interrupted, and the kernel restarts its call, which then
-// queues for the lock again. Returns the time until the next check.
+// A holder that sleeps may be waiting for a queued thread. It is interrupted, and the kernel restarts its call, which
+// then queues for the lock again. Returns the time until the next check.
 long watch_lock(void) {
   if (!is_contended()) return ENDLESS;
   long now_ns = real_ns(CLOCK_MONOTONIC), patience = patience_ns(lock_holder->saved.orig_rax);

@@ -143,8 +143,8 @@ void answer_clock_call(struct thread *thread) {
   else return_from_call(thread, is_seconds ? time[0] : 0);
 }
 
-// The kernel compares an absolute deadline with the real clock. No machine is up for 30 years, so a later deadline is on
-// the wall clock.
+// The kernel compares an absolute deadline with the real clock. No machine is up for 30 years, so a later deadline is
+// on the wall clock.
 void translate_deadline(struct thread *thread, const struct rule *rule) {
   const struct user_regs_struct *r = &thread->saved;
   bool is_timer = rule->is_array, is_absolute = r->rsi & TIMER_ABSTIME;

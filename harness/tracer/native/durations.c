@@ -96,7 +96,8 @@ void stretch_timer(struct thread *thread, const struct rule *rule) {
   if (call == SYS_alarm) return stretch_alarm(thread);
   enum duration_kind kind = call == SYS_setitimer || call == SYS_setsockopt ? TIMEVAL : TIMESPEC;
   size_t size = (rule->is_array + 1) * sizeof(struct timespec);
-  if (!read_memory(thread->id, *argument(&thread->saved, rule->operand), times, size)) return resume(thread, RUNNING, 0);
+  if (!read_memory(thread->id, *argument(&thread->saved, rule->operand), times, size))
+    return resume(thread, RUNNING, 0);
   stretch_duration(times, kind);
   stretch_duration(times + 2, kind);
   replace_argument(thread, rule->operand, times);

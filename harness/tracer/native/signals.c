@@ -3,7 +3,7 @@
 #include "tracer.h"
 #include <dirent.h>
 
-#define BIT(signal) (1UL << ((signal) - 1))
+#define BIT(signal) (1UL << ((signal)-1))
 #define IGNORED_BY_DEFAULT (BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH))
 
 static bool is_caught(pid_t id, int signal) { return status_field(id, "\nSigCgt:", 16) & BIT(signal); }
@@ -79,12 +79,13 @@ void follow_wait(struct thread *thread) {
 // Leads to `on_interruption`, even if another thread has taken the signal.
 void force_interruption(struct thread *thread) { ptrace(PTRACE_INTERRUPT, thread->id, 0, 0); }
 
-// SIGCHLD is sent when the tracer reaps the child. It can wake one thread of the parent and be taken by another, so that the
-// first one returns without a stop. Therefore all of them are made to stop first.
+// SIGCHLD is sent when the tracer reaps the child. It can wake one thread of the parent and be taken by another, so
+// that the first one returns without a stop. Therefore all of them are made to stop first.
 void prepare_parent(pid_t child) {
   if ((pid_t)status_field(child, "\nTgid:", 10) != child) return;
   pid_t parent = status_field(child, "\nPPid:", 10);
-  if (!parent || !find_thread(parent) || status_field(parent, "\nThreads:", 10) < 2 || is_caught(parent, SIGCHLD)) return;
+  if (!parent || !find_thread(parent) || status_field(parent, "\nThreads:", 10) < 2 || is_caught(parent, SIGCHLD))
+    return;
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/task", parent);
   DIR *tasks = opendir(path);

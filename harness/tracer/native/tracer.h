@@ -77,8 +77,17 @@ struct event {
 };
 
 enum command_type {
-  SET_RULE, PROCEED, IGNORE, RETURN, REPLACE, SET_CLOCK, GET_CLOCK, SET_ARGUMENT, SHORTEN,
-  SET_SLOWEST_DRIFT, SET_BOOT_ID
+  SET_RULE,
+  PROCEED,
+  IGNORE,
+  RETURN,
+  REPLACE,
+  SET_CLOCK,
+  GET_CLOCK,
+  SET_ARGUMENT,
+  SHORTEN,
+  SET_SLOWEST_DRIFT,
+  SET_BOOT_ID
 };
 
 struct command {
@@ -86,10 +95,18 @@ struct command {
 };
 
 enum state {
-  RUNNING, AT_GATE, QUEUED, AT_ENTRY, IN_CALL, AT_EXIT,
+  RUNNING,
+  AT_GATE,
+  QUEUED,
+  AT_ENTRY,
+  IN_CALL,
+  AT_EXIT,
   HELD, // at the exit of a wait, until its time has come
   // The calls that a new program makes for us, in order.
-  MAPPING_CODE, OPENING_SHARED, MAPPING_SHARED, CLOSING_SHARED
+  MAPPING_CODE,
+  OPENING_SHARED,
+  MAPPING_SHARED,
+  CLOSING_SHARED
 };
 
 // Durations that are not a number of nanoseconds. An invalid one counts as endless, and is left to the kernel.

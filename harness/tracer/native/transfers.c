@@ -1,5 +1,5 @@
-// A signal also cuts short a blocking transfer on a pipe or a stream socket. If the program ignores that signal, the call
-// starts again for the rest of its data, one buffer at a time.
+// A signal also cuts short a blocking transfer on a pipe or a stream socket. If the program ignores that signal, the
+// call starts again for the rest of its data, one buffer at a time.
 #include "tracer.h"
 #include <sys/socket.h>
 

@@ -12,7 +12,7 @@ static const struct wait waits[] = {
     {SYS_pselect6, TIMESPEC, .operand = 4, .counts_down = true},
     {SYS_io_pgetevents, TIMESPEC, .operand = 4},
 #define NOT_RESTARTED(call, kind, argument, result) \
-  {call, kind, .operand = argument, .is_never_restarted = true, .timeout_result = result}
+  { call, kind, .operand = argument, .is_never_restarted = true, .timeout_result = result }
     NOT_RESTARTED(SYS_epoll_wait, MILLISECONDS, 3, 0),
     NOT_RESTARTED(SYS_epoll_pwait, MILLISECONDS, 3, 0),
     NOT_RESTARTED(SYS_epoll_pwait2, TIMESPEC, 3, 0),

@@ -37,7 +37,7 @@ typedef struct {
   pid_t real_pid, real_tid, pid, parent_pid;
   bool is_thread;
   int has_turn; /* a futex */
-  bool is_due;  /* something has happened that may end its wait */
+  bool is_due; /* something has happened that may end its wait */
   int64_t deadline_ns, alarm_ns;
   const void *awaited; /* a semaphore or a condition variable */
   bool listens, holds[MAX_CONNECTIONS];
@@ -56,7 +56,7 @@ typedef struct {
   uint64_t seed;
   pid_t group; /* the real pid of the first process, whose group all others stay in */
   int port, forks, syncs, failed_writes, task_count;
-  char home[256];    /* the scratch directory */
+  char home[256]; /* the scratch directory */
   char program[PATH_MAX];
   char refusal[512]; /* completes "db1 ..." */
   Task tasks[MAX_TASKS];

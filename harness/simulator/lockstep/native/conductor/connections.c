@@ -16,7 +16,9 @@ typedef struct {
 static Connection connections[MAX_CONNECTIONS];
 static int slot_count, dialer, epoll;
 
-static void wake_holders(int slot) { EACH_TASK(task, world) task->is_due |= task->holds[slot]; }
+static void wake_holders(int slot) {
+  EACH_TASK(task, world) task->is_due |= task->holds[slot];
+}
 
 static void close_connection(Connection *it) {
   if (it->fd) close(it->fd);

@@ -1,7 +1,7 @@
 /* Usage: conductor LIBRARY DIRECTORY UID GID
  *
- * Creates the scratch directory with two FIFOs, prints a line, and serves requests in a child process. When its standard
- * input closes, however faultline has ended, it kills everything and removes the directory. */
+ * Creates the scratch directory with two FIFOs, prints a line, and serves requests in a child process. When its
+ * standard input closes, however faultline has ended, it kills everything and removes the directory. */
 #include "conductor.h"
 #include <ftw.h>
 #include <sys/eventfd.h>

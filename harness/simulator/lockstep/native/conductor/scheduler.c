@@ -75,7 +75,8 @@ bool run_due_tasks(void) {
   for (bool has_run = false;; has_run = true) {
     Task *due[MAX_TASKS];
     int count = 0;
-    EACH_TASK(task, world) if (task->state == ALIVE && task->is_due) due[count++] = task;
+    EACH_TASK(task, world)
+      if (task->state == ALIVE && task->is_due) due[count++] = task;
     if (count == 0 || !is_server_running()) return has_run;
     run_task(due[count > 1 ? next_random(&choices) % count : 0]);
   }
@@ -127,7 +128,8 @@ void start_server(char *words, size_t size, int log) {
   if (pid == 0) exec_server(next_word(words), words + size, log, conductor);
   close(LISTENER_FD);
   pidfds[0] = CHECK(syscall(SYS_pidfd_open, pid, 0));
-  for (int seconds = 1, without_library = 0; !*world->refusal && await_progress(pidfds[0]) == STILL_RUNNING; seconds++) {
+  for (int seconds = 1, without_library = 0; !*world->refusal && await_progress(pidfds[0]) == STILL_RUNNING;
+       seconds++) {
     const char *maps = read_proc(pid, pid, "maps");
     without_library = *maps && !strstr(maps, "/preload.so") ? without_library + 1 : 0;
     if (without_library == MAX_BLOCKED_SECONDS) refuse("runs a program that ignores LD_PRELOAD, such as a static one");

@@ -1,5 +1,5 @@
-/* Logs how to undo each write until its file is synced. power-loss.ts applies those logs. Changes that have no log, such
- * as renames and writes through stdio, are durable at once, which a real disk may do too. */
+/* Logs how to undo each write until its file is synced. power-loss.ts applies those logs. Changes that have no log,
+ * such as renames and writes through stdio, are durable at once, which a real disk may do too. */
 #include "preload.h"
 
 /* Followed by the `length` bytes that the write has replaced. */

@@ -1,25 +1,30 @@
-/* The library that is preloaded into an unchanged server. From the server's first listen() on, its processes and threads
- * run one at a time, and each wait returns control to the conductor. The library knows no database protocol. */
+/* The library that is preloaded into an unchanged server. From the server's first listen() on, its processes and
+ * threads run one at a time, and each wait returns control to the conductor. The library knows no database protocol. */
 #pragma once
 #include "../world.h"
 #include <dlfcn.h>
 #include <stdarg.h>
 
 /* The function that ours replaces. */
-#define REAL(name) ({ static __typeof__(name) *it; it ?: (it = dlsym(RTLD_NEXT, #name)); })
+#define REAL(name)                        \
+  ({                                      \
+    static __typeof__(name) *it;          \
+    it ?: (it = dlsym(RTLD_NEXT, #name)); \
+  })
 
 /* Repeats a call that does not block until it returns anything but 0. A negative timeout never expires. */
-#define WAIT_FOR(attempt, timeout_ns) ({                                           \
-  int64_t end_ns = begin_wait(timeout_ns);                                         \
-  int result;                                                                      \
-  while (!(result = (attempt)) && world()->now.monotonic_ns < end_ns)              \
-    if (park(end_ns)) {                                                            \
-      errno = EINTR;                                                               \
-      result = -1;                                                                 \
-      break;                                                                       \
-    }                                                                              \
-  result;                                                                          \
-})
+#define WAIT_FOR(attempt, timeout_ns)                                   \
+  ({                                                                    \
+    int64_t end_ns = begin_wait(timeout_ns);                            \
+    int result;                                                         \
+    while (!(result = (attempt)) && world()->now.monotonic_ns < end_ns) \
+      if (park(end_ns)) {                                               \
+        errno = EINTR;                                                  \
+        result = -1;                                                    \
+        break;                                                          \
+      }                                                                 \
+    result;                                                             \
+  })
 
 #pragma GCC visibility push(hidden)
 /* Null before listen(): a start script and its tools get the virtual clock and randomness, but are not scheduled. */

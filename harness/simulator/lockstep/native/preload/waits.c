@@ -37,7 +37,8 @@ sigset_t block_signals(void) {
 }
 
 void await_turn(void) {
-  while (!__atomic_exchange_n(&me->has_turn, 0, __ATOMIC_SEQ_CST)) syscall(SYS_futex, &me->has_turn, FUTEX_WAIT, 0, NULL);
+  while (!__atomic_exchange_n(&me->has_turn, 0, __ATOMIC_SEQ_CST))
+    syscall(SYS_futex, &me->has_turn, FUTEX_WAIT, 0, NULL);
   waits_in_turn = 0;
 }
 
