@@ -1,4 +1,4 @@
-/** The messages of `native/tracer.h`: arrays of 64-bit integers. */
+/** The messages of `native/tracer.h`: arrays of 64-bit integers. A test compares them with what the compiler says. */
 
 export const actions = [
   'pass',
@@ -12,8 +12,18 @@ export const actions = [
   'timeout',
   'timer',
 ] as const;
-const eventTypes = ['gate', 'enter', 'exit', 'outside', 'paused', 'resumed', 'clock', 'problem', 'stall'] as const;
-const commandTypes = [
+export const eventTypes = [
+  'gate',
+  'enter',
+  'exit',
+  'outside',
+  'paused',
+  'resumed',
+  'clock',
+  'problem',
+  'stall',
+] as const;
+export const commandTypes = [
   'set-rule',
   'proceed',
   'ignore',
@@ -76,33 +86,79 @@ export interface TraceEvent {
   readonly data: Buffer;
 }
 
-export const headerBytes = 8 * 18;
-const commandBytes = 8 * 7;
+export const eventLayout = {
+  bytes: 144,
+  offsets: {
+    type: 0,
+    thread: 8,
+    call: 16,
+    arguments: 24,
+    result: 72,
+    elapsedNs: 80,
+    inode: 88,
+    size: 96,
+    flags: 104,
+    position: 112,
+    length: 120,
+    pathBytes: 128,
+    dataBytes: 136,
+  },
+} as const;
 
-const fieldOf = (bytes: Buffer, index: number): number =>
-  bytes.readUInt32LE(8 * index) + bytes.readInt32LE(8 * index + 4) * 2 ** 32;
+export const commandLayout = {
+  bytes: 56,
+  offsets: {
+    type: 0,
+    target: 8,
+    values: 16,
+  },
+} as const;
 
-export const sizeOfEvent = (header: Buffer): number => headerBytes + fieldOf(header, 16) + fieldOf(header, 17);
+/** The members of `struct rule`, in order. */
+export const ruleMembers = ['action', 'isGated', 'file', 'operand', 'isArray'] as const;
+
+export const wordBytes = 8;
+export const headerBytes = eventLayout.bytes;
+const { offsets } = eventLayout;
+const argumentOffsets = [0, 1, 2, 3, 4, 5].map((index) => offsets.arguments + wordBytes * index);
+
+const fieldOf = (bytes: Buffer, offset: number): number =>
+  bytes.readUInt32LE(offset) + bytes.readInt32LE(offset + 4) * 2 ** 32;
+
+export const sizeOfEvent = (header: Buffer): number =>
+  headerBytes + fieldOf(header, offsets.pathBytes) + fieldOf(header, offsets.dataBytes);
 
 export function decodeEvent(bytes: Buffer): TraceEvent {
-  const field = (index: number): number => fieldOf(bytes, index);
-  const dataAt = headerBytes + field(16);
+  const field = (offset: number): number => fieldOf(bytes, offset);
+  const dataAt = headerBytes + field(offsets.pathBytes);
   return {
-    type: eventTypes[field(0)]!,
-    thread: field(1),
-    call: field(2),
-    args: [3, 4, 5, 6, 7, 8].map(field),
-    result: field(9),
-    elapsedNs: field(10),
-    inode: bytes.readBigUInt64LE(8 * 11),
-    size: field(12),
-    flags: field(13),
-    position: field(14),
-    length: field(15),
+    type: eventTypes[field(offsets.type)]!,
+    thread: field(offsets.thread),
+    call: field(offsets.call),
+    args: argumentOffsets.map(field),
+    result: field(offsets.result),
+    elapsedNs: field(offsets.elapsedNs),
+    inode: bytes.readBigUInt64LE(offsets.inode),
+    size: field(offsets.size),
+    flags: field(offsets.flags),
+    position: field(offsets.position),
+    length: field(offsets.length),
     path: bytes.toString('latin1', headerBytes, dataAt),
     // A copy, which does not keep the whole chunk in memory.
-    data: Buffer.from(bytes.subarray(dataAt, dataAt + field(17))),
+    data: Buffer.from(bytes.subarray(dataAt, dataAt + field(offsets.dataBytes))),
   };
+}
+
+/** The values of a `set-rule` command. */
+export function valuesOfRule({ action, file = -1, operand = -1, isArray }: Rule, isGated: boolean): number[] {
+  const members = {
+    action: actions.indexOf(action),
+    isGated: Number(isGated),
+    file,
+    operand,
+    isArray: isArray ? 1 : 0,
+  };
+  return ruleMembers.map((name) => members[name]);
 }
 
 export function encodeCommand(
@@ -111,9 +167,12 @@ export function encodeCommand(
   values: readonly number[] = [],
   data?: Buffer,
 ): Buffer {
-  const bytes = Buffer.alloc(commandBytes);
-  const fields = [commandTypes.indexOf(type), target, ...values];
-  for (const [at, value] of fields.entries()) bytes.writeBigInt64LE(BigInt(Math.round(value)), 8 * at);
-  data?.copy(bytes, 8 * fields.length);
+  const { offsets } = commandLayout;
+  const bytes = Buffer.alloc(commandLayout.bytes);
+  const write = (value: number, offset: number) => bytes.writeBigInt64LE(BigInt(Math.round(value)), offset);
+  write(commandTypes.indexOf(type), offsets.type);
+  write(target, offsets.target);
+  for (const [at, value] of values.entries()) write(value, offsets.values + wordBytes * at);
+  data?.copy(bytes, offsets.values + wordBytes * values.length);
   return bytes;
 }

@@ -9,7 +9,6 @@ import type { Writable } from 'node:stream';
 import type { UserIds } from '../processes/os-user.ts';
 import { tracedStops } from '../support/process-table.ts';
 import {
-  actions,
   type CallFilter,
   decodeEvent,
   encodeCommand,
@@ -17,6 +16,7 @@ import {
   type Rule,
   sizeOfEvent,
   type TraceEvent,
+  valuesOfRule,
 } from './protocol.ts';
 import { filterOf } from './seccomp-filter.ts';
 
@@ -106,11 +106,12 @@ export class Tracer {
    * other values of `shorten` are the argument with the length, and the most bytes to transfer.
    */
   setGated(rules: readonly Rule[], isGated: boolean): void {
-    for (const { call, action, file = -1, operand = -1, isArray = false } of rules) {
+    for (const rule of rules) {
+      const { call } = rule;
       if (isGated) this.#gated.add(call);
       else this.#gated.delete(call);
       const waits = isGated || this.#isScreened(call);
-      this.send('set-rule', call, [actions.indexOf(action), Number(waits), file, operand, Number(isArray)]);
+      this.send('set-rule', call, valuesOfRule(rule, waits));
     }
   }
 

@@ -10,26 +10,8 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { scratchParent } from '../runtime/sqlite/scratch.ts';
+import { kinds, replyLayout, requestLayout } from './layouts.ts';
 import { nativeBuild } from './native-build.ts';
-
-/** These and the layouts are those of conductor.h and world.h. */
-const kinds = [
-  'start',
-  'kill',
-  'signal',
-  'tick',
-  'open',
-  'data',
-  'close',
-  'log',
-  'no-space',
-  'idle',
-  'exited',
-  'refused',
-] as const;
-const requestBytes = 56;
-const replyBytes = 24;
-export const maxConnections = 512;
 
 export interface Request {
   readonly kind: (typeof kinds)[number];
@@ -49,6 +31,20 @@ export interface Conditions {
   readonly simulationNs: number;
   readonly syncMs: number;
   readonly isDiskFull: boolean;
+}
+
+function headerOf({ kind, number = 0, bytes }: Request, now: Conditions): Buffer {
+  const { offsets } = requestLayout;
+  const header = Buffer.allocUnsafe(requestLayout.bytes);
+  header.writeInt32LE(kinds.indexOf(kind), offsets.kind);
+  header.writeInt32LE(number, offsets.number);
+  header.writeBigInt64LE(BigInt(bytes?.length ?? 0), offsets.size);
+  header.writeBigInt64LE(BigInt(now.monotonicNs), offsets['now.monotonicNs']);
+  header.writeBigInt64LE(BigInt(Math.floor(now.wallMs * 1000)) * 1000n, offsets['now.wallNs']);
+  header.writeBigInt64LE(BigInt(now.simulationNs), offsets['now.simulationNs']);
+  header.writeBigInt64LE(BigInt(Math.round(now.syncMs * nsPerMs)), offsets['now.syncNs']);
+  header.writeBigInt64LE(BigInt(now.isDiskFull), offsets['now.isDiskFull']);
+  return header;
 }
 
 /** Servers put their paths into replies, whose lengths affect a run. */
@@ -88,20 +84,9 @@ export class Conductor {
   }
 
   /** Returns when all tasks of the server wait. The last reply is `idle`, `exited` or `refused`. */
-  exchange({ kind, number = 0, bytes }: Request, now: Conditions): Reply[] {
-    const header = Buffer.allocUnsafe(requestBytes);
-    header.writeInt32LE(kinds.indexOf(kind), 0);
-    header.writeInt32LE(number, 4);
-    const wallNs = BigInt(Math.floor(now.wallMs * 1000)) * 1000n;
-    const fields = [
-      bytes?.length ?? 0,
-      now.monotonicNs,
-      wallNs,
-      now.simulationNs,
-      Math.round(now.syncMs * nsPerMs),
-      now.isDiskFull,
-    ];
-    for (const [at, value] of fields.entries()) header.writeBigInt64LE(BigInt(value), 8 + 8 * at);
+  exchange(request: Request, now: Conditions): Reply[] {
+    const header = headerOf(request, now);
+    const { bytes } = request;
     this.isUsable = false;
     try {
       writeFileSync(this.#requests, bytes === undefined ? header : Buffer.concat([header, bytes]));
@@ -122,12 +107,13 @@ export class Conductor {
   }
 
   #receive(): Reply {
-    const header = this.#take(replyBytes);
+    const { offsets } = replyLayout;
+    const header = this.#take(replyLayout.bytes);
     return {
-      kind: kinds[header.readInt32LE(0)]!,
-      number: header.readInt32LE(4),
-      deadlineNs: Number(header.readBigInt64LE(16)),
-      bytes: this.#take(header.readInt32LE(8)),
+      kind: kinds[header.readInt32LE(offsets.kind)]!,
+      number: header.readInt32LE(offsets.number),
+      deadlineNs: Number(header.readBigInt64LE(offsets.deadlineNs)),
+      bytes: this.#take(header.readInt32LE(offsets.size)),
     };
   }
 

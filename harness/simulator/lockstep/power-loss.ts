@@ -6,6 +6,7 @@ import { writeBackMs } from '../../cluster/durability.ts';
 import type { Random } from '../../support/random.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { entriesBelow } from './directory-snapshot.ts';
+import { undoRecordLayout } from './layouts.ts';
 
 interface UndoRecord {
   readonly atNs: number;
@@ -14,17 +15,21 @@ interface UndoRecord {
   readonly old: Buffer;
 }
 
-const headerBytes = 32;
-
 /** Removes the log, since whatever survives is durable. */
 function takeRecords(home: string, ino: number): UndoRecord[] {
   const path = join(home, 'undo', `${ino}.log`);
   if (!fs.existsSync(path)) return [];
+  const { bytes: headerBytes, offsets } = undoRecordLayout;
   const records: UndoRecord[] = [];
   for (let rest = fs.readFileSync(path); rest.length > 0; ) {
-    const field = (at: number): number => Number(rest.readBigInt64LE(8 * at));
-    const end = headerBytes + field(3);
-    records.push({ atNs: field(0), offset: field(1), oldSize: field(2), old: rest.subarray(headerBytes, end) });
+    const field = (offset: number): number => Number(rest.readBigInt64LE(offset));
+    const end = headerBytes + field(offsets.length);
+    records.push({
+      atNs: field(offsets.simulationNs),
+      offset: field(offsets.offset),
+      oldSize: field(offsets.oldSize),
+      old: rest.subarray(headerBytes, end),
+    });
     rest = rest.subarray(end);
   }
   fs.rmSync(path);

@@ -5,6 +5,7 @@
 #define COPY_NAME "faultline-boot-id"
 enum { ID_BYTES = 36, MFD_CLOSE_ON_EXEC = 1 };
 
+_Static_assert(ID_BYTES <= (int)VALUES_BYTES, "SET_BOOT_ID has the id in its values");
 static char boot_id[ID_BYTES + 1];
 static struct stat original;
 

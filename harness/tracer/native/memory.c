@@ -8,8 +8,9 @@ struct shared *shared;
 static const char *shared_path;
 static int shared_file;
 
-// The page of code has room for the path after the stubs.
-enum { PATH_OFFSET = 3072 };
+// The page of code has the address of the real clock_gettime, the stubs, and the path of the shared memory.
+enum { STUBS_OFFSET = sizeof(long), PATH_OFFSET = 3072 };
+_Static_assert(PATH_OFFSET < PAGE_SIZE && PATH_OFFSET % sizeof(long) == 0, "the page is written in whole words");
 
 void remove_shared(void) { unlink(shared_path); }
 
@@ -92,15 +93,30 @@ void set_call(struct user_regs_struct *r, long number, const long arguments[6]) 
   for (int at = 0; at < 6; at++) *argument(r, at) = arguments[at];
 }
 
+// The size of the stubs depends on the compiler, and only the linker knows it.
+static void fill_code_page(struct thread *thread) {
+  size_t stubs_size = __stop_stubs - __start_stubs;
+  size_t path_size = strlen(shared_path) + 1;
+  if (stubs_size > PATH_OFFSET - STUBS_OFFSET) {
+    errno = EOVERFLOW;
+    fail("the compiler has made the clock stubs too large for their page");
+  }
+  if (path_size > PAGE_SIZE - PATH_OFFSET) {
+    errno = ENAMETOOLONG;
+    fail("the path of the shared clocks does not fit its page, so set TMPDIR to a shorter one");
+  }
+  patch(thread->id, CODE_ADDRESS, &thread->real_clock, sizeof(long));
+  patch(thread->id, CODE_ADDRESS + STUBS_OFFSET, __start_stubs, stubs_size);
+  patch(thread->id, CODE_ADDRESS + PATH_OFFSET, shared_path, path_size);
+}
+
 static void begin_step(struct thread *thread, struct user_regs_struct *r) {
   long private = MAP_PRIVATE | MAP_ANON | MAP_FIXED_NOREPLACE;
   long flags = shares_memory() ? MAP_SHARED | MAP_FIXED_NOREPLACE : private;
   if (thread->state == MAPPING_CODE)
     set_call(r, SYS_mmap, (long[6]){CODE_ADDRESS, PAGE_SIZE, PROT_READ | PROT_EXEC, private});
   else if (thread->state == OPENING_SHARED) {
-    patch(thread->id, CODE_ADDRESS, &thread->real_clock, sizeof(long));
-    patch(thread->id, CODE_ADDRESS + sizeof(long), __start_stubs, __stop_stubs - __start_stubs);
-    patch(thread->id, CODE_ADDRESS + PATH_OFFSET, shared_path, strlen(shared_path));
+    fill_code_page(thread);
     share_with_user_of(thread->id);
     set_call(r, SYS_openat, (long[6]){AT_FDCWD, CODE_ADDRESS + PATH_OFFSET, O_RDWR});
   } else if (thread->state == MAPPING_SHARED)

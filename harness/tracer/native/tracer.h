@@ -94,6 +94,41 @@ struct command {
   long type, target, values[5];
 };
 
+// ../protocol.ts has the same layouts.
+#define ASSERT_OFFSET(type, member, offset) _Static_assert(offsetof(type, member) == offset, "update protocol.ts")
+#define ASSERT_SIZE(type, size) _Static_assert(sizeof(type) == size, "update protocol.ts")
+
+ASSERT_OFFSET(struct event, type, 0);
+ASSERT_OFFSET(struct event, thread, 8);
+ASSERT_OFFSET(struct event, call, 16);
+ASSERT_OFFSET(struct event, arguments, 24);
+ASSERT_OFFSET(struct event, result, 72);
+ASSERT_OFFSET(struct event, elapsed_ns, 80);
+ASSERT_OFFSET(struct event, inode, 88);
+ASSERT_OFFSET(struct event, size, 96);
+ASSERT_OFFSET(struct event, flags, 104);
+ASSERT_OFFSET(struct event, position, 112);
+ASSERT_OFFSET(struct event, length, 120);
+ASSERT_OFFSET(struct event, path_bytes, 128);
+ASSERT_OFFSET(struct event, data_bytes, 136);
+ASSERT_SIZE(struct event, 144);
+
+ASSERT_OFFSET(struct command, type, 0);
+ASSERT_OFFSET(struct command, target, 8);
+ASSERT_OFFSET(struct command, values, 16);
+ASSERT_SIZE(struct command, 56);
+
+ASSERT_OFFSET(struct rule, action, 0);
+ASSERT_OFFSET(struct rule, is_gated, 8);
+ASSERT_OFFSET(struct rule, file, 16);
+ASSERT_OFFSET(struct rule, operand, 24);
+ASSERT_OFFSET(struct rule, is_array, 32);
+ASSERT_SIZE(struct rule, 40);
+
+enum { VALUES_BYTES = sizeof(struct command) - offsetof(struct command, values) };
+_Static_assert(sizeof(struct rule) <= VALUES_BYTES, "SET_RULE has the rule in its values");
+_Static_assert(sizeof(long) + SLOT_BYTES <= VALUES_BYTES, "REPLACE has an index and a slot in its values");
+
 enum state {
   RUNNING,
   AT_GATE,

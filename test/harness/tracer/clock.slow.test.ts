@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { processState } from '../../../harness/support/process-table.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { TracedClock } from '../../../harness/tracer/traced-clock.ts';
-import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
+import { canTrace, python, sanitizedTracer, scratchDirectory, startTraced } from './traced.ts';
 
 const daySeconds = 86_400;
 const patiently = { timeout: 30_000 };
@@ -25,6 +26,17 @@ const waitFor = (wait: string, clock: number, ms: number) =>
   `c = ${clock}; due = time.clock_gettime_ns(c) + ${ms} * 10**6; t = longs(*divmod(due, 10**9)); ${wait}; result = time.clock_gettime_ns(c) >= due == t[0] * 10**9 + t[1]`;
 
 describe.runIf(canTrace)('a traced clock', () => {
+  test('is refused if the path of its shared memory does not fit the page of code', async () => {
+    await sanitizedTracer();
+    const directory = scratchDirectory();
+    const deep = join(directory, ...Array(5).fill('x'.repeat(200)));
+    mkdirSync(deep, { recursive: true });
+    vi.stubEnv('TMPDIR', deep);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { tracer } = await startTraced(python, directory, new TracedClock(realTime()));
+    await expect.poll(() => tracer.problem, patiently).toContain('set TMPDIR to a shorter one');
+  });
+
   test('a jump reaches every way to read the wall clock, also in a child', async () => {
     const { ask, clock, kill } = await start();
     for (const days of [3, -3, 0]) {

@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,6 +31,10 @@ enum { WORLD_FD = 900, PARKED_FD, LISTENER_FD, LIBRARY_FD };
 enum { FIRST_PID = 5000000 };
 #define NEVER INT64_MAX
 #define NS_PER_SECOND 1000000000LL
+
+/* For the structures that ../layouts.ts repeats. */
+#define ASSERT_OFFSET(type, member, offset) _Static_assert(offsetof(type, member) == offset, "update layouts.ts")
+#define ASSERT_SIZE(type, size) _Static_assert(sizeof(type) == size, "update layouts.ts")
 
 /* A process or a thread. */
 typedef struct {

@@ -12,10 +12,26 @@ typedef struct {
   Conditions now;
 } Request;
 
+ASSERT_OFFSET(Request, kind, 0);
+ASSERT_OFFSET(Request, number, 4);
+ASSERT_OFFSET(Request, size, 8);
+ASSERT_OFFSET(Request, now.monotonic_ns, 16);
+ASSERT_OFFSET(Request, now.wall_ns, 24);
+ASSERT_OFFSET(Request, now.simulation_ns, 32);
+ASSERT_OFFSET(Request, now.sync_ns, 40);
+ASSERT_OFFSET(Request, now.is_disk_full, 48);
+ASSERT_SIZE(Request, 56);
+
 typedef struct {
   int32_t kind, number;
   int64_t size, deadline_ns;
 } Reply;
+
+ASSERT_OFFSET(Reply, kind, 0);
+ASSERT_OFFSET(Reply, number, 4);
+ASSERT_OFFSET(Reply, size, 8);
+ASSERT_OFFSET(Reply, deadline_ns, 16);
+ASSERT_SIZE(Reply, 24);
 
 extern World *world;
 extern uid_t server_uid;

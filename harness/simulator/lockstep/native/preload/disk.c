@@ -7,6 +7,12 @@ typedef struct {
   int64_t simulation_ns, offset, old_size, length;
 } UndoRecord;
 
+ASSERT_OFFSET(UndoRecord, simulation_ns, 0);
+ASSERT_OFFSET(UndoRecord, offset, 8);
+ASSERT_OFFSET(UndoRecord, old_size, 16);
+ASSERT_OFFSET(UndoRecord, length, 24);
+ASSERT_SIZE(UndoRecord, 32);
+
 static const char *undo_path(const struct stat *file, const char *extension) {
   static char path[PATH_MAX];
   snprintf(path, sizeof path, "%s/undo/%lu.%s", world()->home, file->st_ino, extension);

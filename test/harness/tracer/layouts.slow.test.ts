@@ -1,0 +1,70 @@
+/** Has the C compiler confirm the offsets, sizes and constants that TypeScript uses. */
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import * as lockstep from '../../../harness/simulator/lockstep/layouts.ts';
+import { root } from '../../../harness/support/installation.ts';
+import { commonFlags } from '../../../harness/support/native-build.ts';
+import * as tracer from '../../../harness/tracer/protocol.ts';
+import { canTrace } from './traced.ts';
+
+interface Layout {
+  readonly bytes: number;
+  readonly offsets: Readonly<Record<string, number>>;
+}
+
+const memberOf = (name: string): string => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+
+const claimsOfLayout = (type: string, { bytes, offsets }: Layout): string[] => [
+  `sizeof(${type}) == ${bytes}`,
+  ...Object.entries(offsets).map(([name, offset]) => `offsetof(${type}, ${memberOf(name)}) == ${offset}`),
+];
+
+const claimsOfEnum = (names: readonly string[]): string[] =>
+  names.map((name, value) => `${name.toUpperCase().replaceAll('-', '_')} == ${value}`);
+
+/** The compiler's errors about the C expressions that are false after `source` is included. */
+async function errorsOf(source: string, claims: readonly string[]): Promise<string> {
+  const assertions = claims.map((claim) => `_Static_assert(${claim}, "${claim}");`);
+  const input = [`#include "${source}"`, ...assertions].join('\n');
+  const args = [...commonFlags, '-fsyntax-only', '-I', join(root, 'harness'), '-x', 'c', '-'];
+  const { failed, message } = await execa('cc', args, { input, reject: false });
+  return failed ? `${message}` : '';
+}
+
+describe.runIf(canTrace)('TypeScript and C agree on', () => {
+  test('the messages of the tracer', async () => {
+    const { ruleMembers, wordBytes } = tracer;
+    const ruleLayout = {
+      bytes: wordBytes * ruleMembers.length,
+      offsets: Object.fromEntries(ruleMembers.map((name, at) => [name, wordBytes * at])),
+    };
+    const claims = [
+      ...claimsOfLayout('struct event', tracer.eventLayout),
+      ...claimsOfLayout('struct command', tracer.commandLayout),
+      ...claimsOfLayout('struct rule', ruleLayout),
+      ...[tracer.actions, tracer.eventTypes, tracer.commandTypes].flatMap(claimsOfEnum),
+    ];
+    expect(await errorsOf('tracer/native/tracer.h', claims)).toBe('');
+  });
+
+  test('the messages of the conductor', async () => {
+    const claims = [
+      ...claimsOfLayout('Request', lockstep.requestLayout),
+      ...claimsOfLayout('Reply', lockstep.replyLayout),
+      ...claimsOfEnum(lockstep.kinds),
+      `MAX_CONNECTIONS == ${lockstep.maxConnections}`,
+    ];
+    expect(await errorsOf('simulator/lockstep/native/conductor/conductor.h', claims)).toBe('');
+  });
+
+  test('the undo log of a simulated server', async () => {
+    const claims = claimsOfLayout('UndoRecord', lockstep.undoRecordLayout);
+    expect(await errorsOf('simulator/lockstep/native/preload/disk.c', claims)).toBe('');
+  });
+});
+
+test.runIf(canTrace)('the compiler reports a wrong offset', async () => {
+  const claims = claimsOfLayout('struct command', { ...tracer.commandLayout, offsets: { target: 0 } });
+  expect(await errorsOf('tracer/native/tracer.h', claims)).toContain('offsetof(struct command, target) == 0');
+});
