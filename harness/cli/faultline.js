@@ -6,10 +6,11 @@ import module from 'node:module';
 import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
 
+/** @param {string} path */
 const at = (path) => fileURLToPath(new URL(path, import.meta.url));
 const sources = at('./main.ts');
 const pinned = at('../../node_modules/.bin/node');
-const [major, minor] = process.versions.node.split('.').map(Number);
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 
 // At exit Node restores the modes of its terminals. After a hangup that fails with EIO, and Node 20 then crashes with
 // SIGABRT or SIGSEGV (an assertion in node::ResetStdio). It skips descriptors that are closed.
@@ -38,9 +39,12 @@ if (!existsSync(sources)) {
   // Not execa: any Node must be able to load this file.
   const { spawn } = await import('node:child_process');
   // If this process is killed, the IPC channel closes and the child shuts down cleanly.
+  /** @type {import('node:child_process').StdioOptions} */
   const stdio = ['inherit', 'inherit', 'inherit', 'ipc'];
   const child = spawn(pinned, [fileURLToPath(import.meta.url), ...process.argv.slice(2)], { stdio });
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']) process.on(signal, () => child.kill(signal));
+  /** @type {NodeJS.Signals[]} */
+  const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];
+  for (const signal of forwarded) process.on(signal, () => child.kill(signal));
   child.on('exit', (code, signal) => {
     process.exitCode = code ?? (signal === null ? 3 : 128);
   });
@@ -51,6 +55,7 @@ function enableCompileCache() {
   module.enableCompileCache?.(at('../../node_modules/.cache/faultline/compile'));
 }
 
+/** @param {string} why */
 function fail(why) {
   process.stderr.write(`${why}\n`);
   process.exitCode = 3;

@@ -4,7 +4,11 @@ const { constants, closeSync, existsSync, openSync, writeSync } = require('node:
 
 const path = /** @type {string} */ (process.env.FAULTLINE_CALL_LOG);
 
-/** A hook must never fail the application. Without its reports, the harness falls back to silence. */
+/**
+ * A hook must never fail the application. Without its reports, the harness falls back to silence.
+ * @template T
+ * @param {() => T} action
+ */
 function attempt(action) {
   try {
     return action();
@@ -13,7 +17,10 @@ function attempt(action) {
   }
 }
 
-/** The file is not kept open, because the application may close or count its descriptors. */
+/**
+ * The file is not kept open, because the application may close or count its descriptors.
+ * @param {object} report
+ */
 function append(report) {
   attempt(() => {
     const descriptor = openSync(path, constants.O_WRONLY | constants.O_APPEND);

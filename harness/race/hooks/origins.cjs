@@ -7,21 +7,50 @@ const { promiseHooks } = require('node:v8');
 const { placeOf } = require('./places.cjs');
 const { callSites, dataLibraries } = require('./stack.cjs');
 
+/**
+ * The frames of the user's code, or the reason why there are none.
+ * @typedef {{ frames?: object[], isReturned?: boolean, why?: string, subject?: string }} Origin
+ */
+
+/**
+ * @typedef {object} Inspection
+ * @property {Origin} origin
+ * @property {string | undefined} [library] the library of the direct caller
+ * @property {number | undefined} [position] of the call in the direct caller's script
+ * @property {string | null | undefined} [builtin] the function of V8 or Node.js through which the call has come
+ */
+
 const maxDepth = 30;
 const maxFrames = 4;
 const detached = { why: 'detached' };
 const returned = { why: 'returned' };
 
-/** The origin of the continuation or callback that is running. */
+/**
+ * The origin of the continuation or callback that is running.
+ * @type {Origin}
+ */
 let inherited = detached;
-/** Prisma sends all queries of one tick from the callback that the first one has scheduled. */
+/**
+ * Prisma sends all queries of one tick from the callback that the first one has scheduled.
+ * @type {Set<Inspection>}
+ */
 const batches = new Set();
 
-/** As Knex does with the result of a transaction's callback. */
+/**
+ * As Knex does with the result of a transaction's callback.
+ * @param {NodeJS.CallSite} caller
+ * @param {NodeJS.CallSite | undefined} callee
+ */
 const runsLazyQuery = (caller, callee) =>
-  callee?.getFileName() && callee.getFileName() !== caller.getFileName() && /\bthen$/.test(callee.getFunctionName());
+  callee?.getFileName() &&
+  callee.getFileName() !== caller.getFileName() &&
+  /\bthen$/.test(callee.getFunctionName() ?? '');
 
-/** Undefined if the stack has only data libraries. */
+/**
+ * Undefined if the stack has only data libraries.
+ * @param {NodeJS.CallSite[]} sites
+ * @returns {Origin | undefined}
+ */
 function originIn(sites) {
   const frames = [];
   for (const [at, site] of sites.entries()) {
@@ -39,7 +68,11 @@ function originIn(sites) {
   return sites.length < maxDepth - 1 ? undefined : detached;
 }
 
-/** Describes the code that has called `above`. Never throws, since an error in a promise hook would end the process. */
+/**
+ * Describes the code that has called `above`. Never throws, since an error in a promise hook would end the process.
+ * @param {Function} above
+ * @returns {Inspection}
+ */
 function inspect(above) {
   try {
     const sites = callSites(above, maxDepth);
@@ -48,17 +81,24 @@ function inspect(above) {
     const caller = sites.find((site) => placeOf(site) !== undefined);
     return {
       origin: originIn(sites) ?? inherited,
-      library: caller && placeOf(caller).subject,
+      library: caller && placeOf(caller)?.subject,
       position: caller?.getPosition(),
-      builtin: caller === sites[0] ? undefined : sites[0].getFunctionName(),
+      builtin: caller === sites[0] ? undefined : sites[0]?.getFunctionName(),
     };
   } catch {
     return { origin: detached };
   }
 }
 
+/** @returns {Origin} */
 const current = () => inspect(current).origin;
 
+/**
+ * @param {Origin} origin
+ * @param {Function} callback
+ * @param {unknown} self
+ * @param {unknown[]} args
+ */
 function runWith(origin, callback, self, args) {
   const outer = inherited;
   inherited = origin;
@@ -69,8 +109,13 @@ function runWith(origin, callback, self, args) {
   }
 }
 
+/** @param {Function} callback */
 function bind(callback) {
   const origin = current();
+  /**
+   * @this {unknown}
+   * @param {unknown[]} args
+   */
   return function (...args) {
     return runWith(origin, callback, this, args);
   };
@@ -78,7 +123,8 @@ function bind(callback) {
 
 /**
  * A promise without a parent runs code only if it is resolved with a lazy query, which no hook reports.
- * @param {ReturnType<typeof inspect>} creator
+ * @param {Inspection} creator
+ * @returns {Origin}
  */
 function originOfResolution({ origin, library, builtin }) {
   if (origin.frames === undefined) return origin;
@@ -88,8 +134,14 @@ function originOfResolution({ origin, library, builtin }) {
 }
 
 function trackPromises() {
+  /** @type {WeakMap<object, Origin>} */
   const origins = new WeakMap();
+  /** @type {{ promise: object, position: number | undefined } | undefined} */
   let previous;
+  /**
+   * @param {object} promise
+   * @param {object | undefined} parent
+   */
   function init(promise, parent) {
     const creator = inspect(init);
     const { origin, library, position } = creator;
@@ -101,6 +153,7 @@ function trackPromises() {
     for (const batch of library === '@prisma' ? batches : [])
       if (JSON.stringify(batch.origin) !== JSON.stringify(origin)) batch.origin = { why: 'batched' };
   }
+  /** @param {object} promise */
   function before(promise) {
     inherited = origins.get(promise) ?? detached;
     // It runs again only for a lazy query that its callback returns.
@@ -115,6 +168,10 @@ function trackPromises() {
 function trackBatches() {
   const original = process.nextTick;
   let isStopped = false;
+  /**
+   * @param {Function} callback
+   * @param {unknown[]} args
+   */
   function nextTick(callback, ...args) {
     const batch = isStopped ? undefined : inspect(nextTick);
     if (batch?.library !== '@prisma') return original(callback, ...args);

@@ -9,12 +9,16 @@ const dataLibraries = new Set(
    @opentelemetry`.split(/\s+/),
 );
 
+/**
+ * @param {Function | undefined} above
+ * @param {number} maxDepth
+ */
 function callSites(above, maxDepth) {
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
     Error.prepareStackTrace = (_, sites) => sites;
     Error.stackTraceLimit = maxDepth;
-    const holder = {};
+    const holder = /** @type {{ stack: NodeJS.CallSite[] }} */ ({});
     Error.captureStackTrace(holder, above);
     return holder.stack;
   } finally {
@@ -23,8 +27,13 @@ function callSites(above, maxDepth) {
   }
 }
 
+/** @param {string} name */
 const pathOf = (name) => (name.startsWith('file:') ? fileURLToPath(name) : name);
 
+/**
+ * @param {string} path
+ * @returns {{ why: 'library', subject: string } | undefined}
+ */
 function libraryOf(path) {
   const subject = /.*\bnode_modules\/([^/]+)/.exec(path)?.[1];
   if (subject !== undefined) return { why: 'library', subject };

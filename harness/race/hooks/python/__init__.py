@@ -1,12 +1,22 @@
-"""Logs the calls of database drivers, the request or job of each, and what these have started."""
+"""
+Logs the calls of database drivers, the request or job of each, and what these have started.
+
+Annotations are quoted, and their names are imported only for mypy: Python 3.6 could not evaluate them, and the
+application must not get further modules.
+"""
 
 import sys
 
 from . import contexts, drivers, log
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from types import ModuleType
 
-def install(after_import):
-    patches = dict(drivers.PATCHES)
+
+def install(after_import: "Callable[[dict[str, Callable[[ModuleType], None]]], None]") -> None:
+    patches: "dict[str, Callable[[ModuleType], None]]" = dict(drivers.PATCHES)
     if contexts.IS_SUPPORTED:
         from . import jobs, loops, requests, threads
 

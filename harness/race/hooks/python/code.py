@@ -5,6 +5,11 @@ import os
 import sys
 from types import CoroutineType, FunctionType, MethodType
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from types import CodeType, FrameType
+
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 MAX_FRAMES = 4
 
@@ -23,7 +28,7 @@ DATA_LIBRARIES = tuple(
 )
 
 
-def stack_from(frame):
+def stack_from(frame: "FrameType | None") -> "Iterator[FrameType]":
     while frame is not None:
         # SQLAlchemy's asyncio layer keeps the frames of the ORM in a suspended greenlet.
         if frame.f_code.co_name == "greenlet_spawn":
@@ -32,14 +37,14 @@ def stack_from(frame):
         frame = frame.f_back
 
 
-def is_library(path, module):
+def is_library(path: str, module: str) -> bool:
     # `pip install --target` puts packages among the user's files.
     if (module + ".").startswith(DATA_LIBRARIES + ("django.",)):
         return True
     return path.startswith(("<", STANDARD_LIBRARY)) or "/site-packages/" in path or "/dist-packages/" in path
 
 
-def origin():
+def origin() -> "dict[str, object]":
     frames = []
     for frame in stack_from(sys._getframe()):
         path, function = frame.f_code.co_filename, frame.f_code.co_name
@@ -55,11 +60,11 @@ def origin():
     return {"frames": frames[:MAX_FRAMES]} if frames else {"why": "detached"}
 
 
-def module_of(frame):
+def module_of(frame: "FrameType") -> str:
     return frame.f_globals.get("__name__") or "?"
 
 
-def definition_of(function):
+def definition_of(function: object) -> "tuple[CodeType, str] | None":
     """The code and the module of a function or a coroutine, or None if it is not written in Python."""
     while isinstance(function, (functools.partial, MethodType)):
         function = function.func if isinstance(function, functools.partial) else function.__func__
@@ -76,7 +81,7 @@ class Start:
     has made the call or has written the function. Anything else may be the maintenance of a library, which never ends.
     """
 
-    def __init__(self, function, helpers=()):
+    def __init__(self, function: object, helpers: "tuple[str, ...]" = ()) -> None:
         caller = sys._getframe()
         while caller.f_back is not None and (module_of(caller) in helpers or module_of(caller).startswith(__package__)):
             caller = caller.f_back

@@ -10,36 +10,43 @@ from time import time
 from . import log
 from .patching import around
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from typing import Any
+
+    from .patching import Function
+
 IS_SUPPORTED = sys.version_info >= (3, 7)
 
 if IS_SUPPORTED:
     from contextvars import ContextVar
 
-    active = ContextVar("faultline", default=None)
+    active: "ContextVar[Context | None]" = ContextVar("faultline", default=None)
 
 # By token: the work that has not been closed. A forked process also has that of its parent.
-unfinished = {}
+unfinished: "dict[str, Work]" = {}
 
 
-def unique_id():
+def unique_id() -> str:
     return urandom(8).hex()
 
 
 class Context:
     has_been_used = False
 
-    def __init__(self, id=None, job=None):
+    def __init__(self, id: "str | None" = None, job: "str | None" = None) -> None:
         Context.has_been_used = True
         self.id = id or unique_id()
         self.job = job
-        self.tokens = set()
-        self.request = None
+        self.tokens: "set[str]" = set()
+        self.request: "Work | None" = None
 
 
 class Work:
     """Something after which its context may send statements."""
 
-    def __init__(self, context, token=None):
+    def __init__(self, context: "Context", token: "str | None" = None) -> None:
         self.context = context
         self.token = token or unique_id()
         self.pid = getpid()
@@ -47,22 +54,22 @@ class Work:
         unfinished[self.token] = self
 
     @property
-    def is_open(self):
+    def is_open(self) -> bool:
         return self.token in unfinished
 
-    def close(self):
+    def close(self) -> None:
         if self.forget() and self.pid == getpid():
             log.write({"context": self.context.id, "close": self.token})
 
-    def forget(self):
+    def forget(self) -> bool:
         """Leaves the closing to another process. Returns whether it was open."""
         self.context.tokens.discard(self.token)
         return unfinished.pop(self.token, None) is not None
 
 
-def open_work(context, what, delay=None):
+def open_work(context: "Context", what: str, delay: object = None) -> "Work":
     work = Work(context)
-    entry = {"context": context.id, "open": work.token, "what": what}
+    entry: "dict[str, object]" = {"context": context.id, "open": work.token, "what": what}
     if isinstance(delay, (int, float)) and abs(delay) < float("inf"):
         entry["dueMs"] = round((time() + delay) * 1000)
     if what == "job":
@@ -71,7 +78,7 @@ def open_work(context, what, delay=None):
     return work
 
 
-def current():
+def current() -> "Context | None":
     """
     A library's thread or task inherits the variable, but is not logged as open: it may serve this context, or run
     indefinitely. So it belongs to the context only for as long as something else keeps that open.
@@ -81,7 +88,7 @@ def current():
 
 
 @contextmanager
-def inside(context):
+def inside(context: "Context | None") -> "Iterator[None]":
     outer = active.get()
     active.set(context)
     try:
@@ -93,7 +100,7 @@ def inside(context):
 
 
 @contextmanager
-def running(work):
+def running(work: "Work | None") -> "Iterator[None]":
     """Changes nothing if `work` is None."""
     if work is None:
         yield
@@ -108,29 +115,29 @@ def running(work):
 class Callback:
     """Closes its work when it has run, or when it is dropped, which is how event loops and pools cancel it."""
 
-    def __init__(self, work, function):
+    def __init__(self, work: "Work", function: "Function") -> None:
         self.work = work
         self.__wrapped__ = function
 
-    def __call__(self, *args):
+    def __call__(self, *args: "Any") -> "Any":
         with running(self.work):
             return self.__wrapped__(*args)
 
-    def __repr__(self):
+    def __repr__(self) -> str:
         return repr(self.__wrapped__)
 
-    def __del__(self):
+    def __del__(self) -> None:
         self.work.close()
 
 
-def has_green_threads():
+def has_green_threads() -> bool:
     """What gevent and eventlet spawn is not followed, so a context would seem to end too early."""
     socket = getattr(sys.modules.get("socket"), "socket", None)
     return getattr(socket, "__module__", "").startswith(("gevent.", "eventlet."))
 
 
-def close_at_exit():
-    def close_all():
+def close_at_exit() -> None:
+    def close_all() -> None:
         for work in list(unfinished.values()):
             work.close()
 
@@ -138,6 +145,6 @@ def close_at_exit():
 
     # Forked workers end in this way, and take their threads with them.
     @around(os, "_exit")
-    def _(exit, *args, **kwargs):
+    def _(exit: "Function", *args: "Any", **kwargs: "Any") -> None:
         close_all()
         exit(*args, **kwargs)

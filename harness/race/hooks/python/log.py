@@ -11,7 +11,7 @@ from os import write as write_bytes
 PATH = os.environ["FAULTLINE_CALL_LOG"]
 
 
-def write(*entries):
+def write(*entries: "dict[str, object]") -> None:
     """Takes no lock and keeps no descriptor, so it is safe in a finalizer, after a fork, and in a daemon."""
     lines = "".join(dumps(entry) + "\n" for entry in entries)
     try:
@@ -24,5 +24,5 @@ def write(*entries):
         pass  # The session has ended.
 
 
-def wants_origins():
+def wants_origins() -> bool:
     return access(PATH + ".lines", os.F_OK)

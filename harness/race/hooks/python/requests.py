@@ -9,10 +9,19 @@ from .contexts import Context, active, current, has_green_threads, inside, open_
 from .loops import close_soon
 from .patching import around
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from types import ModuleType
+    from typing import Any
+
+    from .contexts import Work
+    from .patching import Function
+
 HEADER = "x-faultline-context"
 
 
-def open_request(id):
+def open_request(id: "str | None") -> "Work | None":
     if has_green_threads():
         return None
     context = Context(id)
@@ -20,17 +29,17 @@ def open_request(id):
     return context.request
 
 
-def open_unless_nested(id):
+def open_unless_nested(id: "str | None") -> "Work | None":
     outer = current()
     is_nested = outer is not None and (outer.request is None or outer.request.is_open)
     return None if id is None and is_nested else open_request(id)
 
 
-def take_from_environ(environ):
+def take_from_environ(environ: "dict[str, str]") -> "str | None":
     return environ.pop("HTTP_X_FAULTLINE_CONTEXT", None)
 
 
-def take_from_scope(scope):
+def take_from_scope(scope: "dict[str, Any]") -> "str | None":
     name = HEADER.encode()
     headers = scope.get("headers", ())
     id = next((value.decode("latin1") for key, value in headers if key == name), None)
@@ -39,22 +48,22 @@ def take_from_scope(scope):
     return id
 
 
-def patch_socketserver(module):
+def patch_socketserver(module: "ModuleType") -> None:
     """Subclasses such as those of wsgiref and Django replace the methods of http.server that serve one request."""
 
     @around(module.BaseRequestHandler, "__init__")
-    def _(serve_connection, self, *args, **kwargs):
+    def _(serve_connection: "Function", self: "Any", *args: "Any", **kwargs: "Any") -> "Any":
         if not hasattr(self, "handle_one_request") or not hasattr(self, "parse_request"):
             return serve_connection(self, *args, **kwargs)
-        opened = []
+        opened: "list[Work]" = []
 
-        def close():
+        def close() -> None:
             while opened:
                 opened.pop().close()
             active.set(None)
 
         @around(self, "parse_request")
-        def _(parse):
+        def _(parse: "Function") -> "Any":
             close()
             is_valid = parse()
             if is_valid:
@@ -66,7 +75,7 @@ def patch_socketserver(module):
             return is_valid
 
         @around(self, "handle_one_request")
-        def _(handle):
+        def _(handle: "Function") -> "Any":
             try:
                 return handle()
             finally:
@@ -81,9 +90,9 @@ def patch_socketserver(module):
             del self.parse_request, self.handle_one_request
 
 
-def patch_gunicorn(worker):
+def patch_gunicorn(worker: type) -> None:
     @around(worker, "handle_request")
-    def _(handle, *args, **kwargs):
+    def _(handle: "Function", *args: "Any", **kwargs: "Any") -> "Any":
         request = next((arg for arg in args if isinstance(getattr(arg, "headers", None), list)), None)
         if request is None:
             return handle(*args, **kwargs)
@@ -96,18 +105,18 @@ def patch_gunicorn(worker):
 class ClosableBody:
     """Stands for a body whose `close` cannot be replaced, such as a generator."""
 
-    def __init__(self, body):
+    def __init__(self, body: "Any") -> None:
         self.body = body
 
-    def __iter__(self):
+    def __iter__(self) -> "Iterator[bytes]":
         return iter(self.body)
 
-    def close(self):
+    def close(self) -> None:
         if hasattr(self.body, "close"):
             self.body.close()
 
 
-def close_with_body(body, finish):
+def close_with_body(body: "Any", finish: "Callable[[], None]") -> "Any":
     """Servers and middleware inspect the body's type and length, so it stays the same object if possible."""
     if not hasattr(body, "__dict__") or not hasattr(body, "close"):
         if hasattr(body, "__len__"):
@@ -116,7 +125,7 @@ def close_with_body(body, finish):
         body = ClosableBody(body)
 
     @around(body, "close")
-    def _(close):
+    def _(close: "Function") -> "Any":
         body.close = close
         try:
             return close()
@@ -126,15 +135,15 @@ def close_with_body(body, finish):
     return body
 
 
-def patch_wsgi(application):
+def patch_wsgi(application: type) -> None:
     @around(application, "__call__")
-    def _(call, self, environ, start_response):
+    def _(call: "Function", self: "Any", environ: "dict[str, Any]", start_response: "Function") -> "Any":
         work = open_unless_nested(take_from_environ(environ))
         if work is None:
             return call(self, environ, start_response)
         outer = active.get()
 
-        def finish():
+        def finish() -> None:
             active.set(outer)
             work.close()
 
@@ -153,22 +162,22 @@ def patch_wsgi(application):
         return close_with_body(body, finish)
 
 
-def patch_test_client(owner, name):
+def patch_test_client(owner: object, name: str) -> None:
     """A test need not close its response."""
 
     @around(owner, name)
-    def _(call, *args, **kwargs):
+    def _(call: "Function", *args: "Any", **kwargs: "Any") -> "Any":
         environ = next((arg for arg in args if isinstance(arg, dict)), {})
         with running(open_unless_nested(take_from_environ(environ))):
             return call(*args, **kwargs)
 
 
-def patch_coroutine(owner, name, open_for):
+def patch_coroutine(owner: object, name: str, open_for: "Callable[..., Work | None]") -> None:
     original = getattr(owner, name)
 
     # Servers recognize an ASGI application by its coroutine function.
     @functools.wraps(original)
-    async def replacement(*args, **kwargs):
+    async def replacement(*args: "Any", **kwargs: "Any") -> "Any":
         work = open_for(*args, **kwargs)
         if work is None:
             return await original(*args, **kwargs)
@@ -181,22 +190,22 @@ def patch_coroutine(owner, name, open_for):
     setattr(owner, name, replacement)
 
 
-def patch_asgi(application):
-    def open_for(self, scope, *_, **__):
+def patch_asgi(application: type) -> None:
+    def open_for(self: "Any", scope: "dict[str, Any]", *_: "Any", **__: "Any") -> "Work | None":
         return open_unless_nested(take_from_scope(scope)) if scope.get("type") == "http" else None
 
     patch_coroutine(application, "__call__", open_for)
 
 
-def patch_uvicorn(module):
+def patch_uvicorn(module: "ModuleType") -> None:
     # Never nested: a request may inherit the variables of the previous one on its connection.
-    def open_for(self, *_, **__):
+    def open_for(self: "Any", *_: "Any", **__: "Any") -> "Work | None":
         return open_request(take_from_scope(self.scope))
 
     patch_coroutine(module.RequestResponseCycle, "run_asgi", open_for)
 
 
-def patch_django_clients(module):
+def patch_django_clients(module: "ModuleType") -> None:
     patch_test_client(module.ClientHandler, "__call__")
     if hasattr(module, "AsyncClientHandler"):
         patch_asgi(module.AsyncClientHandler)

@@ -4,14 +4,21 @@ from .code import Start
 from .contexts import Callback, Context, Work, current, inside, open_work, running
 from .patching import around
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import ModuleType
+    from typing import Any
 
-def function_of(runner):
+    from .patching import Function
+
+
+def function_of(runner: "Any") -> object:
     """What a thread or a process runs."""
     return getattr(runner, "_target", None) or type(runner).run
 
 
-def patch_threading(module):
-    def open_thread(context, thread):
+def patch_threading(module: "ModuleType") -> None:
+    def open_thread(context: "Context", thread: "Any") -> "Work | None":
         if isinstance(thread, module.Timer):
             start = Start(getattr(thread, "function", None))
             return open_work(context, "timer " + start.name, thread.interval) if start.is_own else None
@@ -19,7 +26,7 @@ def patch_threading(module):
         return open_work(context, "thread " + start.name) if start.is_own else None
 
     @around(module.Thread, "start")
-    def _(start, self):
+    def _(start: "Function", self: "Any") -> "Any":
         context = current()
         if context is None or not hasattr(self, "_started") or self.ident is not None:
             return start(self)
@@ -27,13 +34,13 @@ def patch_threading(module):
         # Sentry and OpenTelemetry also replace it.
         own_run = vars(self).get("run")
 
-        def restore():
+        def restore() -> None:
             del self.run
             if own_run is not None:
                 self.run = own_run
 
         @around(self, "run")
-        def _(run):
+        def _(run: "Function") -> "Any":
             restore()
             with inside(context), running(work):
                 return run()
@@ -47,11 +54,11 @@ def patch_threading(module):
             raise
 
 
-def patch_thread_pool(module):
+def patch_thread_pool(module: "ModuleType") -> None:
     """An item also runs the callbacks of its future, unlike the submitted function."""
 
     @around(module._WorkItem, "__init__")
-    def _(initialize, self, *args, **kwargs):
+    def _(initialize: "Function", self: "Any", *args: "Any", **kwargs: "Any") -> "Any":
         initialize(self, *args, **kwargs)
         context = current()
         if context is not None:
@@ -61,32 +68,32 @@ def patch_thread_pool(module):
             self.faultline = Callback(open_work(context, "pool task " + name), lambda run, *args: run(*args))
 
     @around(module._WorkItem, "run")
-    def _(run, self, *args):
+    def _(run: "Function", self: "Any", *args: "Any") -> "Any":
         with inside(None):
             return self.faultline(run, self, *args) if hasattr(self, "faultline") else run(self, *args)
 
     @around(module.ThreadPoolExecutor, "_adjust_thread_count")
-    def _(start_thread, self):
+    def _(start_thread: "Function", self: "Any") -> "Any":
         with inside(None):
             return start_thread(self)
 
 
-def patch_multiprocessing(module):
+def patch_multiprocessing(module: "ModuleType") -> None:
     """The child closes its work. The attribute holds only strings, because the process may be pickled."""
 
-    def adopt(process):
+    def adopt(process: object) -> "Work | None":
         ids = vars(process).get("_faultline")
-        return ids and Work(Context(ids[0]), ids[1])
+        return Work(Context(ids[0]), ids[1]) if ids else None
 
-    def close(process):
+    def close(process: object) -> None:
         with running(adopt(process)):
             vars(process).pop("_faultline", None)
 
     @around(module.BaseProcess, "start")
-    def _(start_process, self):
+    def _(start_process: "Function", self: "Any") -> "Any":
         context = current()
         start = context and Start(function_of(self))
-        if not start or not start.is_own or "_faultline" in vars(self):
+        if not context or not start or not start.is_own or "_faultline" in vars(self):
             return start_process(self)
         work = open_work(context, "process " + start.name)
         work.forget()
@@ -98,11 +105,11 @@ def patch_multiprocessing(module):
             raise
 
     @around(module.BaseProcess, "_bootstrap")
-    def _(bootstrap, self, *args, **kwargs):
+    def _(bootstrap: "Function", self: "Any", *args: "Any", **kwargs: "Any") -> "Any":
         with inside(None), running(adopt(self)):
             return bootstrap(self, *args, **kwargs)
 
-    def stop(send_signal, self):
+    def stop(send_signal: "Function", self: "Any") -> None:
         send_signal(self)
         close(self)
 

@@ -1,3 +1,5 @@
+# frozen_string_literal: true
+
 # Reports the requests of Rack::Test, which Rails' integration tests and request specs use too.
 # docs/reference/test-recording.md describes the protocol.
 module FaultlineRecorder
@@ -50,6 +52,7 @@ module FaultlineRecorder
     end
   end
 
+  # Prepended to Rack::Test::Session as soon as that is defined.
   module Session
     private
 

@@ -3,8 +3,13 @@ const { readFileSync } = require('node:fs');
 const vm = require('node:vm');
 const begin = require('./recorder.cjs');
 
+/** @param {Request | Response} message */
 const base64Of = async (message) => Buffer.from(await message.clone().arrayBuffer()).toString('base64');
 
+/**
+ * @param {Request} request
+ * @param {() => Response | Promise<Response>} serve
+ */
 async function observe(request, serve) {
   const { pathname, search } = new URL(request.url);
   const body = await base64Of(request);
@@ -13,11 +18,12 @@ async function observe(request, serve) {
     path: pathname + search,
     headers: [...request.headers],
   });
+  /** @type {{ body: string, response?: object }} */
   let result = { body };
   try {
     const response = await run(serve);
     const { status, headers } = response;
-    const isWhole = /json$|json;|html/.test(headers.get('content-type'));
+    const isWhole = /json$|json;|html/.test(headers.get('content-type') ?? '');
     result = { body, response: { status, headers: [...headers], body: isWhole ? await base64Of(response) : '' } };
     return response;
   } finally {
@@ -25,12 +31,15 @@ async function observe(request, serve) {
   }
 }
 
+/** @param {{ Hono: Function }} exported */
 function extend({ Hono }) {
   class Observed extends Object.getPrototypeOf(Hono) {
+    /** @param {unknown[]} args */
     constructor(...args) {
       super(...args);
-      const { fetch } = this;
+      const { fetch } = /** @type {{ fetch: Function }} */ (this);
       // With `incoming`, the request has come through a server, which has reported it.
+      /** @type {(request: Request, environment?: { incoming?: unknown }, ...rest: unknown[]) => unknown} */
       this.fetch = (request, environment, ...rest) => {
         const serve = () => fetch(request, environment, ...rest);
         return environment?.incoming ? serve() : observe(request, serve);
@@ -40,12 +49,19 @@ function extend({ Hono }) {
   Object.setPrototypeOf(Hono, Observed);
 }
 
-/** Jest 30 compiles its own copy of each module. */
+/**
+ * Jest 30 compiles its own copy of each module.
+ * @param {string} path
+ */
 function extendCopiesOf(path) {
   const { compileFunction } = vm;
   vm.compileFunction = (code, names, options) => {
     const load = compileFunction(code, names, options);
     if (options?.filename !== path || names === undefined) return load;
+    /**
+     * @this {unknown}
+     * @param {any[]} args
+     */
     return function (...args) {
       load.apply(this, args);
       extend(args[names.indexOf('module')].exports);

@@ -1,4 +1,5 @@
 """Reports the requests that this process serves. docs/reference/test-recording.md describes the protocol."""
+
 import base64
 import io
 import json
@@ -8,16 +9,26 @@ import threading
 from socket import AF_UNIX, socket
 from urllib.parse import quote
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from types import ModuleType
+    from typing import Any
+
+    # sitecustomize.py passes it as a global variable.
+    from harness.processes.preload.python.sitecustomize import after_import
+    from harness.race.hooks.python.patching import Function
+
 RECORDER = os.environ["FAULTLINE_RECORDER"]
 
 
-def encoded(content):
+def encoded(content: bytes) -> str:
     return base64.b64encode(content).decode()
 
 
-def current_test():
+def current_test() -> "str | None":
     name = os.environ.get("PYTEST_CURRENT_TEST", "").rsplit(" (", 1)[0]
-    frame = sys._current_frames().get(threading.main_thread().ident)
+    frame = sys._current_frames().get(threading.main_thread().ident or 0)
     while frame is not None and not name:
         if frame.f_globals.get("__name__") == "unittest.case" and frame.f_code.co_name == "run":
             name = frame.f_locals["self"].id()
@@ -25,7 +36,7 @@ def current_test():
     return name or None
 
 
-def current_context():
+def current_context() -> object:
     """The application's hook is loaded after this one, so it wraps it, and has opened the request's context."""
     contexts = sys.modules.get("faultline_hook.contexts")
     context = contexts and contexts.current()
@@ -35,14 +46,16 @@ def current_context():
 class Exchange:
     """Its block starts when the request may run. The block fills in the bodies, the status and the headers."""
 
-    def __init__(self, method, path, query, headers):
+    def __init__(
+        self, method: str, path: "str | bytes", query: "str | None", headers: "Iterable[tuple[str, str]]"
+    ) -> None:
         target = quote(path, safe="/:@!$&'()*+,;=") + ("?" + query if query else "")
         self.request = {"method": method, "path": target, "headers": list(headers)}
         self.body = self.content = b""
-        self.status = None
-        self.headers = []
+        self.status: "int | None" = None
+        self.headers: "list[tuple[str, str]]" = []
 
-    def __enter__(self):
+    def __enter__(self) -> "Exchange":
         self.socket = socket(AF_UNIX)
         self.socket.settimeout(None)
         self.socket.connect(RECORDER)
@@ -50,17 +63,17 @@ class Exchange:
         self.send(**self.request, **sender, environment=dict(os.environ))
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         response = self.status and {"status": self.status, "headers": self.headers, "body": encoded(self.content)}
         with self.socket:
             self.send(body=encoded(self.body), response=response)
 
-    def send(self, **message):
+    def send(self, **message: object) -> None:
         self.socket.sendall(json.dumps(message, default=str).encode() + b"\n")
         self.socket.recv(1)
 
 
-def wsgi_exchange(environ, **added):
+def wsgi_exchange(environ: "dict[str, Any]", **added: str) -> "Exchange":
     headers = {
         name.replace("HTTP_", "", 1).replace("_", "-"): value.decode("latin1") if type(value) is bytes else str(value)
         for name, value in {**environ, **added}.items()
@@ -76,7 +89,7 @@ def wsgi_exchange(environ, **added):
     return exchange
 
 
-def csrf_headers(environ):
+def csrf_headers(environ: "dict[str, Any]") -> "dict[str, str]":
     """Django's client skips the check against request forgery. An equal cookie and header pass it."""
     from django.conf import settings
 
@@ -85,10 +98,10 @@ def csrf_headers(environ):
     return {"HTTP_COOKIE": "; ".join([*others, f"{name}={token}"]), settings.CSRF_HEADER_NAME: token}
 
 
-def observe_django(module):
+def observe_django(module: "ModuleType") -> None:
     serve = module.ClientHandler.__call__
 
-    def observed(self, environ):
+    def observed(self: "Any", environ: "dict[str, Any]") -> "Any":
         with wsgi_exchange(environ, **({} if self.enforce_csrf_checks else csrf_headers(environ))) as exchange:
             response = serve(self, environ)
             cookies = [("set-cookie", cookie.OutputString()) for cookie in response.cookies.values()]
@@ -99,11 +112,11 @@ def observe_django(module):
     module.ClientHandler.__call__ = observed
 
 
-def observe_flask(module):
+def observe_flask(module: "ModuleType") -> None:
     serve = module.Flask.wsgi_app
 
-    def observed(self, environ, start_response):
-        def start(status, headers, *rest):
+    def observed(self: "Any", environ: "dict[str, Any]", start_response: "Function") -> "Any":
+        def start(status: str, headers: "Iterable[tuple[str, str]]", *rest: "Any") -> "Any":
             exchange.status, exchange.headers = int(status[:3]), list(headers)
             return start_response(status, headers, *rest)
 
@@ -118,23 +131,23 @@ def observe_flask(module):
     module.Flask.wsgi_app = observed
 
 
-def observe_starlette(module):
+def observe_starlette(module: "ModuleType") -> None:
     serve = module.Starlette.__call__
 
-    def decoded(headers):
+    def decoded(headers: "Iterable[tuple[bytes, bytes]]") -> "list[tuple[str, str]]":
         return [(name.decode("latin1"), value.decode("latin1")) for name, value in headers]
 
-    async def observed(self, scope, receive, send):
+    async def observed(self: "Any", scope: "dict[str, Any]", receive: "Function", send: "Function") -> "Any":
         # A mounted application gets a request that has been reported.
         if scope["type"] != "http" or "app" in scope:
             return await serve(self, scope, receive, send)
 
-        async def observed_receive():
+        async def observed_receive() -> "Any":
             message = await receive()
             exchange.body += message.get("body", b"")
             return message
 
-        async def observed_send(message):
+        async def observed_send(message: "dict[str, Any]") -> None:
             if message["type"] == "http.response.start":
                 exchange.status, exchange.headers = message["status"], decoded(message.get("headers", []))
             exchange.content += message.get("body", b"")
