@@ -18,8 +18,10 @@ docker version >/dev/null 2>&1 || fail 'cannot reach a Docker engine: sudo docke
 
 suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
 sources() { apt-get indextargets --format "$1" 'Identifier: Packages' "Release: $suite"; }
+# shellcheck disable=SC2016 # a field of apt
 mirror=$(sources '$(REPO_URI)' | head -n 1)
 [ -n "$mirror" ] || fail "apt has no source for '$suite', the release of this host: add one to /etc/apt/sources.list.d"
+# shellcheck disable=SC2016 # a field of apt
 components=$(sources '$(COMPONENT)' | sort -u | paste -sd,)
 
 scratch=$(mktemp -d)

@@ -19,6 +19,7 @@ if ! server_version >/dev/null; then
     apt-get update -qq -o Acquire::Retries=3
     # Newer releases ship the client as a separate package.
     client=$(apt-cache pkgnames | grep -x docker-cli || true)
+    # shellcheck disable=SC2086 # without that package, there must be no argument
     apt-get install -qq -o Acquire::Retries=3 --no-install-recommends docker.io iptables $client >/dev/null
   fi
   if [ -d /run/systemd/system ]; then

@@ -29,7 +29,7 @@ jobs:
       options: --privileged --init --volume /var/lib/docker
     steps:
       - uses: actions/checkout@v5
-      # .ci/prepare needs it for MySQL, MongoDB, Valkey, Consul, a current Compose and the other versions of Node.
+      # .ci/prepare needs it for MySQL, MongoDB, Valkey, Consul, a current Compose, ruff, mypy and the other versions of Node.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -30,7 +30,7 @@ def execute(operation, args):
 
 
 def forward(path, body):
-    """Returns the first node's response. Without one the outcome is unknown, so it returns 504 with an indefinite error."""
+    """Returns the first node's response. Without one the outcome is unknown: 504 with an indefinite error."""
     known, at = seen.get(body, (None, 0))
     if reads == "cached" and path == "/v1/read" and time.monotonic() - at < 0.3:
         return 200, known

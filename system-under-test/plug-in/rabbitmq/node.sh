@@ -78,8 +78,9 @@ cluster_formation.target_cluster_size_hint = $#"
     done
   } >rabbitmq.conf
 fi
+interface=$(echo "$host" | tr . ,)
 export HOME="$directory" NODE="$name" PEERS="$*" PEER_PORT="$peer" \
-  ERL_FLAGS="-start_epmd false -pa $directory +S 1:1 +sbwt none -kernel inet_dist_use_interface {$(echo "$host" | tr . ,)}" \
+  ERL_FLAGS="-start_epmd false -pa $directory +S 1:1 +sbwt none -kernel inet_dist_use_interface {$interface}" \
   RABBITMQ_USE_LONGNAME=true RABBITMQ_NODENAME="$name@localhost.localdomain" RABBITMQ_DIST_PORT="$peer" \
   RABBITMQ_MNESIA_BASE="$directory/data" RABBITMQ_LOG_BASE="$directory" RABBITMQ_LOGS=- RABBITMQ_PID_FILE="$directory/pid" \
   RABBITMQ_CONFIG_FILE="$directory/rabbitmq.conf" RABBITMQ_ENABLED_PLUGINS_FILE="$directory/enabled_plugins"
