@@ -1,4 +1,5 @@
 /** The messages of `native/tracer.h`: arrays of 64-bit integers. A test compares them with what the compiler says. */
+import { defined } from '../support/defined.ts';
 
 export const actions = [
   'pass',
@@ -118,7 +119,7 @@ export const commandLayout = {
 export const ruleMembers = ['action', 'isGated', 'file', 'operand', 'isArray'] as const;
 
 export const wordBytes = 8;
-export const headerBytes = eventLayout.bytes;
+export const headerBytes: number = eventLayout.bytes;
 const { offsets } = eventLayout;
 const argumentOffsets = [0, 1, 2, 3, 4, 5].map((index) => offsets.arguments + wordBytes * index);
 
@@ -132,7 +133,7 @@ export function decodeEvent(bytes: Buffer): TraceEvent {
   const field = (offset: number): number => fieldOf(bytes, offset);
   const dataAt = headerBytes + field(offsets.pathBytes);
   return {
-    type: eventTypes[field(offsets.type)]!,
+    type: defined(eventTypes[field(offsets.type)], 'the tracer sends only known types of event'),
     thread: field(offsets.thread),
     call: field(offsets.call),
     args: argumentOffsets.map(field),

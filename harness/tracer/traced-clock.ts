@@ -1,5 +1,6 @@
 /** Shifts the clocks of a traced node. Each incarnation starts with correct ones. */
 import type { ClockReading } from '../../nemesis/cluster.ts';
+import { defined } from '../support/defined.ts';
 import { nowMs, nsPerMs, type Time } from '../support/time.ts';
 import { clockRules, ringWaitRule } from './clock-calls.ts';
 import type { Rule, TraceEvent } from './protocol.ts';
@@ -42,8 +43,9 @@ export class TracedClock implements Interceptor {
   onEvent({ thread }: TraceEvent): void {
     this.#waitsInRing = true;
     this.#checkRing();
-    this.#tracer!.setGated([ringWaitRule], false);
-    this.#tracer!.send('proceed', thread);
+    const tracer = defined(this.#tracer, 'events follow the start of the tracer');
+    tracer.setGated([ringWaitRule], false);
+    tracer.send('proceed', thread);
   }
 
   async jump(byMs: number): Promise<void> {

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { UserIds } from '../processes/os-user.ts';
+import { defined } from '../support/defined.ts';
 import { tracedStops } from '../support/process-table.ts';
 import {
   type CallFilter,
@@ -164,7 +165,7 @@ export class Tracer {
   #dispatch(event: TraceEvent): void {
     if (event.type === 'problem') throw new Error(event.path);
     if (event.type === 'clock') this.#clockReaders.shift()?.(event);
-    else if (event.type === 'stall') this.stalledBy = this.#rules.get(event.call)!.rule.name;
+    else if (event.type === 'stall') this.stalledBy = this.#entryOf(event).rule.name;
     else if (event.type === 'paused') tracedStops.set(event.thread, 'paused');
     else if (event.type === 'resumed') tracedStops.delete(event.thread);
     else if (event.type === 'gate' && this.#isScreened(event.call)) this.#onScreened(event);
@@ -176,13 +177,18 @@ export class Tracer {
   }
 
   #onScreened(event: TraceEvent): void {
-    if (!this.#screen!.admits(event, this)) return;
+    const screen = defined(this.#screen, 'only a screen makes a call screened');
+    if (!screen.admits(event, this)) return;
     if (this.#gated.has(event.call)) this.#notifyOwner(event);
     else this.send('proceed', event.thread);
   }
 
+  #entryOf({ call }: TraceEvent): { readonly rule: Rule; readonly owner: Interceptor } {
+    return defined(this.#rules.get(call), 'the tracer reports only calls that have a rule');
+  }
+
   #notifyOwner(event: TraceEvent): void {
-    const { rule, owner } = this.#rules.get(event.call)!;
+    const { rule, owner } = this.#entryOf(event);
     owner.onEvent?.(event, rule);
   }
 }

@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { userIdsOf } from '../../processes/os-user.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { nsPerMs } from '../../support/time.ts';
@@ -110,7 +111,7 @@ export class Conductor {
     const { offsets } = replyLayout;
     const header = this.#take(replyLayout.bytes);
     return {
-      kind: kinds[header.readInt32LE(offsets.kind)]!,
+      kind: defined(kinds[header.readInt32LE(offsets.kind)], 'the conductor sends only known kinds of reply'),
       number: header.readInt32LE(offsets.number),
       deadlineNs: Number(header.readBigInt64LE(offsets.deadlineNs)),
       bytes: this.#take(header.readInt32LE(offsets.size)),

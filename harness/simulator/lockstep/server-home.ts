@@ -4,6 +4,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import host from 'node:process';
 import { describeTail } from '../../cluster/node-log.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { epochMs } from '../core/simulation.ts';
 import { Refusal } from '../runtime/refusal.ts';
@@ -45,7 +46,7 @@ export class ServerHome {
     const home = new ServerHome(await Conductor.start(command.user));
     try {
       const replies = home.conductor.exchange(home.startRequest(command, 0), atCreation);
-      const last = replies.pop()!;
+      const last = defined(replies.pop(), 'an exchange has at least one reply');
       if (last.kind === 'refused') throw refusalOf(node, last);
       if (last.kind === 'exited') {
         const log = describeTail(replies.map(({ bytes }) => bytes).join(''));
@@ -85,6 +86,6 @@ export class ServerHome {
 
   restore(): void {
     for (const name of ['undo', 'segments']) emptyDirectory(join(this.conductor.home, name));
-    this.#snapshot!.restore();
+    defined(this.#snapshot, 'a home is saved when it is created').restore();
   }
 }

@@ -1,6 +1,7 @@
 /** Interprets a call at its entry: saves what it is about to destroy, and records its change once it has happened. */
 import fs from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { defined } from '../../support/defined.ts';
 import type { TraceEvent } from '../protocol.ts';
 import { readMemory } from '../tracer.ts';
 import { O_TMPFILE, type PathArgument, PROT_WRITE, type StorageRule } from './calls.ts';
@@ -32,7 +33,7 @@ export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRu
   const file =
     cache.inodes.known(event.inode) ??
     cache.inodes.at(event.path) ??
-    cache.inodes.openedBy(thread, args[rule.file!]! | 0);
+    cache.inodes.openedBy(thread, args[defined(rule.file, 'a rule has either paths or a descriptor')]! | 0);
   if (file?.number !== event.inode || file.kind !== 'file') return undefined;
   if (rule.effect === 'write') return beginWrite(cache, file, event);
   if (rule.effect === 'truncate') return beginResize(cache, file, args[1]!, event.length);
@@ -49,8 +50,10 @@ export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRu
 }
 
 /** A call transfers less than 2 GiB, whatever it asks for. */
-export const lengthOfCopy = ({ args }: TraceEvent, { detail }: StorageRule): number =>
-  args[detail!]! < 0 ? 2 ** 31 : args[detail!]!;
+export function lengthOfCopy({ args }: TraceEvent, { detail }: StorageRule): number {
+  const length = args[defined(detail, 'the rule of a copy names the argument with its length')]!;
+  return length < 0 ? 2 ** 31 : length;
+}
 
 function beginWrite(cache: PageCache, file: Inode, event: TraceEvent): Completion {
   const { position: start, size: previousSize, data } = event;
@@ -113,7 +116,7 @@ function beginAllocation(cache: PageCache, file: Inode, event: TraceEvent): Comp
 
 function beginOnPaths(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
   const { inodes } = cache;
-  const paths = rule.paths!.map((argument) => pathOf(event, argument, rule.effect !== 'name'));
+  const paths = pathsOf(event, rule);
   if (rule.effect === 'open' && openFlagsOf(event, rule) & O_TMPFILE)
     return inodes.contains(paths[0]!) ? beginUnnamed(cache, event) : undefined;
   const inside = paths.filter((path) => inodes.contains(dirname(path)));
@@ -165,6 +168,11 @@ export function openFlagsOf(event: TraceEvent, { name, detail }: StorageRule): n
 export function integerAt({ thread, args }: TraceEvent, argument = -1): number | undefined {
   const bytes = args[argument] ? readMemory(thread, args[argument], 8) : undefined;
   return bytes?.length === 8 ? Number(bytes.readBigInt64LE()) : undefined;
+}
+
+export function pathsOf(event: TraceEvent, { paths, effect }: StorageRule): string[] {
+  const pathArguments = defined(paths, 'the caller has checked that the rule has paths');
+  return pathArguments.map((argument) => pathOf(event, argument, effect !== 'name'));
 }
 
 /** A real path, apart from a last component that is missing or not followed. Empty if the call will fail. */

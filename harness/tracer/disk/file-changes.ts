@@ -8,6 +8,7 @@
  */
 
 import { type Content, sectorBytes } from '../../cluster/durability.ts';
+import { defined } from '../../support/defined.ts';
 import type { PreviousAttributes } from './kept-attributes.ts';
 
 export const pageBytes = 4096;
@@ -94,7 +95,8 @@ export function rebuild(content: Content, changes: readonly FileChange[], journa
     }
   };
   for (const change of changes) {
-    if (isWrite(change)) redo(written.get(change)!, change.start, change.order);
+    if (isWrite(change))
+      redo(defined(written.get(change), 'undo saves the bytes of each write'), change.start, change.order);
     if (!isResize(change)) continue;
     const cleared = dirtiedBy(change);
     if (change.order > journal) {

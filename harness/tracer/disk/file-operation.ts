@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { counted } from '../../support/format.ts';
 import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
-import { isSynchronous, openFlagsOf, pathOf } from './changes.ts';
+import { isSynchronous, openFlagsOf, pathsOf } from './changes.ts';
 import { type Inodes, ifExists, raw } from './inodes.ts';
 import type { PageCache } from './page-cache.ts';
 
@@ -52,7 +52,7 @@ const truncation = (name: string, from: number, to: number): FileOperation | und
   from === to ? undefined : { kind: 'truncation', name, text: `truncate ${name} from ${from} to ${to} bytes` };
 
 function onPaths(inodes: Inodes, event: TraceEvent, rule: StorageRule): FileOperation | undefined {
-  const paths = rule.paths!.map((argument) => pathOf(event, argument, rule.effect !== 'name'));
+  const paths = pathsOf(event, rule);
   if (paths.includes('') || !paths.some((path) => inodes.contains(dirname(path)))) return undefined;
   const [name = '', to] = paths.map((path) => inodes.nameOf(path));
   const stats = ifExists(() => fs.lstatSync(raw(paths[0]!)));

@@ -95,7 +95,7 @@ export class MappedFile {
   /** After a change of the size, before which the writes were taken. */
   resize(size: number): void {
     for (const [position, page] of size < this.#size ? (this.#pages ?? []) : [])
-      if (position + page.length > size) this.#pages!.set(position, page.subarray(0, Math.max(0, size - position)));
+      if (position + page.length > size) this.#pages?.set(position, page.subarray(0, Math.max(0, size - position)));
     this.#size = size;
   }
 

@@ -5,6 +5,7 @@
 
 import type { Discarded } from '../../../nemesis/cluster.ts';
 import type { Loss } from '../../config/crash-point.ts';
+import { defined } from '../../support/defined.ts';
 import type { Random } from '../../support/random.ts';
 import { discard, discardData } from './discard.ts';
 import {
@@ -232,7 +233,8 @@ export class PageCache {
 
   #evictFailedWrites(): void {
     for (const file of this.unsynced.failed) {
-      discardData(this.inodes, file, this.unsynced.files.get(file)!, Infinity, upTo(Infinity));
+      const changes = defined(this.unsynced.files.get(file), 'a file with a failed sync has unsynced changes');
+      discardData(this.inodes, file, changes, Infinity, upTo(Infinity));
       this.unsynced.keep(file);
     }
   }

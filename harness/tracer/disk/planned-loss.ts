@@ -1,8 +1,10 @@
 /** The power losses of crash points. Unlike a random one, each has one outcome, which ext4 also allows unless stated. */
 import { sectorBytes } from '../../cluster/durability.ts';
 import { type Loss, losses } from '../../config/crash-point.ts';
+import { defined } from '../../support/defined.ts';
 import {
   contains,
+  type FileChange,
   grows,
   isWrite,
   type Ordered,
@@ -56,16 +58,16 @@ export class PlannedLosses {
     const { files: changes, entries } = this.#unsynced;
     const last = this.#lastWrite();
     const files = [...changes.keys()].filter((file) => statsOf(file).nlink > 0);
-    const others = files.filter((file) => file !== last?.file && changes.get(file)!.some(isWrite));
+    const others = files.filter((file) => file !== last?.file && this.#changesOf(file).some(isWrite));
     const boundary = last && lastBoundaryOf(last.write);
     const isPossible: Record<Loss, boolean> = {
       'lose-all': files.length + entries.length > 0,
       reorder:
         last === undefined
-          ? others.length > 0 && (entries.length > 0 || files.some((file) => !isWrite(changes.get(file)!.at(-1)!)))
+          ? others.length > 0 && (entries.length > 0 || files.some((file) => !isWrite(this.#changesOf(file).at(-1)!)))
           : others.length > 0 || this.#overtakesOwnFile(last),
       tear: boundary !== undefined,
-      'zero-tail': boundary !== undefined && boundary >= last!.write.previousSize,
+      'zero-tail': last !== undefined && boundary !== undefined && boundary >= last.write.previousSize,
       'empty-rename': files.some((file) => this.#hasReplacedUnsynced(file)),
     };
     return losses.filter((loss) => isPossible[loss]);
@@ -117,20 +119,23 @@ export class PlannedLosses {
   /** Undefined if another change or a sync has followed it. */
   #lastWrite(): LastWrite | undefined {
     const last = this.#lastWritten;
-    const write = last && this.#unsynced.files.get(last.file)?.at(-1);
-    return write !== undefined && write.order === last!.order && isWrite(write)
-      ? { file: last!.file, write }
-      : undefined;
+    if (last === undefined) return undefined;
+    const write = this.#unsynced.files.get(last.file)?.at(-1);
+    return write !== undefined && write.order === last.order && isWrite(write) ? { file: last.file, write } : undefined;
+  }
+
+  #changesOf(file: Inode): readonly FileChange[] {
+    return defined(this.#unsynced.files.get(file), 'a loss concerns only files with unsynced changes');
   }
 
   /** A page reaches the disk with all its earlier changes, and a file grows only with its data. */
   #overtakesOwnFile({ file, write: last }: LastWrite): boolean {
-    const earlier = this.#unsynced.files.get(file)!.slice(-maxCompared, -1).filter(isWrite);
+    const earlier = this.#changesOf(file).slice(-maxCompared, -1).filter(isWrite);
     return earlier.some((write) => !contains(pagesOf(last), write) && (!grows(write) || write.end > last.end));
   }
 
   #hasReplacedUnsynced(file: Inode): boolean {
-    const first = this.#unsynced.files.get(file)!.find(isWrite);
+    const first = this.#changesOf(file).find(isWrite);
     return first !== undefined && first.order < (this.#replacedAt.get(file) ?? 0);
   }
 }

@@ -3,6 +3,7 @@ import type { LoggedStep } from '../../cluster/crash-control.ts';
 import { type CrashTarget, isLoss, type Loss } from '../../config/crash-point.ts';
 import type { FileNames } from '../../config/file-names.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
+import { defined } from '../../support/defined.ts';
 import { counted } from '../../support/format.ts';
 import type { FileOperation } from './file-operation.ts';
 import { StepNames } from './step-names.ts';
@@ -117,7 +118,7 @@ export class PointGate {
 
   /** Only after the point was reached. */
   get trace(): Pick<CrashEvent, 'operations' | 'interrupted' | 'meanwhile'> {
-    const { target, operation, meanwhile } = this.#reached!;
+    const { target, operation, meanwhile } = defined(this.#reached, 'only a point that was reached has a trace');
     const more = meanwhile.length - shownMeanwhile;
     return {
       operations: this.#recent,

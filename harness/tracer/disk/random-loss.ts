@@ -1,5 +1,6 @@
 /** Draws one of the outcomes of a power loss. */
 import { dataFates, entryFates, sectorBytes } from '../../cluster/durability.ts';
+import { defined } from '../../support/defined.ts';
 import { integer, pick, type Random } from '../../support/random.ts';
 import { type FileChange, isWrite, roundDown, type Survival, upTo } from './file-changes.ts';
 import type { Outcome, UnsyncedChanges } from './unsynced-changes.ts';
@@ -8,7 +9,8 @@ export function randomOutcome({ journal, files }: UnsyncedChanges, random: Rando
   const fate = journal.length === 0 ? 'lost' : pick(random, entryFates);
   return {
     journal: fate === 'lost' ? 0 : fate === 'kept' ? Infinity : pick(random, journal),
-    survivalOf: (file) => randomSurvival(files.get(file)!, random),
+    survivalOf: (file) =>
+      randomSurvival(defined(files.get(file), 'a loss concerns only files with unsynced changes'), random),
   };
 }
 

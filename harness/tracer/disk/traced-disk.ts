@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import { constants } from 'node:os';
+import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { TraceEvent } from '../protocol.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
@@ -137,7 +138,7 @@ export class TracedDisk implements Interceptor {
     const files = rule.effect === 'sync-map' ? mappedParts(this.cache.inodes, event) : [event];
     const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
     const operation = this.points && operationOf(this.cache, { ...event, ...files[0] }, rule);
-    const atPoint = operation && this.points!.onCall(thread, operation);
+    const atPoint = operation && this.points?.onCall(thread, operation);
     if (atPoint === 'hold') return;
     if (rule.action === 'sync') prepareSync(this.cache, rule, files);
     const shortLength = this.failures.shortLengthOf(event, rule);
@@ -219,7 +220,8 @@ export class TracedDisk implements Interceptor {
     let isHeld = false;
     this.#complete(thread, result, () => {
       if (failItsSync !== undefined) return false;
-      isHeld = isWaiting && !this.points!.onWritten(thread);
+      isHeld =
+        isWaiting && !defined(this.points, 'only a failed sync or a crash point makes a write wait').onWritten(thread);
       return !isHeld;
     });
     if (isHeld) return;

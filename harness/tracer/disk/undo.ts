@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import type { Content, EntryChange } from '../../cluster/durability.ts';
+import { defined } from '../../support/defined.ts';
 import { removeTree } from '../../support/locked-files.ts';
 import { currentPathOf, handleOf, type Inode, type Inodes, raw, statsOf } from './inodes.ts';
 import type { KeptAttributes, PreviousAttributes } from './kept-attributes.ts';
@@ -64,15 +65,17 @@ export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[],
     const moved = new Map<Inode, Buffer>();
     for (const [directory, name, , after] of entries) {
       if (after === undefined) continue;
-      moved.set(after, raw(`${attic}/${count++}`));
-      fs.renameSync(raw(`${handleOf(directory)}/${name}`), moved.get(after)!);
+      const inAttic = raw(`${attic}/${count++}`);
+      moved.set(after, inAttic);
+      fs.renameSync(raw(`${handleOf(directory)}/${name}`), inAttic);
     }
     for (const [directory, name, before] of entries) {
       if (before === undefined) continue;
       const path = `${handleOf(directory)}/${name}`;
       // A socket or a pipe may have taken the name.
       fs.rmSync(raw(path), { force: true });
-      if (moved.has(before)) fs.renameSync(moved.get(before)!, raw(path));
+      const inAttic = moved.get(before);
+      if (inAttic !== undefined) fs.renameSync(inAttic, raw(path));
       else {
         recreate(inodes, before, path);
         kept.replace(before, path);
@@ -100,5 +103,6 @@ function recreate(inodes: Inodes, inode: Inode, path: string): void {
   if (otherName !== undefined) fs.linkSync(raw(otherName.path), raw(path));
   else if (inode.kind === 'file') fs.copyFileSync(handleOf(inode), raw(path), fs.constants.COPYFILE_EXCL);
   else if (inode.kind === 'directory') fs.mkdirSync(raw(path));
-  else fs.symlinkSync(inode.target!, raw(path));
+  else
+    fs.symlinkSync(defined(inode.target, 'an inode that is no file or directory is a link with a target'), raw(path));
 }

@@ -21,7 +21,7 @@ export class MovedPort implements Interceptor {
   onEvent({ thread, args, path: protocol }: TraceEvent): void {
     const address = readAddress(thread, args[1]!, args[2]! >>> 0);
     const port = address && this.#ports.get(address.port);
-    if (port === undefined || !protocol.includes('TCP')) this.#tracer.send('proceed', thread);
-    else this.#tracer.send('replace', thread, [1], loopbackLike({ ...address!, host: '127.0.0.1' }, port));
+    if (address === undefined || port === undefined || !protocol.includes('TCP')) this.#tracer.send('proceed', thread);
+    else this.#tracer.send('replace', thread, [1], loopbackLike({ ...address, host: '127.0.0.1' }, port));
   }
 }

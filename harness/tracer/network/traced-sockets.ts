@@ -1,6 +1,7 @@
 /** Redirects the TCP connections of one node, and drops its datagrams. */
 import { constants } from 'node:os';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+import { defined } from '../../support/defined.ts';
 import type { Rule, TraceEvent } from '../protocol.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
 import { datagramsOf, reportAsSent } from './datagrams.ts';
@@ -49,7 +50,7 @@ export class TracedSockets implements Interceptor {
   }
 
   onEvent(event: TraceEvent, rule: Rule): void {
-    const tracer = this.#tracer!;
+    const tracer = defined(this.#tracer, 'events follow the start of the tracer');
     const reply = rule === connectRule ? this.#connect(tracer, event) : this.#send(tracer, event, rule.name);
     reply.catch((error: Error) => tracer.fail(error));
   }
