@@ -104,10 +104,10 @@ export const race: Command = {
       .option('option', { type: 'string', describe: 'set an option of the system: NAME=VALUE' })
       .option('jobs', { type: 'number', describe: 'number of parallel copies of the application; default: 1' })
       .option('shard', { type: 'string', describe: 'run one shard of the races: 2/5 is the second of five' })
-      .option('session', { type: 'boolean', hidden: true, describe: 'execute the jobs of the parent process' })
+      .option('child', { type: 'boolean', hidden: true, describe: 'execute the jobs of the parent process' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per race' }),
   run(args) {
-    if (flag(args, 'session')) return serveSession().then(() => exitCodes.pass);
+    if (flag(args, 'child')) return serveSession().then(() => exitCodes.pass);
     const request = {
       system: text(args, 'system') ?? defaultSystem(),
       environment: text(args, 'environment')!,

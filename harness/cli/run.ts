@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { resultsOfError } from '../campaign/ci/results.ts';
-import { runCandidate } from '../campaign/work/candidate.ts';
 import { runSummary } from '../report/run-text.ts';
 import { plan as planOf, type RunPlan } from '../run/plan.ts';
 import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
@@ -34,24 +33,15 @@ export const run: Command = {
         describe: 'stop soon after the first violation',
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
-      .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
-      .option('drawn-faults', { type: 'boolean', hidden: true, describe: 'skip the faults that do not apply' })
-      .option('candidate', { type: 'string', hidden: true, describe: 'replay this schedule for the shrinker' })
-      .option('pool-member', { type: 'boolean', hidden: true, describe: 'execute the runs on standard input' })
-      .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' }),
+      .option('child', { type: 'boolean', hidden: true, describe: 'execute the runs of the parent process' }),
   async run(args) {
-    if (flag(args, 'pool-member')) {
-      await (await import('../campaign/work/run-pool.ts')).serveRuns(resolve(text(args, 'store')!));
-      return exitCodes.undecided;
-    }
-    if (args.candidate !== undefined) return printCandidate(text(args, 'candidate')!, resolve(text(args, 'store')!));
-    // A campaign writes the job summary and annotations of its runs itself.
-    const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
+    if (flag(args, 'child')) return (await import('../campaign/work/serve-runs.ts')).serveRuns();
+    const ci = new CiReporter(args);
     const startedAt = now();
     try {
       const at = text(args, 'at');
       const request = { ...runRequest(withSystem(args), freshSeed()), ...(at !== undefined && { at }) };
-      const plan = planOf(flag(args, 'drawn-faults') ? { ...request, hasDrawnFaults: true } : request);
+      const plan = planOf(request);
       const summary = await runAndPrint(plan, args);
       return exitCodes[mostSevere([endOf(summary), await ci.report(resultsOfRun(plan, summary, startedAt), 'run')])];
     } catch (error) {
@@ -60,13 +50,6 @@ export const run: Command = {
     }
   },
 };
-
-async function printCandidate(scheduleFile: string, store: string): Promise<number> {
-  const interrupt = onInterrupt({ endWithStdin: true });
-  const summary = summarise(await runCandidate(scheduleFile, store, interrupt.signal).finally(interrupt.done));
-  process.stdout.write(`${JSON.stringify(summary)}\n`);
-  return exitCodes[endOf(summary)];
-}
 
 async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
   const basePort = number(args, 'base-port');
@@ -78,17 +61,15 @@ async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
       `--base-port: expected a port from 1 to ${65_536 - plan.nodes.length} for ${plan.nodes.length} nodes, got ${basePort}`,
     );
   }
-  // A campaign passes every setting, including the defaults.
-  if (!flag(args, 'end-with-stdin')) warnIgnoredSettings(args, plan);
+  warnIgnoredSettings(args, plan);
   const stopOnViolation = flag(args, 'stop-on-violation');
   const store = resolve(text(args, 'store')!);
   requireWritable(store);
   const json = flag(args, 'json');
-  const interrupt = onInterrupt({ endWithStdin: flag(args, 'end-with-stdin') });
+  const interrupt = onInterrupt();
   try {
     const { signal } = interrupt;
-    const campaign = text(args, 'campaign');
-    const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, campaign, quiet: json });
+    const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, quiet: json });
     const { record, verdict, reportPath } = done;
     const parts = { run: record, verdict, reportPath, shrink: shrinkCommand(done) };
     const summary = summarise(done);

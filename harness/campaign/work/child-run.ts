@@ -1,88 +1,101 @@
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { execa } from 'execa';
+/** Runs in child processes: a crash affects no other run, and a history's timestamps depend only on its own event loop. */
+
+import { addAbortListener } from 'node:events';
+import { configPath } from '../../config/in-use.ts';
+import { outlivesRun } from '../../environments/catalogue.ts';
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { argumentsOf } from '../../run/plan.ts';
 import { errorFields, type RunSummary } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
-import { root, runningBundle } from '../../support/installation.ts';
+import { isModulePath } from '../../support/module-file.ts';
+import { Child } from './child-protocol.ts';
+import { abortReason, type RunCall } from './serve-runs.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
-/** A run that is checking a long history does not read its input, but reacts to SIGINT. */
-export const sigintDelayMs = 2000;
+type RunProcess = Child<RunCall, RunSummary>;
+type Result = RunResult['result'];
 
-/** The CLI of child processes. They stay on this process's bundle, even if the sources of a clone change meanwhile. */
-export const launcher =
-  runningBundle === undefined
-    ? join(root, 'harness/cli/faultline.js')
-    : fileURLToPath(new URL('../../cli/child-main.ts', import.meta.url));
+/** A run that is checking a long history does not read its channel, but reacts to SIGINT. */
+const sigintDelayMs = 2000;
 
-/**
- * Each run is a separate process, so a crash affects no other run and the timestamps in its history depend only on its own
- * event loop. The caller holds the run's stdin open, so the run exits with it even if it is killed. An abort only asks
- * the run to stop, which a hung process ignores; with `killAfterMs`, it is killed that much later.
- */
-export async function runInChildProcess(
-  { request, campaign: id, scheduleFile }: RunUnit,
-  store: string,
-  signal: AbortSignal,
-  killAfterMs?: number,
-): Promise<RunResult> {
-  const startedAt = now().toISOString();
-  if (signal.aborted) return { startedAt, wallMs: 0, result: { kind: 'interrupted' } };
-  const hidden = id === undefined ? [] : ['--campaign', id];
-  if (request.hasDrawnFaults) hidden.push('--drawn-faults');
-  if (scheduleFile !== undefined) hidden.push('--candidate', scheduleFile);
-  const child = execa(
-    process.execPath,
-    [launcher, ...argumentsOf(request), '--store', store, ...hidden, '--json', '--end-with-stdin'],
-    {
-      stdin: 'pipe',
-      stdout: 'pipe',
-      stderr: 'pipe',
-      reject: false,
-      // Ctrl-C reaches the terminal's whole process group. In all other cases, closing stdin stops the run.
-      cleanup: true,
-    },
-  );
-  const timers: NodeJS.Timeout[] = [];
-  const stop = (): void => {
-    child.stdin.end();
-    timers.push(setTimeout(() => child.kill('SIGINT'), sigintDelayMs));
-    if (killAfterMs !== undefined) timers.push(setTimeout(() => child.kill('SIGKILL'), killAfterMs));
-  };
-  signal.addEventListener('abort', stop, { once: true });
-  const { stdout, stderr, exitCode, durationMs } = await child;
-  for (const timer of timers) clearTimeout(timer);
-  signal.removeEventListener('abort', stop);
-  const isInterrupted = signal.aborted && exitCode === undefined && stdout === '';
-  const result = isInterrupted ? ({ kind: 'interrupted' } as const) : resultOf(stdout, stderr, exitCode);
-  return { startedAt, wallMs: durationMs, result };
-}
+/** These bound whatever runs leave behind in a process. After a long run, another start costs little. */
+const maxRunsPerProcess = 40;
+const maxSharingRunMs = 60_000;
 
-function resultOf(stdout: string, stderr: string, exitCode: number | undefined): RunResult['result'] {
-  try {
-    const summary = JSON.parse(stdout) as RunSummary;
-    if (exitCode !== exitCodes.error || summary.infrastructureError !== undefined) return { kind: 'summary', summary };
-    // The run has a verdict, but its process also hit an uncaught error.
-    return {
-      kind: 'summary',
-      summary: { ...summary, ...errorFields(causeIn(stderr) ?? `the run exited with code ${exitCode}`) },
-    };
-  } catch {
-    return failureOf(stderr, exitCode);
+/** Not detached, so Ctrl-C reaches the run directly. */
+const start = (args: readonly string[]): RunProcess =>
+  new Child([...args, '--child'], { stdio: ['ignore', 'ignore', 'pipe'], serialization: 'json' });
+
+/** An abort only asks the run to stop, which a hung process ignores; with `killAfterMs`, it is killed that much later. */
+async function execute(child: RunProcess, call: RunCall, signal: AbortSignal, killAfterMs?: number): Promise<Result> {
+  using _ = addAbortListener(signal, () => child.abort(abortReason, { SIGINT: sigintDelayMs, SIGKILL: killAfterMs }));
+  child.send({ call });
+  const summary = await child.receive();
+  if (summary !== undefined && call.isShared) return { kind: 'summary', summary };
+  const { stderr, exitCode } = await child.exited;
+  const why = causeIn(stderr ?? '');
+  const exit = `the run exited with code ${exitCode}`;
+  if (summary === undefined) {
+    const isInterrupted = signal.aborted && (call.isShared || exitCode === undefined);
+    return isInterrupted ? { kind: 'interrupted' } : { kind: 'error', why: why ?? `${exit} and no message` };
   }
+  if (exitCode !== exitCodes.error || summary.infrastructureError !== undefined) return { kind: 'summary', summary };
+  // The run has a verdict, but its process also hit an uncaught error.
+  return { kind: 'summary', summary: { ...summary, ...errorFields(why ?? exit) } };
 }
-
-/** The result of a process that ended without a summary. */
-export const failureOf = (stderr: string, exitCode: number | undefined): RunResult['result'] => ({
-  kind: 'error',
-  why: causeIn(stderr) ?? `the run exited with code ${exitCode} and no message`,
-});
 
 /** Extracts the cause of a failure from a run's stderr: the last error message, or else the last line. */
 export function causeIn(stderr: string): string | undefined {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const errorLine = lines.findLast((line) => /^(faultline: |\w*Error\b)/.test(line));
   return (errorLine ?? lines.at(-1))?.replace(/^faultline: /, '');
+}
+
+async function timed(signal: AbortSignal, work: () => Promise<Result>): Promise<RunResult> {
+  const startedAt = now().toISOString();
+  const startMs = performance.now();
+  if (signal.aborted) return { startedAt, wallMs: 0, result: { kind: 'interrupted' } };
+  const result = await work();
+  return { startedAt, wallMs: Math.round(performance.now() - startMs), result };
+}
+
+/** Executes a run in a new process, whose arguments make the CLI load the config, and patch Node for a simulation. */
+export function runInChildProcess(
+  unit: RunUnit,
+  store: string,
+  signal: AbortSignal,
+  killAfterMs?: number,
+): Promise<RunResult> {
+  const call = { unit, store, isShared: false };
+  return timed(signal, () => execute(start(argumentsOf(unit.request)), call, signal, killAfterMs));
+}
+
+/** A user's module may keep state from one run to the next, and a simulation patches Node. */
+function canShareProcess({ request: { system, workload, environment } }: RunUnit): boolean {
+  const hasUserCode = isModulePath(system) || isModulePath(workload) || configPath() !== undefined;
+  return !hasUserCode && !outlivesRun(environment) && !isSimulated(environment);
+}
+
+/** Reuses processes where that is safe. Loading and compiling the code takes half of the CPU time of a short run. */
+export class RunPool {
+  readonly #idle: { readonly child: RunProcess; readonly runs: number }[] = [];
+
+  run(unit: RunUnit, store: string, signal: AbortSignal): Promise<RunResult> {
+    if (!canShareProcess(unit)) return runInChildProcess(unit, store, signal);
+    return timed(signal, async () => {
+      const startMs = performance.now();
+      const { child, runs } = this.#idle.pop() ?? { child: start(['run']), runs: 0 };
+      const result = await execute(child, { unit, store, isShared: true }, signal);
+      const isHealthy = result.kind === 'summary' && result.summary.infrastructureError === undefined;
+      const isFresh = runs + 1 < maxRunsPerProcess && performance.now() - startMs <= maxSharingRunMs;
+      if (isHealthy && isFresh && !signal.aborted) this.#idle.push({ child, runs: runs + 1 });
+      else await child.end();
+      return result;
+    });
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#idle.splice(0).map(({ child }) => child.end()));
+  }
 }

@@ -3,8 +3,7 @@ import { isInline } from '../../config/in-use.ts';
 import { raceInChildProcess, type Sessions } from '../races/sessions.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
 import { Simulators } from '../simulate/simulators.ts';
-import { runInChildProcess } from './child-run.ts';
-import { canShareProcess, RunPool } from './run-pool.ts';
+import { RunPool } from './child-run.ts';
 import type { Executor, Leftovers, RaceUnit, RunResult, RunUnit, SeedUnit } from './unit.ts';
 
 export interface LocalExecutorOptions {
@@ -52,8 +51,7 @@ export class LocalExecutor implements Executor {
   run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult> {
     const { sessions, store } = this.#options;
     if (unit.kind === 'race') return sessions?.run(unit) ?? raceInChildProcess(unit, store, signal);
-    if (canShareProcess(unit)) return this.#pool.run(unit, store, signal);
-    return runInChildProcess(unit, store, signal);
+    return this.#pool.run(unit, store, signal);
   }
 
   /** Its units are all executing, and a new thread would cost more than the rest of a seed. */

@@ -26,7 +26,7 @@ export interface RunUnit {
   readonly place: number;
   /** Gives the repetition of an overloaded run its own entry in a checkpoint. */
   readonly isRepetition?: true;
-  /** Makes the run a replay for the shrinker; see `runCandidate`. Not for a queue. */
+  /** Makes the run a replay for the shrinker; see `runUnit`. Not for a queue. */
   readonly scheduleFile?: string;
 }
 

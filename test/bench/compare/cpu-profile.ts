@@ -4,7 +4,7 @@ import { allPids, textOf } from '../../../harness/support/process-scan.ts';
 
 /** The first pattern that matches a command line applies. Bundled programs have dashes in the place of slashes. */
 const kinds = {
-  'run processes': /--end-with-stdin|--pool-member/,
+  'run processes': /\0run\0(.*\0)?--child/,
   'client processes': /cli[/-]client-process/,
   supervisors: /processes[/-]supervisor/,
   nodes: /raft-kv[/-]main/,

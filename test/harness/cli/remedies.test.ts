@@ -35,8 +35,8 @@ const readers: readonly (readonly [RegExp, readonly string[]])[] = [
     /\/(ssh\/script|inside)\/|^harness\/(package\/|network\/chains|databases\/\w+\/descriptor|cli\/init\/(?!init|cluster))/,
     [],
   ],
-  // A template, a style sheet, and the hidden flag of a child process.
-  [/\/(starting-config|race\/styles|session-process)\.ts$/, []],
+  // A template and a style sheet.
+  [/\/(starting-config|race\/styles)\.ts$/, []],
   // These describe the command that they name.
   [/^harness\/cli\/(advice|bugs|commands|help|lists|systems)\.ts|\/starting-file\.ts$/, []],
   // These repeat flags that the user gave.

@@ -1,0 +1,47 @@
+import module from 'node:module';
+import { setFlagsFromString } from 'node:v8';
+import { plan } from '../../run/plan.ts';
+import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
+import { readSchedule } from '../../schedule/schedule-file.ts';
+import { endOf, type RunSummary, summarise } from '../../store/run-summary.ts';
+import { exitCodes } from '../../support/exit-codes.ts';
+import { requireWritable } from '../../support/host.ts';
+import { uncaughtErrorReason } from '../../support/interrupt.ts';
+import { Parent } from './child-protocol.ts';
+import type { RunUnit } from './unit.ts';
+
+export interface RunCall {
+  readonly unit: RunUnit;
+  readonly store: string;
+  /** Otherwise, the process exits after this run, with the run's exit code. */
+  readonly isShared: boolean;
+}
+
+export const abortReason = 'stopped with its campaign';
+
+/** The process that `child-run.ts` starts. An error ends it. Resolves to the exit code. */
+export async function serveRuns(): Promise<number> {
+  const parent = new Parent<RunCall, RunSummary>(abortReason);
+  const { signal } = parent;
+  signal.addEventListener('abort', () => parent.endCalls());
+  for await (const [{ unit, store, isShared }] of parent.calls) {
+    // By default, a heap this small is collected in full during every run, and most of it is loaded code.
+    if (isShared) setFlagsFromString('--heap-growing-percent=200');
+    else requireWritable(store);
+    const summary = summarise(await runUnit(unit, store, signal));
+    // The parent of a shared process looks for an uncaught error only if it gets no reply. A proven violation counts more.
+    if (isShared && signal.reason === uncaughtErrorReason && summary.verdict !== 'violation') break;
+    await parent.send(summary);
+    if (!isShared) return exitCodes[endOf(summary)];
+    // Node writes its cache only at exit, which is too late for the processes that start meanwhile.
+    module.flushCompileCache?.();
+  }
+  return exitCodes.undecided;
+}
+
+function runUnit({ request, campaign, scheduleFile }: RunUnit, store: string, signal: AbortSignal): Promise<StoredRun> {
+  if (scheduleFile === undefined) return runAndStore({ plan: plan(request), store, signal, campaign, quiet: true });
+  // Most of the shrinker's replays are deleted, so none gets a report or becomes `latest`.
+  const schedule = readSchedule(scheduleFile);
+  return runAndStore({ plan: plan(schedule.request), schedule, store, signal, quiet: true, isProvisional: true });
+}
