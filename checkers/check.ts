@@ -2,12 +2,12 @@ import { ABSENT, type History } from './history/history.ts';
 import {
   conclude,
   decideParts,
-  type LinearizabilityOptions,
   type LinearizabilityResult,
   type RunningCheck,
   refusedResult,
   startCheck,
 } from './linearizability/linearizability.ts';
+import type { LinearizabilityOptions } from './linearizability/options.ts';
 import { atOnce, skippedAfterViolation } from './linearizability/turns.ts';
 import { requireModelAndHistory } from './models/arguments.ts';
 import { type AnyModel, type Recorded, type Refusal, refused } from './models/model.ts';

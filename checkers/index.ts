@@ -15,22 +15,19 @@ export { notesOf } from './framework/notes.ts';
  * export const failures = ({ outcome }: History) => outcome.filter((code) => code === codes.FAILED).length;
  */
 export * as codes from './history/codes.ts';
-export { detectFormat, type Format, formats, HistoryReader, type ReadOptions, readHistory } from './history/format.ts';
-export type { History, NamedEvent, Operation } from './history/history.ts';
-export { HistoryBuilder, type Names } from './history/history.ts';
+export { detectFormat, type Format, formats, HistoryReader, readHistory } from './history/format.ts';
+export type { History, NamedEvent, Names, Operation } from './history/history.ts';
+export { HistoryBuilder } from './history/history-builder.ts';
 export type { EventType, HistoryEvent, Outcome, ProcessId, Value } from './history/operation.ts';
 export type { Paired } from './history/pairing.ts';
 export type { Problem } from './history/problem.ts';
+export type { ReadOptions } from './history/read-options.ts';
 export type { ValueTable } from './history/tables/values.ts';
 export { linearizable } from './linearizability/checker.ts';
 export type { Attempt, Explanation } from './linearizability/explain/explanation.ts';
-export {
-  checkLinearizability,
-  type KeyResult,
-  type LinearizabilityOptions,
-  type LinearizabilityResult,
-} from './linearizability/linearizability.ts';
+export { checkLinearizability, type KeyResult, type LinearizabilityResult } from './linearizability/linearizability.ts';
 export type { NilReads } from './linearizability/nil-reads.ts';
+export type { LinearizabilityOptions } from './linearizability/options.ts';
 export type { FailedCas } from './linearizability/part.ts';
 export {
   type LinearizationPoint,
@@ -78,11 +75,12 @@ export { broadcast, gSet, type SetOptions, setFull } from './properties/sets/set
 export { watch } from './properties/watches/watch.ts';
 export { checkSequential, type SequentialOptions, type SequentialResult } from './sequential/sequential.ts';
 export { staleButOrdered } from './sequential/stale-but-ordered.ts';
+export type { TransactionOptions } from './transactions/anomaly-search.ts';
 export { isolated } from './transactions/checker.ts';
 export type { AnomalyReport } from './transactions/findings.ts';
 export { type Anomaly, type Isolation, type IsolationName, isolations } from './transactions/isolation.ts';
 export type { TransactionModel } from './transactions/model.ts';
-export { checkTransactions, type TransactionOptions, type TransactionResult } from './transactions/transactions.ts';
+export { checkTransactions, type TransactionResult } from './transactions/transactions.ts';
 export { loadModel } from './user-model/load.ts';
 export type { Verdict } from './verdict.ts';
 export { graver, pass, undecided, violation } from './verdict.ts';

@@ -57,6 +57,18 @@ const impureFiles: readonly RegExp[] = [
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,
 ];
 
+/** Files that may import each other in a cycle, and why. */
+const allowedCycles: readonly RegExp[] = [
+  // The parts of a consensus protocol take the state of the whole node, and call each other as in the protocol's paper.
+  /^system-under-test\/kit\/consensus\//,
+  // Each rule that a planted bug can replace takes the types of the part that calls it.
+  /^system-under-test\/kit\/service\//,
+  // The check of a service takes a type that is inferred from the schema which calls the check.
+  /^system-under-test\/define\/(services|validate-definition)\.ts$/,
+  // The table of classes applies reductions that look ahead by that table, and a search refutes with smaller searches.
+  /^checkers\/linearizability\/search\//,
+];
+
 const banned: readonly { readonly what: string; readonly pattern: RegExp }[] = [
   { what: 'Date.now', pattern: /\bDate\.now\b/ },
   { what: 'new Date()', pattern: /\bnew Date\(\)/ },
@@ -122,12 +134,13 @@ describe('the architecture', () => {
     expect(read('ARCHITECTURE.md')).toContain(diagram());
   });
 
-  test('no files of the harness import each other in a cycle', () => {
-    const graph = files
-      .filter((file) => file.startsWith('harness/'))
-      .map((file) => [file, staticTargets(file, read(file))] as const);
+  test('only the listed files import each other in a cycle, even for types or lazily', () => {
+    const graph = files.map((file) => [file, resolved(file, imports(read(file)))] as const);
     expect(graph.flatMap(([, targets]) => targets).length).toBeGreaterThan(500);
-    expect(cyclesIn(new Map(graph))).toEqual([]);
+    const cycles = cyclesIn(new Map(graph));
+    const allows = (allowed: RegExp, cycle: readonly string[]) => cycle.every((file) => allowed.test(file));
+    expect(cycles.filter((cycle) => !allowedCycles.some((allowed) => allows(allowed, cycle)))).toEqual([]);
+    expect(allowedCycles.filter((allowed) => !cycles.some((cycle) => allows(allowed, cycle)))).toEqual([]);
   });
 
   test('tests are in folders that mirror the source', () => {
@@ -181,10 +194,9 @@ describe('these tests can fail', () => {
     expect(wrongImports(file, `import type { X } from '${path}';`)).toHaveLength(count);
   });
 
-  test('a cycle is found', () => {
-    expect(cyclesIn(new Map(Object.entries({ a: ['b', 'd'], b: ['c'], c: ['a'], d: [] })))).toEqual([
-      'a -> b -> c -> a',
-    ]);
+  test('a cycle is found, with every file that is part of it', () => {
+    const graph = { a: ['b', 'd', 'e'], b: ['c'], c: ['a'], d: [], e: ['b'], f: ['a'] };
+    expect(cyclesIn(new Map(Object.entries(graph)))).toEqual([['a', 'b', 'c', 'e']]);
   });
 
   test('execa in the wrong place is detected', () => {
@@ -223,12 +235,6 @@ const imports = (source: string): string[] =>
 const resolved = (file: string, paths: readonly string[]): string[] =>
   paths.filter((path) => path.startsWith('.')).map((path) => join(dirname(file), path));
 
-const staticTargets = (file: string, source: string): string[] =>
-  resolved(
-    file,
-    [...source.matchAll(/^(?:import|export|\}) [^;]*?from '([^']+)'/gm)].map((match) => match[1]!),
-  );
-
 /** An import is checked in the deepest directory that contains both files. */
 function wrongImports(file: string, source: string): string[] {
   const from = file.split('/');
@@ -245,18 +251,23 @@ function wrongImports(file: string, source: string): string[] {
     .map((target) => `${file} imports ${target}`);
 }
 
-/** One cycle for each import that closes one, as a path that ends where it begins. */
-function cyclesIn(graph: ReadonlyMap<string, readonly string[]>): string[] {
-  const cycles: string[] = [];
-  const done = new Set<string>();
-  const visit = (file: string, path: readonly string[]): void => {
-    const at = path.indexOf(file);
-    if (at >= 0) cycles.push([...path.slice(at), file].join(' -> '));
-    if (at >= 0 || done.has(file)) return;
-    for (const next of graph.get(file) ?? []) visit(next, [...path, file]);
-    done.add(file);
+/** The groups of several files that can all reach each other: Tarjan's strongly connected components. */
+function cyclesIn(graph: ReadonlyMap<string, readonly string[]>): string[][] {
+  const cycles: string[][] = [];
+  const stack: string[] = [];
+  const seen = new Set<string>();
+  /** Returns the lowest position on the stack that the file can reach. */
+  const visit = (file: string): number => {
+    if (seen.has(file)) return stack.includes(file) ? stack.indexOf(file) : Number.POSITIVE_INFINITY;
+    seen.add(file);
+    const at = stack.push(file) - 1;
+    const lowest = Math.min(...(graph.get(file) ?? []).map(visit));
+    if (lowest < at) return lowest;
+    const group = stack.splice(at);
+    if (group.length > 1) cycles.push(group);
+    return Number.POSITIVE_INFINITY;
   };
-  for (const file of graph.keys()) visit(file, []);
+  for (const file of graph.keys()) visit(file);
   return cycles;
 }
 

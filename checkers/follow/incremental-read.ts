@@ -1,5 +1,4 @@
 import type { LooseEvent } from '../history/event.ts';
-import type { ReadOptions } from '../history/format.ts';
 import type { EventScan } from '../history/formats/event-scan.ts';
 import type { EventSink } from '../history/formats/jsonl.ts';
 import { JsonBytesReader, type ScanSink } from '../history/formats/jsonl-bytes.ts';
@@ -10,6 +9,7 @@ import { normalize } from '../history/normalize.ts';
 import type { ProcessId } from '../history/operation.ts';
 import { Pairing } from '../history/pairing.ts';
 import type { Problem } from '../history/problem.ts';
+import type { ReadOptions } from '../history/read-options.ts';
 import type { Irregularities } from './irregularities.ts';
 import type { FilePosition, KeyTracker } from './key-tracker.ts';
 import type { PrefixDetector } from './prefix-detector.ts';

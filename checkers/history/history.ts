@@ -4,7 +4,6 @@ import type { Names } from './tables/names.ts';
 import type { ValueTable } from './tables/values.ts';
 
 export { ABSENT } from './absent.ts';
-export { HistoryBuilder } from './history-builder.ts';
 export { FAILED, NEVER, OK, UNKNOWN } from './outcome-codes.ts';
 export { Names } from './tables/names.ts';
 

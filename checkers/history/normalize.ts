@@ -1,10 +1,10 @@
 import { ABSENT } from './absent.ts';
-import type { ReadOptions } from './format.ts';
 import { isTransaction } from './formats/transaction-event.ts';
 import type { History } from './history.ts';
 import { keysOutOfValues } from './keyed-values.ts';
 import { plainNames } from './plain-names.ts';
 import type { Problem } from './problem.ts';
+import type { ReadOptions } from './read-options.ts';
 
 /** Translates the conventions of other tools in a freshly paired history, in place. Returns a warning, if any. */
 export function normalize(history: History, options: ReadOptions): Problem | undefined {

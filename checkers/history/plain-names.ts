@@ -1,7 +1,7 @@
 import { ABSENT } from './absent.ts';
 import { Columns } from './columns.ts';
-import type { ReadOptions } from './format.ts';
 import type { History } from './history.ts';
+import type { ReadOptions } from './read-options.ts';
 
 /** Other tools' names for the operations of the built-in models, with the phase that each name implies. */
 export const aliases: readonly (readonly [alias: string, name: string, phase?: string])[] = [

@@ -2,7 +2,8 @@ import type { Affected } from '../affected.ts';
 import type { Checker } from '../checker.ts';
 import type { AnyModel } from '../models/model.ts';
 import { models } from '../models/models.ts';
-import { checkLinearizability, type KeyResult, type LinearizabilityOptions } from './linearizability.ts';
+import { checkLinearizability, type KeyResult } from './linearizability.ts';
+import type { LinearizabilityOptions } from './options.ts';
 
 /** Caps the number of non-passing keys that are described, since a broken store can have thousands. */
 const maxKeysExplained = 20;

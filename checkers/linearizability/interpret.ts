@@ -5,7 +5,7 @@ import { saysApplied } from '../history/placeholders.ts';
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { meaningOfResult, type ResultRole, resultRoleOf } from '../models/results.ts';
 import { field, show } from '../models/value.ts';
-import type { LinearizabilityOptions } from './linearizability.ts';
+import type { LinearizabilityOptions } from './options.ts';
 import { inputOf, refusalMessage } from './search/recorded.ts';
 
 /** A history as the procedures must see it. */

@@ -1,5 +1,6 @@
 import { events } from '../history/events.ts';
-import { ABSENT, FAILED, type History, HistoryBuilder, UNKNOWN } from '../history/history.ts';
+import { ABSENT, FAILED, type History, UNKNOWN } from '../history/history.ts';
+import { HistoryBuilder } from '../history/history-builder.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/tables/values.ts';
 import { NO_OPERATION, timeline } from '../history/timeline.ts';

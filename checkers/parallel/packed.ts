@@ -1,4 +1,5 @@
-import { ABSENT, FAILED, type History, HistoryBuilder, OK } from '../history/history.ts';
+import { ABSENT, FAILED, type History, OK } from '../history/history.ts';
+import { HistoryBuilder } from '../history/history-builder.ts';
 import type { HistoryEvent, ProcessId, Value } from '../history/operation.ts';
 import type { Part } from '../linearizability/part.ts';
 

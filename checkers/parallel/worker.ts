@@ -1,7 +1,8 @@
 /** The worker thread: decides the parts that it is given. Loaded by `thread.js`. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Outcome } from '../linearizability/attempt.ts';
-import { type LinearizabilityOptions, startCheck } from '../linearizability/linearizability.ts';
+import { startCheck } from '../linearizability/linearizability.ts';
+import type { LinearizabilityOptions } from '../linearizability/options.ts';
 import { decideAll } from '../linearizability/turns.ts';
 import { type ModelSource, modelFrom } from './model-source.ts';
 import { type PackedHistory, unpack } from './packed.ts';

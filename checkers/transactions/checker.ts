@@ -3,11 +3,12 @@ import { type PropertySpec, property } from '../framework/property.ts';
 import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
 import { LimitReached } from '../linearizability/limits.ts';
+import type { TransactionOptions } from './anomaly-search.ts';
 import { anomalyAsData } from './findings.ts';
 import { type Isolation, type IsolationName, isolationNamed } from './isolation.ts';
 import type { TransactionModel } from './model.ts';
 import { strongestLevels } from './strongest.ts';
-import { checkTransactions, type TransactionOptions, type TransactionResult } from './transactions.ts';
+import { checkTransactions, type TransactionResult } from './transactions.ts';
 
 /** A checker that exposes its options, for callers that need the full result of `checkTransactions`. */
 export interface IsolationChecker extends Checker {

@@ -1,4 +1,5 @@
 import { ABSENT, OK } from '../history/history.ts';
+import type { AnomalySearch } from './anomaly-search.ts';
 import { CAUSAL, CausalOrder, countBelow, type Edge, shortestPath, untimedGraph } from './causal-order.ts';
 import { components } from './components.ts';
 import { type DependencyExplainer, describeTiming } from './explain.ts';
@@ -8,7 +9,6 @@ import { forbids } from './isolation.ts';
 import { LastAppends } from './lists/last-appends.ts';
 import { INITIAL } from './registers/accesses.ts';
 import { wholeGraph, withProcessOrder } from './subgraphs.ts';
-import type { AnomalySearch } from './transactions.ts';
 
 /**
  * Returns the row of the write that a read returned, `INITIAL` for the initial state, or `ABSENT` for any other row.

@@ -1,8 +1,9 @@
 import type { History } from '../history/history.ts';
 import { LimitReached } from '../linearizability/limits.ts';
+import type { TransactionOptions } from './anomaly-search.ts';
 import { forbids, type Isolation, implies, isolationNamed, isolations } from './isolation.ts';
 import type { TransactionModel } from './model.ts';
-import { searchAnomalies, type TransactionOptions, type TransactionResult } from './transactions.ts';
+import { searchAnomalies, type TransactionResult } from './transactions.ts';
 
 /** Checks of other levels are only informational, so each gets a budget proportional to the size of the history. */
 const maxCheckpoints = (history: History): number => 2000 + history.length / 10;

@@ -1,9 +1,9 @@
 import { checkOptions, jsonValue, oneOf } from '../framework/options.ts';
 import { withRefusalsFailed } from '../framework/results.ts';
 import { ABSENT, type History, OK } from '../history/history.ts';
-import type { Value } from '../history/operation.ts';
 import { LimitReached } from '../linearizability/limits.ts';
 import { pass, undecided, type Verdict, violation } from '../verdict.ts';
+import type { AnomalySearch, SearchOptions, TransactionOptions } from './anomaly-search.ts';
 import { findCycles } from './cycles.ts';
 import { Dependencies } from './dependencies.ts';
 import { type DependencyExplainer, describeCycle, reasonsOf } from './explain.ts';
@@ -13,7 +13,6 @@ import {
   type Anomaly,
   forbids,
   type Isolation,
-  type IsolationName,
   isolationNamed,
   isolations,
   requiresRealTime,
@@ -30,24 +29,6 @@ import { omitAmbiguousKeys, omitReadsAfterUnknownWrites, skipLookalikeKeys } fro
 import { INITIAL } from './registers/accesses.ts';
 import { rwRegister } from './registers/registers.ts';
 import { searchRegisters } from './registers/search.ts';
-
-/** Options for `checkTransactions`. */
-export interface TransactionOptions {
-  /** The isolation level to check. Default: `strict-serializable`. */
-  readonly isolation?: IsolationName;
-  /**
-   * The value of registers before the first write. Default: null.
-   *
-   * A read of null also counts as the initial value. Lists always start empty.
-   */
-  readonly initial?: Value;
-  /**
-   * Called periodically. It may throw to abort the check.
-   *
-   * If it throws `LimitReached`, the check returns the anomalies found so far.
-   */
-  readonly checkpoint?: () => void;
-}
 
 /** The verdict, and all anomalies. */
 export interface TransactionResult {
@@ -118,11 +99,6 @@ function checkArguments(model: TransactionModel, options: TransactionOptions): v
   });
 }
 
-interface SearchOptions extends TransactionOptions {
-  /** An earlier search of this history has reported its cycles, which do not depend on the level. */
-  readonly areCyclesKnown?: boolean;
-}
-
 export function searchAnomalies(model: TransactionModel, recorded: History, options: SearchOptions): TransactionResult {
   const history = withRefusalsFailed(recorded, transactionNames);
   const { checkpoint = () => {} } = options;
@@ -149,15 +125,6 @@ export function searchAnomalies(model: TransactionModel, recorded: History, opti
   const verdict = verdictOf(micro, isolation, shown, unfinished);
   const skipped = micro.skipped === undefined ? {} : { skipped: micro.skipped };
   return { verdict, ...(shown === undefined ? {} : { shown }), anomalies, violated, keys: micro.keyCount, ...skipped };
-}
-
-/** The shared state of a search for anomalies. */
-export interface AnomalySearch extends SearchOptions {
-  readonly isolation: Isolation;
-  readonly checkpoint: () => void;
-  readonly micro: MicroOperations;
-  readonly dependencies: Dependencies;
-  readonly findings: AnomalyCollector;
 }
 
 function searchLists(search: AnomalySearch): void {

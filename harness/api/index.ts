@@ -79,6 +79,9 @@ export type { ClientOperation, Completed, Context, Generator, Next } from '../wo
 export type { WorkloadDefinition } from '../workloads/workload-file.ts';
 export type { GivenHistory } from './matchers.ts';
 
+/** The functions below load a config file, which gets this module when it imports `faultline`. */
+const loadApi = (): Promise<object> => import('./index.ts');
+
 /**
  * Tests a system once, like `faultline run`: starts a cluster, runs clients, injects faults and checks the history.
  *
@@ -96,7 +99,7 @@ export type { GivenHistory } from './matchers.ts';
  * if (verdict !== 'pass') throw new Error(explanation);
  */
 // Imported lazily, because most importers only define a system or a workload.
-export const run = async (options: RunOptions): Promise<RunResult> => (await import('./run.ts')).run(options);
+export const run = async (options: RunOptions): Promise<RunResult> => (await import('./run.ts')).run(options, loadApi);
 
 /**
  * Tests a system on virtual time with many seeds, like `faultline simulate`, and shrinks the first failure. The system
@@ -116,7 +119,7 @@ export const run = async (options: RunOptions): Promise<RunResult> => (await imp
  * });
  */
 export const simulate = async (options: SimulateOptions): Promise<SimulateResult> =>
-  (await import('./simulate.ts')).simulate(options);
+  (await import('./simulate.ts')).simulate(options, loadApi);
 
 /**
  * Explores the `races` of an application, like `faultline race`: forces the orders of their statements, and compares each
@@ -133,5 +136,6 @@ export const simulate = async (options: SimulateOptions): Promise<SimulateResult
  *   expect(await race({ system: 'tickets.yaml', races: 'same-seat' })).toPass();
  * });
  */
-export const race = async (options: RaceOptions): Promise<RaceResult> => (await import('./race.ts')).race(options);
+export const race = async (options: RaceOptions): Promise<RaceResult> =>
+  (await import('./race.ts')).race(options, loadApi);
 export type { RaceOptions, RaceResult, RunOptions, RunResult, SimulateOptions, SimulateResult };

@@ -1,5 +1,7 @@
 import { resolve } from 'node:path';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
+import { activateConfig } from '../config/in-use.ts';
+import type { LoadApi } from '../config/load.ts';
 import { withAccepted } from '../race/derive/report/accepted-file.ts';
 import { planRaces, raceDefaults } from '../race/plan.ts';
 import { runRaces } from '../race/run-races.ts';
@@ -7,7 +9,6 @@ import { raceLines } from '../report/race/text.ts';
 import { mostSevere } from '../support/exit-codes.ts';
 import { asList, type OneOrMore } from '../support/one-or-more.ts';
 import { settingsOf } from './run.ts';
-import { useConfig } from './use-config.ts';
 
 /** Options of `race`. They match the flags of `faultline race`. */
 export interface RaceOptions {
@@ -84,7 +85,7 @@ export interface RaceResult {
 }
 
 /** @throws Error if the options are invalid or the system does not start */
-export async function race(given: RaceOptions): Promise<RaceResult> {
+export async function race(given: RaceOptions, loadApi: LoadApi): Promise<RaceResult> {
   const {
     races = [],
     allOrders = false,
@@ -93,7 +94,7 @@ export async function race(given: RaceOptions): Promise<RaceResult> {
     signal = new AbortController().signal,
   } = given;
   const { environment = raceDefaults.environment, preemptions, timeLimit, requestTimeout } = given;
-  await useConfig(given.config);
+  await activateConfig(given.config, loadApi);
   const { system, options, nemesis } = { ...raceDefaults, ...settingsOf(given) };
   const request = { system, options, nemesis, timeLimit, environment, preemptions, strict, reduces: !allOrders };
   const plan = planRaces({ ...request, requestTimeout, recording: withAccepted(given) }, asList(races));

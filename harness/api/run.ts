@@ -2,7 +2,8 @@ import { resolve } from 'node:path';
 import type { IsolationName } from '../../checkers/transactions/isolation.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { patchNodeFor } from '../campaign/simulate/prepare.ts';
-import { registerSystem } from '../config/in-use.ts';
+import { activateConfig, registerSystem } from '../config/in-use.ts';
+import type { LoadApi } from '../config/load.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { runSummary } from '../report/run-text.ts';
 import { defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
@@ -11,7 +12,6 @@ import { summarise } from '../store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { freshSeed, requireWritable } from '../support/host.ts';
 import { asList, type OneOrMore } from '../support/one-or-more.ts';
-import { useConfig } from './use-config.ts';
 
 /** Options of `run`. They match the flags of `faultline run`. */
 export interface RunOptions {
@@ -81,11 +81,11 @@ export interface RunResult {
  * Performs one run, like `faultline run`.
  * @throws Error if the options are invalid or an infrastructure error prevents a verdict
  */
-export async function run(runOptions: RunOptions): Promise<RunResult> {
+export async function run(runOptions: RunOptions, loadApi: LoadApi): Promise<RunResult> {
   const { system, seed = freshSeed(), environment = defaults.environment } = runOptions;
   const { store = 'store', signal = new AbortController().signal } = runOptions;
   if (isSimulated(environment)) await patchNodeFor(typeof system === 'string' ? system : undefined);
-  await useConfig(runOptions.config);
+  await activateConfig(runOptions.config, loadApi);
   const settings = settingsOf(runOptions);
   const { workload, ...chosen } = { ...defaults, ...defaultsFor(settings.system, settings.workload), ...settings };
   if (workload === undefined) throw new UsageError("missing workload: name one, or give the system 'requests'");

@@ -8,12 +8,12 @@ import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
-import { isInline } from '../config/in-use.ts';
+import { activateConfig, isInline } from '../config/in-use.ts';
+import type { LoadApi } from '../config/load.ts';
 import { defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type RunOptions, settingsOf } from './run.ts';
 import { threadProgram } from './thread-program.ts';
-import { useConfig } from './use-config.ts';
 
 /** Options of `simulate`. They match the flags of `faultline simulate`, and the others are those of `run`. */
 export interface SimulateOptions extends Omit<RunOptions, 'workload' | 'rate' | 'seed' | 'environment' | 'signal'> {
@@ -70,12 +70,12 @@ export interface SimulateResult {
 }
 
 /** @throws Error if the options are invalid, the system cannot be simulated, or an infrastructure error occurs */
-export async function simulate(given: SimulateOptions): Promise<SimulateResult> {
+export async function simulate(given: SimulateOptions, loadApi: LoadApi): Promise<SimulateResult> {
   const { seeds, swarm, stopAfter = 1, shrink = true, jobs = availableParallelism(), store = 'store' } = given;
   const range =
     typeof seeds === 'number' ? { from: 1, to: atLeastOne(seeds, 'seeds') } : seedRange(String(seeds), 'seeds');
   await patchNodeFor(typeof given.system === 'string' ? given.system : undefined);
-  await useConfig(given.config);
+  await activateConfig(given.config, loadApi);
   const settings = settingsOf(given);
   const requestOf = (seed: number): RunRequest => {
     if (swarm) return swarmRequest(settings, seed);

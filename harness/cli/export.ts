@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Format, ReadOptions } from '../../checkers/history/format.ts';
+import type { Format } from '../../checkers/history/format.ts';
+import type { ReadOptions } from '../../checkers/history/read-options.ts';
 import { ABSENT, type History } from '../../checkers/history/history.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { plainNames } from '../../checkers/history/plain-names.ts';

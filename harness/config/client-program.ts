@@ -3,7 +3,8 @@
  */
 import { misspelledName } from '../../checkers/history/misspelling.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { Awaitable, ClientAddress, SystemDefinition } from '../../system-under-test/define/definition.ts';
+import type { Awaitable } from '../../system-under-test/define/awaitable.ts';
+import type { ClientAddress, SystemDefinition } from '../../system-under-test/define/definition.ts';
 import { didNotHappen } from '../../system-under-test/define/did-not-happen.ts';
 import type { DefinedOperations } from '../../system-under-test/define/operations.ts';
 import { warnOnce } from '../../system-under-test/define/warn-once.ts';

@@ -4,7 +4,7 @@ import { atRole } from '../../nemesis/faults/role.ts';
 import { chooseTargets, type TargetSet, targetSets } from '../../nemesis/faults/targets.ts';
 import type { ActiveFault } from '../../nemesis/journal.ts';
 import type { OwnFault } from '../../nemesis/nemeses.ts';
-import type { Awaitable } from '../../system-under-test/define/definition.ts';
+import type { Awaitable } from '../../system-under-test/define/awaitable.ts';
 import { guarded } from '../../system-under-test/define/uncaught-errors.ts';
 import { asList } from '../support/one-or-more.ts';
 import type { DefinedFault, FaultContext, FaultDefinition, FaultNode } from './fault-definition.ts';

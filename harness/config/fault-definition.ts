@@ -1,7 +1,7 @@
 /** Types for `defineFault`: a fault's targets, and how it is injected, healed and verified. */
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { TargetSet } from '../../nemesis/faults/targets.ts';
-import type { Awaitable } from '../../system-under-test/define/definition.ts';
+import type { Awaitable } from '../../system-under-test/define/awaitable.ts';
 import type { OneOrMore } from '../support/one-or-more.ts';
 
 /** The node that a fault targets. */

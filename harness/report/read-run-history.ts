@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { type History, HistoryBuilder } from '../../checkers/history/history.ts';
+import type { History } from '../../checkers/history/history.ts';
+import { HistoryBuilder } from '../../checkers/history/history-builder.ts';
 import { isNamedEvent } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import { files } from '../store/names.ts';

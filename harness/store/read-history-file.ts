@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
-import { HistoryReader, type ReadOptions } from '../../checkers/history/format.ts';
+import { HistoryReader } from '../../checkers/history/format.ts';
 import type { Paired } from '../../checkers/history/pairing.ts';
+import type { ReadOptions } from '../../checkers/history/read-options.ts';
 import { compressionOf, encodingOf } from '../../checkers/history/text-encoding.ts';
 import { headerBytes, readChunks } from './read-chunks.ts';
 

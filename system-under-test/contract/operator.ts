@@ -1,6 +1,6 @@
+import type { Endpoint } from './endpoint.ts';
 import type { Tls } from './http.ts';
 import type { NodeContext } from './operation.ts';
-import type { Endpoint } from './topology.ts';
 
 export interface HostCommand {
   /** The program and its arguments. */

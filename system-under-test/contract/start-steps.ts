@@ -1,7 +1,8 @@
 /** The steps that form a cluster, and those that follow every start of a node. */
+
+import type { StartedNode } from './endpoint.ts';
 import type { Json } from './json.ts';
 import type { OperatorContext } from './operator.ts';
-import type { StartedNode } from './topology.ts';
 
 export interface StepContext {
   on(node: string): OperatorContext;

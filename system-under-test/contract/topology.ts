@@ -1,14 +1,12 @@
 /** Systems whose nodes run different programs, such as app servers and their database. */
 
+import type { Endpoint, StartedNode } from './endpoint.ts';
 import type { HttpRequest, HttpResponse } from './http.ts';
 import type { Database, MockCall } from './role-state.ts';
 import type { GuardedDatabase, ProxyLogin, Service, ServiceLogin } from './service.ts';
 import type { StartSteps } from './start-steps.ts';
 
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
+export type { Endpoint, StartedNode };
 
 /** The server behind a proxy. */
 export interface Upstream extends Endpoint {
@@ -17,16 +15,6 @@ export interface Upstream extends Endpoint {
 
 /** Sends one request. Resolves to undefined if there is no response. */
 export type Send = (endpoint: Endpoint, request: HttpRequest) => Promise<HttpResponse | undefined>;
-
-/** A node that has started: its address for peers, and its endpoint for clients. */
-export interface StartedNode extends Endpoint {
-  /** The node's name, such as `n1` or `db1`. */
-  readonly name: string;
-  /** `host:port` for peers. */
-  readonly address: string;
-  /** `host:port` of its additional ports, by name. */
-  readonly addresses?: Readonly<Record<string, string>> | undefined;
-}
 
 /** A role whose members are fixed. `Health.roles` lists it too, beside roles that move, such as `leader`. */
 export interface Role extends StartSteps {

@@ -1,6 +1,6 @@
 import type { Json } from '../contract/json.ts';
 import type { WatchMessage, WatchRequest } from '../contract/watch.ts';
-import type { Awaitable } from './definition.ts';
+import type { Awaitable } from './awaitable.ts';
 
 /** The third argument of an operation. */
 export interface CallContext<Client> {

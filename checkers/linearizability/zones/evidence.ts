@@ -1,8 +1,8 @@
 import type { Value } from '../../history/operation.ts';
 import type { Subproblem } from '../procedure.ts';
 import { DENIAL, READ } from './cell.ts';
+import type { Illegal } from './illegal.ts';
 import { NO_OP, type Segments } from './segments.ts';
-import type { Illegal } from './zones.ts';
 
 /**
  * Collects the operations that prove a contradiction, such that it persists when all others become indeterminate. An

@@ -5,6 +5,7 @@ import { denied, unreplaced } from './denied.ts';
 import { Evidence } from './evidence.ts';
 import { explainConflict } from './explain-conflict.ts';
 import { type Extent, extentOf } from './extent.ts';
+import type { Illegal } from './illegal.ts';
 import { readCell } from './reading.ts';
 import { type Segments, segmentsOf } from './segments.ts';
 import { witness } from './witness.ts';
@@ -40,14 +41,6 @@ export const zones: Procedure = {
 export type Finding =
   | { readonly kind: 'legal'; readonly blocks: Blocks; readonly order: Int32Array | undefined }
   | Illegal;
-
-export interface Illegal {
-  readonly kind: 'illegal';
-  readonly conflict: Conflict;
-  readonly segments: Segments;
-  /** Missing if the values alone contradict each other. */
-  readonly blocks: Blocks | undefined;
-}
 
 export function checkZones(subproblem: Subproblem, extent: Extent, checkpoint: () => void): Finding | undefined {
   const cell = readCell(subproblem, extent, checkpoint);

@@ -4,7 +4,6 @@ import type { AnomalyCollector, AnomalyDescription } from '../findings.ts';
 import type { Anomaly } from '../isolation.ts';
 import type { MicroOperations } from '../micro-operations.ts';
 import { describeAppend, describeRead, elementText, listText } from './describe.ts';
-import type { Update } from './updates.ts';
 
 /** Reports and describes anomalies in list reads. Arguments are rows; elements are ids in `atoms.parts`. */
 export class ListAnomalyReporter {
@@ -154,4 +153,11 @@ export class ListAnomalyReporter {
     const at = rows.length === 0 ? {} : { at: Math.max(...rows.map((row) => history.completedAt[op[row]!]!)) };
     this.findings.add(anomaly, describe, at);
   }
+}
+
+/** The rows by which a transaction updated a key. */
+export interface Update {
+  /** The last read before the first append; `ABSENT` if there is none. */
+  readonly read: number;
+  readonly append: number;
 }

@@ -1,9 +1,9 @@
+import type { AnomalySearch } from '../anomaly-search.ts';
 import type { FoundCycle } from '../cycles.ts';
 import { type DependencyExplainer, describeCycle, reasonsOf } from '../explain.ts';
 import type { TransactionLabeler } from '../findings.ts';
 import { ANY_RW, type Graph } from '../graph.ts';
 import { type Anomaly, type CycleForm, forbids, type Isolation } from '../isolation.ts';
-import type { AnomalySearch } from '../transactions.ts';
 import type { ConflictRule } from './constraint-graph.ts';
 import { describeRow } from './describe.ts';
 import { findImpliedCycle } from './implied-order.ts';

@@ -1,7 +1,7 @@
 import { ABSENT } from '../../history/history.ts';
 import type { MicroOperations } from '../micro-operations.ts';
 import type { Writers } from '../writers.ts';
-import type { ListAnomalyReporter } from './anomaly-reporter.ts';
+import type { ListAnomalyReporter, Update } from './anomaly-reporter.ts';
 import type { VersionOrder } from './version-order.ts';
 
 /** The parts of the list analysis that `checkUpdates` uses. */
@@ -11,13 +11,6 @@ interface UpdateContext {
   readonly writers: Writers;
   readonly order: VersionOrder;
   readonly report: ListAnomalyReporter;
-}
-
-/** The rows by which a transaction updated a key. */
-export interface Update {
-  /** The last read before the first append; `ABSENT` if there is none. */
-  readonly read: number;
-  readonly append: number;
 }
 
 /**

@@ -1,8 +1,8 @@
+import type { AnomalySearch } from '../anomaly-search.ts';
 import type { DependencyExplainer } from '../explain.ts';
 import type { Graph } from '../graph.ts';
 import { forbids } from '../isolation.ts';
 import { findMissedWrite } from '../missed-writes.ts';
-import type { AnomalySearch } from '../transactions.ts';
 import { registerDependencyExplainer } from './explain-dependency.ts';
 import { findFinalWriteCycle } from './final-writes.ts';
 import { findNoOrder, isQuicklyOrdered } from './no-order.ts';

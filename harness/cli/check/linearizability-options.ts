@@ -1,5 +1,5 @@
 import type { Argv } from 'yargs';
-import type { LinearizabilityOptions } from '../../../checkers/linearizability/linearizability.ts';
+import type { LinearizabilityOptions } from '../../../checkers/linearizability/options.ts';
 import { multiRegister } from '../../../checkers/models/multi-register.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type Args, text } from '../command.ts';

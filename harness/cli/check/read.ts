@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
-import type { ReadOptions } from '../../../checkers/history/format.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import type { Paired } from '../../../checkers/history/pairing.ts';
+import type { ReadOptions } from '../../../checkers/history/read-options.ts';
 import { isPlainFile, readHistoryFile, readHistoryStream } from '../../store/read-history-file.ts';
 import { UsageError } from '../../support/errors.ts';
 import { displayPath } from '../../support/standard-input.ts';

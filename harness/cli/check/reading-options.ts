@@ -1,5 +1,6 @@
 import type { Argv } from 'yargs';
-import { type Format, formats, type ReadOptions } from '../../../checkers/history/format.ts';
+import { type Format, formats } from '../../../checkers/history/format.ts';
+import type { ReadOptions } from '../../../checkers/history/read-options.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type Args, text } from '../command.ts';
 import type { PropertyCheck } from './property-check.ts';

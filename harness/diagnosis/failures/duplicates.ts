@@ -1,4 +1,5 @@
-import { ABSENT, FAILED, type History, HistoryBuilder, NEVER, OK } from '../../../checkers/history/history.ts';
+import { ABSENT, FAILED, type History, NEVER, OK } from '../../../checkers/history/history.ts';
+import { HistoryBuilder } from '../../../checkers/history/history-builder.ts';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { checkLinearizability } from '../../../checkers/linearizability/linearizability.ts';
 import type { AnyModel } from '../../../checkers/models/model.ts';

@@ -1,5 +1,4 @@
 import type { NodeId } from '../../contract/world.ts';
-import type { BalancerRules } from './rules.ts';
 
 /** The set of backends in service. Every change increments the epoch. */
 export interface Plan {
@@ -26,7 +25,7 @@ export const inService = ({ drained, silent }: Plan, members: readonly NodeId[])
 export function applyToPlan(
   plan: Plan,
   operation: PlanOperation,
-  { members, mayEject }: { readonly members: readonly NodeId[] } & Pick<BalancerRules, 'mayEject'>,
+  { members, mayEject }: { readonly members: readonly NodeId[]; mayEject(silent: number, members: number): boolean },
 ): Plan {
   const next = { ...plan, ...change(plan, operation), epoch: plan.epoch + 1 };
   const isSame = next.drained === plan.drained && next.silent.length === plan.silent.length;

@@ -1,4 +1,5 @@
-import { type History, HistoryBuilder } from '../../../checkers/history/history.ts';
+import type { History } from '../../../checkers/history/history.ts';
+import { HistoryBuilder } from '../../../checkers/history/history-builder.ts';
 import type { HistoryEvent, Value } from '../../../checkers/history/operation.ts';
 import { Random } from '../../checkers/linearizability/random.ts';
 import {

@@ -2,11 +2,8 @@ import { describe, expect, test, vi } from 'vitest';
 import { check } from '../../../checkers/check.ts';
 import { Decider } from '../../../checkers/linearizability/explain/decider.ts';
 import { Limits } from '../../../checkers/linearizability/limits.ts';
-import {
-  conclude,
-  type LinearizabilityOptions,
-  startCheck,
-} from '../../../checkers/linearizability/linearizability.ts';
+import { conclude, startCheck } from '../../../checkers/linearizability/linearizability.ts';
+import type { LinearizabilityOptions } from '../../../checkers/linearizability/options.ts';
 import { atOnce, decideAll } from '../../../checkers/linearizability/turns.ts';
 import type { AnyModel } from '../../../checkers/models/model.ts';
 import { models } from '../../../checkers/models/models.ts';

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { HistoryReader, type ReadOptions, readHistory } from '../../../checkers/history/format.ts';
+import { HistoryReader, readHistory } from '../../../checkers/history/format.ts';
 import { JsonSplitter } from '../../../checkers/history/formats/json-splitter.ts';
 import { writeJsonLines } from '../../../checkers/history/formats/jsonl.ts';
+import type { ReadOptions } from '../../../checkers/history/read-options.ts';
 import { dumpPaired } from './dump.ts';
 import { anyHistory, anyValue } from './events.ts';
 

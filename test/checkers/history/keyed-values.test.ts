@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type ReadOptions, readHistory } from '../../../checkers/history/format.ts';
+import { readHistory } from '../../../checkers/history/format.ts';
 import { writeEdn } from '../../../checkers/history/formats/edn.ts';
 import { writeJsonLines } from '../../../checkers/history/formats/jsonl.ts';
 import type { HistoryEvent, Value } from '../../../checkers/history/operation.ts';
+import type { ReadOptions } from '../../../checkers/history/read-options.ts';
 import { operations } from './dump.ts';
 import { eventsOf, type Short } from './events.ts';
 

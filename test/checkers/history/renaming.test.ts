@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Follower } from '../../../checkers/follow/follower.ts';
-import { type ReadOptions, readHistory } from '../../../checkers/history/format.ts';
+import { readHistory } from '../../../checkers/history/format.ts';
 import { writeJsonLines } from '../../../checkers/history/formats/jsonl.ts';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
+import type { ReadOptions } from '../../../checkers/history/read-options.ts';
 import { linearizable } from '../../../checkers/linearizability/checker.ts';
 import { ample, grown } from '../follow/growing.ts';
 

@@ -1,4 +1,5 @@
-import { type History, HistoryBuilder } from '../../../checkers/history/history.ts';
+import type { History } from '../../../checkers/history/history.ts';
+import { HistoryBuilder } from '../../../checkers/history/history-builder.ts';
 import type { HistoryEvent, Value } from '../../../checkers/history/operation.ts';
 
 /** A call with its event positions. The generator creates and mutates calls, and the brute force reads them. */

@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  checkLinearizability,
-  type LinearizabilityOptions,
-} from '../../../checkers/linearizability/linearizability.ts';
+import { checkLinearizability } from '../../../checkers/linearizability/linearizability.ts';
+import type { LinearizabilityOptions } from '../../../checkers/linearizability/options.ts';
 import type { AnyModel } from '../../../checkers/models/model.ts';
 import { models } from '../../../checkers/models/models.ts';
 import { explainable } from './brute-force.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { historyOf } from '../../../checkers/history/pairing.ts';
-import { checkTransactions, type TransactionOptions } from '../../../checkers/transactions/transactions.ts';
+import type { TransactionOptions } from '../../../checkers/transactions/anomaly-search.ts';
+import { checkTransactions } from '../../../checkers/transactions/transactions.ts';
 import type { Step } from './databases.ts';
 
 type TransactionSpec = readonly [type: 'ok' | 'fail' | 'info', ...steps: Step[]];

@@ -1,5 +1,3 @@
-import type { Move } from './moves.ts';
-
 /** For each part of a file, the volumes that should hold it. */
 export type Parts = readonly (readonly string[])[];
 
@@ -26,4 +24,15 @@ export type MetadataOperation =
 export interface FileVersion {
   readonly version: number;
   readonly parts: Parts;
+}
+
+/**
+ * A node is drained in two steps: each of its replicas gets a substitute elsewhere, and once all nodes have their
+ * chunks, the original is removed. The number of replicas therefore never drops.
+ */
+export interface Move {
+  /** The node being drained. */
+  readonly host: string;
+  /** The normal number of replicas. A chunk with one more already has a substitute. */
+  readonly copies: number;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { HistoryBuilder } from '../../../../checkers/history/history.ts';
+import { HistoryBuilder } from '../../../../checkers/history/history-builder.ts';
 import type { HistoryEvent, Value } from '../../../../checkers/history/operation.ts';
 import { monitorFor } from '../../../../checkers/linearizability/monitors/monitors.ts';
 import { split } from '../../../../checkers/linearizability/part.ts';
