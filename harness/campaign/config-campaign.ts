@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import { configInUse, configPath } from '../config/in-use.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { asList } from '../support/one-or-more.ts';
 import { type Matrix, parseCampaign } from './campaign-file.ts';
@@ -18,7 +19,7 @@ export function configCampaign(): readonly Matrix[] | undefined {
     ...(requestTimeout === undefined ? {} : { 'request-timeout': requestTimeout }),
     ...(progressWithin === undefined ? {} : { 'progress-within': progressWithin }),
   }));
-  const path = relative('', configPath()!);
+  const path = relative('', defined(configPath(), 'a config with a campaign has a path'));
   try {
     return parseCampaign(JSON.stringify(matrices), path);
   } catch (error) {

@@ -5,6 +5,7 @@ import { invariantDetails } from '../report/story-text.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { endOf } from '../store/run-summary.ts';
 import { storedRuns } from '../store/stored-runs.ts';
+import { defined } from '../support/defined.ts';
 import type { FinishedRun } from './campaign.ts';
 import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRun } from './record.ts';
@@ -23,10 +24,18 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
   const { result, wallMs } = run;
   const idOf = (directory: string): string => idIn(store, directory);
   if (result.kind === 'races') {
-    const own = result.record.results[0]!;
+    const own = defined(result.record.results[0], 'a race of a campaign has one result');
     const races = [{ race: own.race, verdict: own.verdict, why: own.why, findings: own.findings.length }];
     const explanation = [...detailLines(own), ...result.record.notes];
-    return { ...withoutDirectory(run), ...outcomeOf(own), id: idOf(result.dir!), races, explanation, campaign, wallMs };
+    return {
+      ...withoutDirectory(run),
+      ...outcomeOf(own),
+      id: idOf(defined(result.dir, 'a race of a campaign is stored')),
+      races,
+      explanation,
+      campaign,
+      wallMs,
+    };
   }
   if (result.kind !== 'summary') {
     const left = 'races' in run.plan ? undefined : await findCrashedRun(store, run);

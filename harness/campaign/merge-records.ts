@@ -1,4 +1,4 @@
-import { mergeSearches } from './crash/record.ts';
+import { mergeSearches, searchOf } from './crash/record.ts';
 import { type CampaignRecord, type CampaignRun, inPlanOrder } from './record.ts';
 
 /**
@@ -26,7 +26,7 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
     ...(sharding === undefined
       ? {}
       : { planned: sharding.planned, sharding: { ...sharding, here: [...here].sort((a, b) => a - b) } }),
-    ...(first.crash && { planned: runs.length, crash: mergeSearches(records.map(({ crash }) => crash!)) }),
+    ...(first.crash && { planned: runs.length, crash: mergeSearches(records.map(searchOf)) }),
   };
 }
 

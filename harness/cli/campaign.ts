@@ -13,12 +13,13 @@ import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
+import { defined } from '../support/defined.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Command, flag, logToStderr, number, text, warn } from './command.ts';
+import { type Command, flag, logToStderr, number, requiredText, text, warn } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { parallelRuns } from './parallel-runs.ts';
 import { progressWithinOption, requestTimeoutOption } from './run-options.ts';
@@ -73,7 +74,7 @@ export const campaign: Command = {
       choices.seed === seed ? fresh : planCampaign({ ...request, freshSeed: Number(choices.seed) });
     for (const line of warnings) warn(line);
     const plans = runs.map(({ plan }) => plan);
-    const store = resolve(text(args, 'store')!);
+    const store = resolve(requiredText(args, 'store'));
     requireWritable(store);
     const ci = new CiReporter(args);
     const isLocal = queueUrl(args) === undefined;
@@ -102,7 +103,10 @@ export const campaign: Command = {
       },
       onEnd: (run, replaces) => {
         progress.end(run, replaces);
-        const { place, repetition } = runs.find(({ plan }) => plan === run.plan)!;
+        const { place, repetition } = defined(
+          runs.find(({ plan }) => plan === run.plan),
+          'a finished run is one of the planned runs',
+        );
         writing = writing.then(async () =>
           writer.add({ ...(await campaignRun(store, writer.id, run)), place, repetition }),
         );

@@ -10,6 +10,7 @@ import { FaultJournal, type JournalRecord, storedJournals } from '../environment
 import { addressesOf, externalEnvironment } from '../environments/external/external.ts';
 import { cleanHost } from '../environments/ssh/session.ts';
 import { healJournal } from '../run/heal-journal.ts';
+import { defined } from '../support/defined.ts';
 import { shellCommand } from '../support/format.ts';
 import { isAlive } from '../support/process-table.ts';
 import { realTime } from '../support/real-time.ts';
@@ -106,7 +107,7 @@ async function heal(record: JournalRecord, journal: FaultJournal): Promise<strin
 async function healExternal(record: JournalRecord, journal: FaultJournal): Promise<string[]> {
   const { nodes, options } = record;
   const system = systemBehind({ name: record.system, options });
-  const recorded = record.addresses!.join(', ');
+  const recorded = defined(record.addresses, 'the journal of external nodes lists their addresses').join(', ');
   const current = system.external && addressesOf(system.external).join(', ');
   if (recorded !== current)
     throw new Error(

@@ -3,14 +3,14 @@ import { environments } from '../environments/catalogue.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { printable } from '../support/terminal.ts';
 import { cleanFaults } from './clean-faults.ts';
-import { type Command, logToStderr, text } from './command.ts';
+import { type Command, logToStderr, requiredText } from './command.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline clean`: heals the faults and kills the processes that a killed harness left behind, and nothing else. */
 export const clean: Command = {
   options: storeOption,
   async run(args) {
-    const store = resolve(text(args, 'store')!);
+    const store = resolve(requiredText(args, 'store'));
     const faults = await cleanFaults(store);
     for (const warning of faults.warnings) logToStderr(`faultline: ${warning}`);
     const lines = [...faults.lines];

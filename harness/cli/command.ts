@@ -1,4 +1,5 @@
 import type { Argv } from 'yargs';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { printable } from '../support/terminal.ts';
 
@@ -31,6 +32,12 @@ export function number(args: Args, name: string): number | undefined {
   if (Number.isNaN(value)) throw new UsageError(`--${name}: expected a number`);
   return value;
 }
+
+/** For an option that has a default, or that the command has already found. */
+export const requiredText = (args: Args, name: string): string => defined(text(args, name), `--${name} has a value`);
+
+export const requiredNumber = (args: Args, name: string): number =>
+  defined(number(args, name), `--${name} has a value`);
 
 export const flag = (args: Args, name: string): boolean => args[name] === true;
 

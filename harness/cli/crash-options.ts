@@ -9,7 +9,7 @@ import { replicasOf, replicatedNodes } from '../run/crash/crash-plan.ts';
 import { argumentsOf, defaultsFor, plan } from '../run/plan.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
-import { type Args, number, text, texts } from './command.ts';
+import { type Args, number, requiredText, text, texts } from './command.ts';
 import { runOptions, runRequest, withSystem } from './run-options.ts';
 
 const crashDefaults = { nodes: 3, rate: 200, timeLimit: '3s' };
@@ -52,7 +52,7 @@ export const crashOptions = (argv: Argv): Argv =>
 /** `seed` applies without `--seed`. @throws UsageError */
 export function searchSettingsOf(given: Args, seed: number): SearchSettings {
   const args = withSystem(given);
-  const workload = text(args, 'workload') ?? defaultWorkload(text(args, 'system')!);
+  const workload = text(args, 'workload') ?? defaultWorkload(requiredText(args, 'system'));
   const request = { ...runRequest({ ...args, workload }, seed, crashDefaults), nemesis: 'none', at: listPoints };
   const { system, nodes } = plan(request);
   const shard = text(args, 'shard');

@@ -23,7 +23,7 @@ import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, text, warnIgnored } from './command.ts';
+import { type Args, type Command, flag, logToStderr, requiredText, warnIgnored } from './command.ts';
 import { commandOfSearch, crashOptions, searchSettingsOf } from './crash-options.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { warnIgnoredSettings } from './ignored-settings.ts';
@@ -36,7 +36,7 @@ const nodesPerCore = { min: 4, max: 8 };
 export const crash: Command = {
   options: (argv: Argv) => executionOptions(ciOptions(crashOptions(argv))),
   async run(args) {
-    const store = resolve(text(args, 'store')!);
+    const store = resolve(requiredText(args, 'store'));
     // The seed is left out, so that --resume finds a search that has drawn its own.
     const given = searchSettingsOf(args, 0);
     const planned = plan(given.observation);

@@ -4,6 +4,7 @@ import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments, requireField } from '../environments/catalogue.ts';
 import { tryFaults } from '../run/try-faults.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { packaged } from '../support/installation.ts';
@@ -61,7 +62,7 @@ async function checkClusters(name: string, only?: EnvironmentDescriptor): Promis
   }
   const found: DoctorCheck[] = [];
   for (const environment of chosen) {
-    const checks = await environment.preflight!(system);
+    const checks = await defined(environment.preflight?.(system), 'the chosen environments have a preflight check');
     printSection(environment.name, checks);
     found.push(...checks);
   }

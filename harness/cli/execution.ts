@@ -12,7 +12,7 @@ import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
-import { type Args, flag, logToStderr, text, warn } from './command.ts';
+import { type Args, flag, logToStderr, requiredText, text, warn } from './command.ts';
 
 export const queueVariable = 'FAULTLINE_QUEUE';
 
@@ -36,7 +36,7 @@ export function queueUrl(args: Args): string | undefined {
 
 /** `settings` name the command and determine its units. @throws UsageError */
 export async function openCheckpoint(args: Args, settings: unknown, systems: () => string[]): Promise<Checkpoint> {
-  const store = resolve(text(args, 'store')!);
+  const store = resolve(requiredText(args, 'store'));
   const onUnwritable = (why: string): void => logToStderr(`--resume will not be possible: ${why}`);
   const options = { store, settings, code: commandCode(systems(), logToStderr), onUnwritable };
   const checkpoint = (flag(args, 'resume') ? await resume(args, options) : undefined) ?? new Checkpoint(options);
@@ -62,7 +62,7 @@ export async function selectedExecutor(
   signal: AbortSignal,
   watch: CodeWatch,
 ): Promise<Executor> {
-  const store = resolve(text(args, 'store')!);
+  const store = resolve(requiredText(args, 'store'));
   const url = queueUrl(args);
   const timeout = text(args, 'job-timeout');
   if (url === undefined && timeout !== undefined) throw new UsageError('--job-timeout applies only with --queue');

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Format } from '../../checkers/history/format.ts';
-import type { ReadOptions } from '../../checkers/history/read-options.ts';
 import { ABSENT, type History } from '../../checkers/history/history.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { plainNames } from '../../checkers/history/plain-names.ts';
+import type { ReadOptions } from '../../checkers/history/read-options.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
 import { jepsenLines } from '../report/export/jepsen.ts';
 import { traceText } from '../report/export/trace.ts';
@@ -19,7 +19,7 @@ import { printable } from '../support/terminal.ts';
 import { withCompanion } from './check/kafka-files.ts';
 import { requireHistory } from './check/read.ts';
 import { renamingOf, renamingOptions } from './check/reading-options.ts';
-import { type Command, flag, text, warnIgnored } from './command.ts';
+import { type Command, flag, requiredText, text, warnIgnored } from './command.ts';
 import { issueArchive, issueText } from './export-issue.ts';
 import { historyPath } from './history-path.ts';
 import { storeOption } from './store-option.ts';
@@ -43,7 +43,7 @@ export const exportRun: Command = {
       })
       .option('key', { type: 'string', describe: 'jepsen: only the operations on this key, as Knossos requires' }),
   async run(args) {
-    const path = historyPath(text(args, 'run')!, text(args, 'store')!);
+    const path = historyPath(requiredText(args, 'run'), requiredText(args, 'store'));
     const key = text(args, 'key');
     if (key !== undefined && args.format !== 'jepsen') throw new UsageError('--key requires --format jepsen');
     const withData = flag(args, 'with-data');

@@ -17,7 +17,7 @@ import { now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Command, flag, logToStderr, text, texts } from './command.ts';
+import { type Command, flag, logToStderr, requiredText, texts } from './command.ts';
 import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces } from './race-output.ts';
 import { storeOption } from './store-option.ts';
 
@@ -38,7 +38,7 @@ export const merge: Command = {
         throw new UsageError(`merge: no such store: '${store}'`);
     }
     const stores = await findStores(paths);
-    const target = resolve(text(args, 'store')!);
+    const target = resolve(requiredText(args, 'store'));
     requireWritable(target);
     const ci = new CiReporter(args);
     const interrupt = onInterrupt();

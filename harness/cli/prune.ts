@@ -7,7 +7,7 @@ import { counted } from '../support/format.ts';
 import { now } from '../support/host.ts';
 import { painter, table } from '../support/terminal.ts';
 import { durationMs, lacksUnit } from '../support/units.ts';
-import { type Command, flag, logToStderr, text, warnIgnored } from './command.ts';
+import { type Command, flag, logToStderr, requiredText, warnIgnored } from './command.ts';
 import { existingStore, storeOption } from './store-option.ts';
 
 /** `faultline prune`: deletes old passing runs. Failed, undecided and unfinished runs are kept. */
@@ -23,7 +23,7 @@ export const prune: Command = {
       .option('yes', { type: 'boolean', describe: 'delete without asking' }),
   async run(args) {
     const store = existingStore(args);
-    const given = text(args, 'older-than')!.trim();
+    const given = requiredText(args, 'older-than').trim();
     const olderThanMs = durationMs(given, '--older-than');
     const olderThan = lacksUnit(given) ? `${given} ${Number(given) === 1 ? 'second' : 'seconds'}` : given;
     if (lacksUnit(given))

@@ -23,7 +23,18 @@ import { adviseFor } from '../support/settings.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, number, text, texts, warn, warnIgnored } from './command.ts';
+import {
+  type Args,
+  type Command,
+  flag,
+  logToStderr,
+  number,
+  requiredText,
+  text,
+  texts,
+  warn,
+  warnIgnored,
+} from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces, title } from './race-output.ts';
 import { recordedFlags } from './replay-settings.ts';
@@ -110,9 +121,9 @@ export const race: Command = {
     if (flag(args, 'child')) return serveSession().then(() => exitCodes.pass);
     const request = {
       system: text(args, 'system') ?? defaultSystem(),
-      environment: text(args, 'environment')!,
+      environment: requiredText(args, 'environment'),
       options: givenOptions(args),
-      nemesis: text(args, 'nemesis')!,
+      nemesis: requiredText(args, 'nemesis'),
       preemptions: number(args, 'preemptions'),
       timeLimit: text(args, 'time-limit'),
       reduces: !flag(args, 'all-orders'),
@@ -141,7 +152,7 @@ async function runAsJobs(
   args: Args,
   run: Required<RaceRun>,
 ): Promise<StoredRaces> {
-  const shard = args.shard === undefined ? undefined : parseShard(text(args, 'shard')!);
+  const shard = args.shard === undefined ? undefined : parseShard(requiredText(args, 'shard'));
   const first = jobOf(plan, { race: plan.tasks[0]?.race.name }, request.recording);
   // Refuses the command before it has a directory.
   if (queueUrl(args) !== undefined) requiredCode({ kind: 'race', request: first.request, place: 0 });
@@ -215,7 +226,7 @@ async function execute(
     status.log(line);
   }
   const { signal, done } = onInterrupt();
-  const store = resolve(text(args, 'store')!);
+  const store = resolve(requiredText(args, 'store'));
   const stored = await work({ store, signal, onResult, onProgress })
     .finally(() => {
       status.clear();

@@ -19,7 +19,7 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { painter, printable, wantsColour } from '../support/terminal.ts';
-import { type Command, flag, logToStderr, number, text, texts, warnIgnored } from './command.ts';
+import { type Command, flag, logToStderr, number, requiredText, texts, warnIgnored } from './command.ts';
 import { compareWithRate, type RateComparison, type ReplayedRun } from './replay-rate.ts';
 import { recordedFlags } from './replay-settings.ts';
 import { replayAndShrink, shrinkDefaults } from './replay-shrink.ts';
@@ -58,7 +58,7 @@ export const replay: Command = {
           'print a JSON array with one object per replay; for races, one object per line; with --shrink, one object',
       }),
   async run(args) {
-    const store = resolve(text(args, 'store')!);
+    const store = resolve(requiredText(args, 'store'));
     requireWritable(store);
     const shrinks = flag(args, 'shrink');
     const times = atLeastOne(number(args, 'times') ?? (shrinks ? shrinkDefaults.times : 1), '--times');

@@ -7,7 +7,7 @@ import { findStored } from '../store/stored-directory.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
-import { type Command, flag, text } from './command.ts';
+import { type Command, flag, requiredText } from './command.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline report RUN`: regenerates a run's HTML report from its files. */
@@ -17,7 +17,7 @@ export const report: Command = {
       .positional('run', { type: 'string', describe: "the directory of a run or of races, or 'latest'" })
       .option('open', { type: 'boolean', describe: 'open the report in the browser' }),
   async run(args) {
-    const path = await writeReport(reportDirectory(text(args, 'run')!, text(args, 'store')!));
+    const path = await writeReport(reportDirectory(requiredText(args, 'run'), requiredText(args, 'store')));
     process.stdout.write(`${oneLine(path)}\n`);
     if (flag(args, 'open')) await open(path);
     return exitCodes.pass;

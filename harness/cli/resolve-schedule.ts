@@ -11,7 +11,7 @@ import { readSchedule } from '../schedule/schedule-file.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
-import { type Args, text, warn } from './command.ts';
+import { type Args, requiredText, text, warn } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
 import { withSystem } from './run-options.ts';
@@ -29,7 +29,7 @@ export async function resolveSchedule(given: string, args: Args): Promise<Schedu
     const { environment } = seeded.request;
     return { ...seeded, request: { ...seeded.request, environment: text(args, 'environment') ?? environment } };
   }
-  const path = [resolve(given), resolve(text(args, 'store')!, given)].find((path) => existsSync(path));
+  const path = [resolve(given), resolve(requiredText(args, 'store'), given)].find((path) => existsSync(path));
   if (path === undefined) throw new UsageError(`'${given}' is not a run, a schedule or a seed`);
   const file = statSync(path).isDirectory() ? join(path, files.schedule) : path;
   if (!existsSync(file)) throw new UsageError(`the run at '${given}' cannot be replayed: it has no ${files.schedule}`);

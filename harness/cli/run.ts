@@ -11,7 +11,7 @@ import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, number, text } from './command.ts';
+import { type Args, type Command, flag, logToStderr, number, requiredText, text } from './command.ts';
 import { warnIgnoredSettings } from './ignored-settings.ts';
 import { runOptions, runRequest, withSystem } from './run-options.ts';
 import { resultsOfRun } from './run-results.ts';
@@ -63,7 +63,7 @@ async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
   }
   warnIgnoredSettings(args, plan);
   const stopOnViolation = flag(args, 'stop-on-violation');
-  const store = resolve(text(args, 'store')!);
+  const store = resolve(requiredText(args, 'store'));
   requireWritable(store);
   const json = flag(args, 'json');
   const interrupt = onInterrupt();

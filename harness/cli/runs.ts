@@ -6,7 +6,7 @@ import { UsageError, unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { normalizeNemesis } from '../support/format.ts';
 import { oneLine, printable } from '../support/terminal.ts';
-import { type Command, flag, logToStderr, number, text } from './command.ts';
+import { type Command, flag, logToStderr, requiredNumber, requiredText, text } from './command.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline runs`: lists the stored runs and races, newest first. */
@@ -28,10 +28,10 @@ export const runs: Command = {
       return value === undefined ? [] : [[name, value]];
     });
     const filter = Object.fromEntries(filters) as RunFilter;
-    const limit = number(args, 'limit')!;
+    const limit = requiredNumber(args, 'limit');
     if (!Number.isInteger(limit) || limit < 0)
       throw new UsageError(`--limit: expected an integer of at least 0, got ${limit}`);
-    const found = await storedRuns(text(args, 'store')!, filter, limit);
+    const found = await storedRuns(requiredText(args, 'store'), filter, limit);
     if (flag(args, 'json')) process.stdout.write(`${printable(JSON.stringify(found, null, 2))}\n`);
     else {
       for (const run of found) {
@@ -43,7 +43,7 @@ export const runs: Command = {
       }
       if (found.length === 0) process.stdout.write('no runs\n');
     }
-    if (found.length === 0) await warnUnknownFilters(text(args, 'store')!, filter);
+    if (found.length === 0) await warnUnknownFilters(requiredText(args, 'store'), filter);
     return exitCodes.pass;
   },
 };

@@ -18,7 +18,7 @@ import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { wantsColour } from '../support/terminal.ts';
 import { commandCatching } from './bugs.ts';
-import { type Args, type Command, flag, logToStderr, number, text, texts } from './command.ts';
+import { type Args, type Command, flag, logToStderr, requiredNumber, requiredText, text, texts } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { requestTimeoutOption } from './run-options.ts';
 import { threadsOf } from './simulate.ts';
@@ -49,12 +49,12 @@ export const scorecard: Command = {
       .option('page', { type: 'string', describe: 'also write an HTML report to this file' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per bug' }),
   async run(args) {
-    const system = systems[text(args, 'system')!];
-    if (system === undefined) throw unknownName('system', text(args, 'system')!, Object.keys(systems));
+    const system = systems[requiredText(args, 'system')];
+    if (system === undefined) throw unknownName('system', requiredText(args, 'system'), Object.keys(systems));
     const note = referenceSystemNote(system.name);
     if (note !== undefined) logToStderr(`note: ${note}`);
     const bugs = selectBugs(system.bugs, texts(args, 'bug'));
-    const environment = text(args, 'environment')!;
+    const environment = requiredText(args, 'environment');
     const json = flag(args, 'json');
     if (queueUrl(args) === undefined) await environmentNamed(environment).prepare?.({ system }, logToStderr);
     const interrupt = onInterrupt();
@@ -103,8 +103,8 @@ function selectBugs(all: readonly PlantedBug[], names: readonly string[]): reado
 
 /** @throws UsageError */
 function limits(args: Args): { maxSeeds: number; enough: number } {
-  const maxSeeds = number(args, 'seeds')!;
-  const enough = number(args, 'catches')!;
+  const maxSeeds = requiredNumber(args, 'seeds');
+  const enough = requiredNumber(args, 'catches');
   if (![maxSeeds, enough].every((value) => Number.isInteger(value) && value >= 1))
     throw new UsageError(`--seeds and --catches: expected integers of at least 1, got ${maxSeeds} and ${enough}`);
   return { maxSeeds, enough };

@@ -5,7 +5,7 @@ import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { oneLine } from '../support/terminal.ts';
-import { type Command, number, text } from './command.ts';
+import { type Command, requiredNumber, text } from './command.ts';
 import { existingStore, storeOption } from './store-option.ts';
 
 /** `faultline serve`: serves a web view of the store until Ctrl-C. */
@@ -17,7 +17,7 @@ export const serve: Command = {
       describe: 'port on localhost; 0 for any free one',
     }),
   async run(args) {
-    const port = number(args, 'port')!;
+    const port = requiredNumber(args, 'port');
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
       throw new UsageError(`--port: expected an integer from 0 to 65535, got '${text(args, 'port')}'`);
     const store = existingStore(args);

@@ -23,7 +23,7 @@ import { monotonicMs } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, number, text, warnIgnored } from './command.ts';
+import { type Args, type Command, flag, logToStderr, number, requiredText, text, warnIgnored } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { choiceOptions, givenSettings, runRequest, withSystem } from './run-options.ts';
@@ -99,7 +99,7 @@ export const simulate: Command = {
     const json = flag(args, 'json');
     const ci = new CiReporter(args);
     const interrupt = onInterrupt();
-    const store = resolve(text(args, 'store')!);
+    const store = resolve(requiredText(args, 'store'));
     const system = text(args, 'system')!;
     await using simulators = new Simulators(threadsOf(args), threadProgramFor(system, threadsOf(args), threadProgram));
     if (queueUrl(args) === undefined) simulators.start();

@@ -26,7 +26,7 @@ import { realTime } from '../support/real-time.ts';
 import { printable } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
 import { CiReporter } from './ci-reporter.ts';
-import { type Args, flag, logToStderr, text } from './command.ts';
+import { type Args, flag, logToStderr, requiredText, text } from './command.ts';
 import { formatMachineFailures, queueUrl, selectedExecutor } from './execution.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 
@@ -49,7 +49,7 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
   const { requestOf, jobs, stopAfter } = settings;
   const json = flag(args, 'json');
   const ci = new CiReporter(args);
-  const store = resolve(text(args, 'store')!);
+  const store = resolve(requiredText(args, 'store'));
   const [record, checkpoint] = await openSoak(args, settings, store);
   const first = plan(requestOf(record.firstSeed)); // validates the request before any work starts
   warnIgnoredForSeeds(args, first);
@@ -115,7 +115,7 @@ async function openSoak(
     code: codeVersion(systems),
     submitter: { host: hostname(), pid: process.pid },
     startedAt: startedAt.toISOString(),
-    durationMs: durationMs(text(args, 'for')!, '--for'),
+    durationMs: durationMs(requiredText(args, 'for'), '--for'),
     firstSeed: given ?? freshSeed(),
   };
   if (flag(args, 'resume')) {

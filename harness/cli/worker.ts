@@ -7,7 +7,7 @@ import { digestOfSource } from '../race/derive/record/source.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { durationMs } from '../support/units.ts';
-import { type Command, logToStderr, text } from './command.ts';
+import { type Command, logToStderr, requiredText, text } from './command.ts';
 import { queueUrl, queueVariable } from './execution.ts';
 import { threadsOf } from './simulate.ts';
 
@@ -26,7 +26,7 @@ export const worker: Command = {
     const recording = { record: text(args, 'record'), har: text(args, 'har') };
     // Reports an unreadable file before the first job.
     digestOfSource(recording);
-    const lockMs = Math.ceil(durationMs(text(args, 'lock-duration')!, '--lock-duration'));
+    const lockMs = Math.ceil(durationMs(requiredText(args, 'lock-duration'), '--lock-duration'));
     const connection = await connect(queueUrl({ queue: text(args, 'queue') ?? '' })!, logToStderr);
     const { signal, done } = onInterrupt();
     try {

@@ -1,5 +1,6 @@
 import type { Role } from '../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
+import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { servers } from './catalogue.ts';
 import { Connection } from './drivers/connection.ts';
@@ -12,7 +13,7 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
     throw new EnvironmentError(`role '${role.name}': cannot ${what}: ${cause.message}`, { cause });
   };
   const server = await serverOf(role, running).catch(cannot('connect to its database'));
-  const database = (await servers[role.service!.kind].tracking()).track(server);
+  const database = (await servers[serviceOf(role).kind].tracking()).track(server);
   await database.start().catch(async (error: Error) => {
     await database.close();
     cannot('track its changes')(error);
@@ -40,13 +41,16 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
   };
 }
 
+const serviceOf = ({ service }: Role) => defined(service, 'only the role of a service is tracked');
+
 async function serverOf(role: Role, running: RunningCluster): Promise<TrackedServer> {
   const endpoint = (await role.endpoint?.()) ?? running.cluster.addressOf?.(role.nodes[0]!);
   if (endpoint === undefined) throw new Error(`${role.nodes[0]} is down`);
-  const reader = (await (running.connect?.(role, endpoint) ?? role.connect!(endpoint))) as Connection;
+  const reader = (await (running.connect?.(role, endpoint) ??
+    defined(role.connect?.(endpoint), 'a provided service can be connected to'))) as Connection;
   await reader.close();
   const target = { ...reader.target, ...reader.target.admin, multipleStatements: true };
-  const { kind, url } = role.service!;
+  const { kind, url } = serviceOf(role);
   return {
     role: role.name,
     isOwn: url === undefined,

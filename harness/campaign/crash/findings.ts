@@ -3,7 +3,7 @@ import { type CrashTarget, formatPoint, lateMinority, listsPoints, parseCrashPla
 import { failedFirstStart, failedRestart, faultNameOf } from '../../diagnosis/crash-point.ts';
 import { rankOf } from '../../diagnosis/failures/rank.ts';
 import type { CampaignRun } from '../record.ts';
-import type { SearchRecord } from './record.ts';
+import { crashOf, type SearchRecord } from './record.ts';
 
 /** One crash at one point, with all attempts at it. */
 export interface CrashTest {
@@ -28,10 +28,10 @@ export interface Cause {
 export const isViolation = ({ verdict }: CampaignRun): boolean => verdict === 'violation';
 
 export function testsIn(all: readonly CampaignRun[]): CrashTest[] {
-  const ofPoints = all.filter(({ crash, verdict }) => !listsPoints(crash!.at) && verdict !== 'interrupted');
-  return Array.from(Map.groupBy(ofPoints, ({ crash }) => crash!.test).values(), (runs) => {
-    const outcome = runs.find(isViolation) ?? runs.findLast(({ crash }) => !crash!.isMissed) ?? runs.at(-1)!;
-    const target = parseCrashPlan(outcome.nemesis, outcome.crash!.at).targets.at(-1)!;
+  const ofPoints = all.filter((run) => !listsPoints(crashOf(run).at) && run.verdict !== 'interrupted');
+  return Array.from(Map.groupBy(ofPoints, (run) => crashOf(run).test).values(), (runs) => {
+    const outcome = runs.find(isViolation) ?? runs.findLast((run) => !crashOf(run).isMissed) ?? runs.at(-1)!;
+    const target = parseCrashPlan(outcome.nemesis, crashOf(outcome).at).targets.at(-1)!;
     return { target, point: formatPoint(target), runs, outcome };
   });
 }
@@ -52,7 +52,7 @@ export function causesOf(tests: readonly CrashTest[], points: SearchRecord['poin
     const sorted = own.toSorted(byValueAsExample);
     const { outcome } = sorted[0]!;
     return {
-      title: outcome.crash!.error === undefined || ofData.has(sorted[0]!) ? key : `${outcome.kind}: ${key}`,
+      title: crashOf(outcome).error === undefined || ofData.has(sorted[0]!) ? key : `${outcome.kind}: ${key}`,
       tests: sorted,
       isRepeated: own.some((test) => repeatsOf(test) > 1),
       isProven: severityOf(outcome) === 0,
@@ -65,11 +65,11 @@ const bySeverity = (a: CampaignRun, b: CampaignRun): number =>
 
 /** A crash that needs less is more likely in practice. */
 const demandsOf = ({ outcome, target }: CrashTest): number =>
-  16 * Number(outcome.crash!.weakerThanExt4 ?? false) +
+  16 * Number(crashOf(outcome).weakerThanExt4 ?? false) +
   8 * Number(target.phase !== 'load') +
   4 * Number(target.effect !== 'kill') +
   2 * Number(outcome.nemesis.endsWith(':all')) +
-  Number(outcome.crash!.at.endsWith(lateMinority));
+  Number(crashOf(outcome).at.endsWith(lateMinority));
 
 const byValueAsExample = (a: CrashTest, b: CrashTest): number =>
   Number(repeatsOf(b) > 1) - Number(repeatsOf(a) > 1) ||
@@ -79,9 +79,10 @@ const byValueAsExample = (a: CrashTest, b: CrashTest): number =>
 const maxTitleWords = 16;
 
 /** Without times, directories, ids and counts. */
-function symptomOf({ crash, kind }: CampaignRun): string {
-  if (crash!.error === undefined) return crash!.followsCrash ? kind : `${kind} before any crash`;
-  return crash!.error
+function symptomOf(run: CampaignRun): string {
+  const { error, followsCrash } = crashOf(run);
+  if (error === undefined) return followsCrash ? run.kind : `${run.kind} before any crash`;
+  return error
     .replaceAll(/(?<![\w.])\/[^\s'"]*\//g, '')
     .replaceAll(/\w*\d\w*|\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g, '*')
     .replaceAll(/\*([\s.,:/+-]*\*)+/g, '*')
@@ -99,8 +100,8 @@ function symptomOf({ crash, kind }: CampaignRun): string {
 function titlesOfWrongData(tests: readonly CrashTest[], points: SearchRecord['points']): Map<CrashTest, string> {
   const titles = new Map<CrashTest, string>();
   const byPoint = Map.groupBy(tests, ({ point }) => point);
-  const isWrong = ({ outcome }: CrashTest): boolean => !!outcome.crash!.followsCrash && severityOf(outcome) === 0;
-  const followsRecovery = ({ outcome }: CrashTest): boolean => outcome.crash!.followsRecovery === true;
+  const isWrong = ({ outcome }: CrashTest): boolean => !!crashOf(outcome).followsCrash && severityOf(outcome) === 0;
+  const followsRecovery = ({ outcome }: CrashTest): boolean => crashOf(outcome).followsRecovery === true;
   const isWrongAtPoint = (test: CrashTest): boolean => isWrong(test) && !followsRecovery(test);
   const steady = points.filter(({ isSteady }) => isSteady).flatMap(({ name }) => byPoint.get(name) ?? []);
   const general = steady.filter(isWrongAtPoint).sort((a, b) => demandsOf(a) - demandsOf(b));

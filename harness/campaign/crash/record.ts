@@ -1,5 +1,6 @@
 /** The parts of a campaign record that only `faultline crash` writes. Its findings and verdict are derived from them. */
 import { z } from 'zod';
+import { defined } from '../../support/defined.ts';
 
 export const searchRecordSchema = z.object({
   /** Every point that was observed and selected, in the order of the node's operations. See `formatPoint`. */
@@ -33,6 +34,12 @@ export const crashRunSchema = z.object({
 
 export type SearchRecord = z.infer<typeof searchRecordSchema>;
 export type CrashRun = z.infer<typeof crashRunSchema>;
+
+export const searchOf = ({ crash }: { readonly crash?: SearchRecord }): SearchRecord =>
+  defined(crash, 'the record is that of a crash search');
+
+export const crashOf = ({ crash }: { readonly crash?: CrashRun }): CrashRun =>
+  defined(crash, 'every run of a crash search records its point');
 
 /** Each shard observes the points itself, so their lists can differ. */
 export function mergeSearches(searches: readonly SearchRecord[]): SearchRecord {

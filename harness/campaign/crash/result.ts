@@ -6,21 +6,22 @@ import { count, counted } from '../../support/format.ts';
 import { missingShards } from '../gaps.ts';
 import type { CampaignRecord, CampaignRun } from '../record.ts';
 import { type Cause, type CrashTest, causesOf, isViolation, repeatsOf, testsIn } from './findings.ts';
+import { crashOf, searchOf } from './record.ts';
 import { shardOf } from './tests.ts';
 
-const isMissed = ({ outcome }: CrashTest): boolean => outcome.crash!.isMissed === true && !isViolation(outcome);
+const isMissed = ({ outcome }: CrashTest): boolean => crashOf(outcome).isMissed === true && !isViolation(outcome);
 const isOpen = (test: CrashTest): boolean => !isMissed(test) && !['pass', 'violation'].includes(test.outcome.verdict);
 const isTested = ({ status }: PointResult): boolean => status === 'pass' || status === 'violation';
 
 /** A parallel run may have had the port. */
-const isPortConflict = ({ crash, headline }: CampaignRun): boolean =>
-  /address (already )?in use/i.test(crash!.error ?? headline);
+const isPortConflict = (run: CampaignRun): boolean =>
+  /address (already )?in use/i.test(crashOf(run).error ?? run.headline);
 
 export function resultOfSearch(record: CampaignRecord): CrashSearchResult {
-  const { accept, notes, points: observed } = record.crash!;
+  const { accept, notes, points: observed } = searchOf(record);
   const tests = testsIn(record.runs);
   const causes = causesOf(tests, observed);
-  const observations = record.runs.filter(({ crash }) => listsPoints(crash!.at));
+  const observations = record.runs.filter((run) => listsPoints(crashOf(run).at));
   const findings = [
     ...observations.filter(isViolation).slice(0, 1).map(findingWithoutPoint),
     ...causes.map((cause) => findingOf(cause, accept)),
@@ -28,7 +29,7 @@ export function resultOfSearch(record: CampaignRecord): CrashSearchResult {
   const points = pointResults(record, tests);
   const gaps = [
     ...incompleteness(record, points),
-    ...tests.filter(isOpen).map(({ outcome }) => `${outcome.crash!.test}: ${outcome.headline || outcome.verdict}`),
+    ...tests.filter(isOpen).map(({ outcome }) => `${crashOf(outcome).test}: ${outcome.headline || outcome.verdict}`),
     ...findings.filter(({ status }) => status === 'unconfirmed').map(({ title }) => `unconfirmed: ${title}`),
   ];
   const unused = accept.filter(
@@ -77,7 +78,7 @@ function findingOf(cause: Cause, accept: readonly string[]): CrashFinding {
   const open = cause.tests.filter((test) => !accept.some((text) => accepts(text, cause, test)));
   const test = open[0] ?? cause.tests[0]!;
   const points = [...new Set([test, ...cause.tests].map(({ point }) => point))];
-  const attempts = test.runs.filter(({ crash }) => !crash!.isMissed).length;
+  const attempts = test.runs.filter((run) => !crashOf(run).isMissed).length;
   const elsewhere = points.length > 1 ? `, and at ${counted(points.length - 1, 'other point')}` : '';
   const status = (cause.isRepeated && !isPortConflict(test.outcome)) || cause.isProven ? 'violation' : 'unconfirmed';
   return {
@@ -101,9 +102,11 @@ const findingWithoutPoint = (run: CampaignRun): CrashFinding => ({
   example: run,
 });
 
-function pointResults({ crash, sharding }: CampaignRecord, tests: readonly CrashTest[]): PointResult[] {
+function pointResults(record: CampaignRecord, tests: readonly CrashTest[]): PointResult[] {
+  const { sharding } = record;
+  const search = searchOf(record);
   const byPoint = Map.groupBy(tests, ({ point }) => point);
-  return crash!.points.flatMap(({ name }): PointResult | [] => {
+  return search.points.flatMap(({ name }): PointResult | [] => {
     const own = byPoint.get(name) ?? [];
     const shard = shardOf(name, sharding?.of ?? 1);
     if (own.length === 0 && sharding?.here.includes(shard) === false) return [];
@@ -111,7 +114,7 @@ function pointResults({ crash, sharding }: CampaignRecord, tests: readonly Crash
     // Without a test in a finished search, only another shard has observed the point.
     const hasHadItsTurn =
       own.length > 0 ||
-      ((sharding?.here ?? [1]).every((one) => crash!.finished.includes(one)) && crash!.obstacle === undefined);
+      ((sharding?.here ?? [1]).every((one) => search.finished.includes(one)) && search.obstacle === undefined);
     return {
       name,
       status: hasHadItsTurn ? statusOf(reached) : 'not tested',
@@ -127,8 +130,9 @@ function statusOf(reached: readonly CrashTest[]): PointResult['status'] {
   return reached.some(isOpen) ? 'undecided' : 'pass';
 }
 
-function incompleteness({ crash, sharding }: CampaignRecord, points: readonly PointResult[]): string[] {
-  const { finished, obstacle, isMerged } = crash!;
+function incompleteness(record: CampaignRecord, points: readonly PointResult[]): string[] {
+  const { sharding } = record;
+  const { finished, obstacle, isMerged } = searchOf(record);
   const gaps = isMerged && sharding !== undefined ? missingShards(sharding) : [];
   if ((sharding?.here ?? [1]).some((shard) => !finished.includes(shard))) gaps.push('the search was cut short');
   else if (obstacle !== undefined) gaps.push(obstacle);

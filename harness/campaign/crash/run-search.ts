@@ -3,6 +3,7 @@ import type { RunRequest } from '../../config/request.ts';
 import { crashPlanOf } from '../../run/crash/crash-plan.ts';
 import { plan, type RunPlan } from '../../run/plan.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
+import { defined } from '../../support/defined.ts';
 import { durationMs } from '../../support/units.ts';
 import { type CampaignOptions, type FinishedRun, runCampaign } from '../campaign.ts';
 import { campaignRun } from '../finished-run.ts';
@@ -35,7 +36,7 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
     tally.add(plans);
     const add = async (finished: FinishedRun): Promise<void> => {
       const index = (plans as readonly unknown[]).indexOf(finished.plan);
-      const job = jobs[index]!;
+      const job = defined(jobs[index], 'a finished run belongs to the current batch');
       const summary = finished.result.kind === 'summary' ? finished.result.summary : undefined;
       const entry = await campaignRun(store, writer.id, finished);
       const run = { ...entry, place: first + index, repetition: job.attempt, crash: crashRunOf(job, summary) };
@@ -76,7 +77,7 @@ const planOfTest = (common: RunPlan, request: RunRequest): RunPlan => ({
 function crashRunOf({ request, test }: SearchJob, summary: RunSummary | undefined): CrashRun {
   const { isMissed, failure, crashes = [] } = summary?.crash ?? {};
   return {
-    at: request.at!,
+    at: defined(request.at, 'every run of a crash search has a point'),
     test,
     ...(isMissed && { isMissed }),
     ...(summary?.diagnosis?.crashTrace && { followsCrash: true }),

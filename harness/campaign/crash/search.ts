@@ -16,6 +16,7 @@ import type { RunRequest } from '../../config/request.ts';
 import { steadyOf } from '../../run/crash/points.ts';
 import type { CrashRecord, ObservedPoint } from '../../store/crash-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
+import { defined } from '../../support/defined.ts';
 import { count } from '../../support/format.ts';
 import { durationMs } from '../../support/units.ts';
 import type { CampaignRun } from '../record.ts';
@@ -23,7 +24,7 @@ import type { Shard } from '../shard.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
 import { bestObservation, nextObservations } from './observations.ts';
 import { pointsWithPatterns, randomPatternsOf } from './random-names.ts';
-import type { SearchRecord } from './record.ts';
+import { crashOf, type SearchRecord } from './record.ts';
 import { notesOfTests, scopeNotes } from './scope.ts';
 import { lateMinorityTests, shardOf, type TestSettings, testsOf, withSteadyPowerLoss } from './tests.ts';
 
@@ -66,7 +67,7 @@ interface Recovery extends Pick<CrashPlan, 'targets'> {
 /** Empty unless the test passed, after one crash of one node that had completed its first start. */
 function recoveryOf({ run, summary }: SearchRun): Recovery[] {
   if (run.verdict !== 'pass') return [];
-  const { targets, hitsAll } = parseCrashPlan(run.nemesis, run.crash!.at);
+  const { targets, hitsAll } = parseCrashPlan(run.nemesis, crashOf(run).at);
   const isSimple = targets.length === 1 && targets[0]!.phase !== 'start' && !hitsAll;
   return isSimple ? [{ targets, record: summary!.crash! }] : [];
 }
@@ -107,10 +108,11 @@ export class CrashSearch {
 
   /** For an estimate: names the runs that `next` will probably add because of this one. Equal names are one run. */
   expectedAfter(done: SearchRun): string[] {
-    const { verdict, kind, crash, repetition = 1 } = done.run;
-    if (crash!.test === listPoints) return [];
+    const { verdict, kind, repetition = 1 } = done.run;
+    const { test } = crashOf(done.run);
+    if (test === listPoints) return [];
     if (verdict === 'violation') return repetition === 1 ? [kind] : [];
-    if (verdict !== 'pass') return repetition < maxAttempts ? [crash!.test] : [];
+    if (verdict !== 'pass') return repetition < maxAttempts ? [test] : [];
     return recoveryOf(done)
       .flatMap(({ record }) => pointsWithPatterns(record, this.#randomPatterns))
       .filter((point) => this.#isNewInRecovery(point))
@@ -126,7 +128,7 @@ export class CrashSearch {
         this.#job({ nemesis: observation.nemesis, at }, listPoints, done.length + index + 1),
       );
     const { run, summary } = done[bestObservation(results)]!;
-    this.#randomPatterns = randomPatternsIn(run.crash!.at);
+    this.#randomPatterns = randomPatternsIn(crashOf(run).at);
     // The bug that kept a follower from catching up may show as lost data at a point.
     const hasPoints = summary?.crash?.points.some(({ phase }) => phase === 'load');
     if (run.verdict === 'undecided' && hasPoints) this.#obstacle = `the observation was undecided: ${run.headline}`;
@@ -134,13 +136,14 @@ export class CrashSearch {
       this.#notes = [...(summary?.notes ?? [])];
       return this.#giveUp(`no crash point was tested: ${run.headline}`);
     }
-    const { failedAction } = summary!.crash!;
-    const observed = withSteadyPowerLoss(summary!.crash!.points);
+    const record = defined(summary?.crash, 'an observation that passed or has points has a crash record');
+    const { failedAction } = record;
+    const observed = withSteadyPowerLoss(record.points);
     if (failedAction !== undefined && !/^(start|load|catch-up|recovery)\b/.test(filter ?? ''))
       this.#obstacle = `admin action '${failedAction}' failed, so its points are unknown`;
     this.#hasObserved = true;
     const scope = scopeNotes(observed, { ...this.#settings, workload: observation.workload });
-    this.#notes = [...(summary!.notes ?? []), ...scope];
+    this.#notes = [...(summary?.notes ?? []), ...scope];
     const ofLoad = observed.filter(({ phase }) => phase === 'load');
     if (ofLoad.length === 0) return this.#giveUp('no crash point was tested: the load caused no file operation');
     this.#steady = steadyOf(ofLoad);
@@ -180,15 +183,15 @@ export class CrashSearch {
       const spent = cause.tests.reduce((sum, test) => sum + repetitionsOf(test), 0);
       const test = cause.tests.find((one) => repetitionsOf(one) < maxRepetitionsOfTest);
       if (cause.isRepeated || spent >= maxRepetitions || test === undefined) return [];
-      const { nemesis, crash } = test.outcome;
-      return this.#job({ nemesis, at: crash!.at }, crash!.test, test.runs.length + 1);
+      const crash = crashOf(test.outcome);
+      return this.#job({ nemesis: test.outcome.nemesis, at: crash.at }, crash.test, test.runs.length + 1);
     });
   }
 
   #retries(tests: readonly CrashTest[]): SearchJob[] {
     return tests.flatMap(({ outcome, runs }) => {
       if (['pass', 'violation'].includes(outcome.verdict) || runs.length >= maxAttempts) return [];
-      const { at, test, isMissed } = outcome.crash!;
+      const { at, test, isMissed } = crashOf(outcome);
       const { targets, ...scope } = parseCrashPlan(outcome.nemesis, at);
       const last = targets.at(-1)!;
       // A slower machine may not get to a late occurrence. The first would be a weaker test.
@@ -203,7 +206,9 @@ export class CrashSearch {
     const fileNames = done.map(({ summary }) => summary?.crash?.fileNames ?? []);
     this.#randomPatterns = randomPatternsOf(fileNames, this.#randomPatterns);
     const frequencyOf = ({ targets: [first] }: Recovery): number =>
-      first!.phase === 'load' ? this.#selected.get(formatPoint(first!))!.count : 0;
+      first!.phase === 'load'
+        ? defined(this.#selected.get(formatPoint(first!)), 'only selected points are tested').count
+        : 0;
     return done
       .flatMap(recoveryOf)
       .sort((a, b) => frequencyOf(b) - frequencyOf(a))

@@ -7,6 +7,7 @@ import type { RacePlan, RaceRequest } from '../../race/plan.ts';
 import { createRaceDirectory, type StoredRaces, storeRaces, undecidedRace } from '../../race/run-races.ts';
 import { files } from '../../store/names.ts';
 import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';
+import { defined } from '../../support/defined.ts';
 import { now } from '../../support/host.ts';
 import { missingShards } from '../gaps.ts';
 import { runsIn } from '../merge-runs.ts';
@@ -35,16 +36,21 @@ export async function mergeRaces(
       else if (record.sharding !== undefined) shards.set(JSON.stringify(record), record);
     }
   const merged: StoredRaces[] = [];
-  for (const own of Map.groupBy(shards.values(), ({ sharding }) => sharding!.plan).values()) {
+  for (const own of Map.groupBy(shards.values(), (shard) => shardOf(shard).plan).values()) {
     const record = joinShards(own);
     merged.push(await storeRaces(target, await createRaceDirectory(target, record), record));
   }
   return { merged, damaged };
 }
 
+const shardOf = ({ sharding }: RaceRecord) => defined(sharding, 'only the records of shards are merged');
+
 function joinShards(shards: readonly RaceRecord[]): RaceRecord {
-  const { sharding, ...first } = shards[0]!;
-  const missing = missingShards({ of: sharding!.of, here: shards.map((shard) => shard.sharding!.index) });
+  const { sharding: _, ...first } = shards[0]!;
+  const missing = missingShards({
+    of: shardOf(shards[0]!).of,
+    here: shards.map((shard) => shardOf(shard).index),
+  });
   const results = [...shards.flatMap((shard) => shard.results), ...missing.map((why) => undecidedRace('shards', why))];
   const notes = [...new Set(shards.flatMap((shard) => shard.notes))];
   return { ...first, startedAt: now().toISOString(), notes, results: joinParts(results, first.settings) };

@@ -15,6 +15,7 @@ import { files } from '../../store/names.ts';
 import { readActions } from '../../store/read-actions.ts';
 import { writeReproduction } from '../../store/reproduction.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
+import { defined } from '../../support/defined.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { sizeOf } from '../simulate/shrink-failure.ts';
@@ -96,7 +97,7 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   const schedule = readSchedule(join(directory, files.schedule));
   const stop = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
   const rate = error === undefined ? await measure(best, schedule, { ...options, signal: stop }) : undefined;
-  const { sentence, story } = verdict.diagnosis!;
+  const { sentence, story } = defined(verdict.diagnosis, 'a run that shows the violation has a diagnosis');
   const shrunk = {
     why: verdict.why,
     headline: headlineOf(verdict),
@@ -144,7 +145,13 @@ async function measure(
     if (attempt.outcome === 'error') progress.log(`a replay could not be run: ${attempt.why}`);
     if (attempt.outcome !== 'checked') break;
     replays++;
-    if (showsKind(attempt.run.verdict, run.verdict.diagnosis!.kind)) failed++;
+    if (
+      showsKind(
+        attempt.run.verdict,
+        defined(run.verdict.diagnosis, 'a run that shows the violation has a diagnosis').kind,
+      )
+    )
+      failed++;
     await replayer.discard(attempt.run);
     progress.show(`measuring: ${failed} of ${replays} failed`);
   }

@@ -6,6 +6,7 @@ import { pickWeighted } from '../../../nemesis/random.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { managedNodes, routesOf } from '../../../system-under-test/contract/topology.ts';
 import type { RunRequest } from '../../run/plan.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { pick, type Random } from '../../support/random.ts';
 import { knownWorkloads, operationNames, workloads, workloadsFor } from '../../workloads/catalogue.ts';
@@ -75,7 +76,7 @@ function drawFaults(random: Random, { topology, health }: System, nodes: number)
     .filter((fault) => fault !== 'none')
     .map((fault) => {
       const [name = '', drawn] = fault.split(':');
-      const { variantForProgram } = faultKindNamed(name)!;
+      const { variantForProgram } = defined(faultKindNamed(name), 'a swarm draws only known faults');
       const variant = variantForProgram ? variantForProgram(drawn, topology !== undefined) : drawn;
       if (variant === undefined || (variant === 'minority' && nodes < 3)) return name;
       return variant.startsWith('leader') && health.hasLeader !== true ? name : `${name}:${variant}`;

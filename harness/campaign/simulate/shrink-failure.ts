@@ -2,6 +2,7 @@ import { formatStory } from '../../diagnosis/story.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { crashChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type EarlyStop, shrink, shrinkQuickly } from '../shrinking/shrink.ts';
 import { stages } from '../shrinking/stages.ts';
@@ -69,7 +70,7 @@ export async function shrinkFailure(
   const isProgram = runsPrograms(request);
   const stopsAtCrash = checker === crashChecker || (isProgram && violationIn(first, crashChecker) !== undefined);
   const whole: Schedule = { ...original, ...(stopsAtCrash && { stopsAtCrash }) };
-  const cut = endingAt(whole, violationIn(first)!.atMs);
+  const cut = endingAt(whole, defined(violationIn(first), 'the primary checker has a violation').atMs);
   const { schedule, ...search } = await (isProgram ? shrinkQuickly : shrink)({
     starts: cut === undefined ? [whole] : [{ ...cut, final: checker !== crashChecker }, whole],
     stages,
@@ -96,7 +97,7 @@ export async function shrinkFailure(
   // If the failure does not reproduce from its schedule, report the original run.
   const again = schedule && (await runner.trial(jobOf(schedule), new AbortController().signal));
   const [last, smallest] = again && violationIn(again) ? [again, schedule] : [first, whole];
-  const { why } = violationIn(last)!;
+  const { why } = defined(violationIn(last), 'the reported trial has the violation');
   const { headline = why, sentence = '', story = [] } = last.diagnosis ?? {};
   return {
     checker,

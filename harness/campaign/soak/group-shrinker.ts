@@ -1,4 +1,5 @@
 import type { RunRequest } from '../../run/plan.ts';
+import { defined } from '../../support/defined.ts';
 import type { SoakGroup, SoakRecord } from './record.ts';
 import type { Shrink, ShrinkResult } from './shrink-example.ts';
 
@@ -53,7 +54,7 @@ export class GroupShrinker {
 
   async #shrink(group: SoakGroup): Promise<void> {
     const { record, requestOf, shrink, nowMs, onSettled } = this.#options;
-    const { seed } = group.candidate!;
+    const { seed } = defined(group.candidate, 'only a group with a candidate is shrunk');
     const before = group.example.shrunk;
     const attempt = { group, startMs: nowMs(), stop: new AbortController() };
     this.#attempt = attempt;

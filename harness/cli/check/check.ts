@@ -13,7 +13,7 @@ import { onInterrupt } from '../../support/interrupt.ts';
 import { displayPath, standardInput } from '../../support/standard-input.ts';
 import { durationMs, sizeBytes } from '../../support/units.ts';
 import { CiReporter, ciOptions } from '../ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, text, texts, warnIgnored } from '../command.ts';
+import { type Args, type Command, flag, logToStderr, requiredText, text, texts, warnIgnored } from '../command.ts';
 import { historyPath } from '../history-path.ts';
 import { storeOption } from '../store-option.ts';
 import type { FileLimits } from './budget.ts';
@@ -84,7 +84,9 @@ async function checkFiles(args: Args): Promise<number> {
         continue;
       }
       const diagnosis =
-        property === undefined ? await diagnoseViolation(checked, historyPath(file, text(args, 'store')!)) : undefined;
+        property === undefined
+          ? await diagnoseViolation(checked, historyPath(file, requiredText(args, 'store')))
+          : undefined;
       print(checked, args, diagnosis);
       printHints(checked, reading);
       ended.push(checked.verdict.kind);
@@ -160,7 +162,7 @@ async function follow(given: Args): Promise<number> {
       );
       const hasInvariants = invariantsIn(checked.results).length > 0;
       const diagnosis = hasInvariants
-        ? await diagnoseViolation(checked, historyPath(file, text(args, 'store')!))
+        ? await diagnoseViolation(checked, historyPath(file, requiredText(args, 'store')))
         : undefined;
       return {
         verdict: checked.verdict,
@@ -196,8 +198,8 @@ async function withLimits<Result>(args: Args, work: (limits: FileLimits) => Prom
   try {
     return await work({
       sinceMs: monotonicMs(),
-      timeMs: durationMs(text(args, 'time-limit')!, '--time-limit'),
-      memoryBytes: sizeBytes(text(args, 'memory-limit')!, '--memory-limit'),
+      timeMs: durationMs(requiredText(args, 'time-limit'), '--time-limit'),
+      memoryBytes: sizeBytes(requiredText(args, 'memory-limit'), '--memory-limit'),
       signal: stop.signal,
       onSigint: () => stop.abort(),
     });
@@ -207,7 +209,7 @@ async function withLimits<Result>(args: Args, work: (limits: FileLimits) => Prom
 }
 
 async function requestOf(file: string, property: PropertyCheck | undefined, args: Args): Promise<FileRequest> {
-  const path = historyPath(file, text(args, 'store')!);
+  const path = historyPath(file, requiredText(args, 'store'));
   if (path === standardInput && property === undefined && text(args, 'workload') === undefined)
     throw new UsageError('standard input requires --model; see faultline models');
   const properties = property === undefined ? await checksWithoutModel(path, args) : [property];

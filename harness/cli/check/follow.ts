@@ -19,7 +19,7 @@ import { onInterrupt } from '../../support/interrupt.ts';
 import { oneLine, printable } from '../../support/terminal.ts';
 import { durationMs, sizeBytes } from '../../support/units.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
-import { type Args, flag, text } from '../command.ts';
+import { type Args, flag, requiredText, text } from '../command.ts';
 import { inStoreOrAsGiven } from '../history-path.ts';
 import { FollowProgress } from './follow-progress.ts';
 import { warnIgnoredChecks } from './ignored-flags.ts';
@@ -59,7 +59,7 @@ export async function checkFollowing(request: FollowRequest, args: Args): Promis
   const interrupt = onInterrupt();
   const { signal } = interrupt;
   try {
-    const path = await historyIn(inStoreOrAsGiven(request.file, text(args, 'store')!), signal);
+    const path = await historyIn(inStoreOrAsGiven(request.file, requiredText(args, 'store')), signal);
     const properties = await request.propertiesAt(path);
     const { reading } = request;
     const follower = await followerOf(properties, path, args, { reading, mayHang: !properties.every(isTrusted) });
@@ -70,7 +70,7 @@ export async function checkFollowing(request: FollowRequest, args: Args): Promis
       signal,
       isOver: async () => existsSync(join(dirname(path), files.run)) && (await isRunFinished(dirname(path))),
       ...(idle === undefined ? {} : { idleMs: durationMs(idle, '--idle') }),
-      memoryBytes: sizeBytes(text(args, 'memory-limit')!, '--memory-limit'),
+      memoryBytes: sizeBytes(requiredText(args, 'memory-limit'), '--memory-limit'),
       onVerdict: (verdict) => progress?.update(verdict, follower),
     });
     progress?.print(describeEnd(followed));

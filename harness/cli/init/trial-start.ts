@@ -11,6 +11,7 @@ import { serviceProvider } from '../../databases/services/provide.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { createEnvironment, environmentNamed } from '../../environments/catalogue.ts';
 import { StartedSystem } from '../../run/started-system.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { nowMs, sleep } from '../../support/time.ts';
@@ -66,12 +67,13 @@ async function usedLinks(plan: ClusterPlan, notes: string[], signal: AbortSignal
     for (;;) {
       const failure = failureOf(running) ?? missing;
       if (failure !== undefined) throw new EnvironmentError(failure);
-      if (nowMs(time) >= endMs || signal.aborted) return await running.usedLinks!();
+      if (nowMs(time) >= endMs || signal.aborted)
+        return await defined(running.usedLinks?.(), 'a local cluster reports its used links');
       await sleep(time, pollMs, signal);
     }
   } finally {
     await running.stop();
-    notes.push(...running.notes!());
+    notes.push(...defined(running.notes?.(), 'a local cluster has notes'));
   }
 }
 

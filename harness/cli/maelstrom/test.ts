@@ -7,6 +7,7 @@ import { plan as planOf, type RunPlan, type RunRequest } from '../../run/plan.ts
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
 import { linkAsMaelstrom } from '../../store/maelstrom-links.ts';
 import { maelstromFiles } from '../../store/names.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type ExitOutcome, exitCodes } from '../../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../../support/host.ts';
@@ -73,7 +74,11 @@ async function publish(store: string, plan: RunPlan, run: StoredRun, logsJson: b
   if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
   const history = historyOf(run);
   const stats = writeHistories(run, history, logsJson);
-  const { map, outcome, remarks } = resultsOf(run, { history, stats, limits: plan.system.maelstrom!.settings.limits });
+  const { map, outcome, remarks } = resultsOf(run, {
+    history,
+    stats,
+    limits: defined(plan.system.maelstrom, 'the plan is that of a Maelstrom test').settings.limits,
+  });
   const results = prettyEdn(map);
   const ending = printable([...remarks, lastLines[outcome]].join('\n'));
   const output = (colour: boolean): string =>

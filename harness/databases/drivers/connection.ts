@@ -1,6 +1,7 @@
 /** Connections to a service, in which every step has a time limit, because the server may be paused. */
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
+import { defined } from '../../support/defined.ts';
 import { queryTimeoutMs } from './rows.ts';
 import type { Driver, Server, Session, Target } from './server.ts';
 
@@ -36,21 +37,25 @@ export class Connection implements Database {
   }
 
   query(statement: string, parameters: readonly Json[] = []): Promise<Json> {
-    return this.#call(() => this.#session!.read(statement, parameters));
+    return this.#call(() => this.#openSession.read(statement, parameters));
   }
 
   execute(statement: string, parameters?: readonly string[]): Promise<unknown> {
-    return this.#call(() => this.#session!.execute(statement, parameters));
+    return this.#call(() => this.#openSession.execute(statement, parameters));
   }
 
   /** Runs `work` on `Session.client`. */
   use<Client, Result>(work: (client: Client) => Promise<Result>, limitMs?: number): Promise<Result> {
-    return this.#call(() => work(this.#session!.client as Client), limitMs);
+    return this.#call(() => work(this.#openSession.client as Client), limitMs);
   }
 
   async close(): Promise<void> {
-    if (this.#pending === 0) await this.#call(() => this.#session!.end(), logOutTimeoutMs).catch(() => undefined);
+    if (this.#pending === 0) await this.#call(() => this.#openSession.end(), logOutTimeoutMs).catch(() => undefined);
     this.#closed.abort(new Error('the connection is closed'));
+  }
+
+  get #openSession(): Session {
+    return defined(this.#session, 'open() returns a connection only with its session');
   }
 
   #call<Result>(work: () => Promise<Result>, limitMs = this.#timeoutMs): Promise<Result> {

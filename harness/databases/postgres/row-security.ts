@@ -3,6 +3,7 @@
  * application's user becomes an ordinary owner once the application has started, if a table forces its policies.
  */
 import type { Row } from '../../../system-under-test/contract/role-state.ts';
+import { defined } from '../../support/defined.ts';
 import type { RowSecurityControl } from '../descriptor.ts';
 import { Connection, withConnection } from '../drivers/connection.ts';
 import type { Server, Target } from '../drivers/server.ts';
@@ -63,7 +64,10 @@ export class RowSecurity implements RowSecurityControl {
   /** A view has the policies of its owner, so it fails instead of hiding rows. */
   async exempt(connection: Connection): Promise<Connection> {
     if (!this.#isDemoted) return connection;
-    const admin = connection.target.admin!.user.replaceAll('"', '""');
+    const admin = defined(connection.target.admin, 'row security is applied with an admin account').user.replaceAll(
+      '"',
+      '""',
+    );
     await connection.execute(`SET ROLE "${admin}"; SET row_security = off`);
     return connection;
   }

@@ -1,6 +1,7 @@
 /** One connection through the statement proxy. The decoder says where calls and replies end, and the listener when they pass. */
 import type { Duplex } from 'node:stream';
 import type { Link } from '../../../nemesis/cluster.ts';
+import { defined } from '../../support/defined.ts';
 import { ByteQueue } from '../statements/byte-queue.ts';
 import type { Call, Decoder, Side } from '../statements/decoder.ts';
 import type {
@@ -148,7 +149,11 @@ export class Relay implements ProxiedConnection {
     const reply = await new Promise<Reply>((resolve) => {
       loan.onReply = resolve;
       if (this.isClosed) resolve(closedReply);
-      else this.#receive('client', this.#decoder.encodeQuery!(sql));
+      else
+        this.#receive(
+          'client',
+          defined(this.#decoder.encodeQuery?.(sql), 'only connections to SQL servers are borrowed'),
+        );
     });
     this.#decoder.allRows = undefined;
     if (reply.isError) throw new Error(reply.summary);

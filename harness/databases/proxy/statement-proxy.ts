@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Upstream } from '../../../system-under-test/contract/topology.ts';
 import { linkName } from '../../network/link-capabilities.ts';
+import { defined } from '../../support/defined.ts';
 import { servers } from '../catalogue.ts';
 import type { Protocol, ProxyListener } from '../statements/exchange.ts';
 import { Relay } from './relay.ts';
@@ -32,7 +33,10 @@ export class StatementProxy {
     const server =
       login === undefined || protocol === 'http'
         ? net.connect({ host, port, noDelay: true })
-        : servers[protocol].connectWithLogin!(client, { host, port }, login);
+        : defined(
+            servers[protocol].connectWithLogin?.(client, { host, port }, login),
+            'only a server that supports it has a proxy login',
+          );
     const sockets = { client, server };
     const relay: Relay = new Relay(link, protocol, sockets, {
       onExchange: (exchange) => listener.onExchange(exchange),

@@ -10,6 +10,7 @@ import {
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { type Endpoint, type Role, roleOf, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { servers } from '../catalogue.ts';
 import { Connection, withConnection } from '../drivers/connection.ts';
@@ -25,6 +26,8 @@ interface Provided {
   command?(launch: NodeLaunch, service: Service): Promise<Command>;
 }
 
+const serviceOf = ({ service }: Role): Service => defined(service, 'only roles with a service are provided');
+
 /** All systems that pass through the result share their databases, as the two sides of an upgrade must. */
 export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>): (system: System) => System {
   const provided = new Map<string, Provided>();
@@ -33,12 +36,13 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
     if (declared.length === 0 || nodes === 'existing') return system;
     const inContainers = nodes === 'containers';
     for (const role of declared.filter(({ name }) => !provided.has(name)))
-      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, nodes));
-    const topology = system.topology!;
+      provided.set(role.name, serviceOf(role).url ? onExistingServer(role) : onOwnServer(role, nodes));
+    const topology = defined(system.topology, 'a system with service roles has a topology');
     const processes = system.processes!;
     async function command(launch: NodeLaunch): Promise<Command> {
-      const { name: role, service } = roleOf(topology, launch.id)!;
-      if (service !== undefined) return provided.get(role)!.command!(launch, service);
+      const { name: role, service } = defined(roleOf(topology, launch.id), 'every node has a role');
+      if (service !== undefined)
+        return defined(provided.get(role)?.command?.(launch, service), 'a service with nodes has a command');
       const logins = await Promise.all(Array.from(provided, async ([name, { login }]) => [name, await login()]));
       return processes.command({ ...launch, logins: Object.fromEntries(logins) });
     }
@@ -55,8 +59,8 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
 }
 
 function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provided {
-  const server = servers[role.service!.kind];
-  const { database = server.login.database } = role.service!;
+  const server = servers[serviceOf(role).kind];
+  const { database = server.login.database } = serviceOf(role);
   // A simulated server opens no port, and each run must be the same.
   const secret = nodes === 'virtual' ? Buffer.alloc(16) : randomBytes(16);
   // Letters and digits need no quoting in URLs, SQL or config files.
@@ -86,7 +90,7 @@ const inOwnContainer = ({ kind }: Service) => ({
 });
 
 function onExistingServer(role: Role): Provided {
-  const existing = new ExistingServer(role.name, role.service!);
+  const existing = new ExistingServer(role.name, serviceOf(role));
   return {
     role: {
       ...role,
@@ -101,10 +105,10 @@ function onExistingServer(role: Role): Provided {
 }
 
 function sessionsOf(
-  { service }: Role,
+  role: Role,
   targetAt: (endpoint: Endpoint) => Target | Promise<Target>,
 ): Pick<Role, 'connect' | 'applyRowSecurity'> {
-  const server = servers[service!.kind];
+  const server = servers[serviceOf(role).kind];
   const connect = async (endpoint: Endpoint) => Connection.open(server, await targetAt(endpoint));
   const security = server.createRowSecurity?.();
   if (security === undefined) return { connect };
@@ -116,18 +120,20 @@ function sessionsOf(
 
 /** The shell command that adds the servers to the image of the `docker` environment. @throws UsageError */
 function installOf(roles: readonly Role[], own = ''): string {
-  const started = roles.filter(({ service }) => service!.url === undefined);
+  const started = roles
+    .map((role) => ({ name: role.name, service: serviceOf(role) }))
+    .filter(({ service }) => service.url === undefined);
   for (const { name, service } of started) {
-    if (service!.image !== undefined)
+    if (service.image !== undefined)
       throw new UsageError(`role '${name}' has an 'image', which needs --environment local`);
-    const { isInDebian, title, protocol } = servers[service!.kind];
-    const substitute = protocol === service!.kind ? '' : `use service: ${protocol}, `;
+    const { isInDebian, title, protocol } = servers[service.kind];
+    const substitute = protocol === service.kind ? '' : `use service: ${protocol}, `;
     if (!isInDebian && own === '')
       throw new UsageError(
         `role '${name}': the Debian release in the containers lacks ${title}: install it with 'install', ${substitute}or use --environment local`,
       );
   }
-  const kinds = new Set(started.map(({ service }) => service!.kind).filter((kind) => servers[kind].isInDebian));
+  const kinds = new Set(started.map(({ service }) => service.kind).filter((kind) => servers[kind].isInDebian));
   const packages = Array.from(kinds, (kind) => servers[kind].packages.apt).join(' ');
   // docker/base.sh deletes the time zones, which PostgreSQL needs.
   const install = `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends --reinstall tzdata ${packages}`;

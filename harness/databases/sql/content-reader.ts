@@ -1,5 +1,6 @@
 /** Copies the tables of an SQL database without triggers, which a test's own database cannot be given. */
 import { createHash } from 'node:crypto';
+import { defined } from '../../support/defined.ts';
 import type { Query } from '../statements/exchange.ts';
 import { type Buckets, type ContentReader, type Contents, maxCopiedRows, TooManyRows } from '../tracking/contents.ts';
 import type { Table } from './table.ts';
@@ -97,7 +98,9 @@ export class SqlContentReader implements ContentReader {
     const sizes = [...groups.map(([, count]) => Number(count)), ...elsewhere.map(({ length }) => length)];
     if (sizes.reduce((sum, size) => sum + size, 0) > maxCopiedRows) throw new TooManyRows();
     const checksums = new Map(groups.map(([at, count, sum]) => [at!, `${count} ${sum}`]));
-    const changed = [...checksums.keys()].filter((at) => checksums.get(at) !== this.#checksums.get(table)!.get(at));
+    const changed = [...checksums.keys()].filter(
+      (at) => checksums.get(at) !== defined(this.#checksums.get(table), 'every table has checksums').get(at),
+    );
     const rows =
       changed.length === 0
         ? []

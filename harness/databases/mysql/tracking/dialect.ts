@@ -1,4 +1,5 @@
 import mysql from 'mysql2';
+import { defined } from '../../../support/defined.ts';
 import { SqlAccess } from '../../sql/access.ts';
 import type { ReadDialect } from '../../sql/content-reader.ts';
 import type { Delta } from '../../sql/delta.ts';
@@ -196,7 +197,8 @@ class Mysql implements Dialect {
   async #checkCatalog(ddlCounts: readonly unknown[]): Promise<void> {
     if (JSON.stringify(ddlCounts) === this.#ddlCounts) return;
     for (const name of (await this.#server.databases?.()) ?? [])
-      if (!this.#databases!.includes(name)) throw untrackable(name, 'created', 'database');
+      if (!defined(this.#databases, 'the databases are listed before changes are read').includes(name))
+        throw untrackable(name, 'created', 'database');
     const catalog = await readCatalog(this.#session, this.#scope);
     this.#definitions ??= new Map(this.#catalog.tables.map(({ name }) => [name, catalog.definitions.get(name) ?? '']));
     requireSameTables(this.#definitions, catalog.definitions);

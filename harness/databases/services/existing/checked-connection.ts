@@ -1,6 +1,7 @@
 /** Forwards a connection to an existing server. The last bytes of a message wait until it has been checked. */
 import type { Socket } from 'node:net';
 import { Transform } from 'node:stream';
+import { defined } from '../../../support/defined.ts';
 import type { DatabaseDescriptor } from '../../descriptor.ts';
 import { ByteQueue } from '../../statements/byte-queue.ts';
 import type { Side } from '../../statements/decoder.ts';
@@ -23,7 +24,10 @@ export interface Checks {
 
 export function forwardChecked(client: Socket, server: Socket, checks: Checks): void {
   const { database, declinesTls } = checks;
-  const { readSelections, declineTls, refusedLogin } = database.existing!;
+  const { readSelections, declineTls, refusedLogin } = defined(
+    database.existing,
+    'the kind of database supports existing servers',
+  );
   const due: (() => Promise<void>)[] = [];
   const decoder = database.createDecoder({
     request(_, call) {
