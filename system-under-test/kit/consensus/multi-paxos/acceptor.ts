@@ -1,5 +1,5 @@
+import { assert } from '../assert.ts';
 import type { Effect, Entry, Snapshot } from '../consensus.ts';
-import { BrokenInvariant } from './invariants.ts';
 import type { AcceptorRecord } from './journal.ts';
 import type { Accepted } from './protocol.ts';
 import type { MultiPaxosRules } from './rules.ts';
@@ -34,11 +34,11 @@ export class Acceptor {
     for (const one of accepted) this.#slots.put(one);
     this.#chosen = Math.max(this.#slots.base, chosen);
     const { base } = this.#slots;
-    if (this.#slots.between(base + 1, this.#chosen).length < this.#chosen - base) {
-      throw new BrokenInvariant(
-        `restored as decided up to slot ${this.#chosen}, but some slots after ${base} are empty`,
-      );
-    }
+    assert(
+      this.#slots.between(base + 1, this.#chosen).length >= this.#chosen - base,
+      () =>
+        `an entry is durable before its slot is recorded as decided, but some slots from ${base + 1} to ${this.#chosen} are empty`,
+    );
   }
 
   /** The promised ballot. All earlier ones are rejected. */
@@ -89,12 +89,21 @@ export class Acceptor {
 
   /** Records that this node started the ballot as a proposer, so that it is never reused. */
   begin(ballot: number): void {
+    assert(
+      ballot > this.#begun,
+      () => `a proposer never reuses a ballot (Paxos Made Simple, 2.5), but starts ${ballot} after ${this.#begun}`,
+    );
     this.#begun = ballot;
     this.#unwritten.promise = true;
   }
 
   /** A proposal for a decided slot need not be persisted, since it is the same entry. */
   accept(ballot: number, entries: readonly Entry[]): void {
+    assert(
+      ballot <= this.#promised && this.#rules.mayAccept(ballot, this.#promised),
+      () =>
+        `an acceptor accepts only under the ballot that it has promised (Paxos Made Simple, 2.2), but accepts under ${ballot} and promised ${this.#promised}`,
+    );
     for (const entry of entries) {
       const existing = this.#slots.at(entry.index);
       if (entry.index <= this.#chosen) this.#checkChosen(entry, existing);
@@ -129,6 +138,10 @@ export class Acceptor {
    */
   install(snapshot: Snapshot): void {
     const { lastIndex } = snapshot;
+    assert(
+      lastIndex > this.#chosen,
+      () => `an installed snapshot extends the decided prefix, but ends at ${lastIndex}, with ${this.#chosen} decided`,
+    );
     this.#snapshot = snapshot;
     this.#slots.startAfter(lastIndex);
     this.#chosen = lastIndex;
@@ -137,6 +150,10 @@ export class Acceptor {
   }
 
   persisted(sequence: number): void {
+    assert(
+      sequence <= this.#issued,
+      () => `only an issued write becomes durable, but write ${sequence} of ${this.#issued} did`,
+    );
     this.#durable = Math.max(this.#durable, sequence);
   }
 
@@ -158,8 +175,12 @@ export class Acceptor {
 
   /** A leader proposes only one entry per slot, so the term identifies the entry. */
   #checkChosen({ index, term }: Entry, existing: Accepted | undefined): void {
-    if (existing === undefined || existing.entry.term === term || this.#rules.mayProposeOther()) return;
-    throw new BrokenInvariant(`slot ${index} was decided for an entry of term ${existing.entry.term}, not ${term}`);
+    if (existing === undefined) return;
+    assert(
+      existing.entry.term === term || this.#rules.mayProposeOther(),
+      () =>
+        `every proposal for a decided slot is the chosen entry (Paxos Made Simple, P2b), but slot ${index} was decided for an entry of term ${existing.entry.term}, not ${term}`,
+    );
   }
 }
 

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../contract/world.ts';
+import { assert } from '../assert.ts';
 import type { Now } from '../consensus.ts';
-import { BrokenInvariant } from './invariants.ts';
 import { follow, maxBatchEntries, observeBallot, type PaxosNode, resetDeadline, send } from './node.ts';
 import type { MessageOf } from './protocol.ts';
 
@@ -40,9 +40,11 @@ function acceptLeader(node: PaxosNode, from: NodeId, ballot: number, now: Now): 
     send(node, from, { kind: 'refused', ballot, promised }, acceptor.promiseSequence);
     return false;
   }
-  if (ballot === promised && !rules.mayLead(from, node.leader)) {
-    throw new BrokenInvariant(`${node.id}: ${node.leader} and ${from} both lead ballot ${ballot}`);
-  }
+  assert(
+    ballot !== promised || rules.mayLead(from, node.leader),
+    () =>
+      `${node.id}: a ballot has one proposer (Paxos Made Simple, 2.5), but ${node.leader} and ${from} both lead ballot ${ballot}`,
+  );
   if (node.leadership !== null) node.reached('leader-deposed');
   if (ballot > promised) acceptor.promise(ballot);
   if (from === node.leader) resetDeadline(node, now);

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../contract/world.ts';
+import { assert } from '../assert.ts';
 import type { Entry, Now } from '../consensus.ts';
 import { LeaderReads } from '../read-index.ts';
 import { Rounds } from '../rounds.ts';
@@ -87,6 +88,11 @@ export class Leadership {
 
   /** `acceptedBy`: the nodes whose acceptance already counts. */
   propose(entry: Entry, acceptedBy: readonly NodeId[], chosen: boolean, now: Now): void {
+    assert(
+      entry.index === this.#last + 1,
+      () =>
+        `a leader proposes once for each slot, in order (Paxos Made Simple, 3), but slot ${entry.index} follows ${this.#last}`,
+    );
     const proposed = { ballot: this.ballot, entry };
     const proposal = { proposed, proposedAtMs: now.monotonicMs, acceptedBy: new Set(acceptedBy), chosen };
     this.#proposals.set(entry.index, proposal);

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../contract/world.ts';
+import { assert } from '../assert.ts';
 import type { Entry, Now } from '../consensus.ts';
 import type { Campaign, Report } from './campaign.ts';
 import { Leadership } from './leadership.ts';
@@ -12,6 +13,17 @@ import type { MessageOf } from './protocol.ts';
 export function lead(node: PaxosNode, campaign: Campaign, quorum: number, now: Now): void {
   const { acceptor, members, rules } = node;
   const { ballot, first } = campaign;
+  const promises = campaign.promises?.size ?? 0;
+  assert(
+    promises >= quorum,
+    () =>
+      `${node.id}: phase 2 needs the promises of a quorum (Paxos Made Simple, 2.2), but ballot ${ballot} has ${promises} of ${quorum}`,
+  );
+  assert(
+    acceptor.begun === ballot && acceptor.promiseSequence === 0,
+    () =>
+      `${node.id}: a proposer's ballot and own promise are durable before it leads (Paxos Made Simple, 2.5), but those of ballot ${ballot} are not`,
+  );
   const leadership = new Leadership({ ballot, members: members.length, quorum, rules, chosen: acceptor.chosen, now });
   node.campaign = null;
   node.leadership = leadership;
@@ -101,7 +113,8 @@ export function onFetch(node: PaxosNode, from: NodeId, { ballot, first }: Messag
   if (leadership?.ballot !== ballot) return;
   const { slots, snapshot, chosen } = acceptor;
   if (first <= slots.base) {
-    send(node, from, { kind: 'snapshot', ballot, snapshot: snapshot! }, 0);
+    assert(snapshot !== null, () => `${node.id}: a snapshot covers the slots up to ${slots.base}, but there is none`);
+    send(node, from, { kind: 'snapshot', ballot, snapshot }, 0);
   } else {
     const found = slots.between(first, Math.min(chosen, first + maxBatchEntries(node) - 1));
     sendAll(

@@ -1,8 +1,10 @@
 import type { NodeId } from '../../../contract/world.ts';
+import { assert } from '../assert.ts';
 import type { Consensus, CoreEvent, CoreOptions, CoreStatus, Effect, Now, Protocol } from '../consensus.ts';
 import { notLeading } from '../read-index.ts';
 import { countOwnPromise, onCanvass, onPrepare, onPromise, onSupport, tickElection } from './election.ts';
 import { onAccept, onSnapshot } from './following.ts';
+import { checkInvariants, rememberStep } from './invariants.ts';
 import { AcceptorJournal, type AcceptorRecord } from './journal.ts';
 import {
   countOwnAcceptances,
@@ -44,6 +46,8 @@ class MultiPaxos implements Consensus<Message, AcceptorRecord> {
     if (node.leadership !== null) settleReads(node, node.leadership, now);
     this.#reportRole();
     const persist = node.acceptor.flush();
+    checkInvariants(node, persist !== undefined);
+    rememberStep(node.checked, node.acceptor);
     return persist === undefined ? node.out : [persist, ...node.out];
   }
 
@@ -154,8 +158,14 @@ function receive(node: PaxosNode, from: NodeId, message: Message, now: Now): voi
 /** Passes newly decided entries to the state machine, in slot order. */
 function applyChosen(node: PaxosNode): void {
   const { slots, chosen } = node.acceptor;
-  if (node.applied === chosen) return;
-  node.out.push({ kind: 'apply', entries: slots.between(node.applied + 1, chosen).map(({ entry }) => entry) });
+  if (node.applied >= chosen) return;
+  const entries = slots.between(node.applied + 1, chosen).map(({ entry }) => entry);
+  assert(
+    entries.length === chosen - node.applied,
+    () =>
+      `${node.id}: slots are applied without gaps (Paxos Made Simple, 3), but slots ${node.applied + 1} to ${chosen} hold ${entries.length} entries`,
+  );
+  node.out.push({ kind: 'apply', entries });
   node.applied = chosen;
 }
 

@@ -3,6 +3,7 @@ import type { CoreOptions, CoreStart, Effect, Now } from '../consensus.ts';
 import { FollowerReads } from '../read-index.ts';
 import { Acceptor } from './acceptor.ts';
 import type { Campaign } from './campaign.ts';
+import type { PreviousState } from './invariants.ts';
 import type { AcceptorRecord } from './journal.ts';
 import type { Leadership } from './leadership.ts';
 import type { Milestone } from './milestones.ts';
@@ -37,6 +38,9 @@ export interface PaxosNode {
   campaign: Campaign | null;
   /** Non-null exactly while this node is leader. */
   leadership: Leadership | null;
+
+  /** The state after the previous step, for invariants that compare steps. */
+  readonly checked: PreviousState;
   /** The effects of the current step. */
   out: Effect<Message, AcceptorRecord>[];
 }
@@ -69,6 +73,7 @@ export function createNode(
     deadlineMs: 0,
     campaign: null,
     leadership: null,
+    checked: { promised: acceptor.promised, begun: acceptor.begun, chosen: acceptor.chosen },
     out: [],
   };
   resetDeadline(node, now);

@@ -41,7 +41,7 @@ export function tickElection(raft: Raft, now: Now): void {
  * leader must not depose it (dissertation 9.6).
  */
 function startPreVote(raft: Raft, now: Now): void {
-  assert(raft.role !== 'leader', () => `${raft.id}: a leader requests pre-votes`);
+  assert(raft.role !== 'leader', () => `${raft.id}: a leader has no election timeout, but it requests pre-votes`);
   if (raft.rules.mustEnterTermToAsk()) enterTerm(raft, raft.term + 1, null);
   raft.role = 'pre-candidate';
   followLeader(raft, null);
@@ -53,7 +53,10 @@ function startPreVote(raft: Raft, now: Now): void {
 
 /** Enters the next term and votes for itself (Raft 5.2). */
 export function startElection(raft: Raft, now: Now, { transfer }: { readonly transfer: boolean }): void {
-  assert(raft.role !== 'leader', () => `${raft.id}: a leader becomes a candidate`);
+  assert(
+    raft.role !== 'leader',
+    () => `${raft.id}: a leader steps down before it campaigns (Raft, Figure 4), but this one did not`,
+  );
   enterTerm(raft, raft.term + 1, raft.id);
   raft.role = 'candidate';
   followLeader(raft, null);

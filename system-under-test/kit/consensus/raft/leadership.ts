@@ -48,7 +48,10 @@ export interface Peer {
 
 /** Becomes leader and immediately appends an entry of its own term, so that earlier entries can commit (Raft 8). */
 export function startLeadership(raft: Raft, now: Now): void {
-  assert(raft.role === 'candidate', () => `${raft.id}: ${raft.role} becomes leader without an election`);
+  assert(
+    raft.role === 'candidate',
+    () => `${raft.id}: only a candidate becomes leader (Raft, Figure 4), but this node is ${raft.role}`,
+  );
   if (raft.campaign?.transfer === true) raft.reached('transfer-completed');
   raft.role = 'leader';
   raft.leader = raft.id;

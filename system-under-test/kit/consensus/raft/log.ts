@@ -50,7 +50,8 @@ export class Log {
   configurationAt(index: number): Configuration {
     assert(
       index >= this.#baseIndex,
-      () => `configuration at ${index} requested, but the log begins after ${this.#baseIndex}`,
+      () =>
+        `configurations before the snapshot are forgotten, but that at ${index} was requested from ${this.describe()}`,
     );
     return this.#configurations.findLast((known) => known.index <= index)!.config;
   }
@@ -64,7 +65,10 @@ export class Log {
   /** Entries `from` to `to`, both included; the caller must not change the array. */
   slice(from: number, to: number): readonly Entry[] {
     if (from === this.#sliceFrom && to === this.#sliceTo) return this.#slice;
-    assert(from > this.#baseIndex && to <= this.lastIndex, () => `slice ${from}..${to} of ${this.describe()}`);
+    assert(
+      from > this.#baseIndex && to <= this.lastIndex,
+      () => `only entries in the log can be read, but ${from}..${to} were requested from ${this.describe()}`,
+    );
     this.#slice = this.#entries.slice(from - this.#baseIndex - 1, to - this.#baseIndex);
     this.#sliceFrom = from;
     this.#sliceTo = to;
@@ -72,15 +76,25 @@ export class Log {
   }
 
   append(entry: Entry): void {
-    assert(entry.index === this.lastIndex + 1, () => `entry ${entry.index} after ${this.describe()}`);
-    assert(entry.term >= this.lastTerm, () => `entry of term ${entry.term} after ${this.describe()}`);
+    assert(
+      entry.index === this.lastIndex + 1,
+      () => `a log has no gaps (Raft 5.3), but entry ${entry.index} follows ${this.describe()}`,
+    );
+    assert(
+      entry.term >= this.lastTerm,
+      () =>
+        `terms never decrease along a log (Raft 5.3), but an entry of term ${entry.term} follows ${this.describe()}`,
+    );
     this.#entries.push(entry);
     if (entry.kind === 'configuration') this.#configurations.push({ index: entry.index, config: entry.config });
   }
 
   /** Removes the entry at `index` and all that follow. With `rollBack`, any configuration among them is reverted. */
   truncateFrom(index: number, { rollBack }: { readonly rollBack: boolean }): void {
-    assert(index > this.#baseIndex, () => `truncation at ${index} of ${this.describe()}`);
+    assert(
+      index > this.#baseIndex,
+      () => `compacted entries are committed and never removed, but ${this.describe()} is truncated at ${index}`,
+    );
     this.#entries.length = index - this.#baseIndex - 1;
     while (rollBack && this.configurationIndex >= index) this.#configurations.pop();
     this.#forgetSlice();
@@ -88,7 +102,11 @@ export class Log {
 
   /** Drops what the snapshot covers and keeps what follows, which the caller knows to be consistent with it. */
   startAfter(snapshot: Snapshot): void {
-    assert(snapshot.lastIndex <= this.lastIndex, () => `snapshot at ${snapshot.lastIndex} of ${this.describe()}`);
+    assert(
+      snapshot.lastIndex <= this.lastIndex,
+      () =>
+        `a snapshot that keeps the log covers a prefix of it (Raft 7), but ends at ${snapshot.lastIndex}, ${this.describe()}`,
+    );
     this.#entries = this.#entries.slice(snapshot.lastIndex - this.#baseIndex);
     this.#rebase(
       snapshot,

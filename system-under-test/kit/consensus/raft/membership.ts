@@ -1,4 +1,5 @@
-import { followConfiguration, type Leadership, type Peer } from './leadership.ts';
+import { assert } from '../assert.ts';
+import { followConfiguration, type Peer } from './leadership.ts';
 import { appendEntry } from './persistence.ts';
 import type { Configuration, MemberChange, NodeId, Now, Refusal } from './protocol.ts';
 import type { Raft } from './raft.ts';
@@ -73,7 +74,14 @@ function mayConfigure({ rules, log, term, commitIndex, leadership }: Raft): bool
 
 /** The configuration takes effect immediately, committed or not (dissertation 4.1). */
 function configure(raft: Raft, config: Configuration, now: Now): void {
-  const leadership: Leadership = raft.leadership!;
+  const { id, leadership } = raft;
+  const { voters } = raft.log.configuration;
+  assert(leadership !== null, () => `${id}: only a leader changes the membership, but this node is ${raft.role}`);
+  assert(
+    config.voters.length > 0 && Math.abs(config.voters.length - voters.length) <= 1,
+    () =>
+      `${id}: old and new majorities overlap only if one voter changes at a time (dissertation 4.1), but [${voters}] becomes [${config.voters}]`,
+  );
   appendEntry(raft, { kind: 'configuration', index: raft.log.lastIndex + 1, term: raft.term, config });
   followConfiguration(raft, leadership, now);
   for (const peer of leadership.peers.values()) replicateTo(raft, leadership, peer, now);

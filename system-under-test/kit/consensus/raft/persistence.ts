@@ -50,10 +50,14 @@ export function appendEntry(raft: Raft, entry: Entry): void {
 export function replaceTail(raft: Raft, entries: readonly Entry[]): void {
   const from = entries[0]!.index;
   if (from <= raft.log.lastIndex) {
-    assert(raft.role !== 'leader', () => `${raft.id}: a leader overwrites its entry ${from} (Raft 5.3)`);
+    assert(
+      raft.role !== 'leader',
+      () => `${raft.id}: a leader only appends (Raft 5.3), but it overwrites its entry ${from}`,
+    );
     assert(
       raft.rules.mayGiveWay(from, raft.commitIndex),
-      () => `${raft.id}: committed entry ${from} overwritten, commit ${raft.commitIndex}`,
+      () =>
+        `${raft.id}: a committed entry is never overwritten (Raft 5.4.3), but entry ${from} is, with commit ${raft.commitIndex}`,
     );
     if (raft.log.configurationIndex >= from) raft.reached('configuration-rolled-back');
     raft.log.truncateFrom(from, { rollBack: raft.rules.truncationEndsConfiguration() });
@@ -121,7 +125,10 @@ export function flushPersistence(raft: Raft): void {
 
 /** Records that everything up to `sequence` is durable. Late and duplicate notifications are ignored. */
 export function notePersisted(persistence: Persistence, sequence: number): void {
-  assert(sequence <= persistence.issued, () => `persisted ${sequence}, but only ${persistence.issued} were issued`);
+  assert(
+    sequence <= persistence.issued,
+    () => `only an issued write becomes durable, but write ${sequence} of ${persistence.issued} did`,
+  );
   if (sequence <= persistence.persisted) return;
   persistence.persisted = sequence;
   const { inFlight } = persistence;

@@ -71,8 +71,14 @@ export function createRaft(rules: RaftRules, options: RaftOptions, start: RaftSt
   const bootstrap = { voters: start.members, learners: [] };
   const log = new Log(snapshot, bootstrap, record.entries);
   const { term, votedFor } = rules.restoredHardState(record.hard, log.lastTerm);
-  assert(log.configuration.voters.length > 0, () => `${start.id}: a configuration without voters`);
-  assert(log.lastTerm <= term, () => `${start.id}: restored ${log.describe()} in term ${term}`);
+  assert(
+    log.configuration.voters.length > 0,
+    () => `${start.id}: a configuration has a voter, but the restored one has none`,
+  );
+  assert(
+    log.lastTerm <= term,
+    () => `${start.id}: a term is durable before its entries, but restored ${log.describe()} in term ${term}`,
+  );
   const { monotonicMs } = start.now;
   return {
     id: start.id,
@@ -107,7 +113,9 @@ export function createRaft(rules: RaftRules, options: RaftOptions, start: RaftSt
       leader: null,
       commitIndex: log.baseIndex,
       appliedIndex: log.baseIndex,
+      baseIndex: log.baseIndex,
       lastIndex: log.lastIndex,
+      issued: 0,
     },
     out: [],
   };

@@ -30,6 +30,11 @@ export function onPropose(raft: Raft, commands: readonly unknown[], now: Now): v
 
 /** Sends the entries that the peer lacks, without waiting for the local disk or for replies (dissertation 10.2.1). */
 export function replicateTo(raft: Raft, leadership: Leadership, peer: Peer, now: Now): void {
+  assert(
+    peer.match < peer.next && peer.next <= raft.log.lastIndex + 1,
+    () =>
+      `${raft.id}: a peer's next index lies after its match and at most one past the log (Raft, Figure 2), but ${peer.id} has match ${peer.match} and next ${peer.next}, ${raft.log.describe()}`,
+  );
   if (peer.probing) {
     if (!peer.probeSent) probe(raft, leadership, peer, now);
     return;
@@ -62,7 +67,7 @@ export function sendEmpty(raft: Raft, leadership: Leadership, peer: Peer): void 
 
 /** AppendEntries: adopts the leader's log where it differs (Raft 5.3). The sender leads the current term. */
 export function onAppend(raft: Raft, from: NodeId, message: Extract<Message, { kind: 'append' }>, now: Now): void {
-  recordLeaderContact(raft, from, now);
+  recordLeaderContact(raft, from, message.term, now);
   const { log } = raft;
   const { previousIndex, entries, round } = message;
   if (previousIndex > log.baseIndex && log.termAt(previousIndex) !== message.previousTerm) {
@@ -73,6 +78,11 @@ export function onAppend(raft: Raft, from: NodeId, message: Extract<Message, { k
   const unknown = previousIndex >= log.baseIndex ? entries : entries.slice(log.baseIndex - previousIndex);
   const verified = previousIndex + entries.length;
   const isNew = mergeEntries(raft, unknown);
+  assert(
+    verified <= log.lastIndex,
+    () =>
+      `${raft.id}: a follower has every entry of a request that it accepts (Raft 5.3), but lacks ${verified}, ${log.describe()}`,
+  );
   commitUpTo(raft, raft.rules.verifiedCommit(raft.commitIndex, message.commit, verified, log.lastIndex));
   // A request with no new entries is acknowledged immediately, up to the durable index, so that a slow disk does not
   // make this node look dead.
@@ -82,8 +92,16 @@ export function onAppend(raft: Raft, from: NodeId, message: Extract<Message, { k
 }
 
 /** The sender is the only leader of the current term. Hearing from it also postpones the next election. */
-export function recordLeaderContact(raft: Raft, from: NodeId, now: Now): void {
-  assert(raft.rules.mayLead(from, raft.leader), () => `${raft.leader} and ${from} both lead term ${raft.term}`);
+export function recordLeaderContact(raft: Raft, from: NodeId, term: number, now: Now): void {
+  assert(
+    term === raft.term,
+    () =>
+      `${raft.id}: a node follows only the leader of its own term (Raft 5.1), but ${from} leads term ${term}, not ${raft.term}`,
+  );
+  assert(
+    raft.rules.mayLead(from, raft.leader),
+    () => `${raft.id}: a term has one leader (Raft 5.2), but ${raft.leader} and ${from} both lead term ${raft.term}`,
+  );
   becomeFollower(raft, from, now);
   raft.heardFromLeaderMs = now.monotonicMs;
   resetElectionDeadline(raft, now);
@@ -122,7 +140,11 @@ const noEntries: readonly Entry[] = [];
 
 function onSuccess(raft: Raft, leadership: Leadership, peer: Peer, matched: number, now: Now): void {
   const match = raft.rules.matchAfterSuccess(peer.match, matched, raft.log.lastIndex);
-  assert(match <= raft.log.lastIndex, () => `${peer.id} acknowledges ${match}, ${raft.log.describe()}`);
+  assert(
+    match <= raft.log.lastIndex,
+    () =>
+      `${raft.id}: a follower acknowledges only the leader's entries, but ${peer.id} acknowledges ${match}, ${raft.log.describe()}`,
+  );
   if (peer.probing && match >= peer.next - 1) {
     peer.probing = false;
     peer.next = match + 1;
@@ -215,7 +237,10 @@ function refuse(raft: Raft, to: NodeId, message: Extract<Message, { kind: 'appen
 /** Passes newly committed entries to the state machine, in log order (Raft 5.3). */
 function commitUpTo(raft: Raft, index: number): void {
   if (index <= raft.commitIndex) return;
-  assert(index <= raft.log.lastIndex, () => `${raft.id}: commit ${index} past ${raft.log.describe()}`);
+  assert(
+    index <= raft.log.lastIndex,
+    () => `${raft.id}: a node commits only entries that it has, but commits ${index}, ${raft.log.describe()}`,
+  );
   raft.commitIndex = index;
   raft.out.push({ kind: 'apply', entries: raft.log.slice(raft.appliedIndex + 1, index) });
   raft.appliedIndex = index;

@@ -1,9 +1,14 @@
+import { assert } from '../assert.ts';
 import type { Message, NodeId, Now, RaftOptions } from './protocol.ts';
 import type { Raft } from './raft.ts';
 import { abandonLeaderReads, emitFollowerReads } from './reads.ts';
 
 /** Moves to a higher term, in which nothing is known yet: no vote, no leader (Raft 5.1). */
 export function adoptTerm(raft: Raft, term: number, now: Now): void {
+  assert(
+    term > raft.term,
+    () => `${raft.id}: only a higher term frees the vote (Raft 5.1), but term ${term} is adopted in term ${raft.term}`,
+  );
   // A leader that is transferring leadership does not count as deposed.
   if (raft.leadership?.transfer === null) raft.reached('leader-deposed');
   enterTerm(raft, term, null);

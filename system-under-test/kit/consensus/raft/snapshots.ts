@@ -9,7 +9,11 @@ import { send } from './roles.ts';
 /** Compacts the log up to a snapshot that the driver took (Raft 7). Stale snapshots are ignored. */
 export function onCompact(raft: Raft, index: number, data: unknown): void {
   if (index <= raft.log.baseIndex) return;
-  assert(index <= raft.appliedIndex, () => `${raft.id}: snapshot at ${index}, applied ${raft.appliedIndex}`);
+  assert(
+    index <= raft.appliedIndex,
+    () =>
+      `${raft.id}: a snapshot covers only applied entries (Raft 7), but ends at ${index}, with ${raft.appliedIndex} applied`,
+  );
   const config = raft.log.configurationAt(index);
   const covered: Snapshot = { lastIndex: index, lastTerm: raft.log.termAt(index)!, config, data };
   raft.log.startAfter(covered);
@@ -25,7 +29,11 @@ export function onCompact(raft: Raft, index: number, data: unknown): void {
  */
 export function sendSnapshot(raft: Raft, leadership: Leadership, peer: Peer, now: Now): boolean {
   const { snapshot, options } = raft;
-  assert(snapshot !== null, () => `${raft.id}: ${raft.log.describe()} without a snapshot`);
+  assert(
+    snapshot !== null,
+    () =>
+      `${raft.id}: a snapshot covers the entries that the log lacks (Raft 7), but there is none, ${raft.log.describe()}`,
+  );
   peer.probing = true;
   peer.probeSent = true;
   peer.next = snapshot.lastIndex + 1;
@@ -43,7 +51,7 @@ export function onInstallSnapshot(
   message: Extract<Message, { kind: 'install-snapshot' }>,
   now: Now,
 ): void {
-  recordLeaderContact(raft, from, now);
+  recordLeaderContact(raft, from, message.term, now);
   const { snapshot, round } = message;
   const { commitIndex, log } = raft;
   const replaced = raft.rules.snapshotReplaces(snapshot, { commitIndex, termAt: (index) => log.termAt(index) });

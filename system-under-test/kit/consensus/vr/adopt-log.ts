@@ -28,14 +28,21 @@ export function adoptLog(replica: Replica, message: MessageOf<'new-state'>): boo
 export function continueLog(replica: Replica, index: number, entries: readonly Entry[]): void {
   const { log, rules, commitIndex, id } = replica;
   if (index < log.lastIndex) {
-    assert(rules.mayGiveWay(index, commitIndex), () => `${id}: committed ${commitIndex}, cut after ${index}`);
+    assert(
+      rules.mayGiveWay(index, commitIndex),
+      () =>
+        `${id}: a committed entry survives every view change (8.1), but the log is cut after ${index}, with commit ${commitIndex}`,
+    );
     log.cutAfter(index);
     replica.reached('tail-truncated');
   }
   const { lastView } = log;
   const [first] = entries;
   if (first !== undefined)
-    assert(rules.mayContinue(lastView, first.term), () => `${id}: view ${first.term} after ${log.describe()}`);
+    assert(
+      rules.mayContinue(lastView, first.term),
+      () => `${id}: views never decrease along a log, but an entry of view ${first.term} follows ${log.describe()}`,
+    );
   logChangedAfter(replica, index);
   log.append(entries);
 }

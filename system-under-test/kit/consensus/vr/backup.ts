@@ -97,7 +97,10 @@ function follow(replica: Replica, from: NodeId, view: number, now: Now): boolean
     return false;
   }
   const primary = primaryOf(replica, view);
-  assert(rules.mayLead(from, primary), () => `${from} leads view ${view} of ${primary}`);
+  assert(
+    rules.mayLead(from, primary),
+    () => `${replica.id}: the view number determines the primary (4), but ${from} leads view ${view} of ${primary}`,
+  );
   // The view has started, so its primary already has do-view-change messages from a majority.
   if (view > position.view) moveTo(replica, view, now);
   stepDown(replica, now);

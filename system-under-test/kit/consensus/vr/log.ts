@@ -47,20 +47,29 @@ export class Log {
 
   /** The entries after `index`, up to `last`. */
   after(index: number, last = this.lastIndex): readonly Entry[] {
-    assert(index >= this.#base.index, () => `entries after ${index} of ${this.describe()}`);
+    assert(
+      index >= this.#base.index,
+      () => `compacted entries cannot be read, but those after ${index} were requested from ${this.describe()}`,
+    );
     return this.#entries.slice(index - this.#base.index, last - this.#base.index);
   }
 
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
-      assert(entry.index === this.lastIndex + 1, () => `entry ${entry.index} after ${this.describe()}`);
+      assert(
+        entry.index === this.lastIndex + 1,
+        () => `a log has no gaps (4.1), but entry ${entry.index} follows ${this.describe()}`,
+      );
       this.#entries.push(entry);
       if (nextMembers(entry) !== undefined) this.#endings.push(entry);
     }
   }
 
   cutAfter(index: number): void {
-    assert(index >= this.#base.index, () => `cut after ${index} of ${this.describe()}`);
+    assert(
+      index >= this.#base.index,
+      () => `compacted entries are committed and never removed, but ${this.describe()} is cut after ${index}`,
+    );
     this.#entries.length = Math.min(this.#entries.length, index - this.#base.index);
     this.#endings = this.#endings.filter((ending) => ending.index <= index);
   }

@@ -85,7 +85,10 @@ export function flushPersistence(replica: Replica): void {
 
 /** Records that everything up to `sequence` is durable. Late and duplicate notifications are ignored. */
 export function notePersisted(persistence: Persistence, sequence: number): void {
-  assert(sequence <= persistence.issued, () => `persisted ${sequence}, but only ${persistence.issued} were issued`);
+  assert(
+    sequence <= persistence.issued,
+    () => `only an issued write becomes durable, but write ${sequence} of ${persistence.issued} did`,
+  );
   if (sequence <= persistence.persisted) return;
   persistence.persisted = sequence;
   const { inFlight } = persistence;

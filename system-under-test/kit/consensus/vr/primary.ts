@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../contract/world.ts';
+import { assert } from '../assert.ts';
 import type { Entry, Now } from '../consensus.ts';
 import { LeaderReads } from '../read-index.ts';
 import { Rounds } from '../rounds.ts';
@@ -41,6 +42,14 @@ const noEntries: readonly Entry[] = [];
 export function startView(replica: Replica, now: Now): void {
   const { position, log, id } = replica;
   const { view } = position;
+  assert(
+    replica.primaryState === null && replica.rules.mayBegin(view, replica.restoredView),
+    () => `${id}: a view starts once, or one index could get two entries, but view ${view} starts again`,
+  );
+  assert(
+    isPositionDurable(replica),
+    () => `${id}: a view is durable before it starts, so that a restart cannot repeat it, but view ${view} is not`,
+  );
   const rounds = new Rounds(position.epoch.members.length, now);
   const reads = new LeaderReads(rounds);
   replica.primaryState = { matchIndex: new Map(), rounds, reads, heartbeatDueMs: 0, joining: new Map() };
@@ -94,6 +103,11 @@ export function onPropose(replica: Replica, commands: readonly unknown[]): void 
  */
 export function endEpoch(replica: Replica, primacy: PrimaryState, next: readonly NodeId[]): void {
   const { log, position, id } = replica;
+  assert(
+    !isEnding(replica),
+    () => `${id}: an epoch ends with one reconfiguration (7.1), but view ${position.view} proposes a second`,
+  );
+  assert(next.length > 0, () => `${id}: an epoch has a member, but the one after view ${position.view} has none`);
   const inTurn = next.includes(id) ? [id, ...next.filter((member) => member !== id)] : next;
   const config = reconfiguration(position.epoch.members, inTurn);
   propose(replica, primacy, [{ kind: 'configuration', index: log.lastIndex + 1, term: position.view, config }]);

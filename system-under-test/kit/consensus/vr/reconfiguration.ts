@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../contract/world.ts';
+import { assert } from '../assert.ts';
 import type { MemberChange, Now, Refusal } from '../consensus.ts';
 import { continueLog } from './adopt-log.ts';
 import { type Epoch, epochOf, firstViewOf, nextMembers } from './epochs.ts';
@@ -121,6 +122,17 @@ export function onStartEpoch(replica: Replica, from: NodeId, message: MessageOf<
 
 /** This replica has the log with which the epoch begins, and so that of its first view (7.1). */
 function beginEpoch(replica: Replica, number: number, epoch: Epoch, now: Now): void {
+  const { id, log, rules, commitIndex } = replica;
+  assert(
+    log.viewAt(epoch.after) === epoch.afterView,
+    () =>
+      `${id}: an epoch continues the log of the one before (7.1), but entry ${epoch.after}/${epoch.afterView} is not in ${log.describe()}`,
+  );
+  assert(
+    rules.mayBeginEpoch(epoch.after, commitIndex),
+    () =>
+      `${id}: an epoch begins once its reconfiguration is committed (7.1), but that is entry ${epoch.after}, with commit ${commitIndex}`,
+  );
   const view = firstViewOf(number);
   stepDown(replica, now);
   continueLog(replica, epoch.after, []);

@@ -25,6 +25,17 @@ export interface RoleState {
   readonly leader: NodeId | null;
 }
 
+/** The state after the previous step. */
+interface PreviousState {
+  position: Position;
+  wasPrimary: boolean;
+  commitIndex: number;
+  baseIndex: number;
+  lastIndex: number;
+  /** The sequence of the last persist effect. */
+  issued: number;
+}
+
 /** One replica's protocol state. Changed only by `step`. */
 export interface Replica {
   readonly id: NodeId;
@@ -67,6 +78,8 @@ export interface Replica {
 
   /** As last reported, or as at the start. */
   reported: RoleState;
+  /** For invariants that compare steps. */
+  readonly checked: PreviousState;
   /** The effects of the current step. */
   out: Effect<Message, VrRecord>[];
 }
@@ -84,9 +97,12 @@ export function startReplica(start: ReplicaStart): Replica {
   const log = new Log(snapshot === null ? origin : baseOf(snapshot), record.entries ?? []);
   assert(
     onDisk === undefined || log.lastView <= onDisk.normalView,
-    () => `${log.describe()} in view ${onDisk?.normalView}`,
+    () =>
+      `${id}: a view's log has no entry of a later view, but restored ${log.describe()} in view ${onDisk?.normalView}`,
   );
   const mustRecover = rules.mustRecover(generation, onDisk !== undefined);
+  const lives = generation > 1 ? { ...position.lives, [id]: generation } : position.lives;
+  const startPosition = { ...position, lives };
   const replica: Replica = {
     id,
     options,
@@ -95,7 +111,7 @@ export function startReplica(start: ReplicaStart): Replica {
     nonce: incarnation,
     random,
     reached,
-    position: { ...position, lives: generation > 1 ? { ...position.lives, [id]: generation } : position.lives },
+    position: startPosition,
     restoredView: position.view,
     leader: null,
     log,
@@ -116,6 +132,14 @@ export function startReplica(start: ReplicaStart): Replica {
       timeoutMs: 2 * options.minElectionTimeoutMs,
     }),
     reported: { role: '', term: 0, leader: null },
+    checked: {
+      position: startPosition,
+      wasPrimary: false,
+      commitIndex: log.base.index,
+      baseIndex: log.base.index,
+      lastIndex: log.lastIndex,
+      issued: 0,
+    },
     out: [],
   };
   replica.reported = roleStateOf(replica);
@@ -162,6 +186,11 @@ export function changePosition(replica: Replica, change: Partial<Position>): voi
 
 /** Resets all per-view state and restarts the timeout. */
 export function moveTo(replica: Replica, view: number, now: Now): void {
+  const { id, position } = replica;
+  assert(
+    view > position.view,
+    () => `${id}: a replica enters each view once, in ascending order (4.2), but enters ${view} from ${position.view}`,
+  );
   changePosition(replica, { view });
   replica.leader = null;
   replica.viewRequests.own = 0;
@@ -188,7 +217,10 @@ export function resetDeadline(replica: Replica, now: Now): void {
 /** Passes newly committed entries to the state machine, in log order. */
 export function commitUpTo(replica: Replica, committed: number): void {
   const { id, log, rules } = replica;
-  assert(rules.mayGiveWay(log.lastIndex, committed), () => `${id}: commit ${committed} of ${log.describe()}`);
+  assert(
+    rules.mayGiveWay(log.lastIndex, committed),
+    () => `${id}: a replica commits only entries that it has, but commits ${committed} of ${log.describe()}`,
+  );
   const index = Math.min(committed, log.lastIndex);
   if (index <= replica.commitIndex) return;
   replica.out.push({ kind: 'apply', entries: log.after(replica.commitIndex, index) });

@@ -4,6 +4,7 @@ import type { CoreEvent, Effect, Now } from '../consensus.ts';
 import { notLeading } from '../read-index.ts';
 import { onNewState, onPrepare, onStartView } from './backup.ts';
 import { epochOf } from './epochs.ts';
+import { checkInvariants, rememberStep } from './invariants.ts';
 import type { VrRecord } from './journal.ts';
 import type { Message, VrSnapshot } from './messages.ts';
 import { flushPersistence, notePersisted } from './persistence.ts';
@@ -38,6 +39,8 @@ export function step(replica: Replica, event: CoreEvent<Message>, now: Now): Eff
   replica.out.push(...replica.reads.follow(replica.primaryState === null ? replica.leader : null));
   flushPersistence(replica);
   reportRole(replica);
+  checkInvariants(replica);
+  rememberStep(replica);
   return replica.out;
 }
 
@@ -149,7 +152,10 @@ function persisted(replica: Replica, sequence: number, now: Now): void {
 function compact(replica: Replica, index: number, data: unknown): void {
   const { log, persistence, commitIndex, id, position } = replica;
   if (index <= log.base.index) return;
-  assert(index <= commitIndex, () => `${id}: snapshot at ${index}, applied ${commitIndex}`);
+  assert(
+    index <= commitIndex,
+    () => `${id}: a snapshot covers only applied entries (5.1), but ends at ${index}, with ${commitIndex} applied`,
+  );
   const lastView = log.viewAt(index)!;
   if (epochOf(lastView) < epochOf(position.view)) return;
   const { epoch } = position;
