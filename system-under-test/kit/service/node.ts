@@ -1,18 +1,20 @@
 import { notAnOperation } from '../../contract/client-errors.ts';
 import type { NodeStatus } from '../../contract/health.ts';
-import type { Json } from '../../contract/json.ts';
 import type { World } from '../../contract/world.ts';
-import type { Consensus, CoreEvent, Effect, Entry, Protocol, Snapshot } from '../consensus/consensus.ts';
+import type { Effect, Protocol } from '../consensus/consensus.ts';
 import type { Outcome, Respond } from '../node/program.ts';
 import { AdminRequests, type ClusterCommand } from './admin-requests.ts';
-import type { AnyOperation, Application, ApplicationContext, StateMachine } from './application.ts';
-import type { Command, Operation, Origin, Response, SessionCall } from './command.ts';
+import type { AnyOperation, Application, ApplicationContext } from './application.ts';
+import { Applier } from './applier.ts';
+import type { Command, Operation, SessionCall } from './command.ts';
+import { CoreDriver, type ServiceEffect } from './core-driver.ts';
 import { hostOf } from './member.ts';
 import type { ServiceOptions } from './options.ts';
-import { type PendingRead, Reads } from './reads.ts';
-import { notLeader, Requests } from './requests.ts';
-import type { DriverRules, Submission } from './rules.ts';
-import { Storage } from './storage.ts';
+import { Peers } from './peers.ts';
+import { Reads } from './reads.ts';
+import { Requests } from './requests.ts';
+import type { DriverRules } from './rules.ts';
+import { type RoleState, Updates } from './updates.ts';
 import type { WatcherRequest } from './watchers.ts';
 
 export interface NodeOptions extends ServiceOptions {
@@ -35,28 +37,6 @@ export interface NodeParts<Op extends AnyOperation = Operation, Query = string> 
   readonly fatal: (error: Error) => void;
   /** Called for each milestone of the protocol or the service. */
   readonly reached: (milestone: string) => void;
-}
-
-/**
- * A message between nodes: a consensus message or a forwarded client request. It names members because the network
- * addresses only hosts, and a host may become a different member while the message is in flight.
- */
-type Envelope = { readonly from: string; readonly to: string } & (
-  | { readonly message: unknown }
-  | { readonly request: Forward | Refused }
-);
-
-interface Forward {
-  readonly kind: 'forward';
-  /** Only the leader of this term may accept it. */
-  readonly term: number;
-  readonly command: Command<unknown>;
-}
-
-interface Refused {
-  readonly kind: 'refused';
-  readonly origin: Origin;
-  readonly leader: string | null;
 }
 
 const incarnationName = 'incarnation';
@@ -86,8 +66,8 @@ export async function startNode<Op extends AnyOperation, Query>(
 }
 
 /**
- * The driver: feeds events to the consensus core, performs its effects in order, and responds to clients after commit
- * and apply. There is no await between an event and its effects, so nothing can interleave.
+ * One node of a replicated service. It passes each request and each effect of the core to the part that handles it:
+ * `Updates`, `Reads`, `AdminRequests` or `Applier`. `CoreDriver` runs the core, with its disk and its messages.
  */
 export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
   readonly #parts: NodeParts<Op, Query>;
@@ -95,114 +75,90 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
   /** This node's member name. */
   readonly #member: string;
   readonly #incarnation: number;
+  readonly #state: RoleState = { role: '', term: 0, leader: null, restoredTerm: Number.POSITIVE_INFINITY };
   readonly #application: Application<Op, Query>;
-  readonly #machine: StateMachine<Op, Query>;
-  readonly #storage: Storage;
+  readonly #peers: Peers;
+  readonly #driver: CoreDriver;
   readonly #requests: Requests;
   readonly #adminRequests: AdminRequests;
-  readonly #reads = new Reads();
-  #core!: Consensus;
-  #role = '';
-  #term = 0;
-  #leader: string | null = null;
-  /** This incarnation does not know what earlier ones did in this term or before. */
-  #restoredTerm = Number.POSITIVE_INFINITY;
-  #snapshotIndex = 0;
-  #nextRequest = 1;
-  #stopped = false;
-  /** Commands that wait for the write in flight to complete, and then share the next one (group commit). */
-  #proposals: Command<Op>[] = [];
-  /** Messages that wait for a write to become durable, oldest first. */
-  #deferredSends: Extract<Effect, { kind: 'send' }>[] = [];
-  /** Each node's latest forwarded request that was accepted or rejected, so that delayed duplicates are ignored. */
-  readonly #forwarded = new Map<string, Origin>();
-  readonly #events: CoreEvent[] = [];
-  #stepping = false;
+  readonly #updates: Updates<Op>;
+  readonly #reads: Reads;
+  readonly #applier: Applier<Op>;
 
   constructor(parts: NodeParts<Op, Query>, options: NodeOptions, incarnation: number) {
+    const { world, protocol, rules, reached } = parts;
     this.#parts = parts;
     this.#options = options;
-    const { recoversLostData } = parts.protocol;
-    this.#member = recoversLostData ? options.id : parts.rules.memberOf(options.id, options.generation);
+    this.#member = protocol.recoversLostData ? options.id : rules.memberOf(options.id, options.generation);
     this.#incarnation = incarnation;
-    this.#requests = new Requests(parts.rules);
-    this.#adminRequests = new AdminRequests(this.#requests);
     this.#application = parts.application({
-      clock: parts.world.clock,
-      answered: (origin, response) => this.#respond(origin, response),
-      propose: (operation) => this.#enqueue({ operation }),
-      reached: parts.reached,
+      clock: world.clock,
+      answered: (origin, response) => this.#updates.respond(origin, response),
+      propose: (operation) => this.#updates.enqueue({ operation }),
+      reached,
     });
-    this.#machine = this.#application.machine;
-    this.#storage = new Storage(parts.world.disk, parts.protocol.journal(), parts.rules, {
-      durable: (sequence) => this.#durable(sequence),
+    this.#peers = new Peers(world.network, this.#member);
+    this.#driver = new CoreDriver(parts, this.#peers, {
+      perform: (effect) => this.#perform(effect),
+      diskIdle: () => this.#updates.proposeQueued(),
       failed: (error) => this.#fail(error),
+    });
+    this.#requests = new Requests(rules);
+    this.#adminRequests = new AdminRequests(this.#requests);
+    this.#updates = new Updates({
+      self: { node: this.#member, incarnation },
+      state: this.#state,
+      application: this.#application,
+      driver: this.#driver,
+      peers: this.#peers,
+      requests: this.#requests,
+      rules,
+      clock: world.clock,
+      requestTimeoutMs: options.requestTimeoutMs,
+      reached,
+    });
+    const { machine } = this.#application;
+    this.#reads = new Reads({ driver: this.#driver, machine, reached });
+    this.#applier = new Applier({
+      machine,
+      driver: this.#driver,
+      reads: this.#reads,
+      adminRequests: this.#adminRequests,
+      snapshotEntries: options.snapshotEntries,
     });
   }
 
   async open(): Promise<void> {
-    const restored = await this.#storage.recover();
-    if (restored.snapshot !== null) this.#restore(restored.snapshot);
-    const { world, protocol, reached } = this.#parts;
-    this.#core = protocol.start({
+    const restored = await this.#driver.storage.recover();
+    if (restored.snapshot !== null) this.#applier.restore(restored.snapshot);
+    this.#driver.start({
       id: this.#member,
       members: this.#options.members,
       restored,
       generation: this.#options.generation,
       incarnation: this.#incarnation,
-      random: () => world.random.next(),
-      now: this.#now(),
-      reached,
+      reached: this.#parts.reached,
     });
-    const { role, term } = this.#core.status();
-    this.#role = role;
-    this.#term = term;
-    if (role !== 'recovering') this.#restoredTerm = term;
-    world.network.receive((_host, envelope) => this.#receive(envelope as Envelope));
+    const { role, term } = this.#driver.status();
+    this.#state.role = role;
+    this.#state.term = term;
+    if (role !== 'recovering') this.#state.restoredTerm = term;
+    this.#peers.listen({
+      message: (from, message) => this.#driver.handle({ kind: 'receive', from, message }),
+      request: (from, request) => this.#updates.receive(from, request),
+    });
     this.#tick();
   }
 
   /** Runs an operation through the log. Responds exactly once. */
   update(operation: Op, session: SessionCall | undefined, respond: Respond): void {
     const request = { operation, ...(session && { session }) };
-    this.#parts.rules.carryOut(request, (one, then) => this.#submit(one, then), respond);
-  }
-
-  /** Passes the operation to the leader, unless it is a retry of one that was already applied here. */
-  #submit({ operation, session }: Submission<Op>, respond: Respond): void {
-    const call = session && { seq: session.seq, op: operation.op, term: this.#term };
-    const known = call && this.#machine.answerTo?.(session.client, call);
-    if (known !== undefined) {
-      respond(this.#outcomeOf(known));
-      return;
-    }
-    if (this.#leader === null) {
-      respond(notLeader(null));
-      return;
-    }
-    const request = this.#nextRequest++;
-    const origin = { node: this.#member, incarnation: this.#incarnation, request };
-    const command: Command<Op> = { origin, ...(session && { session }), operation };
-    const waitMs = this.#application.waitMsOf?.(operation) ?? 0;
-    const dueMs = this.#parts.world.clock.monotonicMs() + waitMs + this.#options.requestTimeoutMs;
-    this.#requests.add(request, { respond, dueMs, term: this.#term });
-    if (this.#role === 'leader') {
-      this.#enqueue(command);
-    } else {
-      this.#parts.reached('request-forwarded');
-      this.#sendRequest(this.#leader, { kind: 'forward', term: this.#term, command });
-    }
+    this.#parts.rules.carryOut(request, (one, then) => this.#updates.submit(one, then), respond);
   }
 
   /** A linearizable read. Responds exactly once. */
   read(query: Query, respond: Respond): void {
-    this.#confirm(() => this.#machine.read(query), respond);
-  }
-
-  /** Responds with `value()` once a majority has confirmed that the local state is not stale. */
-  #confirm(value: () => Json, respond: Respond): void {
-    const dueMs = this.#parts.world.clock.monotonicMs() + this.#options.requestTimeoutMs;
-    this.#handle({ kind: 'read', id: this.#reads.add({ value, respond, dueMs }) });
+    this.#reads.confirm({ value: () => this.#application.machine.read(query), respond, dueMs: this.#dueMs() });
   }
 
   /** Creates or polls a watcher. Any node serves these from its own state, however stale. Responds exactly once. */
@@ -215,35 +171,35 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
 
   /** Changes the membership or transfers leadership. This node must be the leader. Responds exactly once. */
   admin(order: ClusterCommand, respond: Respond): void {
-    const id = this.#nextRequest++;
-    const dueMs = this.#parts.world.clock.monotonicMs() + this.#options.requestTimeoutMs;
+    const id = this.#requests.nextNumber();
     const endsTerm = order.kind === 'transfer' || this.#parts.protocol.changesEndTerms === true;
-    this.#adminRequests.add(id, { order, term: this.#term, endsTerm }, dueMs, respond);
-    if (order.kind === 'transfer') this.#handle({ kind: 'transfer', id, to: order.to });
-    else this.#handle({ kind: 'change-member', id, change: order });
+    this.#adminRequests.add(id, { order, term: this.#state.term, endsTerm }, this.#dueMs(), respond);
+    if (order.kind === 'transfer') this.#driver.handle({ kind: 'transfer', id, to: order.to });
+    else this.#driver.handle({ kind: 'change-member', id, change: order });
   }
 
   status(): Omit<Required<NodeStatus>, 'syncMs'> {
-    const { clock } = this.#parts.world;
-    const { commitIndex, configuration } = this.#core.status();
+    const { commitIndex, configuration } = this.#driver.status();
+    const { role, term, leader } = this.#state;
+    const { machine } = this.#application;
     return {
       id: this.#options.id,
       member: this.#member,
       voters: configuration.voters,
       learners: configuration.learners,
       cluster: this.#options.cluster,
-      role: this.#role,
-      term: this.#term,
-      leader: this.#leader === null ? null : hostOf(this.#leader),
+      role,
+      term,
+      leader: leader === null ? null : hostOf(leader),
       commit: commitIndex,
-      applied: this.#machine.applied,
-      digest: this.#machine.digest,
-      clocks: { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() },
+      applied: machine.applied,
+      digest: machine.digest,
+      clocks: this.#driver.now(),
     };
   }
 
   get term(): number {
-    return this.#term;
+    return this.#state.term;
   }
 
   get takesOrders(): boolean {
@@ -256,121 +212,43 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
 
   /** Stops all activity and output. */
   stop(): void {
-    this.#stopped = true;
+    this.#driver.stop();
+    this.#peers.stop();
     this.#application.overseer?.follow();
     this.#application.watchers?.stop();
   }
 
-  #now() {
-    const { clock } = this.#parts.world;
-    return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+  /** The deadline of a request that arrives now. */
+  #dueMs(): number {
+    return this.#parts.world.clock.monotonicMs() + this.#options.requestTimeoutMs;
   }
 
   #tick(): void {
-    if (this.#stopped) return;
-    this.#handle({ kind: 'tick' });
-    const nowMs = this.#parts.world.clock.monotonicMs();
+    if (this.#driver.stopped) return;
+    const { clock } = this.#parts.world;
+    this.#driver.handle({ kind: 'tick' });
+    const nowMs = clock.monotonicMs();
     this.#requests.expire(nowMs);
-    this.#reads.expire(nowMs);
-    for (const id of this.#reads.takeRetries()) this.#handle({ kind: 'read', id });
-    this.#parts.world.clock.after(this.#options.core.heartbeatMs / 2, () => this.#tick());
+    this.#reads.tick(nowMs);
+    clock.after(this.#options.core.heartbeatMs / 2, () => this.#tick());
   }
 
-  #receive(envelope: Envelope): void {
-    const { from, to } = envelope;
-    if (to !== this.#member) return;
-    if ('message' in envelope) this.#handle({ kind: 'receive', from, message: envelope.message });
-    else if (envelope.request.kind === 'forward') this.#takeForward(from, envelope.request);
-    else this.#takeRefusal(envelope.request);
-  }
-
-  #takeRefusal({ origin, leader }: Refused): void {
-    if (this.#isOwn(origin)) this.#requests.respond(origin.request, notLeader(leader));
-  }
-
-  /**
-   * Logs a forwarded request at most once: a network duplicate is recognised by its number within this incarnation, and
-   * by its term in a later one. A rejection is definite, so it is sent only if no copy was accepted.
-   */
-  #takeForward(from: string, { term, command }: Forward): void {
-    const { origin } = command;
-    if (origin === undefined || this.#stopped || !this.#isNewer(origin)) return;
-    if (term <= this.#restoredTerm) return;
-    this.#forwarded.set(origin.node, origin);
-    if (this.#role === 'leader' && this.#term === term) {
-      this.#enqueue(command as Command<Op>);
-    } else {
-      this.#parts.reached('forward-refused');
-      this.#sendRequest(from, { kind: 'refused', origin, leader: this.#leader });
-    }
-  }
-
-  #isNewer(origin: Origin): boolean {
-    const latest = this.#forwarded.get(origin.node);
-    if (latest === undefined || origin.incarnation > latest.incarnation) return true;
-    return origin.incarnation === latest.incarnation && origin.request > latest.request;
-  }
-
-  #isOwn(origin: Origin): boolean {
-    const self = { node: this.#member, incarnation: this.#incarnation };
-    return this.#parts.rules.isOwnRequest(origin, self);
-  }
-
-  #enqueue(command: Command<Op>): void {
-    const earlier = this.#application.overseer?.before?.(command.operation) ?? [];
-    for (const operation of earlier) this.#proposals.push({ operation });
-    this.#proposals.push(command);
-    if (this.#storage.idle) this.#propose();
-  }
-
-  #propose(): void {
-    if (this.#proposals.length === 0) return;
-    const commands = this.#proposals;
-    this.#proposals = [];
-    this.#handle({ kind: 'propose', commands });
-  }
-
-  /** Processes events one at a time, in order. An event caused by an effect is queued. */
-  #handle(event: CoreEvent): void {
-    if (this.#stepping) {
-      this.#events.push(event);
-      return;
-    }
-    this.#stepping = true;
-    try {
-      for (let next: CoreEvent | undefined = event; next && !this.#stopped; next = this.#events.shift()) {
-        for (const effect of this.#core.step(next, this.#now())) this.#perform(effect);
-      }
-    } catch (error) {
-      this.#fail(error as Error);
-    } finally {
-      this.#stepping = false;
-    }
-  }
-
-  #perform(effect: Effect): void {
+  #perform(effect: ServiceEffect): void {
     switch (effect.kind) {
-      case 'persist':
-        this.#storage.persist(effect);
-        break;
-      case 'send':
-        if (effect.after <= this.#storage.durable) this.#send(effect.to, effect.message);
-        else this.#deferredSends.push(effect);
-        break;
       case 'apply':
-        this.#apply(effect.entries);
+        this.#applier.apply(effect.entries);
         break;
       case 'restore':
-        this.#restore(effect.snapshot);
+        this.#applier.restore(effect.snapshot);
         break;
       case 'read-ready':
-        this.#readReady(effect);
+        this.#reads.confirmed(effect);
         break;
       case 'read-refused':
-        this.#reads.take(effect.id)?.respond(notLeader(effect.leader));
+        this.#reads.refused(effect.id, effect.leader);
         break;
       case 'refused':
-        for (const command of effect.commands) this.#refuse(command as Command<unknown>, effect.leader);
+        for (const command of effect.commands) this.#updates.refuse(command as Command<unknown>, effect.leader);
         break;
       case 'order-refused':
         this.#refuseAdminCommand(effect);
@@ -384,137 +262,44 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
   }
 
   #refuseAdminCommand({ id, why }: Extract<Effect, { kind: 'order-refused' }>): void {
-    const refuse = () => this.#adminRequests.refused(id, why, this.#machine.applied, this.#leader);
+    const refuse = () => this.#adminRequests.refused(id, why, this.#application.machine.applied, this.#state.leader);
+    if (why !== 'already-so') {
+      refuse();
+      return;
+    }
     // A deposed leader's view may be stale, so this needs confirmation by a majority, like a read.
-    if (why === 'already-so')
-      this.#confirm(
-        () => null,
-        (outcome) => (outcome.ok ? refuse() : this.#requests.respond(id, outcome)),
-      );
-    else refuse();
-  }
-
-  #durable(sequence: number): void {
-    if (this.#stopped) return;
-    const ready = this.#deferredSends;
-    this.#deferredSends = [];
-    for (const effect of ready) {
-      if (effect.after <= sequence) this.#send(effect.to, effect.message);
-      else this.#deferredSends.push(effect);
-    }
-    this.#handle({ kind: 'persisted', sequence });
-    if (this.#storage.idle) this.#propose();
-  }
-
-  #send(to: string, message: unknown): void {
-    this.#post({ from: this.#member, to, message });
-  }
-
-  #sendRequest(to: string, request: Forward | Refused): void {
-    this.#post({ from: this.#member, to, request });
-  }
-
-  #post(envelope: Envelope): void {
-    if (!this.#stopped) this.#parts.world.network.send(hostOf(envelope.to), envelope);
-  }
-
-  #apply(entries: readonly Entry[]): void {
-    for (const entry of entries) {
-      switch (entry.kind) {
-        case 'command':
-          this.#machine.apply(entry, entry.command as Command<Op>);
-          break;
-        case 'noop':
-          this.#machine.beginTerm(entry.index);
-          break;
-        case 'configuration':
-          this.#machine.skip(entry.index);
-          this.#adminRequests.configured(entry.config, entry.index, entry.term);
-          break;
-      }
-    }
-    this.#serveAppliedReads();
-    this.#compactIfDue();
-  }
-
-  #restore({ data }: Snapshot): void {
-    this.#machine.restore(data);
-    this.#snapshotIndex = this.#machine.applied;
-    this.#serveAppliedReads();
-  }
-
-  #compactIfDue(): void {
-    const index = this.#machine.applied;
-    if (index - this.#snapshotIndex < this.#options.snapshotEntries || this.#storage.snapshotting) return;
-    this.#snapshotIndex = index;
-    this.#handle({ kind: 'compact', index, data: this.#machine.snapshot() });
-  }
-
-  #respond(origin: Origin, response: Response): void {
-    if (!this.#isOwn(origin)) return;
-    this.#requests.respond(origin.request, this.#outcomeOf(response));
-  }
-
-  #outcomeOf(response: Response): Outcome {
-    return response.ok ? { ...response, index: this.#machine.applied } : response;
-  }
-
-  #refuse({ origin, operation }: Command<unknown>, leader: string | null): void {
-    if (origin === undefined) this.#application.overseer?.refused?.(operation as Op);
-    else if (this.#isOwn(origin)) this.#requests.respond(origin.request, notLeader(leader));
-    else this.#sendRequest(origin.node, { kind: 'refused', origin, leader });
+    this.#reads.confirm({
+      value: () => null,
+      respond: (outcome) => (outcome.ok ? refuse() : this.#requests.respond(id, outcome)),
+      dueMs: this.#dueMs(),
+    });
   }
 
   #changeRole({ role, term, leader }: Extract<Effect, { kind: 'role' }>): void {
-    const before = this.#role;
-    const termBefore = this.#term;
-    if (role !== before || term !== termBefore || leader !== this.#leader) {
+    const state = this.#state;
+    const before = { ...state };
+    if (role !== before.role || term !== before.term || leader !== before.leader) {
       this.#parts.log(`${role} in term ${term}, leader ${leader ?? 'unknown'}`);
     }
-    if (before === 'recovering' && role !== before) this.#restoredTerm = term;
-    this.#role = role;
-    this.#term = term;
-    this.#leader = leader;
-    if (leader !== null) this.#adminRequests.leaderKnown(leader, this.#machine.applied);
-    if (role === 'leader' && (before !== 'leader' || term !== termBefore)) this.#application.overseer?.lead();
-    if (before !== 'leader' || (role === 'leader' && term === termBefore)) {
+    if (before.role === 'recovering' && role !== 'recovering') state.restoredTerm = term;
+    state.role = role;
+    state.term = term;
+    state.leader = leader;
+    const { machine, overseer } = this.#application;
+    if (leader !== null) this.#adminRequests.leaderKnown(leader, machine.applied);
+    const keepsLeading = before.role === 'leader' && role === 'leader' && term === before.term;
+    if (role === 'leader' && !keepsLeading) overseer?.lead();
+    if (before.role !== 'leader' || keepsLeading) {
       this.#requests.loseTermsBefore(term);
       return;
     }
-    this.#application.overseer?.follow();
-    // Commands that were not proposed yet definitely never will be.
-    for (const command of this.#proposals.splice(0)) this.#refuse(command, leader);
+    overseer?.follow();
+    this.#updates.refuseQueued(leader);
     this.#requests.loseTermsBefore(term + 1);
   }
 
-  #readReady({ id, index, lease }: Extract<Effect, { kind: 'read-ready' }>): void {
-    const read = this.#reads.get(id);
-    if (read === undefined) return;
-    if (this.#machine.applied < index) {
-      this.#parts.reached('read-waited-for-apply');
-      this.#reads.park(id, index, lease);
-    } else {
-      this.#serveRead(id, read, lease);
-    }
-  }
-
-  #serveAppliedReads(): void {
-    for (const { id, read, lease } of this.#reads.takeApplied(this.#machine.applied)) this.#serveRead(id, read, lease);
-  }
-
-  /** Reads first and checks the lease afterwards, so that a pause in between cannot return a stale value. */
-  #serveRead(id: number, read: PendingRead, lease: boolean): void {
-    const value = read.value();
-    if (lease && !this.#core.leaseHolds(this.#now())) {
-      this.#reads.retry(id);
-      return;
-    }
-    this.#reads.take(id);
-    read.respond({ ok: true, value, index: this.#machine.applied });
-  }
-
   #fail(error: Error): void {
-    if (this.#stopped) return;
+    if (this.#driver.stopped) return;
     this.stop();
     this.#parts.fatal(error);
   }

@@ -1,74 +1,94 @@
 import type { Json } from '../../contract/json.ts';
+import type { Effect } from '../consensus/consensus.ts';
 import type { Respond } from '../node/program.ts';
-import { readTimedOut } from './requests.ts';
+import type { StateMachine } from './application.ts';
+import type { CoreDriver } from './core-driver.ts';
+import { notLeader, readTimedOut } from './requests.ts';
 
-export interface PendingRead {
+interface PendingRead {
   /** Reads the value from the state machine. */
   readonly value: () => Json;
   readonly respond: Respond;
   readonly dueMs: number;
 }
 
-interface Parked {
-  readonly id: number;
-  readonly index: number;
-  readonly lease: boolean;
+type ReadReady = Extract<Effect, { kind: 'read-ready' }>;
+
+interface ReadsParts {
+  readonly driver: CoreDriver;
+  readonly machine: Pick<StateMachine, 'applied'>;
+  readonly reached: (milestone: string) => void;
 }
 
 /** Pending linearizable reads: waiting for confirmation by the core, or for the state machine to catch up. */
 export class Reads {
+  readonly #parts: ReadsParts;
   readonly #pending = new Map<number, PendingRead>();
-  #parked: Parked[] = [];
-  #retries: number[] = [];
+  /** Confirmed reads whose index is not applied yet. */
+  #parked: ReadReady[] = [];
+  /** Reads whose lease expired in the meantime, so they must be confirmed again. */
+  readonly #retries: number[] = [];
   #nextId = 1;
 
-  add(read: PendingRead): number {
+  constructor(parts: ReadsParts) {
+    this.#parts = parts;
+  }
+
+  /** Responds with the read's value once a majority has confirmed that the local state is not stale. */
+  confirm(read: PendingRead): void {
     const id = this.#nextId++;
     this.#pending.set(id, read);
-    return id;
+    this.#parts.driver.handle({ kind: 'read', id });
   }
 
-  get(id: number): PendingRead | undefined {
-    return this.#pending.get(id);
+  confirmed(ready: ReadReady): void {
+    const read = this.#pending.get(ready.id);
+    if (read === undefined) return;
+    if (this.#parts.machine.applied < ready.index) {
+      this.#parts.reached('read-waited-for-apply');
+      this.#parked.push(ready);
+    } else {
+      this.#serve(ready, read);
+    }
   }
 
-  take(id: number): PendingRead | undefined {
+  refused(id: number, leader: string | null): void {
     const read = this.#pending.get(id);
     this.#pending.delete(id);
-    return read;
+    read?.respond(notLeader(leader));
   }
 
-  /** The read may be served once `index` is applied. */
-  park(id: number, index: number, lease: boolean): void {
-    this.#parked.push({ id, index, lease });
+  /** Serves the parked reads that the state machine has caught up with. */
+  serveApplied(): void {
+    if (this.#parked.length === 0) return;
+    const { applied } = this.#parts.machine;
+    const due = this.#parked.filter(({ index }) => index <= applied);
+    this.#parked = this.#parked.filter(({ index }) => index > applied);
+    for (const ready of due) {
+      const read = this.#pending.get(ready.id);
+      if (read !== undefined) this.#serve(ready, read);
+    }
   }
 
-  takeApplied(
-    applied: number,
-  ): readonly { readonly id: number; readonly read: PendingRead; readonly lease: boolean }[] {
-    if (this.#parked.length === 0) return [];
-    const ready = this.#parked.filter(({ index }) => index <= applied);
-    if (ready.length > 0) this.#parked = this.#parked.filter(({ index }) => index > applied);
-    return ready.flatMap(({ id, lease }) => {
-      const read = this.#pending.get(id);
-      return read === undefined ? [] : [{ id, read, lease }];
-    });
-  }
-
-  /** The lease expired in the meantime, so the read must be confirmed again. */
-  retry(id: number): void {
-    this.#retries.push(id);
-  }
-
-  takeRetries(): readonly number[] {
-    return this.#retries.splice(0).filter((id) => this.#pending.has(id));
-  }
-
-  expire(nowMs: number): void {
+  tick(nowMs: number): void {
     for (const [id, read] of this.#pending) {
       if (read.dueMs > nowMs) break; // all reads wait equally long, so the oldest come first
       this.#pending.delete(id);
       read.respond(readTimedOut());
     }
+    const retries = this.#retries.splice(0).filter((id) => this.#pending.has(id));
+    for (const id of retries) this.#parts.driver.handle({ kind: 'read', id });
+  }
+
+  /** Reads first and checks the lease afterwards, so that a pause in between cannot return a stale value. */
+  #serve({ id, lease }: ReadReady, read: PendingRead): void {
+    const { driver, machine } = this.#parts;
+    const value = read.value();
+    if (lease && !driver.leaseHolds()) {
+      this.#retries.push(id);
+      return;
+    }
+    this.#pending.delete(id);
+    read.respond({ ok: true, value, index: machine.applied });
   }
 }

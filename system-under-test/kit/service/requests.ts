@@ -19,6 +19,7 @@ interface Waiting {
 export class Requests {
   readonly #rules: Pick<DriverRules, 'withoutAnswer'>;
   readonly #waiting = new Map<number, Waiting>();
+  #next = 1;
 
   constructor(rules: Pick<DriverRules, 'withoutAnswer'>) {
     this.#rules = rules;
@@ -26,6 +27,11 @@ export class Requests {
 
   get size(): number {
     return this.#waiting.size;
+  }
+
+  /** Updates and admin commands share one sequence of request numbers per incarnation. */
+  nextNumber(): number {
+    return this.#next++;
   }
 
   add(request: number, waiting: Waiting): void {
