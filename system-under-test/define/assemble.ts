@@ -1,5 +1,6 @@
 /** Builds a `System` from a definition, whether it was written in TypeScript or compiled from YAML. */
 
+import { defined } from '../contract/defined.ts';
 import { parseDurationMs } from '../contract/duration.ts';
 import type { Progress } from '../contract/health.ts';
 import type { StartSteps } from '../contract/start-steps.ts';
@@ -65,7 +66,8 @@ export function assemble(
     const secrets = new RunSecrets(givenSecrets);
     const globals = { options: setting.options, secrets: secrets.values };
     const redact = (text: string): string => system.redact?.(text) ?? text;
-    const stepsOf = (role?: string): StartSteps => stepsFor.get(role)!({ globals, redact, secrets });
+    const stepsOf = (role?: string): StartSteps =>
+      defined(stepsFor.get(role), 'the start steps of every role are compiled')({ globals, redact, secrets });
     const { processes, topology: roles } = processesFor(globals);
     const topology = roles && { ...roles, roles: roles.roles.map((role) => ({ ...role, ...stepsOf(role.name) })) };
     const own = clientsFor({ ...setting, secrets: secrets.values }, globals, secrets.redact);

@@ -1,5 +1,7 @@
 /** The parts of a definition that start its nodes. A function and a template can take each other's place. */
+
 import { configDirectoryOf, tlsPathsIn } from '../contract/config-files.ts';
+import { defined } from '../contract/defined.ts';
 import { parseDurationMs } from '../contract/duration.ts';
 import type { Json } from '../contract/json.ts';
 import type { Command, NodeLaunch, NodeProcesses } from '../contract/nodes.ts';
@@ -89,15 +91,19 @@ export function compileProcesses(
   return (globals) => ({
     topology: {
       ...declared,
-      roles: declared.roles.map((role) => ({ ...role, ...compiled.get(role.name)!.hooks(globals) })),
+      roles: declared.roles.map((role) => ({
+        ...role,
+        ...defined(compiled.get(role.name), 'every role is compiled').hooks(globals),
+      })),
     },
     processes: {
       ...common,
       command(launch) {
-        const role = roleOf(declared, launch.id)!;
-        return compiled
-          .get(role.name)!
-          .start({ ...launchInRole(launch, role), ...dependencyVariables(launch, roles) }, globals);
+        const role = defined(roleOf(declared, launch.id), 'every launched node has a role');
+        return defined(compiled.get(role.name), 'every role is compiled').start(
+          { ...launchInRole(launch, role), ...dependencyVariables(launch, roles) },
+          globals,
+        );
       },
     },
   });

@@ -1,4 +1,5 @@
 /** Validates the roles of a definition, from TypeScript or YAML, and builds the parts of a `System` from them. */
+import { defined } from '../contract/defined.ts';
 import type { Health, Statuses } from '../contract/health.ts';
 import type { NodeLaunch } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
@@ -136,7 +137,12 @@ function startOrderOf(declared: Readonly<Record<string, DeclaredRole>>): string[
   const visited = new Set<string>();
   const visit = (name: string): void => {
     if (visited.has(name)) return;
-    const group = names.filter((one) => one === name || (reached.get(name)!.has(one) && reached.get(one)!.has(name)));
+    const group = names.filter(
+      (one) =>
+        one === name ||
+        (defined(reached.get(name), 'every role has its set of reachable roles').has(one) &&
+          defined(reached.get(one), 'every role has its set of reachable roles').has(name)),
+    );
     for (const one of group) visited.add(one);
     group.flatMap(awaited).forEach(visit);
     groups.push(group);

@@ -1,4 +1,5 @@
 /** The responses of one run, for later requests and for invariants. */
+import { defined } from '../../contract/defined.ts';
 import type { AppResponse, InvariantTools } from './definition.ts';
 import type { RandomValues } from './random-values.ts';
 import { SharedBodies } from './shared-bodies.ts';
@@ -31,9 +32,12 @@ export class Responses {
   }
 
   addSuccess(name: string, seed: number, response: AppResponse): void {
-    this.#unknown.get(name)!.delete(seed);
+    defined(this.#unknown.get(name), 'every request name is registered').delete(seed);
     if (this.#keepsAll)
-      this.#all.get(name)!.push({ ...response, body: response.body && this.#bodies.share(response.body) });
+      defined(this.#all.get(name), 'every request name is registered').push({
+        ...response,
+        body: response.body && this.#bodies.share(response.body),
+      });
     const { client } = response.request;
     for (const key of client === undefined ? [name] : [name, `${name} ${client}`])
       this.#recent.set(key, [...(this.#recent.get(key) ?? []), response].slice(-maxRecent));
@@ -44,7 +48,7 @@ export class Responses {
   }
 
   addUnknown(name: string, seed: number, request: Unanswered): void {
-    if (this.#keepsAll) this.#unknown.get(name)!.set(seed, request);
+    if (this.#keepsAll) defined(this.#unknown.get(name), 'every request name is registered').set(seed, request);
   }
 
   /** Prefers the client's own responses, because it may not be allowed to use the data of others. */
@@ -58,8 +62,11 @@ export class Responses {
       Object.fromEntries(this.#names.map((name) => [name, [...entries(name)]]));
     const ofSetup = Object.entries(this.setup).map(([name, response]) => [name, [response]]);
     return {
-      responses: { ...Object.fromEntries(ofSetup), ...byName((name) => this.#all.get(name)!) },
-      unknown: byName((name) => this.#unknown.get(name)!.values()),
+      responses: {
+        ...Object.fromEntries(ofSetup),
+        ...byName((name) => defined(this.#all.get(name), 'every request name is registered')),
+      },
+      unknown: byName((name) => defined(this.#unknown.get(name), 'every request name is registered').values()),
     };
   }
 }

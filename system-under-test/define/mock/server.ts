@@ -1,7 +1,9 @@
 /** The HTTP server of a mock. */
+
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
+import { defined } from '../../contract/defined.ts';
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { Json } from '../../contract/json.ts';
 import type { MockCall } from '../../contract/role-state.ts';
@@ -31,7 +33,8 @@ interface Reply {
 
 const maxPageLength = 1024 * 1024;
 
-export const mockConfigIn = (environment: NodeJS.ProcessEnv): MockConfig => JSON.parse(environment.FAULTLINE_MOCK!);
+export const mockConfigIn = (environment: NodeJS.ProcessEnv): MockConfig =>
+  JSON.parse(defined(environment.FAULTLINE_MOCK, 'the harness starts a mock with FAULTLINE_MOCK'));
 
 export function startMock(
   config: MockConfig,

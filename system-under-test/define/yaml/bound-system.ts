@@ -1,4 +1,5 @@
 import type { NodeClocks } from '../../contract/clocks-and-disks.ts';
+import { defined } from '../../contract/defined.ts';
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { External, HookName } from '../../contract/external.ts';
 import type { Health } from '../../contract/health.ts';
@@ -151,7 +152,14 @@ function clientsIn(
       .flat()
       .filter((word) => word !== null)
       .map(String);
-  return clientSide(clientsOf({ command, operations: binding.clients!.operations, directory }), setting) as System;
+  return clientSide(
+    clientsOf({
+      command,
+      operations: defined(binding.clients, 'a system with client programs declares them').operations,
+      directory,
+    }),
+    setting,
+  ) as System;
 }
 
 function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, globals: Context) {
@@ -227,7 +235,8 @@ const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], gl
   urls,
   folder,
   hooks: Object.keys(compiled.hooks) as HookName[],
-  hook: async (name, about) => String(await compiled.hooks[name]!({ ...about, ...globals })),
+  hook: async (name, about) =>
+    String(await defined(compiled.hooks[name], 'only declared hooks are called')({ ...about, ...globals })),
 });
 
 const clocksOf = (

@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { HookName } from '../../contract/external.ts';
 import type { HttpRequest, HttpResponse } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
@@ -179,7 +180,10 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     known: readonly string[],
     hangsOnBody: boolean,
   ): string {
-    const [outcome, given] = Object.entries(outcomes).find(([, value]) => value !== undefined)!;
+    const [outcome, given] = defined(
+      Object.entries(outcomes).find(([, value]) => value !== undefined),
+      'the schema requires an outcome in every rule',
+    );
     const at = [...field, outcome];
     const value =
       outcome === 'next'

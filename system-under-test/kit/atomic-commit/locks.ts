@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { MicroOperation } from '../service/command.ts';
 
 type Mode = 'shared' | 'exclusive';
@@ -39,7 +40,9 @@ export class Locks {
     const keys = this.#keysOf.get(owner) ?? [];
     this.#keysOf.delete(owner);
     for (const key of keys) {
-      const left = this.#claims.get(key)!.filter((claim) => claim.owner !== owner);
+      const left = defined(this.#claims.get(key), 'each key of an owner has its claim').filter(
+        (claim) => claim.owner !== owner,
+      );
       if (left.length === 0) this.#claims.delete(key);
       else this.#claims.set(key, left);
     }

@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Clock, Disk, NodeId } from '../../contract/world.ts';
 import { SyncedLog } from '../node/synced-log.ts';
@@ -167,7 +168,7 @@ export class Participant {
     state: 'prepared' | 'precommitted' | 'preaborted',
     { isNoted: isLogged = true } = {},
   ): Promise<void> {
-    const entry = this.#entries.get(transaction)!;
+    const entry = defined(this.#entries.get(transaction), 'only a known transaction changes its state');
     const isFirst = entry.state === 'working';
     entry.state = state;
     entry.sinceMs = this.#parts.clock.monotonicMs();

@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { OptionDeclaration } from '../../contract/options.ts';
 
 type Declarations = Readonly<Record<string, OptionDeclaration>>;
@@ -13,7 +14,7 @@ export function requireKnown(given: RawOptions, declarations: Declarations): voi
 
 /** The option's value, or its default. @throws TypeError */
 export function wholeNumber(name: string, given: RawOptions, declarations: Declarations): number {
-  const text = given[name] ?? declarations[name]!.default;
+  const text = given[name] ?? defined(declarations[name], 'only declared options are read').default;
   if (!/^[1-9]\d{0,8}$/.test(text)) throw new TypeError(`${name} must be a whole number of at least 1, not "${text}"`);
   return Number(text);
 }

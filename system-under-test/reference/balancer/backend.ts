@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { Clock, Disk } from '../../contract/world.ts';
 import { SyncedLog } from '../../kit/node/synced-log.ts';
 import type { Reached } from './milestones.ts';
@@ -63,13 +64,14 @@ export class Backend {
   leave(): void {
     const { rules, reached } = this.#parts;
     if (this.#inFlight.size > 0) reached('left-with-calls');
-    for (const call of rules.cutOff([...this.#inFlight.keys()])) this.#inFlight.get(call)!('refused');
+    for (const call of rules.cutOff([...this.#inFlight.keys()]))
+      defined(this.#inFlight.get(call), 'a call is in flight until it is settled')('refused');
   }
 
   async #settle(call: string, ending: Settled): Promise<void> {
     await this.#log.append({ call, ending });
     this.#settled.set(call, ending);
-    const respond = this.#inFlight.get(call)!;
+    const respond = defined(this.#inFlight.get(call), 'a call is in flight until it is settled');
     this.#inFlight.delete(call);
     respond(ending);
   }

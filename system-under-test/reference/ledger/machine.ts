@@ -1,4 +1,5 @@
 import { failure } from '../../contract/client-errors.ts';
+import { defined } from '../../contract/defined.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Clock } from '../../contract/world.ts';
 import type { ApplicationContext, StateMachine } from '../../kit/service/application.ts';
@@ -130,7 +131,13 @@ export class LedgerMachine extends LoggedMachine implements StateMachine<LedgerO
       reached('transaction-repeated');
       this.#respond(submission, place);
     } else {
-      const both = { ...submission, origins: [...earlier!.origins, ...submission.origins] };
+      const both = {
+        ...submission,
+        origins: [
+          ...defined(earlier, 'a repeated transaction is in a block or waiting').origins,
+          ...submission.origins,
+        ],
+      };
       this.#waiting = this.#waiting.map((waiting) => (waiting === earlier ? both : waiting));
     }
   }

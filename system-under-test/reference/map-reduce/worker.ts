@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { Clock, NodeId } from '../../contract/world.ts';
 import type { PeerCalls } from '../../kit/node/peer-calls.ts';
 import { type Attempt, type Counts, countsOf, type Job, reducerOf, sumCounts, type TaskName, wordsIn } from './job.ts';
@@ -48,7 +49,7 @@ export class Worker {
   execute(assigned: Assignment): void {
     const { id, life, jobs } = this.#parts;
     if (assigned.worker !== id || assigned.life !== life || this.#stopped) return;
-    const job = jobs.get(assigned.job)!;
+    const job = defined(jobs.get(assigned.job), 'an assigned task belongs to a known job');
     void (assigned.phase === 'map' ? this.#map(job, assigned) : this.#reduce(job, assigned));
   }
 

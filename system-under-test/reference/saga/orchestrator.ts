@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { NodeId } from '../../contract/world.ts';
 import type { TransactionDriver } from '../../kit/coordination/coordinator.ts';
 import type { TransactionDriverParts } from '../../kit/coordination/program.ts';
@@ -22,7 +23,7 @@ export class Orchestrator implements TransactionDriver<Saga, SagaOperation> {
   resume(saga: Saga, isInherited: boolean): () => void {
     const { calls, clock, stepTimeoutMs, rules, reached } = this.#parts;
     if (isInherited) reached('saga-inherited');
-    const task = taskOf(saga)!;
+    const task = defined(taskOf(saga), 'only a saga with a task left is resumed');
     const propose = (op: 'done' | 'abandon' | 'undone'): void =>
       this.#parts.propose({ op, id: saga.id, step: task.step });
     // Every retry produces another response and thus another proposal, until one is committed.

@@ -1,3 +1,4 @@
+import { defined } from '../../contract/defined.ts';
 import type { Timer } from '../../contract/world.ts';
 import type { ApplicationContext, LeaderTasks } from '../../kit/service/application.ts';
 import type { Directory, DirectoryOperation } from './directory.ts';
@@ -36,7 +37,11 @@ export class Agent implements LeaderTasks<ShardOperation> {
   lead(): void {
     const { group, directory, shards, reached } = this.#parts;
     const { change } = directory;
-    if (change !== null && shards.get(group)!.stepsTo(change.next.epoch) > 0) reached('move-resumed');
+    if (
+      change !== null &&
+      defined(shards.get(group), 'an agent runs beside the shard of its group').stepsTo(change.next.epoch) > 0
+    )
+      reached('move-resumed');
     this.#timer?.cancel();
     this.#leads = true;
     this.#last = { what: '', untilMs: 0 };
@@ -54,7 +59,7 @@ export class Agent implements LeaderTasks<ShardOperation> {
     const { change } = directory;
     if (!this.#leads || change === null || change.taken.includes(group)) return;
     const { next, step: barrier } = change;
-    const taken = shards.get(group)!.stepsTo(next.epoch);
+    const taken = defined(shards.get(group), 'an agent runs beside the shard of its group').stepsTo(next.epoch);
     if (taken >= countOf(barrier)) {
       this.#throttled(`told ${next.epoch} ${barrier}`, () =>
         notifyDirectory({ op: 'taken', group, epoch: next.epoch, step: barrier }),

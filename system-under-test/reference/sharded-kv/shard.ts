@@ -1,4 +1,5 @@
 import { failure } from '../../contract/client-errors.ts';
+import { defined } from '../../contract/defined.ts';
 import type { Json } from '../../contract/json.ts';
 import type { StateMachine } from '../../kit/service/application.ts';
 import type { Command, Operation, Origin, Position, Response } from '../../kit/service/command.ts';
@@ -134,7 +135,9 @@ export class Shard extends LoggedMachine implements StateMachine<ShardOperation,
     const { group, rules } = this.#parts;
     const isOwned = this.#owns(key);
     const isFrozen =
-      this.#move !== null && this.#move.steps >= countOf('freeze') && this.#nextRing!.owner(key) !== group;
+      this.#move !== null &&
+      this.#move.steps >= countOf('freeze') &&
+      defined(this.#nextRing, 'a move in progress has its next ring').owner(key) !== group;
     if (rules.mayServe({ isOwned, isFrozen })) return undefined;
     this.#parts.reached(isOwned ? 'frozen-refused' : 'wrong-group-refused');
     const { epoch } = this.#placement;

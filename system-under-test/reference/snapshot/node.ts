@@ -1,4 +1,5 @@
 import { failure } from '../../contract/client-errors.ts';
+import { defined } from '../../contract/defined.ts';
 import type { Json } from '../../contract/json.ts';
 import type { NodeId, World } from '../../contract/world.ts';
 import { GroupedSync } from '../../kit/node/grouped-sync.ts';
@@ -132,7 +133,7 @@ export class SnapshotNode {
     if (this.#changes.length > 0) this.#parts.world.disk.append(logName, this.#changes);
     return this.#syncs.sync().then(() => {
       for (const { peer, frame } of outgoing) {
-        this.#outboxes.get(peer)!.durable = frame.number;
+        defined(this.#outboxes.get(peer), 'every peer has an outbox').durable = frame.number;
         this.#send(peer, { frames: [frame] });
       }
     });
@@ -150,11 +151,11 @@ export class SnapshotNode {
         interrupted.add(change.began);
       } else if ('put' in change) {
         const { put: message, to } = change;
-        for (const peer of to) this.#outboxes.get(peer)!.recover(message);
+        for (const peer of to) defined(this.#outboxes.get(peer), 'every peer has an outbox').recover(message);
         if (message.kind === 'part' || message.kind === 'abort') interrupted.delete(message.snapshot);
         this.#sent(message, to);
       } else {
-        this.#inboxes.get(change.from)!.arrive(change.took);
+        defined(this.#inboxes.get(change.from), 'every peer has an inbox').arrive(change.took);
         this.#received(change.from, change.took.message);
       }
     }
@@ -239,7 +240,8 @@ export class SnapshotNode {
 
   #put(message: Message, to: readonly NodeId[]): void {
     this.#changes.push({ put: message, to });
-    for (const peer of to) this.#outgoing.push({ peer, frame: this.#outboxes.get(peer)!.put(message) });
+    for (const peer of to)
+      this.#outgoing.push({ peer, frame: defined(this.#outboxes.get(peer), 'every peer has an outbox').put(message) });
     this.#sent(message, to);
   }
 

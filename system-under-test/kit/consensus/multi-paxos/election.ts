@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import type { NodeId } from '../../../contract/world.ts';
 import type { Now } from '../consensus.ts';
 import { Campaign } from './campaign.ts';
@@ -67,7 +68,10 @@ export function onPromise(node: PaxosNode, from: NodeId, message: MessageOf<'pro
 export function countOwnPromise(node: PaxosNode, campaign: Campaign, now: Now): void {
   const { id, acceptor } = node;
   if (campaign.quorum === null || acceptor.promiseSequence > 0) return;
-  campaign.promises!.set(id, acceptor.slots.between(campaign.first, acceptor.slots.last));
+  defined(campaign.promises, 'a quorum of promises comes after the pre-vote').set(
+    id,
+    acceptor.slots.between(campaign.first, acceptor.slots.last),
+  );
   lead(node, campaign, campaign.quorum, now);
 }
 

@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import type { Journal, Snapshot } from '../consensus.ts';
 import type { Accepted } from './protocol.ts';
 import { Slots } from './slots.ts';
@@ -43,7 +44,7 @@ export class AcceptorJournal implements Journal<AcceptorRecord> {
     const { base } = this.#slots;
     if (base > covered) throw new Error(`the log begins after slot ${base}, which no snapshot covers`);
     if (base === covered) return false;
-    this.cover(snapshot!, true);
+    this.cover(defined(snapshot, 'slots above 0 are covered only by a snapshot'), true);
     return true;
   }
 

@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import { assert } from '../assert.ts';
 import { startLeadership } from './leadership.ts';
 import { mayCampaign } from './membership.ts';
@@ -129,7 +130,7 @@ function requestVotes(raft: Raft, campaign: Campaign, now: Now): void {
 }
 
 function countVotes(raft: Raft, now: Now): void {
-  const { votes } = raft.campaign!;
+  const { votes } = defined(raft.campaign, 'a candidate or pre-candidate has a campaign');
   const { voters } = raft.log.configuration;
   const granted = voters.reduce((count, voter) => count + (votes.has(voter) ? 1 : 0), 0);
   if (granted * 2 <= voters.length) return;
@@ -151,5 +152,8 @@ function leaderSeemsAlive(raft: Raft, now: Now): boolean {
 
 /** A new attempt before the vote is durable would only make the slow disk slower. */
 function waitsForOwnVote(raft: Raft): boolean {
-  return raft.role === 'candidate' && raft.persistence.persisted < raft.campaign!.ownVoteSequence;
+  return (
+    raft.role === 'candidate' &&
+    raft.persistence.persisted < defined(raft.campaign, 'a candidate or pre-candidate has a campaign').ownVoteSequence
+  );
 }

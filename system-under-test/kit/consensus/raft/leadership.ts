@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import { assert } from '../assert.ts';
 import type { Lease } from './lease.ts';
 import { isRemovalCommitted } from './membership.ts';
@@ -110,14 +111,14 @@ export function knowsCommit(raft: Raft): boolean {
  * voter.
  */
 export function quorumValue(raft: Raft, own: number, reachedBy: (peer: Peer) => number): number {
-  const { peers } = raft.leadership!;
+  const { peers } = defined(raft.leadership, 'only a leader counts a quorum');
   const { voters } = raft.log.configuration;
   const values: number[] = [];
   let votes = false;
   for (let i = 0; i < voters.length; i += 1) {
     const id = voters[i]!;
     if (id === raft.id) votes = true;
-    else insert(values, reachedBy(peers.get(id)!));
+    else insert(values, reachedBy(defined(peers.get(id), 'a leader has a peer for every other voter')));
   }
   if (raft.rules.leaderCountsItself(votes)) insert(values, own);
   return values[voters.length >> 1]!;

@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import { assert } from '../assert.ts';
 import type { Configuration, Entry, Snapshot } from './protocol.ts';
 
@@ -53,7 +54,10 @@ export class Log {
       () =>
         `configurations before the snapshot are forgotten, but that at ${index} was requested from ${this.describe()}`,
     );
-    return this.#configurations.findLast((known) => known.index <= index)!.config;
+    return defined(
+      this.#configurations.findLast((known) => known.index <= index),
+      'a configuration is in force at the base',
+    ).config;
   }
 
   /** Undefined before the base and after the end. */

@@ -86,8 +86,9 @@ function receiveInTerm(raft: Raft, from: NodeId, message: Exclude<Message, { kin
       onAppend(raft, from, message, now);
       break;
     case 'append-reply': {
-      const peer = raft.leadership?.peers.get(from);
-      if (peer !== undefined) onAppendReply(raft, raft.leadership!, peer, message, now);
+      const { leadership } = raft;
+      const peer = leadership?.peers.get(from);
+      if (leadership !== null && peer !== undefined) onAppendReply(raft, leadership, peer, message, now);
       break;
     }
     case 'install-snapshot':

@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import { startElection } from './election.ts';
 import type { Leadership } from './leadership.ts';
 import { forfeitLease } from './lease.ts';
@@ -41,7 +42,10 @@ function refusalOf({ id, leadership, log }: Raft, to: NodeId): Refusal | null {
 export function advanceTransfer(raft: Raft, leadership: Leadership): void {
   const { transfer } = leadership;
   if (transfer === null || transfer.timeoutNowSent) return;
-  if (leadership.peers.get(transfer.to)!.match !== raft.log.lastIndex) return;
+  if (
+    defined(leadership.peers.get(transfer.to), 'the membership is fixed during a transfer').match !== raft.log.lastIndex
+  )
+    return;
   transfer.timeoutNowSent = true;
   forfeitLease(raft, leadership.lease);
   send(raft, transfer.to, { kind: 'timeout-now', term: raft.term }, 0);

@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import type { NodeId } from '../../../contract/world.ts';
 import { assert } from '../assert.ts';
 import type { MemberChange, Now, Refusal } from '../consensus.ts';
@@ -88,7 +89,7 @@ export function considerNextEpoch(replica: Replica, now: Now): void {
   if (!rules.mayBeginEpoch(ending.index, commitIndex)) return;
   const { primaryState } = replica;
   const { members: former } = position.epoch;
-  const members = nextMembers(ending)!;
+  const members = defined(nextMembers(ending), 'the entry that ends an epoch names the next members');
   beginEpoch(replica, epochOf(ending.term) + 1, { members, after: ending.index, afterView: ending.term }, now);
   if (primaryState === null) return;
   // Other replicas request the epoch when they see a message from it.

@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import type { Clock, Disk, Network, NodeId } from '../../../contract/world.ts';
 import { GroupedSync } from '../../../kit/node/grouped-sync.ts';
 import type { Reached } from '../milestones.ts';
@@ -78,7 +79,8 @@ export class ChunkServer {
    * be local.
    */
   store(chunks: readonly PlacedChunk[]): Promise<void> {
-    for (const chunk of chunks) this.#volumes.get(chunk.volume)!.add(chunk);
+    for (const chunk of chunks)
+      defined(this.#volumes.get(chunk.volume), 'a chunk is placed on a volume of its node').add(chunk);
     return this.#syncs.sync();
   }
 
@@ -94,7 +96,7 @@ export class ChunkServer {
   }
 
   has(chunk: PlacedId): boolean {
-    const volume = this.#volumes.get(chunk.volume)!;
+    const volume = defined(this.#volumes.get(chunk.volume), 'a chunk is placed on a volume of its node');
     return this.#find(chunk, [volume], (stored, requested) => stored.version === requested.version) !== undefined;
   }
 

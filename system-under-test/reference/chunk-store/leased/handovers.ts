@@ -1,3 +1,4 @@
+import { defined } from '../../../contract/defined.ts';
 import type { Clock, NodeId } from '../../../contract/world.ts';
 import type { PeerCalls } from '../../../kit/node/peer-calls.ts';
 import type { ServiceNode } from '../../../kit/service/node.ts';
@@ -44,7 +45,8 @@ export class Handovers {
       if (open !== undefined && open.version === state.next?.version) continue;
       open?.stop();
       this.#open.delete(chunk);
-      if (this.#isOurs(chunk, state)) this.#start(chunk, state.next!);
+      if (this.#isOurs(chunk, state))
+        this.#start(chunk, defined(state.next, 'a chunk that is handed over has next holders'));
     }
   }
 

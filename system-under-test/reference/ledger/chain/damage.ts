@@ -1,4 +1,5 @@
 /** Corrupts a chain on disk, by bit rot or by forgery. */
+import { defined } from '../../../contract/defined.ts';
 import { encodeRecord, scanRecords } from '../../../kit/world/record.ts';
 import type { Entry } from '../archive.ts';
 import { rules } from '../rules.ts';
@@ -62,7 +63,8 @@ function rewritten(
   if (chosen === undefined) return undefined;
   blocks.set(chosen.height, change(chosen));
   for (let { height } = chosen; relinks && blocks.has(height); height++) {
-    const previous = height === chosen.height ? chosen.previous : blocks.get(height - 1)!.hash;
+    const previous =
+      height === chosen.height ? chosen.previous : defined(blocks.get(height - 1), 'the chain has no gaps').hash;
     const block = { ...blocks.get(height)!, previous };
     blocks.set(height, { ...block, hash: hashOf(block, rules) });
   }
