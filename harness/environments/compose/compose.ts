@@ -25,6 +25,7 @@ import { unwatchedNotes } from '../../databases/services/unwatched.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
@@ -55,10 +56,11 @@ export function composeEnvironment(notify: (line: string) => void): Environment 
       if (plan.basePort !== undefined)
         throw new UsageError('--base-port does not apply to --environment compose: set the ports in the Compose file');
       const engine = await reachEngine();
-      const { call, roles } = plan.compose!;
+      const compose = defined(plan.compose, 'the descriptor resolves the project of every plan');
+      const { call, roles } = compose;
       const usesNodeImage = roles.some(({ services }) => services.some(({ image }) => image === nodeImage));
       if (call && usesNodeImage && !(await imageExists(engine, nodeImage))) await buildImage(engine, notify);
-      return startOrStop(new ComposeCluster(plan, time, engine, notify), signal);
+      return startOrStop(new ComposeCluster(plan, compose, time, engine, notify), signal);
     },
   };
 }
@@ -86,14 +88,15 @@ class ComposeCluster implements RunningCluster {
   #starting: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
-  constructor(plan: ClusterPlan, time: Time, engine: Docker, notify: (line: string) => void) {
+  constructor(plan: ClusterPlan, compose: ResolvedCompose, time: Time, engine: Docker, notify: (line: string) => void) {
     this.#plan = plan;
-    this.#compose = plan.compose!;
+    this.#compose = compose;
     this.#time = time;
     this.#engine = engine;
     this.#notify = notify;
     this.#nodes = new ProjectNodes({
       plan,
+      compose,
       time,
       engine,
       notify,
@@ -132,7 +135,7 @@ class ComposeCluster implements RunningCluster {
 
   async #startOrJoin(): Promise<void> {
     const { call, nemesis, definition, otherFiles, olderData } = this.#compose;
-    const { runDirectory, options } = this.#plan;
+    const { runDirectory, options, intercept } = this.#plan;
     mkdirSync(runDirectory, { recursive: true });
     const { SystemTime: since } = (await this.#engine.info()) as { readonly SystemTime: string };
     const project = new Project(this.#engine, this.#clusterId, this.#compose);
@@ -146,7 +149,7 @@ class ComposeCluster implements RunningCluster {
           `not joining the running Compose project '${this.#compose.project}': it was started from ${otherFiles.join(', ') || 'other files'}`,
         );
       this.#notify(`starting the Compose project '${this.#compose.project}' as '${project.name}'`);
-      const { builds } = definition!;
+      const { builds } = defined(definition, 'a project that the run starts has a definition');
       if (builds.length > 0) this.#notify(`building ${builds.map(({ service }) => service).join(', ')}`);
       await project.up(call, builds, this.#stopping.signal);
     }
@@ -158,13 +161,13 @@ class ComposeCluster implements RunningCluster {
     if (call !== undefined) await this.#startInOrder(this.#plan.system, []);
     await this.#nodes.settle(project);
     this.#stopping.signal.throwIfAborted();
-    if (this.#plan.intercept !== undefined) await this.#intercept(project);
+    if (intercept !== undefined) await this.#intercept(project, intercept);
     else if (nemesis !== 'none') await this.#attachNetwork();
   }
 
   /** Restarts the other nodes once, because many applications do not recover if their connections are reset. */
-  async #intercept(project: Project): Promise<void> {
-    const { system, intercept } = this.#plan;
+  async #intercept(project: Project, intercept: NonNullable<ClusterPlan['intercept']>): Promise<void> {
+    const { system } = this.#plan;
     const databases = serviceRoles(system.topology).flatMap(({ nodes }) => nodes);
     const clients = this.#liveNodes.filter((node) => !databases.includes(node));
     const image = await ensureImage(this.#engine, this.#notify);
@@ -174,13 +177,14 @@ class ComposeCluster implements RunningCluster {
       image,
       nodes: this.#nodes,
       clients,
-      intercept: intercept!,
+      intercept,
     });
     for (const node of databases) await this.#interception.attach(node);
     this.#notify(`restarting ${clients.join(', ')}, so that every connection to a database passes through the proxy`);
     await Promise.all(clients.map((node) => this.#nodes.get(node).kill()));
-    const roles = system.topology!.roles.map(({ bootstrap: _, ...role }) => role);
-    await this.#startInOrder({ ...system, topology: { ...system.topology!, roles } }, clients);
+    const topology = defined(system.topology, 'the services of a project are roles');
+    const roles = topology.roles.map(({ bootstrap: _, ...role }) => role);
+    await this.#startInOrder({ ...system, topology: { ...topology, roles } }, clients);
     await this.#nodes.settle(project);
     this.#nodes.beginLoad();
   }

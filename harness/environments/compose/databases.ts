@@ -5,6 +5,7 @@ import type { ServiceKind } from '../../../system-under-test/contract/service.ts
 import type { Endpoint, Role } from '../../../system-under-test/contract/topology.ts';
 import { servers } from '../../databases/catalogue.ts';
 import { Connection } from '../../databases/drivers/connection.ts';
+import { defined } from '../../support/defined.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -18,8 +19,9 @@ export function connectToContainer(
   { Env, Cmd }: Docker.ContainerInspectInfo['Config'],
 ): Promise<Database> {
   const variables = Object.fromEntries((Env ?? []).map((entry) => entry.split(/=(.*)/s, 2)));
-  const login = loginOf(service!.kind, variables, Cmd ?? []);
-  return Connection.open(servers[service!.kind], { ...endpoint, ...login }).catch((error: Error) => {
+  const { kind } = defined(service, 'the harness connects only to roles with a service');
+  const login = loginOf(kind, variables, Cmd ?? []);
+  return Connection.open(servers[kind], { ...endpoint, ...login }).catch((error: Error) => {
     const how = `as '${login.user}', with the credentials in its container's environment`;
     throw new Error(`cannot connect to '${name}' ${how}: ${error.message}`, { cause: error });
   });

@@ -6,6 +6,7 @@ import { connect, isIP } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { Attachment } from './inside/rules.ts';
 import { type HelperOptions, NetworkHelper } from './network-helper.ts';
@@ -78,7 +79,7 @@ export class Interception {
   /** Undefined for a container that is no node. A restarted node may connect before the engine has reported its start. */
   async #nodeAt(address: string): Promise<NodeName | undefined> {
     const { clients } = this.#options;
-    const hasIt = (node: NodeName) => this.#networks.get(node)!.addresses.some((one) => one.address === address);
+    const hasIt = (node: NodeName) => this.#networkOf(node).addresses.some((one) => one.address === address);
     const known = clients.find((node) => this.#isCurrent(node) && hasIt(node));
     if (known !== undefined) return known;
     await Promise.all(clients.map((node) => this.#inspect(node)));
@@ -87,7 +88,11 @@ export class Interception {
 
   #isCurrent(node: NodeName): boolean {
     const { state, inspection } = this.#options.nodes.get(node);
-    return state !== 'gone' && inspection.State.StartedAt === this.#networks.get(node)!.startedAt;
+    return state !== 'gone' && inspection.State.StartedAt === this.#networkOf(node).startedAt;
+  }
+
+  #networkOf(node: NodeName): NodeNetwork {
+    return defined(this.#networks.get(node), 'a node is inspected before connections are intercepted');
   }
 
   async #inspect(node: NodeName): Promise<NodeNetwork> {

@@ -15,6 +15,7 @@ import { joinsSameNodes, noTraffic } from '../../cluster/misses.ts';
 import { unshapedDatagrams } from '../../network/direct-traffic.ts';
 import { type LinkContext, linkCapabilities, linkName } from '../../network/link-capabilities.ts';
 import { type ProxyControl, type ProxyRequest, usedLinksOf, usedSince } from '../../network/proxy-control.ts';
+import { defined } from '../../support/defined.ts';
 import { ensureImage } from '../engine/image.ts';
 import type { Namespace } from './inside/namespace.ts';
 import type { Family } from './inside/rules.ts';
@@ -102,9 +103,7 @@ export class NetworkFaults {
   get routes(): readonly Link[] {
     if (this.controls.length === 0) return [];
     const known = new Set([...this.#usedRoutes.keys(), ...(this.#options.declared ?? []).map(linkName)]);
-    return this.#links.filter(
-      (link) => known.has(linkName(link)) || this.#nodes.get(link.to)!.sockets?.listening.length,
-    );
+    return this.#links.filter((link) => known.has(linkName(link)) || this.#nodeOf(link.to).sockets?.listening.length);
   }
 
   /** Reapplies the active faults to a node that has started again. A failure becomes the infrastructure error. */
@@ -135,8 +134,8 @@ export class NetworkFaults {
 
   infrastructureError(): string | undefined {
     const exited = [...this.#nodes.values()].find(({ helper }) => helper?.gone);
-    if (exited === undefined || this.#closed !== undefined) return this.#error;
-    return `the network helper of ${exited.name} exited during the run: ${exited.helper!.output.trim() || 'it was killed'}`;
+    if (exited?.helper === undefined || this.#closed !== undefined) return this.#error;
+    return `the network helper of ${exited.name} exited during the run: ${exited.helper.output.trim() || 'it was killed'}`;
   }
 
   /** Removes every rule and helper container. */
@@ -210,7 +209,7 @@ export class NetworkFaults {
       const addresses = this.#links
         .filter(({ from }) => from === node.name)
         .flatMap(({ from, to }) => {
-          const peer = this.#nodes.get(to)!;
+          const peer = this.#nodeOf(to);
           const isCutTo = this.#cut.has(linkName({ from, to }));
           const isCutFrom = this.#cut.has(linkName({ from: to, to: from }));
           const shared = sharedAddresses(node.network, peer.network);
@@ -265,8 +264,12 @@ export class NetworkFaults {
     };
   }
 
+  #nodeOf(name: NodeName): AttachedNode {
+    return defined(this.#nodes.get(name), 'links join only attached nodes');
+  }
+
   #endsOf({ from, to }: Link): [AttachedNode, AttachedNode] {
-    return [this.#nodes.get(from)!, this.#nodes.get(to)!];
+    return [this.#nodeOf(from), this.#nodeOf(to)];
   }
 
   #linkContext(kind: 'datagram' | 'echo'): LinkContext {

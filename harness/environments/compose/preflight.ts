@@ -5,6 +5,7 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
 import { resolveCompose } from '../../config/compose-project.ts';
+import { defined } from '../../support/defined.ts';
 import { engine as reachEngine } from '../engine/engine.ts';
 import { ensureImage } from '../engine/image.ts';
 import { labelsOf } from '../engine/labels.ts';
@@ -48,7 +49,8 @@ export async function checkCompose(
     found(`'${project}' ${call ? `${absent}: a run starts a copy` : 'is running: a run joins it'}`, true);
     what = 'nodes';
     found(roles.map((role) => `${role.name}: ${role.nodes.map(({ name }) => name).join(', ')}`).join('; '), true);
-    const served = roles.find(({ name }) => name === clientsUse)!.nodes.map(({ name }) => name);
+    const clientRole = roles.find(({ name }) => name === clientsUse);
+    const served = defined(clientRole, 'clients use a role of the project').nodes.map(({ name }) => name);
     what = 'client port';
     for (const node of nodes.filter(({ name }) => served.includes(name))) {
       const { name, service, port } = node;

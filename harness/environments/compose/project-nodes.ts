@@ -5,13 +5,14 @@ import type { Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
-import { roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
+import { type Role, roleOf, type StartedNode, type Topology } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, Crash } from '../../cluster/environment.ts';
 import { describeExitLog, type NodeLog, readLog } from '../../cluster/node-log.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels, tcpPorts } from '../../config/compose-services.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { files } from '../../store/names.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
 import { addressesOfContainer, routeTo } from './client-route.ts';
@@ -21,6 +22,7 @@ import { jobWaitMs, requiredUptimeMs } from './settling.ts';
 
 interface ProjectNodesOptions {
   readonly plan: ClusterPlan;
+  readonly compose: ResolvedCompose;
   readonly time: Time;
   readonly engine: Docker;
   /** The time allowed for a node to start. */
@@ -81,10 +83,10 @@ export class ProjectNodes {
 
   /** Logs are copied from `since`, a time of the engine's clock. */
   async attach(project: Project, since: string): Promise<void> {
-    const { plan, engine, restarted } = this.#options;
+    const { compose, engine, restarted } = this.#options;
     const { SystemTime } = (await engine.info()) as { readonly SystemTime: string };
     this.#clockOffsetMs = Date.parse(SystemTime) - Date.now();
-    const { nodes } = plan.compose!;
+    const { nodes } = compose;
     for (const node of nodes) {
       const container = engine.getContainer(await containerOf(engine, project.name, node));
       const options = {
@@ -103,8 +105,8 @@ export class ProjectNodes {
 
   /** Waits until the one-shot services have finished, and the nodes have stopped restarting. */
   async settle(project: Project): Promise<void> {
-    const { plan, limitMs, notify } = this.#options;
-    const { nodes, jobs } = plan.compose!;
+    const { compose, limitMs, notify } = this.#options;
+    const { nodes, jobs } = compose;
     await Promise.all(jobs.map((service) => this.#untilFinished(project, service)));
     const endMs = Date.now() + limitMs;
     for (;;) {
@@ -130,9 +132,9 @@ export class ProjectNodes {
     this.#phase = 'load';
     const exited = this.crashes().map(({ node }) => node);
     this.#crashes = this.#crashes.filter((_, at) => !this.#hasPolicy(exited[at]!));
-    const { plan, notify } = this.#options;
+    const { compose, notify } = this.#options;
     for (const [node, { inspection }] of this.#containers)
-      if (this.#hasPolicy(node) && (exited.includes(node) || (plan.compose!.call && inspection.RestartCount > 0)))
+      if (this.#hasPolicy(node) && (exited.includes(node) || (compose.call && inspection.RestartCount > 0)))
         notify(`${node} exited during startup, and its restart policy restarted it; see ${this.#logOf(node)}`);
   }
 
@@ -159,8 +161,7 @@ export class ProjectNodes {
   async #isSettled(node: PlannedNode): Promise<boolean> {
     const { name, service } = node;
     if (!(await this.#isUp(node))) return this.#completed.has(name);
-    const { topology } = this.#options.plan.system;
-    const role = roleOf(topology, name)!;
+    const role = this.#roleOf(name);
     const { endpoint, inspection } = this.get(name);
     const uptimeMs = this.#msSince(inspection.State.StartedAt);
     const starting = {
@@ -168,7 +169,7 @@ export class ProjectNodes {
       mayComplete: this.#mayComplete(name),
       hasRestartPolicy: this.#hasPolicy(name),
       servesClients: role.listens,
-      isAwaited: endpoint !== undefined && topology!.roles.some(({ dependsOn }) => dependsOn.includes(role.name)),
+      isAwaited: endpoint !== undefined && this.#topology.roles.some(({ dependsOn }) => dependsOn.includes(role.name)),
       longestAttemptMs: inspection.RestartCount > 0 ? (this.#longestAttemptsMs.get(name) ?? 0) : undefined,
     };
     const isEnough = (acceptsConnections: boolean) => uptimeMs >= requiredUptimeMs({ ...starting, acceptsConnections });
@@ -223,8 +224,8 @@ export class ProjectNodes {
   async #chooseRoute(node: PlannedNode, endMs = Date.now() + this.#options.limitMs): Promise<void> {
     await this.#untilStarted(node, endMs);
     if (this.#completed.has(node.name)) return;
-    const { system, compose } = this.#options.plan;
-    const { listens, isReady, bootstrap } = roleOf(system.topology, node.name)!;
+    const { compose } = this.#options;
+    const { listens, isReady, bootstrap } = this.#roleOf(node.name);
     const container = this.get(node.name);
     const exposed = tcpPorts(Object.keys(container.inspection.Config.ExposedPorts ?? {}));
     const port = node.port ?? (exposed.length === 1 ? exposed[0] : undefined);
@@ -237,7 +238,7 @@ export class ProjectNodes {
       if (hasExited || container.inspection.State.StartedAt !== inspection.State.StartedAt)
         return this.#chooseRoute(node, endMs);
     }
-    if (container.route !== undefined || !(listens || isReady || (bootstrap && compose!.call))) return;
+    if (container.route !== undefined || !(listens || isReady || (bootstrap && compose.call))) return;
     throw new UsageError(
       port === undefined
         ? `expected the service '${node.service}' to publish or expose one TCP port for its 'ready' or 'bootstrap', found ${exposed.join(', ') || 'none'}`
@@ -306,12 +307,16 @@ export class ProjectNodes {
 
   /** A Compose file need not declare that a service runs only once. */
   #mayComplete(name: NodeName): boolean {
-    const { topology, compose } = this.#options.plan.system;
-    return !(
-      compose!.services ||
-      roleOf(topology, name)!.listens ||
-      /always|unless-stopped/.test(this.#policyOf(name))
-    );
+    const { services } = defined(this.#options.plan.system.compose, 'a system in a project has the field compose');
+    return !(services || this.#roleOf(name).listens || /always|unless-stopped/.test(this.#policyOf(name)));
+  }
+
+  get #topology(): Topology {
+    return defined(this.#options.plan.system.topology, 'the services of a project are roles');
+  }
+
+  #roleOf(name: NodeName): Role {
+    return defined(roleOf(this.#topology, name), 'every node of a project has a role');
   }
 
   /** A node that its policy is restarting may still become ready. */
@@ -322,8 +327,9 @@ export class ProjectNodes {
   /** Peers get the container's name, which Docker's DNS resolves, because its address may change. */
   describe(name: NodeName): StartedNode {
     const { endpoint, inspection } = this.get(name);
-    const { nodes } = this.#options.plan.compose!;
-    const { service } = nodes.find((node) => node.name === name)!;
+    const { nodes } = this.#options.compose;
+    const planned = nodes.find((node) => node.name === name);
+    const { service } = defined(planned, 'every attached node is in the plan');
     const isOnly = nodes.filter((node) => node.service === service).length === 1;
     return { name, ...endpoint!, address: `${isOnly ? service : inspection.Name.slice(1)}:${this.#ports.get(name)}` };
   }

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import { PassThrough, type Writable } from 'node:stream';
 import type Docker from 'dockerode';
+import { defined } from '../../support/defined.ts';
 import type { RpcCall, RpcResponse } from './serve.ts';
 
 interface PendingCall {
@@ -65,7 +66,7 @@ export class ContainerRpc<Api extends object, Message extends { readonly kind: s
       if (this.#gone) return reject(new Error('the container has exited'));
       const call: RpcCall = { id: ++this.#lastId, method, with: args };
       this.#pending.set(call.id, { resolve, reject });
-      this.#stream!.write(`${JSON.stringify(call)}\n`);
+      defined(this.#stream, 'a container is started before it is called').write(`${JSON.stringify(call)}\n`);
     });
   }
 

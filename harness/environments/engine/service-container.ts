@@ -14,6 +14,7 @@ import { limitedLogStream } from '../../cluster/log-limit.ts';
 import { servers } from '../../databases/catalogue.ts';
 import { imageOf, installHint } from '../../databases/services/server-command.ts';
 import type { LocalNode, NodeProcessOptions } from '../../processes/node-process.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { imageExists, tryPull } from './base-image.ts';
 import { engine } from './engine.ts';
@@ -71,7 +72,7 @@ export class ServiceContainer implements LocalNode {
   }
 
   get clientAddress(): Address | undefined {
-    return this.#state === 'gone' ? undefined : { host: this.#node.host, port: this.#node.ports!().clientPort };
+    return this.#state === 'gone' ? undefined : { host: this.#node.host, port: this.#clientPort };
   }
 
   start(): Promise<void> {
@@ -146,6 +147,10 @@ export class ServiceContainer implements LocalNode {
     this.#node.onAddressChange(undefined).catch(() => undefined); // the supervisor has exited
   }
 
+  get #clientPort(): number {
+    return defined(this.#node.ports?.(), 'a service has fixed ports').clientPort;
+  }
+
   async #create(): Promise<void> {
     const { service, cluster, notify, signal } = this.#options;
     const image = imageOf(service)!;
@@ -176,7 +181,7 @@ export class ServiceContainer implements LocalNode {
       HostConfig: {
         AutoRemove: true,
         Init: true,
-        PortBindings: { [port]: [{ HostIp: this.#node.host, HostPort: String(this.#node.ports!().clientPort) }] },
+        PortBindings: { [port]: [{ HostIp: this.#node.host, HostPort: String(this.#clientPort) }] },
       },
     });
     this.#stdin = (await this.#container.attach({ stream: true, hijack: true, stdin: true })) as Duplex;
@@ -196,7 +201,7 @@ export class ServiceContainer implements LocalNode {
     output: NodeJS.WritableStream,
     environment: Readonly<Record<string, string>> = {},
   ): Promise<{ readonly exitCode: Promise<number> }> {
-    const container = this.#container!;
+    const container = defined(this.#container, 'the container is created before a command runs in it');
     const execution = await container.exec({
       Cmd: command,
       User: user,

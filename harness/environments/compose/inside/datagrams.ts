@@ -3,6 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { isIP } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
+import { defined } from '../../../support/defined.ts';
 import type { Family } from './rules.ts';
 
 const maxRemembered = 1000;
@@ -25,9 +26,10 @@ export class Datagrams {
   }
 
   send({ host, port }: Endpoint, text: string): Promise<void> {
-    return new Promise((resolve, reject) =>
-      this.#sockets.get(isIP(host))!.send(text, port, host, (error) => (error ? reject(error) : resolve())),
-    );
+    return new Promise((resolve, reject) => {
+      const socket = defined(this.#sockets.get(isIP(host)), 'a node has a socket for each family of its addresses');
+      socket.send(text, port, host, (error) => (error ? reject(error) : resolve()));
+    });
   }
 
   async receives(text: string, timeoutMs: number): Promise<boolean> {

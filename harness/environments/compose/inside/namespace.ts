@@ -16,6 +16,7 @@ import {
   type ProxyReport,
   type ProxyRequest,
 } from '../../../network/proxy-control.ts';
+import { defined } from '../../../support/defined.ts';
 import { writeMessage } from '../../engine/serve.ts';
 import { Datagrams } from './datagrams.ts';
 import { type AddressRules, type Attachment, Chains, type Family, inboundRedirects, removeRules } from './rules.ts';
@@ -179,7 +180,7 @@ export class Namespace {
   }
 
   #proxy(from: NodeName, to: NodeName): LinkProxy {
-    return this.#links.get(linkName({ from, to }))!;
+    return defined(this.#links.get(linkName({ from, to })), 'a proxied peer has a proxy in each direction');
   }
 
   async #gateTo(peer: NodeName, host: string, port: number): Promise<number> {

@@ -8,6 +8,7 @@ import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { allPortsOf, assignPorts, type Ports } from '../../../cluster/ports.ts';
 import { peerAddressOf } from '../../../cluster/topology-links.ts';
 import { acceptsConnections } from '../../../processes/node-process.ts';
+import { defined } from '../../../support/defined.ts';
 import { clientPort, echoPort, peerPort } from '../host.ts';
 import type { HostEndpoint } from './hosts.ts';
 
@@ -31,7 +32,7 @@ export class NodeAddresses {
 
   /** The same for every node. */
   get ports(): Ports {
-    const processes = this.#plan.system.processes!;
+    const processes = defined(this.#plan.system.processes, 'a system in containers has processes');
     const extraPorts = Array.from(processes.furtherPorts ?? [], (_, at) => peerPort + 1 + at);
     return assignPorts(processes, [clientPort, peerPort, ...extraPorts]);
   }
@@ -60,7 +61,8 @@ export class NodeAddresses {
   async chooseRoute(): Promise<void> {
     if (this.#forClients.size > 0) return;
     const port = this.#plan.system.probesEcho ? echoPort : this.ports.peerPort;
-    const direct = await acceptsConnections({ host: this.#endpoints[0]!.address, port }, routeProbeTimeoutMs);
+    const first = defined(this.#endpoints[0], 'the containers start before their nodes');
+    const direct = await acceptsConnections({ host: first.address, port }, routeProbeTimeoutMs);
     for (const { node, address, published } of this.#endpoints)
       this.#forClients.set(node, direct ? { host: address, port: clientPort } : { host: loopback, port: published });
   }
@@ -78,7 +80,10 @@ export class NodeAddresses {
 
   /** A node's name is also the host name of its container. */
   readonly addressBook = () =>
-    addressBookOf(this.#plan, (node) => combinations([node, this.hosts[node]!], allPortsOf(this.ports)));
+    addressBookOf(this.#plan, (node) => {
+      const host = defined(this.hosts[node], 'the containers start before the first request');
+      return combinations([node, host], allPortsOf(this.ports));
+    });
 
   describe(name: NodeName): StartedNode {
     const { peers, named } = this;

@@ -3,6 +3,7 @@ import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { Command, NodeLaunch } from '../../../../system-under-test/contract/nodes.ts';
 import { dependencyAddresses, roleOf } from '../../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, UpgradePlan } from '../../../cluster/environment.ts';
+import { defined } from '../../../support/defined.ts';
 import { dataDirectory, type NodeAssignment, packageHome, upgradeHome } from '../host.ts';
 import type { NodeAddresses } from './addresses.ts';
 
@@ -54,7 +55,9 @@ export class NodeCommands {
   }
 
   versionOf(node: NodeName): UpgradePlan {
-    return this.upgraded.has(node) ? this.#plan.upgraded! : this.#plan;
+    return this.upgraded.has(node)
+      ? defined(this.#plan.upgraded, 'only a plan with an upgrade has upgraded nodes')
+      : this.#plan;
   }
 
   async #commandOf(id: NodeName): Promise<Command> {
@@ -63,7 +66,7 @@ export class NodeCommands {
     const { ports, peers, named } = this.#addresses;
     const home = this.upgraded.has(id) ? upgradeHome : packageHome;
     const joinState = this.#joinStates.get(id) ?? { generation: 1, members: nodes };
-    return system.processes!.command({
+    return defined(system.processes, 'a system in containers has processes').command({
       ...(npmPackage === undefined ? {} : { packageFolder: `${home}/${npmPackage.path}` }),
       id,
       ...joinState,

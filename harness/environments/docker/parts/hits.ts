@@ -65,9 +65,11 @@ export class ContainerHits {
 
   async #dataOutside(nodes: readonly NodeName[]): Promise<Miss | undefined> {
     await Promise.all(nodes.map((node) => this.#findFiles(node)));
-    const node = nodes.find((one) => this.#outside.has(one));
-    if (node === undefined) return undefined;
-    return dataOutside(node, this.#outside.get(node)!);
+    for (const node of nodes) {
+      const path = this.#outside.get(node);
+      if (path !== undefined) return dataOutside(node, path);
+    }
+    return undefined;
   }
 
   async #findFiles(node: NodeName): Promise<void> {

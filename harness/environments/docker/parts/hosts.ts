@@ -5,6 +5,7 @@ import type { NodeName, ProcessState } from '../../../../nemesis/cluster.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { files } from '../../../store/names.ts';
+import { defined } from '../../../support/defined.ts';
 import { bytesIn, mountArchive } from '../../engine/data-archives.ts';
 import { type ContainerSpec, createHost, createNetwork, isMissingLoopDevices } from '../containers.ts';
 import {
@@ -100,9 +101,10 @@ export class Hosts {
     });
     this.#handles.set(node, handle);
     const { NetworkSettings } = await handle.container.inspect();
-    const address = NetworkSettings.Networks[network]!.IPAddress;
-    const published = Number(NetworkSettings.Ports[`${clientPort}/tcp`]![0]!.HostPort);
-    return { node, address, published };
+    const { IPAddress } = defined(NetworkSettings.Networks[network], 'a started container is on its network');
+    const binding = NetworkSettings.Ports[`${clientPort}/tcp`]?.[0];
+    const { HostPort } = defined(binding, 'a started container publishes its client port');
+    return { node, address: IPAddress, published: Number(HostPort) };
   }
 
   async #startContainer(

@@ -3,6 +3,7 @@ import type { ClockReading, Clocks, HitObserver, NodeName } from '../../../../ne
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { observeClockReads } from '../../../cluster/misses.ts';
 import { notInAll, type SkipReason } from '../../../cluster/tracing.ts';
+import { defined } from '../../../support/defined.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { givenSetting } from '../../../support/settings.ts';
 import { nowMs, type Time } from '../../../support/time.ts';
@@ -50,7 +51,8 @@ export class ContainerTracers {
   }
 
   get #isOptional(): boolean {
-    return this.#plan.traced!.isOptional || this.#plan.system.clocks !== undefined;
+    const traced = defined(this.#plan.traced, 'only a plan that asks for the tracer tries it');
+    return traced.isOptional || this.#plan.system.clocks !== undefined;
   }
 
   get optional(): { readonly obstacle: string | undefined } | undefined {
@@ -94,7 +96,8 @@ export class ContainerTracers {
 
   async #read(node: NodeName): Promise<ClockReading> {
     const reading = await this.#hostOf(node).readClock();
-    if (!this.#originsMs.has(node)) this.#originsMs.set(node, nowMs(this.#time) - reading.atMs);
-    return { ...reading, atMs: this.#originsMs.get(node)! + reading.atMs };
+    const originMs = this.#originsMs.get(node) ?? nowMs(this.#time) - reading.atMs;
+    this.#originsMs.set(node, originMs);
+    return { ...reading, atMs: originMs + reading.atMs };
   }
 }

@@ -1,10 +1,12 @@
 /** The clocks of one host. The tracer shifts them if the node is traced, and otherwise libfaketime does. */
+import { defined } from '../../../../support/defined.ts';
 import type { TracedClock } from '../../../../tracer/traced-clock.ts';
 import type { ClockCalls, NodeAssignment } from '../../host.ts';
 import type { FakedClock } from '../faked-clock.ts';
 
 export function clockCalls(faked: FakedClock, traced: TracedClock | undefined): ClockCalls {
   const clock = traced ?? faked;
+  const tracedClock = (): TracedClock => defined(traced, 'the harness reads only traced clocks through the host');
   return {
     wallMs: async () => Date.now(),
     async jumpClock(byMs) {
@@ -16,9 +18,9 @@ export function clockCalls(faked: FakedClock, traced: TracedClock | undefined): 
     async resetClock() {
       await clock.reset();
     },
-    readClock: () => traced!.read(),
-    wasClockRead: () => traced!.wasRead(),
-    clockDistortion: async () => traced!.distortion,
+    readClock: () => tracedClock().read(),
+    wasClockRead: () => tracedClock().wasRead(),
+    clockDistortion: async () => tracedClock().distortion,
   };
 }
 

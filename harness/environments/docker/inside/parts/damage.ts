@@ -4,6 +4,7 @@ import type { System } from '../../../../../system-under-test/contract/system.ts
 import { DataFiles, type NodeFiles } from '../../../../processes/data-files/data-files.ts';
 import { localDiskDamage } from '../../../../processes/disk-damage.ts';
 import type { NodeProcess } from '../../../../processes/node-process.ts';
+import { defined } from '../../../../support/defined.ts';
 import { backupDirectory, dataDirectory, type LogDamageCalls } from '../../host.ts';
 import type { LoopDisk } from '../loop-disk.ts';
 
@@ -40,8 +41,9 @@ export class LogDamage {
       });
     return {
       tear: (share) => withDisk((disk) => disk.tear(name, share)),
-      rot: (share) => withDisk((disk) => disk.rot!(name, share)),
-      forge: (share) => withDisk((disk) => disk.forge!(name, share)),
+      rot: (share) => withDisk((disk) => defined(disk.rot, 'rot is offered only for a log that can rot')(name, share)),
+      forge: (share) =>
+        withDisk((disk) => defined(disk.forge, 'forge is offered only for a log that can be forged')(name, share)),
       flip: (share) => withDisk((disk) => disk.flip(name, share)),
       restore: () => withDisk((disk) => disk.restore(name)),
       hasLog: () => withDisk((disk) => disk.hasLog(name)),

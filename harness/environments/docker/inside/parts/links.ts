@@ -8,6 +8,7 @@ import { linkName } from '../../../../network/link-capabilities.ts';
 import { sendProbe } from '../../../../network/link-probe.ts';
 import { LinkProxy } from '../../../../network/link-proxy.ts';
 import { controlProxies, type ProxiedLink } from '../../../../network/proxy-control.ts';
+import { defined } from '../../../../support/defined.ts';
 import { echoPort, type LinkCalls, type NodeAssignment, peerPort } from '../../host.ts';
 import { Firewall } from '../firewall.ts';
 import { nodeUser } from '../node-user.ts';
@@ -62,7 +63,7 @@ export class HostLinks {
   readonly calls: LinkCalls = {
     dropFrom: async (senders, oneWay) => {
       const { addresses, program } = this.#role;
-      const addressOf = (node: NodeName): string => addresses[node]!;
+      const addressOf = (node: NodeName): string => defined(addresses[node], 'every node has a host');
       const port = program === undefined ? peerPort : undefined;
       await this.#firewall.dropFrom(senders.map(addressOf), port, oneWay.map(addressOf));
     },
@@ -94,6 +95,7 @@ export class HostLinks {
   }
 
   #portTo(peer: NodeName): number {
-    return this.#proxies.get(linkName({ from: this.#role.name, to: peer }))!.port;
+    const proxy = this.#proxies.get(linkName({ from: this.#role.name, to: peer }));
+    return defined(proxy, 'every outbound link has a proxy').port;
   }
 }

@@ -9,6 +9,7 @@ import { tailOf } from '../../../../cluster/node-log.ts';
 import { nodeSeed } from '../../../../cluster/node-seed.ts';
 import { ConfigFiles } from '../../../../processes/config-files.ts';
 import { NodeProcess } from '../../../../processes/node-process.ts';
+import { defined } from '../../../../support/defined.ts';
 import { processesOfUser } from '../../../../support/process-scan.ts';
 import {
   clientPort,
@@ -134,7 +135,7 @@ export class HostProcess {
     if (system === undefined) throw new Error(`unknown system ${role.system} in this image`);
     const members = Object.keys(role.addresses);
     const peers = members.filter((peer) => peer !== role.name);
-    return system.processes!.command({
+    return defined(system.processes, 'a system in containers has processes').command({
       id: role.name,
       generation,
       members,
