@@ -4,38 +4,25 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import net from 'node:net';
-import type { Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
-import type { Announcement, Command } from '../../system-under-test/contract/nodes.ts';
+import type { Command } from '../../system-under-test/contract/nodes.ts';
 import type { Address } from '../client/http-transport.ts';
 import { watchLogSize } from '../cluster/log-limit.ts';
 import { describeExitLog, logSize, type NodeLog, readLog } from '../cluster/node-log.ts';
 import { allPortsOf, type Ports } from '../cluster/ports.ts';
 import type { OwnedProcess } from '../support/process-scan.ts';
 import { killOrphans, processState, send, signal } from '../support/process-table.ts';
-import { oneLine } from '../support/terminal.ts';
+import { readAnnouncement } from './announcement.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
 import { ExitExcuse } from './exit-excuse.ts';
+import { type Signal, waitForSignal } from './tree-signals.ts';
 
-/** On an idle host, a node needs about 100 ms. */
-const announcementTimeoutMs = 15_000;
 /** A process that is not listening by then is assumed to be waiting for something else, such as its peers. */
 const listenTimeoutMs = 3000;
-/** A signal takes effect within microseconds, but a busy host may be slow to show it. */
-const signalTimeoutMs = 2000;
-const pollIntervalMs = 5;
 /** Time to exit after SIGTERM. */
 const graceMs = 10_000;
 const haltGraceMs = 2000;
-const maxAnnouncementLength = 64 * 1024;
-
-type Signal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
-const hasTakenEffect: Readonly<Record<Signal, (state: ProcessState) => boolean>> = {
-  SIGKILL: (state) => state === 'gone',
-  SIGSTOP: (state) => state !== 'running',
-  SIGCONT: (state) => state !== 'stopped',
-};
 
 export interface NodeProcessOptions {
   readonly name: NodeName;
@@ -147,7 +134,7 @@ export class NodeProcess {
         child = this.#spawn(resolved);
         await onSpawn(child.pid);
         if (this.#options.usesStdio) return;
-        const { clientPort, peerPort } = ports ?? (await this.#announcement(child));
+        const { clientPort, peerPort } = ports ?? (await readAnnouncement(child, (why) => this.#startError(why)));
         if (ports !== undefined) await this.#listening(child, allPortsOf(ports));
         await this.#options.onAddressChange({ host, port: peerPort });
         if (!hasExited(child)) this.#clientAddress = { host, port: clientPort };
@@ -312,21 +299,8 @@ export class NodeProcess {
     await this.#waitForSignal(child, name);
   }
 
-  async #waitForSignal(child: ChildProcess, name: Signal): Promise<void> {
-    const leaderDone = (): boolean => hasExited(child) || hasTakenEffect[name](processState(child.pid!));
-    for (let waitedMs = 0; !(this.#signalDescendants(child, name) && leaderDone()); waitedMs += pollIntervalMs) {
-      if (waitedMs > signalTimeoutMs)
-        throw new Error(`${this.name}: ${name} had no effect within ${signalTimeoutMs} ms`);
-      await wait(pollIntervalMs);
-    }
-  }
-
-  /** Signals the descendants on which the signal has not taken effect yet. Returns true if there are none. */
-  #signalDescendants({ pid }: ChildProcess, name: Signal): boolean {
-    const descendants = pid === undefined ? [] : (this.#options.descendants?.(pid) ?? []);
-    const late = descendants.filter(({ state }) => !hasTakenEffect[name](state));
-    for (const one of late) send(one.pid, name);
-    return late.length === 0;
+  #waitForSignal(child: ChildProcess, name: Signal): Promise<void> {
+    return waitForSignal(this.name, child, name, (pid) => this.#options.descendants?.(pid) ?? []);
   }
 
   /** Best-effort readiness check: waits until any port accepts connections. */
@@ -343,26 +317,6 @@ export class NodeProcess {
   #startError(why: string): Error {
     return new Error(`node ${this.name} did not start: ${why}; ${describeExitLog(this.log)}`);
   }
-
-  #announcement(child: ChildProcess): Promise<Announcement> {
-    return new Promise((resolve, reject) => {
-      const fail = (why: string): void => {
-        clearTimeout(timer);
-        reject(this.#startError(why));
-      };
-      const timer = setTimeout(() => fail(`no announcement within ${announcementTimeoutMs} ms`), announcementTimeoutMs);
-      child.once('exit', () => fail(`it terminated with ${describeExit(child)}`));
-      child.once('error', (error) => fail(error.message));
-      if (child.stdout === null) return fail('it has no standard output');
-      onFirstLine(child.stdout, (line) => {
-        clearTimeout(timer);
-        const announcement = parse(line);
-        if (announcement === undefined)
-          fail(`expected its ports as JSON on the first line of output, got: ${oneLine(line.slice(0, 200))}`);
-        else resolve(announcement);
-      });
-    });
-  }
 }
 
 export function acceptsConnections(address: Address, timeoutMs = 1000): Promise<boolean> {
@@ -374,26 +328,4 @@ export function acceptsConnections(address: Address, timeoutMs = 1000): Promise<
     };
     socket.once('connect', settle(true)).once('error', settle(false)).once('timeout', settle(false));
   });
-}
-
-/** Later output is discarded, so that the node neither blocks on the pipe nor fills the memory of the harness. */
-function onFirstLine(output: Readable, listener: (line: string) => void): void {
-  let text = '';
-  const collect = (chunk: string): void => {
-    text += chunk;
-    if (!chunk.includes('\n') && text.length <= maxAnnouncementLength) return;
-    output.off('data', collect).resume();
-    listener(text.split('\n', 1)[0]!);
-  };
-  output.setEncoding('utf8').on('data', collect);
-}
-
-function parse(line: string): Announcement | undefined {
-  try {
-    const value = JSON.parse(line) as Partial<Announcement> | null;
-    const ports = [value?.clientPort, value?.peerPort];
-    return value?.event === 'listening' && ports.every(Number.isInteger) ? (value as Announcement) : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,7 +1,7 @@
 /** Observes the statements of an ordinary run. They are not redacted yet, so they stay in memory. */
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
-import type { Tap } from '../../network/link-proxy.ts';
+import type { Tap } from '../../network/flow.ts';
 import type { Call, Decoder } from '../statements/decoder.ts';
 import type { Protocol, Statement } from '../statements/exchange.ts';
 import { createDecoder } from './protocols.ts';

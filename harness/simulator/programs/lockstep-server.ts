@@ -3,7 +3,7 @@ import net from 'node:net';
 import { constants } from 'node:os';
 import type { Remains } from '../../../nemesis/cluster.ts';
 import type { Timer } from '../../../system-under-test/contract/world.ts';
-import type { Tap } from '../../network/link-proxy.ts';
+import type { Tap } from '../../network/flow.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { Reply, Request } from '../lockstep/conductor.ts';

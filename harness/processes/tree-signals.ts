@@ -1,0 +1,41 @@
+/** Makes a signal take effect on a whole process tree. */
+import type { ChildProcess } from 'node:child_process';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
+import type { OwnedProcess } from '../support/process-scan.ts';
+import { processState, send } from '../support/process-table.ts';
+import { hasExited } from './child.ts';
+
+/** A signal takes effect within microseconds, but a busy host may be slow to show it. */
+const signalTimeoutMs = 2000;
+const pollIntervalMs = 5;
+
+export type Signal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
+const hasTakenEffect: Readonly<Record<Signal, (state: ProcessState) => boolean>> = {
+  SIGKILL: (state) => state === 'gone',
+  SIGSTOP: (state) => state !== 'running',
+  SIGCONT: (state) => state !== 'stopped',
+};
+
+/** The caller has signaled `child`. This signals its descendants, again if needed, until all show the effect. */
+export async function waitForSignal(
+  node: NodeName,
+  child: ChildProcess,
+  name: Signal,
+  descendantsOf: (pid: number) => readonly OwnedProcess[],
+): Promise<void> {
+  const { pid } = child;
+  if (pid === undefined) return; // it was never spawned
+  const leaderDone = (): boolean => hasExited(child) || hasTakenEffect[name](processState(pid));
+  for (let waitedMs = 0; !(signalLate(descendantsOf(pid), name) && leaderDone()); waitedMs += pollIntervalMs) {
+    if (waitedMs > signalTimeoutMs) throw new Error(`${node}: ${name} had no effect within ${signalTimeoutMs} ms`);
+    await wait(pollIntervalMs);
+  }
+}
+
+/** Signals the processes on which the signal has not taken effect yet. Returns true if there are none. */
+function signalLate(processes: readonly OwnedProcess[], name: Signal): boolean {
+  const late = processes.filter(({ state }) => !hasTakenEffect[name](state));
+  for (const one of late) send(one.pid, name);
+  return late.length === 0;
+}
