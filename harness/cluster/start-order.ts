@@ -8,6 +8,7 @@ import { HttpTransport } from '../client/http-transport.ts';
 import { sendOnce } from '../client/send-once.ts';
 import { whyNotReady } from '../client/why-not-ready.ts';
 import { files } from '../store/names.ts';
+import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { type ClusterPlan, defaultReadyTimeoutMs } from './environment.ts';
@@ -56,7 +57,8 @@ export async function startInOrder(options: StartOrderOptions): Promise<void> {
   const { roles, onceRoles = [], startOrder = roles.map(({ name }) => [name]) } = topology;
   for (const [at, names] of startOrder.entries()) {
     const once = onceRoles.find(({ name }) => names.includes(name));
-    if (once !== undefined) await options.runOnce!(once);
+    if (once !== undefined)
+      await defined(options.runOnce, "only an environment that can run roles with 'once' accepts them")(once);
     const later = startOrder.slice(at + 1).flat();
     const needed = [...roles, ...onceRoles].flatMap(({ name, dependsOn }) => (later.includes(name) ? dependsOn : []));
     const members = roles

@@ -2,6 +2,7 @@ import { configDirectoryOf, tlsFilesIn } from '../../system-under-test/contract/
 import type { Tls } from '../../system-under-test/contract/http.ts';
 import type { NodeLaunch } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { defined } from '../support/defined.ts';
 import type { ClusterPlan } from './environment.ts';
 
 const loopback = ['localhost', '127.0.0.1', '::1'];
@@ -16,7 +17,7 @@ export async function withCertificates(plan: ClusterPlan): Promise<ClusterPlan> 
   const issued = new Map<string, Required<Tls>>();
 
   function filesOf({ id, peers, dataDirectory }: NodeLaunch): Record<string, string> {
-    const host = peers[id]!.replace(/:\d+$/, '');
+    const host = defined(peers[id], 'a node is among its own peers').replace(/:\d+$/, '');
     if (!issued.has(id)) issued.set(id, authority.issue(id, [id, host, ...loopback, ...names]));
     return tlsFilesIn(configDirectoryOf(dataDirectory), issued.get(id)!);
   }
@@ -26,7 +27,8 @@ export async function withCertificates(plan: ClusterPlan): Promise<ClusterPlan> 
     processes: {
       ...given.processes,
       async command(launch) {
-        const command = await given.processes!.command(launch);
+        const processes = defined(given.processes, 'a system with generated certificates has processes');
+        const command = await processes.command(launch);
         return { ...command, files: { ...command.files, ...filesOf(launch) } };
       },
     },

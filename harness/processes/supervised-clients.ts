@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Performer } from '../client/performer.ts';
+import { defined } from '../support/defined.ts';
 import { type ClientsContext, LocalClients } from './clients.ts';
 import { liveDirectoryOf, livePath } from './live-registry.ts';
 import { SupervisorHandle } from './supervisor-handle.ts';
@@ -33,20 +34,25 @@ export class SupervisedClients {
       this.#supervisor = await SupervisorHandle.start(config, join(runDirectory, 'keeper.log'));
     }
     this.#clients = new LocalClients(this.#context);
-    await Promise.all(this.#clients.processes.map(({ name, pid }) => this.#supervisor!.register(name, pid)));
+    const supervisor = () => defined(this.#supervisor, 'a run with client processes has a supervisor');
+    await Promise.all(this.#clients.processes.map(({ name, pid }) => supervisor().register(name, pid)));
     await this.#clients.start();
   }
 
   get proxies(): LocalClients['proxies'] {
-    return this.#clients!.proxies;
+    return this.#started.proxies;
   }
 
   get capabilities(): Pick<Cluster, 'clients' | 'clientProcesses'> {
-    return this.#clients!.capabilities;
+    return this.#started.capabilities;
   }
 
   client(worker: number): Performer {
-    return this.#clients!.client(worker);
+    return this.#started.client(worker);
+  }
+
+  get #started(): LocalClients {
+    return defined(this.#clients, 'the clients are used only after their start');
   }
 
   async end(): Promise<void> {

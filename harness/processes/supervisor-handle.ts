@@ -10,6 +10,7 @@ import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { Links } from '../network/link-capabilities.ts';
 import { type ProbeRequest, type ProbeResult, sendProbe } from '../network/link-probe.ts';
 import type { ProxyControl } from '../network/proxy-control.ts';
+import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { describeExit, waitForExit } from './child.ts';
 import { startIpcChild } from './start-child.ts';
@@ -105,13 +106,18 @@ export class SupervisorHandle implements Links {
 
   /** Resolves to a new loopback port that leads through the link to `target`. */
   async openRelay(link: Link, target: Address): Promise<number> {
-    return (await this.#request({ do: 'relay', link, target })).ports![0]!;
+    const { ports } = await this.#request({ do: 'relay', link, target });
+    return defined(ports?.[0], "the reply to 'relay' has a port");
   }
 
-  readonly control: ProxyControl = async (request) => (await this.#request({ do: 'control', request })).report!;
+  readonly control: ProxyControl = async (request) =>
+    defined((await this.#request({ do: 'control', request })).report, "the reply to 'control' has a report");
 
   async foreignPorts(ports: readonly number[]): Promise<readonly number[]> {
-    return (await this.#request({ do: 'foreign-ports', ports })).ports!;
+    return defined(
+      (await this.#request({ do: 'foreign-ports', ports })).ports,
+      "the reply to 'foreign-ports' has ports",
+    );
   }
 
   sendProbe(link: Link, request: Omit<ProbeRequest, 'address'>): Promise<ProbeResult> {

@@ -1,5 +1,10 @@
+import type { System } from '../../../system-under-test/contract/system.ts';
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
+import { defined } from '../../support/defined.ts';
 import { setting } from '../../support/settings.ts';
+
+const externalOf = ({ external }: System) =>
+  defined(external, 'this environment runs only systems with external nodes');
 
 export const external: EnvironmentDescriptor = {
   name: 'external',
@@ -13,7 +18,7 @@ export const external: EnvironmentDescriptor = {
   field: 'external',
   hasOnlyOwnFaults: true,
   whyNoLogs: () => `faultline cannot read the logs of external nodes; use ${setting('environment', 'ssh')} or compose`,
-  nodeCount: (system) => system.external!.urls.length,
-  addressesOf: async (system) => (await import('./external.ts')).addressesOf(system.external!),
+  nodeCount: (system) => externalOf(system).urls.length,
+  addressesOf: async (system) => (await import('./external.ts')).addressesOf(externalOf(system)),
   create: async () => (await import('./external.ts')).externalEnvironment(),
 };

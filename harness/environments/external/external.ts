@@ -28,6 +28,7 @@ import type { ClusterPlan, Environment, RunningCluster } from '../../cluster/env
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
@@ -45,7 +46,8 @@ export function externalEnvironment(): Environment {
     name: 'external',
     time,
     async start(plan, signal) {
-      return startOrStop(new ExternalCluster(plan, plan.system.external!, time, signal), signal);
+      const external = defined(plan.system.external, 'this environment runs only systems with external nodes');
+      return startOrStop(new ExternalCluster(plan, external, time, signal), signal);
     },
   };
 }
@@ -196,7 +198,7 @@ class ExternalCluster implements RunningCluster {
     const { system, nodes } = this.#plan;
     if (system.connections !== undefined) {
       if ((await this.#control.status(node, statusTimeoutMs)) !== undefined) return 'running';
-      return (await acceptsConnections(this.#addresses.get(node)!)) ? 'stopped' : 'gone';
+      return (await acceptsConnections(this.#endpointOf(node))) ? 'stopped' : 'gone';
     }
     const context = { node, nodes, transport: this.#statusTransport, time: this.#time, timeoutMs: statusTimeoutMs };
     try {
@@ -246,8 +248,12 @@ class ExternalCluster implements RunningCluster {
     return exitCode === 1 ? { link, state: 'cut', how } : { link, state: 'unmeasurable', how: `${how}: ${stderr}` };
   }
 
+  #endpointOf(node: NodeName): Address {
+    return defined(this.#addresses.get(node), 'each node has a URL');
+  }
+
   #hostOf(node: NodeName): string {
-    return this.#addresses.get(node)!.host;
+    return this.#endpointOf(node).host;
   }
 
   #linkVariables({ from, to }: Link): Readonly<Record<string, string>> {

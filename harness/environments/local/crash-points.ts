@@ -11,6 +11,7 @@ import { FileNames } from '../../config/file-names.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { files } from '../../store/names.ts';
+import { defined } from '../../support/defined.ts';
 import { count } from '../../support/format.ts';
 import { sleep, type Time } from '../../support/time.ts';
 import { maxLoggedSteps, type PointGate } from '../../tracer/disk/point-gate.ts';
@@ -47,9 +48,9 @@ export class CrashPoints implements CrashControl {
       const gate = disks.of(node)?.points;
       if (gate !== undefined) this.#gates.set(node, gate);
     }
-    this.#fileNames = new FileNames(plan.crash!.randomPatterns);
+    this.#fileNames = new FileNames(this.#settings.randomPatterns);
     for (const gate of this.#gates.values()) gate.fileNames = this.#fileNames;
-    const [first] = plan.crash!.targets;
+    const [first] = this.#settings.targets;
     if (first?.phase === 'start') this.atStart = this.arm(first, first.on === undefined ? plan.nodes : [first.on]);
   }
 
@@ -101,9 +102,18 @@ export class CrashPoints implements CrashControl {
     const notes: string[] = [];
     if ([...this.#gates.values()].some((gate) => gate.hasDroppedSteps))
       notes.push(`only the first ${count(maxLoggedSteps)} file operations of each phase were observed`);
-    if ([...this.#gates.keys()].some((node) => this.#options.disks.of(node)!.hasMappedFile))
+    const diskOf = (node: NodeName) => defined(this.#options.disks.of(node), 'a node with a gate has a traced disk');
+    if ([...this.#gates.keys()].some((node) => diskOf(node).hasMappedFile))
       notes.push('writes to memory-mapped files are not crash points; their syncs are');
     return notes;
+  }
+
+  get #settings() {
+    return defined(this.#options.plan.crash, 'crash points exist only in a run that plans them');
+  }
+
+  #gateOf(node: NodeName): PointGate {
+    return defined(this.#gates.get(node), 'only nodes with a gate take part in a crash');
   }
 
   #disarmAll(): void {
@@ -111,14 +121,14 @@ export class CrashPoints implements CrashControl {
   }
 
   async #crash(node: NodeName, target: CrashTarget): Promise<CrashEvent> {
-    const { plan, time, processOf } = this.#options;
-    const others = plan.crash!.hitsAll ? [...this.#gates.keys()].filter((other) => other !== node) : [];
-    const late = plan.crash!.hasLateMinority ? this.#minorityBeside(node) : [];
+    const { time, processOf } = this.#options;
+    const others = this.#settings.hitsAll ? [...this.#gates.keys()].filter((other) => other !== node) : [];
+    const late = this.#settings.hasLateMinority ? this.#minorityBeside(node) : [];
     const stopping = others.filter((other) => !late.includes(other));
     this.isRestarting = target.phase === 'start';
     if (target.effect === 'error') processOf(node).allowExit();
     // Replicas do the same work at about the same time. If they stop at the same point, none can repair the others.
-    else for (const other of stopping) this.#gates.get(other)!.arm({ ...target, occurrence: 1 }, () => undefined);
+    else for (const other of stopping) this.#gateOf(other).arm({ ...target, occurrence: 1 }, () => undefined);
     const waitMs = target.effect === 'error' ? afterErrorMs : holdMs;
     // In ticks, so that one stall of the machine cannot use up the wait.
     for (let waitedMs = 0; waitedMs < waitMs; waitedMs += tickMs) await sleep(time, tickMs);
@@ -128,7 +138,7 @@ export class CrashPoints implements CrashControl {
     this.#disarmAll();
     for (const one of nodes)
       this.#logOffsets.set(one, statSync(this.#logOf(one), { throwIfNoEntry: false })?.size ?? 0);
-    const event = { node, nodes, atNs, ...this.#gates.get(node)!.trace, ...this.#discard(nodes, target.effect) };
+    const event = { node, nodes, atNs, ...this.#gateOf(node).trace, ...this.#discard(nodes, target.effect) };
     if (this.isRestarting) await Promise.allSettled(nodes.map((one) => processOf(one).start()));
     this.isRestarting = false;
     return { ...event, ...(late.length > 0 && { late }) };

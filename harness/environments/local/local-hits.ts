@@ -19,6 +19,7 @@ import { isLoopback, readSocketTable } from '../../network/socket-table.ts';
 import { SourcePorts } from '../../network/source-ports.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
+import { defined } from '../../support/defined.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
 import { setting } from '../../support/settings.ts';
 import { type DirectRoute, DirectRoutes } from './direct-routes.ts';
@@ -57,16 +58,19 @@ export class LocalHits {
   #outsideServer: string | undefined;
 
   constructor(options: LocalHitsOptions) {
-    const { plan, ports, supervisor, processesOf } = options;
+    const { plan, supervisor, processesOf } = options;
     const { connections, topology, tls } = plan.system;
     const recordsClients = (connections ?? tls) === undefined && plan.clientProcesses === 0;
     this.#options = options;
     this.#direct = new DirectRoutes({
       processes: () => plan.nodes.flatMap(processesOf),
-      assignedPorts: (node) => allPortsOf(ports.get(node)!),
+      assignedPorts: (node) => allPortsOf(this.#portsOf(node)),
       hasUnrecordedClients: (node, port) =>
-        port === ports.get(node)!.clientPort && (!recordsClients || roleOf(topology, node)?.isReady !== undefined),
-      foreignPorts: (sources) => supervisor.foreignPorts(this.#sourcePorts!.foreign(sources)),
+        port === this.#portsOf(node).clientPort && (!recordsClients || roleOf(topology, node)?.isReady !== undefined),
+      foreignPorts: (sources) =>
+        supervisor.foreignPorts(
+          defined(this.#sourcePorts, 'source ports are recorded before routes are scanned').foreign(sources),
+        ),
     });
   }
 
@@ -98,6 +102,10 @@ export class LocalHits {
     links: (links, effect) => this.#observeLinks(links, effect),
     stop: (nodes) => this.#observeStop(nodes),
   };
+
+  #portsOf(node: NodeName): Ports {
+    return defined(this.#options.ports.get(node), 'hits are observed only on nodes with fixed ports');
+  }
 
   async #observeLinks(links: readonly Link[], effect: LinkEffect): Promise<HitCheck> {
     const { network } = this.#options;
@@ -182,13 +190,13 @@ export class LocalHits {
 
   /** Finds a killed or paused node whose port is served by a process that did not get the signal. */
   async #survivor(nodes: readonly NodeName[]): Promise<Miss | undefined> {
-    const { ports, state, host } = this.#options;
+    const { state, host } = this.#options;
     const stopped = nodes.map((node) => [node, state(node)] as const).filter(([, was]) => was !== 'running');
     const needsTable = canIdentifySocketOwners && stopped.some(([, was]) => was === 'stopped');
     const listeners = needsTable ? (await readSocketTable('tcp')).filter((row) => row.state === 'listening') : [];
     for (const [node, was] of stopped) {
       const own = was === 'gone' ? [] : this.#socketsOf(node);
-      for (const port of allPortsOf(ports.get(node)!)) {
+      for (const port of allPortsOf(this.#portsOf(node))) {
         const isServed =
           was === 'gone'
             ? await acceptsConnections({ host, port })

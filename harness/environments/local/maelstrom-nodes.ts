@@ -16,6 +16,7 @@ import { liveDirectoryOf, livePath, markData, removeData } from '../../processes
 import { NodeProcess } from '../../processes/node-process.ts';
 import { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import { files } from '../../store/names.ts';
+import { defined } from '../../support/defined.ts';
 import { firstLineOf } from '../../support/first-line.ts';
 import { environmentMarkerOf, ProcessScanner } from '../../support/process-scan.ts';
 import { printable } from '../../support/terminal.ts';
@@ -42,7 +43,8 @@ const shellHint = (path: string): string =>
     : `${basename(path)} was run with /bin/sh, because it has no first line such as #!/usr/bin/env python3`;
 
 function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost {
-  const { path, arguments: args, settings } = plan.system.maelstrom!;
+  const program = defined(plan.system.maelstrom, 'these nodes belong to a Maelstrom system');
+  const { path, arguments: args, settings } = program;
   const cluster = `run-${randomUUID()}`;
   const scanner = new ProcessScanner(cluster);
   const queue = new DeliveryQueue(time);
@@ -120,7 +122,9 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
         if (!wasSpawned) return;
         if (pid === undefined) throw new Error(`node ${name} did not start: the system could not execute ${path}`);
         // This fails if the process has exited already, which is reported as a crash.
-        await supervisor!.register(name, pid).catch(() => undefined);
+        await defined(supervisor, 'the supervisor starts before any node')
+          .register(name, pid)
+          .catch(() => undefined);
       },
       onExit(pid, how, expected) {
         supervisor?.unregister(pid).catch(() => undefined);
@@ -131,6 +135,7 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
   }
 
   const nodes = new Map(plan.nodes.map((name) => [name, createNode(name)]));
+  const nodeOf = (name: NodeName): NodeProcess => defined(nodes.get(name), 'only planned nodes are controlled');
 
   /** One system call for all messages that became due together. */
   function flush(): void {
@@ -147,16 +152,16 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
     atOnce: async (act) => act(),
     start(node, onSpawn) {
       spawnListeners.set(node, onSpawn);
-      return nodes.get(node)!.start();
+      return nodeOf(node).start();
     },
-    kill: (node) => nodes.get(node)!.kill(),
-    pause: (node) => nodes.get(node)!.pause(),
-    resume: (node) => nodes.get(node)!.resume(),
-    state: (node) => nodes.get(node)!.state,
+    kill: (node) => nodeOf(node).kill(),
+    pause: (node) => nodeOf(node).pause(),
+    resume: (node) => nodeOf(node).resume(),
+    state: (node) => nodeOf(node).state,
     canWrite(node) {
-      const { child, stdin } = processes.get(node) ?? {};
-      if (stdin?.writable !== true || hasExited(child!)) return false;
-      if (stdin.writableLength < maxUnreadBytes) return true;
+      const piped = processes.get(node);
+      if (piped === undefined || !piped.stdin.writable || hasExited(piped.child)) return false;
+      if (piped.stdin.writableLength < maxUnreadBytes) return true;
       if (!overflowed.has(node))
         print(`faultline: warning: ${node} has 64 MiB of unread input (the limit), so messages to it are dropped`);
       overflowed.add(node);
@@ -169,7 +174,7 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
       unwritten.set(node, (unwritten.get(node) ?? '') + text);
     },
     async endInput(node) {
-      nodes.get(node)!.allowExit();
+      nodeOf(node).allowExit();
       processes.get(node)?.stdin.end();
       await sleep(time, flushWaitMs);
     },

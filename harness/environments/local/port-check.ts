@@ -8,6 +8,7 @@ import { describeExitLog, describeWaitingLog, type NodeLog, readLog } from '../.
 import { slowStartAdvice } from '../../cluster/ready-within.ts';
 import type { Listener } from '../../network/socket-owners.ts';
 import { files } from '../../store/names.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 
@@ -79,7 +80,7 @@ export class PortCheck {
   /** Another node of the role that listens on its assigned port, which shows that the application takes its port. */
   #workingSibling(node: NodeName): NodeName | undefined {
     const { plan, endpointOf, listenersOf } = this.#options;
-    const { nodes, listens } = roleOf(plan.system.topology, node)!;
+    const { nodes, listens } = defined(roleOf(plan.system.topology, node), 'only the ports of roles are checked');
     const isListening = (other: NodeName): boolean =>
       this.#listening.has(other) || listenersOf(other).some(({ port }) => port === endpointOf(other).port);
     return listens ? nodes.find((other) => other !== node && isListening(other)) : undefined;
@@ -146,7 +147,7 @@ export class PortCheck {
 
   #warn(node: NodeName, others: readonly Listener[]): void {
     const { plan, notify, endpointOf } = this.#options;
-    const { name } = roleOf(plan.system.topology, node)!;
+    const { name } = defined(roleOf(plan.system.topology, node), 'only the ports of roles are checked');
     if (this.#warned.has(name)) return;
     this.#warned.add(name);
     notify(

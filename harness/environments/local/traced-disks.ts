@@ -8,6 +8,7 @@ import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNo
 import type { Loss } from '../../config/crash-point.ts';
 import { isDataFile } from '../../processes/data-files/live-data.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
+import { defined } from '../../support/defined.ts';
 import { compileCache } from '../../support/installation.ts';
 import { type Random, randomFrom } from '../../support/random.ts';
 import type { PageCache } from '../../tracer/disk/page-cache.ts';
@@ -21,6 +22,8 @@ const cutWithinPageNote = 'a full disk cut an append short, as ext4 does when su
 
 /** Draws the first fate of the model for every change. */
 const loseEverything: Random = () => 0;
+
+const tracesReads = ({ traced }: ClusterPlan) => defined(traced, 'disks are traced only if the plan says so').reads;
 
 async function mayHoldData(path: string): Promise<boolean> {
   if (toolCache.test(path)) return false;
@@ -52,7 +55,7 @@ export class TracedDisks {
     this.#plan = plan;
     this.#processOf = processOf;
     this.#disks = new Map(
-      nodes.map((node) => [node, new TracedDisk(directoryOf(node), plan.traced!.reads, plan.crash !== undefined)]),
+      nodes.map((node) => [node, new TracedDisk(directoryOf(node), tracesReads(plan), plan.crash !== undefined)]),
     );
     this.#random = new Map(nodes.map((node) => [node, randomFrom(plan.seed, `power ${node}`)]));
     this.#ownPaths = [realpathSync(plan.runDirectory), compileCache, directoryOf('.assertions')];
@@ -103,7 +106,7 @@ export class TracedDisks {
         free: (node) => this.#free(node),
         failedCalls,
       },
-      ...(this.#plan.traced!.reads && { diskErrors }),
+      ...(tracesReads(this.#plan) && { diskErrors }),
     };
   }
 
@@ -173,14 +176,18 @@ export class TracedDisks {
 
   /** The node must be dead. */
   losePowerAsPlanned(node: NodeName, loss: Loss): ReturnType<PageCache['losePowerAsPlanned']> {
-    return this.#applying(node, () => this.of(node)!.cache.losePowerAsPlanned(loss));
+    return this.#applying(node, () =>
+      defined(this.of(node), 'a planned power loss hits a traced disk').cache.losePowerAsPlanned(loss),
+    );
   }
 
   #losePower(node: NodeName): TracedRemains {
     const { cache, changes = 0, syncs = 0 } = this.of(node) ?? {};
     this.#hasLostPower = true;
     // Otherwise a short run could pass because all its power losses happened to keep the unsynced data.
-    const random = this.#losses.has(node) ? this.#random.get(node)! : loseEverything;
+    const random = this.#losses.has(node)
+      ? defined(this.#random.get(node), 'a node that has lost data has a traced disk')
+      : loseEverything;
     const discarded = this.#applying(node, () => cache?.losePower(random) ?? []);
     if (discarded[0] !== undefined) this.#losses.set(node, discarded[0].what);
     return { changes, syncs, discarded };

@@ -6,6 +6,7 @@ import type { HitObserver, NodeName } from '../../../nemesis/cluster.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { UserIds } from '../../processes/os-user.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { setting } from '../../support/settings.ts';
 import type { Time } from '../../support/time.ts';
@@ -39,13 +40,21 @@ export class TracedNodes {
   #stall: string | undefined;
 
   constructor({ program, plan, time, dataDirectory, network, processOf }: TracedNodesOptions) {
+    const traced = defined(plan.traced, 'nodes are traced only if the plan says so');
     const root = realpathSync(dataDirectory);
     this.#program = program;
     this.#directoryOf = (node) => join(root, node);
     this.clocks = new TracedClocks(plan, time);
-    this.network = plan.traced!.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
-    this.disks = plan.traced!.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
-    this.crashPoints = plan.crash && new CrashPoints({ plan, time, disks: this.disks!, processOf });
+    this.network = traced.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
+    this.disks = traced.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
+    this.crashPoints =
+      plan.crash &&
+      new CrashPoints({
+        plan,
+        time,
+        disks: defined(this.disks, 'a run with crash points traces the disks'),
+        processOf,
+      });
   }
 
   /** Resolves to the launcher of the node's next process. */

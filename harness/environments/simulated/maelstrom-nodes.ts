@@ -15,6 +15,7 @@ import { TcpNetwork } from '../../simulator/runtime/net/tcp-network.ts';
 import { Refusal } from '../../simulator/runtime/refusal.ts';
 import { Runtime, type RuntimeOptions } from '../../simulator/runtime/runtime.ts';
 import { files } from '../../store/names.ts';
+import { defined } from '../../support/defined.ts';
 import { firstLineOf } from '../../support/first-line.ts';
 import { randomFrom } from '../../support/random.ts';
 import { printable } from '../../support/terminal.ts';
@@ -35,7 +36,7 @@ export async function startSimulatedNodes(
   options: Omit<RuntimeOptions, 'seed'>,
   signal: AbortSignal,
 ): Promise<RunningCluster> {
-  const command = commandOf(plan.system.maelstrom!);
+  const command = commandOf(defined(plan.system.maelstrom, 'these nodes belong to a Maelstrom system'));
   const runtime = new Runtime({ ...options, seed: plan.seed });
   await sleep(options.simulation, 0); // continue inside the runtime
   const context = { simulation: options.simulation, runtime, command };
@@ -69,7 +70,8 @@ function simulatedHost(plan: ClusterPlan, { simulation, runtime, command }: Host
   function createNode(name: NodeName): ProgramNode {
     const directory = `/faultline/${name}`;
     const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
-    if (system.maelstrom!.settings.logs.stderr) log.onText = (text) => print(`${name}: ${text.trimEnd()}`);
+    if (defined(system.maelstrom, 'these nodes belong to a Maelstrom system').settings.logs.stderr)
+      log.onText = (text) => print(`${name}: ${text.trimEnd()}`);
     return new ProgramNode(name, {
       simulation,
       runtime,
@@ -86,7 +88,7 @@ function simulatedHost(plan: ClusterPlan, { simulation, runtime, command }: Host
   }
 
   const nodes = new Map(plan.nodes.map((name) => [name, createNode(name)]));
-  const nodeOf = (name: NodeName): ProgramNode => nodes.get(name)!;
+  const nodeOf = (name: NodeName): ProgramNode => defined(nodes.get(name), 'only planned nodes are controlled');
   return {
     print,
     time: simulation,

@@ -35,6 +35,7 @@ import type { TcpNetwork } from '../../simulator/runtime/net/tcp-network.ts';
 import type { Runtime } from '../../simulator/runtime/runtime.ts';
 import { files } from '../../store/names.ts';
 import type { Tested } from '../../store/run-record.ts';
+import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { sleep } from '../../support/time.ts';
 import { NodeControl } from '../control/node-control.ts';
@@ -84,8 +85,9 @@ export class ProgramCluster implements RunningCluster {
       const context = { simulation, runtime, network, volume, log, directory: command.directory, listens, onCrash };
       const program = 'words' in command ? this.#serverOf(name, command, volume) : (mock ?? command);
       this.#nodes.set(name, new ProgramNode(name, { ...context, command: program }));
-      if (!servers.migrated.has(name)) continue;
-      log.write(servers.migrated.get(name)!);
+      const migrationLog = servers.migrated.get(name);
+      if (migrationLog === undefined) continue;
+      log.write(migrationLog);
       log.flush();
     }
     this.#control = new NodeControl({
@@ -116,7 +118,7 @@ export class ProgramCluster implements RunningCluster {
       time: this.#simulation,
       start: (group) => Promise.all(group.map((node) => this.node(node).start().catch(asEnvironmentError))),
       runOnce: async (role) => {
-        const node = this.node(role.nodes[0]!);
+        const node = this.node(defined(role.nodes[0], "a role with 'once' has one node"));
         if (this.#servers.migrated.has(node.name)) return;
         const output = { notify: () => undefined, logTail: () => node.logTail };
         return runOnceRole(role, node, { plan: this.#plan, time: this.#simulation, signal, ...output });
@@ -124,7 +126,7 @@ export class ProgramCluster implements RunningCluster {
       state: (node) => this.node(node).state,
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => {
-        const { launch } = this.#launches.get(name)!;
+        const launch = this.#launchOf(name);
         return {
           name,
           host,
@@ -156,7 +158,7 @@ export class ProgramCluster implements RunningCluster {
   }
 
   readonly #addressBook = () =>
-    addressBookOf(this.#plan, (node) => combinations([host], allPortsOf(this.#launches.get(node)!.launch)));
+    addressBookOf(this.#plan, (node) => combinations([host], allPortsOf(this.#launchOf(node))));
 
   async status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     const status = await this.#control.status(node, timeoutMs);
@@ -210,10 +212,14 @@ export class ProgramCluster implements RunningCluster {
     for (const node of this.#nodes.values()) node.kill();
   }
 
+  #launchOf(node: NodeName) {
+    return defined(this.#launches.get(node), 'each node has a launch').launch;
+  }
+
   /** undici's connect timeout is off, because its timer is shared with real runs. Each request has a timeout. */
   readonly #addressOf = (node: NodeName): Address => {
     const { tls } = this.#plan.system;
-    return { host, port: this.#launches.get(node)!.launch.clientPort, connectTimeoutMs: 0, ...(tls && { tls }) };
+    return { host, port: this.#launchOf(node).clientPort, connectTimeoutMs: 0, ...(tls && { tls }) };
   };
 
   /** Only a stored run has a report that could show statements. */

@@ -9,6 +9,7 @@ import { borrowServers, type Migrations, type PreparedServers } from '../../simu
 import { type ProgramLaunches, programLaunches } from '../../simulator/programs/program-launch.ts';
 import { ProgramMachine } from '../../simulator/programs/program-machine.ts';
 import type { RuntimeOptions } from '../../simulator/runtime/runtime.ts';
+import { defined } from '../../support/defined.ts';
 import { sleep } from '../../support/time.ts';
 import { ProgramCluster } from './program-cluster.ts';
 
@@ -61,7 +62,10 @@ async function migrate(
 ): Promise<PreparedServers['migrated'] | undefined> {
   const { simulation } = machine.runtime.clients;
   await sleep(simulation, 0); // continue inside the runtime
-  const system = { ...plan.system, topology: { ...plan.system.topology!, startOrder } };
+  const system = {
+    ...plan.system,
+    topology: { ...defined(plan.system.topology, 'a system with migrations has roles'), startOrder },
+  };
   const cluster = new ProgramCluster({ ...plan, system, runDirectory: '' }, machine, launches, servers);
   try {
     await cluster.start(new AbortController().signal);

@@ -1,5 +1,9 @@
+import type { System } from '../../../system-under-test/contract/system.ts';
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { runSync } from '../../config/compose-command.ts';
+import { defined } from '../../support/defined.ts';
+
+const sshOf = ({ ssh }: System) => defined(ssh, 'this environment runs only systems with SSH hosts');
 
 export const ssh: EnvironmentDescriptor = {
   name: 'ssh',
@@ -7,8 +11,8 @@ export const ssh: EnvironmentDescriptor = {
   remedies: { clock: "set 'allowClockChanges', on hosts that have their own clock" },
   nodes: 'existing',
   field: 'ssh',
-  nodeCount: (system) => system.ssh!.hosts.length,
-  hasLinks: (system) => system.ssh!.hosts.length > 1,
+  nodeCount: (system) => sshOf(system).hosts.length,
+  hasLinks: (system) => sshOf(system).hosts.length > 1,
   readyTimeoutMs: (system) => 1000 * (system.ssh?.readyWithinSeconds ?? 60),
   create: async (notify) => (await import('./ssh.ts')).sshEnvironment(notify),
   async checkTools() {

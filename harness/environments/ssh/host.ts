@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { ClockReading, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import type { InFolder, SshHosts } from '../../../system-under-test/contract/existing-cluster.ts';
+import { defined } from '../../support/defined.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { type Destination, hostNameOf, Session } from './session.ts';
 
@@ -67,7 +68,10 @@ export class Host {
     const { session } = this;
     const { hosts, log = '', start = [] } = this.#settings;
     const healed = await session.open();
-    const kind = (['unit', 'process', 'container'] as const).find((field) => this.#settings[field] !== undefined)!;
+    const kind = defined(
+      (['unit', 'process', 'container'] as const).find((field) => this.#settings[field] !== undefined),
+      'the settings name a unit, a process or a container',
+    );
     await this.#update('select', kind, this.#settings[kind]!, log, ...start);
     this.#beat();
     const given = hosts[this.#index]!;

@@ -21,6 +21,7 @@ import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
 import { files } from '../../store/names.ts';
+import { defined } from '../../support/defined.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
 import { FaultJournal } from '../control/fault-journal.ts';
@@ -87,9 +88,9 @@ class SshCluster implements RunningCluster {
   }
 
   async #connect(): Promise<void> {
-    const { system, nodes, runDirectory } = this.#plan;
+    const { nodes, runDirectory } = this.#plan;
     mkdirSync(runDirectory, { recursive: true });
-    for (const [index, node] of nodes.entries()) this.#hosts.set(node, new Host(system.ssh!, index));
+    for (const [index, node] of nodes.entries()) this.#hosts.set(node, new Host(this.#settings, index));
     const hosts = [...this.#hosts.values()];
     await Promise.all(
       hosts.map(async (host) => {
@@ -133,7 +134,7 @@ class SshCluster implements RunningCluster {
   async #linkCapabilities(
     hosts: readonly Host[],
   ): Promise<Pick<Cluster, 'partitioning' | 'linkQualities' | 'networkObstacle' | 'hits'>> {
-    const { port } = this.#plan.system.ssh!;
+    const { port } = this.#settings;
     const links = new HostLinks(hosts, port);
     const noFirewall = await links.firewallObstacle();
     if (noFirewall !== undefined) {
@@ -153,7 +154,7 @@ class SshCluster implements RunningCluster {
   }
 
   async #clockCapability(hosts: readonly Host[]): Promise<Pick<Cluster, 'clocks'>> {
-    if (!this.#plan.system.ssh!.allowClockChanges) return {};
+    if (!this.#settings.allowClockChanges) return {};
     const refusal = await obstacleOf(Promise.all(hosts.map((host) => host.allowClockChanges())));
     if (refusal !== undefined) {
       this.#notify(`clock faults are refused on ${refusal}`);
@@ -219,9 +220,7 @@ class SshCluster implements RunningCluster {
   }
 
   readonly #addressBook = () =>
-    addressBookOf(this.#plan, (node) =>
-      combinations(this.#hosts.get(node)?.names ?? [], [this.#plan.system.ssh!.port]),
-    );
+    addressBookOf(this.#plan, (node) => combinations(this.#hosts.get(node)?.names ?? [], [this.#settings.port]));
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);
@@ -287,10 +286,14 @@ class SshCluster implements RunningCluster {
     writeFileSync(join(this.#plan.runDirectory, files.nodeLog(host.node)), Buffer.concat([gap, log]));
   }
 
+  get #settings() {
+    return defined(this.#plan.system.ssh, 'this environment runs only systems with SSH hosts');
+  }
+
   readonly #addressOf = (node: NodeName): Address | undefined => {
-    const { ssh, tls } = this.#plan.system;
+    const { tls } = this.#plan.system;
     const host = this.#hosts.get(node);
-    return host && { host: host.address, port: ssh!.port, ...(tls && { tls }) };
+    return host && { host: host.address, port: this.#settings.port, ...(tls && { tls }) };
   };
 
   #hostOf(node: NodeName): Host {

@@ -4,6 +4,7 @@ import { RequestContext } from '../../client/request-context.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
+import { defined } from '../../support/defined.ts';
 import type { Time } from '../../support/time.ts';
 import type { Host } from './host.ts';
 
@@ -32,7 +33,8 @@ async function serves({ node, state, address }: Host, context: Context): Promise
   const { system, nodes } = context.plan;
   // A client library may report a node as ready without a request, and a paused server still accepts connections.
   if (system.connections !== undefined && state === 'stopped') return false;
-  if (!(await acceptsConnections({ host: address, port: system.ssh!.port }, timeoutMs))) return false;
+  const { port } = defined(system.ssh, 'only a system with SSH hosts is checked on them');
+  if (!(await acceptsConnections({ host: address, port }, timeoutMs))) return false;
   const transport = context.transport();
   let isProxyError = false;
   const watched: Transport = {

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { Damage, DamagedFile } from '../../../nemesis/cluster.ts';
 import { stream } from '../../../nemesis/random.ts';
+import { defined } from '../../support/defined.ts';
 import { type Modes, relockTree, removeTree, unlockTree } from '../../support/locked-files.ts';
 import { type Flip, flipBits, truncateWithin, undoFlips } from './damage.ts';
 import { copyEntries, type Entry, editFile, entriesBelow, filesAmong, removeEntries } from './file-tree.ts';
@@ -83,7 +84,8 @@ export class DataFiles implements NodeFiles {
   rollBackFiles(): Promise<void> {
     const { directory, backupDirectory } = this.#options;
     return this.#whileUnlocked(async (modes) => {
-      const { entries, flips, modes: earlierModes } = this.#backup!;
+      const backup = defined(this.#backup, 'files are backed up before they are damaged');
+      const { entries, flips, modes: earlierModes } = backup;
       await removeEntries(directory);
       await copyEntries(entries, backupDirectory, directory);
       for (const { path } of entries) modes.delete(path);

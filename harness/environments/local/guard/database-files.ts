@@ -2,6 +2,7 @@
 import { closeSync, constants, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
+import { defined } from '../../../support/defined.ts';
 import { type StorageRule, storageRules } from '../../../tracer/disk/calls.ts';
 import { openFlagsOf, pathOf } from '../../../tracer/disk/changes.ts';
 import type { TraceEvent } from '../../../tracer/protocol.ts';
@@ -48,7 +49,10 @@ export class DatabaseFiles {
 
   /** The database that a call of `fileRules` would change, if any, relative to the folder. */
   changedBy(event: TraceEvent): string | undefined {
-    const rule = fileRules.find(({ call }) => call === event.call)!;
+    const rule = defined(
+      fileRules.find(({ call }) => call === event.call),
+      'only calls with a rule are intercepted',
+    );
     const flags = rule.effect === 'open' ? openFlagsOf(event, rule) : undefined;
     if (flags !== undefined && (flags & writes) === 0) return undefined;
     const found = rule
