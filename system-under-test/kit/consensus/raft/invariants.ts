@@ -56,8 +56,9 @@ function brokenLog(raft: Raft): string | undefined {
     return `the log holds every committed entry, but commit is ${commitIndex}, ${log.describe()}`;
   if (log.lastTerm > term)
     return `a node enters a term before it stores entries of that term, but is in term ${term}, ${log.describe()}`;
+  // A configuration is in force only while its entry is in the log (dissertation 4.1).
   if (log.configurationIndex > log.lastIndex)
-    return `a configuration ends with its entry (dissertation 4.1), but that of entry ${log.configurationIndex} is in force, ${log.describe()}`;
+    return `the configuration of entry ${log.configurationIndex} outlives it, ${log.describe()}`;
   return undefined;
 }
 

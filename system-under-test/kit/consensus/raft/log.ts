@@ -84,11 +84,8 @@ export class Log {
       entry.index === this.lastIndex + 1,
       () => `a log has no gaps (Raft 5.3), but entry ${entry.index} follows ${this.describe()}`,
     );
-    assert(
-      entry.term >= this.lastTerm,
-      () =>
-        `terms never decrease along a log (Raft 5.3), but an entry of term ${entry.term} follows ${this.describe()}`,
-    );
+    // Terms never decrease along a log (Raft 5.3).
+    assert(entry.term >= this.lastTerm, () => `entry of term ${entry.term} after ${this.describe()}`);
     this.#entries.push(entry);
     if (entry.kind === 'configuration') this.#configurations.push({ index: entry.index, config: entry.config });
   }
