@@ -94,6 +94,7 @@ export interface Fault<Target extends Json = Json> {
   inject(stage: Stage, target: Target): Promise<Evidence>;
   /**
    * Runs between inject and heal, for faults that need ongoing activity. Must return soon after `stage.signal` aborts.
+   * It gives no evidence, and its errors are ignored, so measure repeated effects in `inject` or `heal`.
    */
   hold?(stage: Stage, target: Target): Promise<void>;
   /** Must be safe to repeat, after a partial inject, and while other faults act on the same nodes. */

@@ -31,7 +31,10 @@ export interface Workload {
     options: Readonly<Record<string, string>>,
     system: { readonly watch?: WatchGuarantees; readonly jobs?: JobGuarantees },
   ): Generators & { readonly settleMs?: number };
-  /** Not every system with these operations guarantees the property, so campaigns and swarms run it only on request. */
+  /**
+   * Campaigns and swarms run it only on request: not every system with these operations guarantees the property, or
+   * existing seeds must keep their workloads.
+   */
   readonly onRequest?: true;
   /** The kind of object that the operations act on, if their names are ambiguous. */
   readonly object?: ObjectKind;

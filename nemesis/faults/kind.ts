@@ -57,7 +57,7 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
   readonly byNameIfPluggedIn?: true;
   /** The default campaign also runs the fault alone. */
   readonly inDefaultCampaign?: true;
-  /** The faults that this one injects together. Their requirements and documented limits apply to it. */
+  /** The faults that this one combines, repeats or varies. Their requirements and documented limits apply to it. */
   readonly combines?: readonly string[];
   /** Swarms and the default campaign choose their faults by this, because they have no cluster for `possible` yet. */
   readonly needs: Feature;

@@ -21,7 +21,7 @@ export const docker: EnvironmentDescriptor = {
     (await import('../engine/image.ts')).ensureImage(await reachEngine(), notify, system.processes?.install),
   create: async (notify) => (await import('./docker.ts')).dockerEnvironment(notify),
   async checkTools() {
-    const { engineCapabilities } = await import('./capabilities.ts');
+    const { engineCapabilities } = await import('./engine-capabilities.ts');
     // The checks of the faults report why no engine responds.
     const capabilities = await reachEngine().then(engineCapabilities, () => undefined);
     return capabilities === undefined ? [] : [{ what: 'engine', state: capabilities.summary, ok: true }];

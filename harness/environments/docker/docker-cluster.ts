@@ -16,7 +16,7 @@ import type { Time } from '../../support/time.ts';
 import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { removeRunResources } from '../engine/remove-resources.ts';
-import type { EngineCapabilities } from './capabilities.ts';
+import type { EngineCapabilities } from './engine-capabilities.ts';
 import type { HostCapabilities } from './host.ts';
 import { NodeAddresses } from './parts/addresses.ts';
 import { NodeClients } from './parts/clients.ts';

@@ -13,8 +13,8 @@ import { withPackage } from '../../processes/npm-package.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import { ensureImage, engine as reachEngine } from '../engine/image.ts';
-import { engineCapabilities } from './capabilities.ts';
 import { DockerCluster } from './docker-cluster.ts';
+import { engineCapabilities } from './engine-capabilities.ts';
 
 export function dockerEnvironment(notify: (line: string) => void): Environment {
   const time = realTime();

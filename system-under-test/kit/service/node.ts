@@ -2,7 +2,7 @@ import { notAnOperation } from '../../contract/client-errors.ts';
 import type { NodeStatus } from '../../contract/health.ts';
 import type { World } from '../../contract/world.ts';
 import type { Effect, Protocol } from '../consensus/consensus.ts';
-import type { Outcome, Respond } from '../node/program.ts';
+import type { Respond } from '../node/program.ts';
 import { AdminRequests, type ClusterCommand } from './admin-requests.ts';
 import type { AnyOperation, Application, ApplicationContext } from './application.ts';
 import { Applier } from './applier.ts';
@@ -304,8 +304,6 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
     this.#parts.fatal(error);
   }
 }
-
-export type { Outcome };
 
 function unknownEffect(effect: never): never {
   throw new Error(`unknown consensus effect: ${JSON.stringify(effect)}`);

@@ -69,7 +69,7 @@ const hitTolerance = 12;
 
 /** The arrow nearest to this point, if it is near enough. */
 export function arrowAt(scene: Scene, x: number, y: number): Arrow | undefined {
-  let best: Arrow | undefined = undefined;
+  let best: Arrow | undefined;
   let bestDistance: number = hitTolerance;
   for (const arrow of y < headerHeight ? [] : scene.visible) {
     const { x1, y1, x2, y2 } = lineOf(scene, arrow);
