@@ -107,11 +107,11 @@ export class SupervisorHandle implements Links {
   /** Resolves to a new loopback port that leads through the link to `target`. */
   async openRelay(link: Link, target: Address): Promise<number> {
     const { ports } = await this.#request({ do: 'relay', link, target });
-    return defined(ports?.[0], "the reply to 'relay' has a port");
+    return defined(ports?.[0], 'the reply to a relay request has a port');
   }
 
   readonly control: ProxyControl = async (request) =>
-    defined((await this.#request({ do: 'control', request })).report, "the reply to 'control' has a report");
+    defined((await this.#request({ do: 'control', request })).report, 'the reply to a control request has a report');
 
   async foreignPorts(ports: readonly number[]): Promise<readonly number[]> {
     return defined(
