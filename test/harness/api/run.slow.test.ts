@@ -59,7 +59,7 @@ describe('toBeLinearizable', () => {
     expect(right).toBeLinearizable('kv');
     const wrong = [...done(write(1)), ...done(write(2)), ...done(read(1) as never)];
     expect(wrong).not.toBeLinearizable('kv');
-    expect(() => expect(wrong).toBeLinearizable('kv')).toThrow(/^not linearizable: .*\n\nRead of "x" 1/);
+    expect(() => expect(wrong).toBeLinearizable('kv')).toThrow(/^not linearizable: .*\n\nStale read: read of "x" 1/);
     expect(wrong.map((event) => JSON.stringify(event)).join('\n')).not.toBeLinearizable('kv');
   });
 
