@@ -32,12 +32,12 @@ export class CiReporter {
   readonly #commands: WorkflowCommands | undefined;
 
   /** @throws UsageError if a file is not writable, before any work is done. */
-  constructor(args: Args) {
+  constructor(args: Args, environment = process.env) {
     this.#junit = writable(text(args, 'junit'), '--junit');
-    this.#summary = writable(text(args, 'summary'), '--summary') ?? (process.env.GITHUB_STEP_SUMMARY || undefined);
+    this.#summary = writable(text(args, 'summary'), '--summary') ?? (environment.GITHUB_STEP_SUMMARY || undefined);
     this.#isAsked = text(args, 'summary') !== undefined;
     // Use stderr because scripts parse stdout. Write to it directly because the usual helper escapes workflow commands.
-    if (process.env.GITHUB_ACTIONS === 'true')
+    if (environment.GITHUB_ACTIONS === 'true')
       this.#commands = new WorkflowCommands((line) => void process.stderr.write(`${line}\n`));
   }
 

@@ -33,15 +33,20 @@ export const run: Command = {
         describe: 'stop soon after the first violation',
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
+      // Released flags, for a program that starts runs itself. faultline's own commands use `--child`.
+      .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
+      .option('drawn-faults', { type: 'boolean', hidden: true, describe: 'skip the faults that do not apply' })
+      .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' })
       .option('child', { type: 'boolean', hidden: true, describe: 'execute the runs of the parent process' }),
   async run(args) {
     if (flag(args, 'child')) return (await import('../campaign/work/serve-runs.ts')).serveRuns();
-    const ci = new CiReporter(args);
+    // The program that started the run writes the job summary and annotations.
+    const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
     const startedAt = now();
     try {
       const at = text(args, 'at');
       const request = { ...runRequest(withSystem(args), freshSeed()), ...(at !== undefined && { at }) };
-      const plan = planOf(request);
+      const plan = planOf(flag(args, 'drawn-faults') ? { ...request, hasDrawnFaults: true } : request);
       const summary = await runAndPrint(plan, args);
       return exitCodes[mostSevere([endOf(summary), await ci.report(resultsOfRun(plan, summary, startedAt), 'run')])];
     } catch (error) {
@@ -61,15 +66,16 @@ async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
       `--base-port: expected a port from 1 to ${65_536 - plan.nodes.length} for ${plan.nodes.length} nodes, got ${basePort}`,
     );
   }
-  warnIgnoredSettings(args, plan);
+  if (!flag(args, 'end-with-stdin')) warnIgnoredSettings(args, plan);
   const stopOnViolation = flag(args, 'stop-on-violation');
   const store = resolve(requiredText(args, 'store'));
   requireWritable(store);
   const json = flag(args, 'json');
-  const interrupt = onInterrupt();
+  const interrupt = onInterrupt({ endWithStdin: flag(args, 'end-with-stdin') });
   try {
     const { signal } = interrupt;
-    const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, quiet: json });
+    const campaign = text(args, 'campaign');
+    const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, campaign, quiet: json });
     const { record, verdict, reportPath } = done;
     const parts = { run: record, verdict, reportPath, shrink: shrinkCommand(done) };
     const summary = summarise(done);
