@@ -1,7 +1,7 @@
 import { chownSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from '../../system-under-test/contract/nodes.ts';
-import type { UserIds } from './os-user.ts';
+import type { UserIds } from '../support/os-user.ts';
 
 /**
  * Writes the files of one node's commands. A file is written again only if its text has changed, because some programs,

@@ -4,7 +4,7 @@ import { closeSync, openSync } from 'node:fs';
 import { execa } from 'execa';
 import type { Command } from '../../system-under-test/contract/nodes.ts';
 import { compileCache } from '../support/installation.ts';
-import type { UserIds } from './os-user.ts';
+import type { UserIds } from '../support/os-user.ts';
 
 /**
  * Each child has its own process group, so that Ctrl-C reaches only the harness, which then shuts the run down in

@@ -1,20 +1,10 @@
 /** Compiles C sources on first use, into the user's cache. */
 import { createHash } from 'node:crypto';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { EnvironmentError } from './errors.ts';
-import { userCache } from './installation.ts';
+import { privateCache } from './private-cache.ts';
 import { oneLine } from './terminal.ts';
 
 interface Output {
@@ -59,19 +49,6 @@ export async function buildNative(sources: NativeSources): Promise<string> {
   const target = join(privateCache(sources.name), hash.digest('hex').slice(0, 16));
   if (!existsSync(target)) await compile(sources, files, target);
   return target;
-}
-
-function privateCache(name: string): string {
-  const directory = join(userCache(), name);
-  try {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-    const { uid, mode } = statSync(directory);
-    if (uid !== process.getuid!() || (mode & 0o022) !== 0) throw new Error('another user can write to it');
-    return directory;
-  } catch (cause) {
-    const advice = 'set FAULTLINE_CACHE_DIR to a directory of your own';
-    throw new EnvironmentError(`cannot use ${directory}: ${(cause as Error).message}; ${advice}`, { cause });
-  }
 }
 
 async function compile({ directory, outputs }: NativeSources, files: readonly string[], target: string): Promise<void> {

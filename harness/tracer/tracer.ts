@@ -6,8 +6,8 @@ import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
-import type { UserIds } from '../processes/os-user.ts';
 import { defined } from '../support/defined.ts';
+import type { UserIds } from '../support/os-user.ts';
 import { tracedStops } from '../support/process-table.ts';
 import {
   type CallFilter,

@@ -26,6 +26,11 @@ export interface Server {
    * arguments. `flush` makes the new files durable where that matters.
    */
   readonly script: string;
+  /**
+   * The slow part of `script`, which creates the directory `new` and uses only `server` and `password`. Its result is
+   * cached. If `template` is not empty, `script` unpacks that archive instead, and must replace the password.
+   */
+  readonly initialize?: string;
   /** Imports the client library, which takes too long for every command to do. */
   driver(): Promise<Driver>;
 }

@@ -3,6 +3,10 @@ import { PostgresDecoder } from './decoder.ts';
 import { existing } from './existing.ts';
 import { RowSecurity } from './row-security.ts';
 
+const initialize = `printf '%s\\n' "$password" > password
+LC_ALL=C TZ=UTC "\${server%/*}/initdb" -D new -U faultline_admin --pwfile password -A scram-sha-256 -E UTF8 --no-locale --no-sync > /dev/null
+rm password`;
+
 export const postgres: DatabaseDescriptor = {
   title: 'PostgreSQL',
   programs: ['postgres'],
@@ -24,15 +28,16 @@ export const postgres: DatabaseDescriptor = {
 export LC_ALL=C
 if [ ! -d data ]; then
   rm -rf new
-  printf '%s\\n' "$password" > password
-  TZ=UTC "\${server%/*}/initdb" -D new -U faultline_admin --pwfile password -A scram-sha-256 -E UTF8 --no-locale --no-sync > /dev/null
-  rm password
+  if ! { [ -n "$template" ] && tar -xf "$template" && [ -d new ]; }; then
+    rm -rf new
+    ${initialize}
+  fi
   echo 'host all all all scram-sha-256' >> new/pg_hba.conf
   printf '%s\\n' 'shared_buffers = 32MB' 'dynamic_shared_memory_type = mmap' >> new/postgresql.conf
   own="CREATE DATABASE \\"$database\\" OWNER faultline"
   [ "$database" != postgres ] || own='ALTER DATABASE postgres OWNER TO faultline'
   printf '%s\\n' "CREATE ROLE faultline LOGIN SUPERUSER CREATEDB CREATEROLE REPLICATION PASSWORD '$password'" \\
-    "$own" |
+    "$own" \${template:+"ALTER ROLE faultline_admin PASSWORD '$password'"} |
     "$server" --single -D new -F -c exit_on_error=on -c log_checkpoints=off postgres > /dev/null
   mv new data
   flush
@@ -43,6 +48,7 @@ rm -f data/postmaster.pid
   [ "$(uname)" != Linux ] || ipcrm -m "$segment"
 ) > /dev/null 2>&1 & )
 exec "$server" -D "$PWD/data" "$@" -h "$host" -p "$port" -k ''`,
+  initialize,
   driver: () => import('./driver.ts'),
   tracking: () => import('./tracking/server.ts'),
   protocol: 'postgres',

@@ -1,5 +1,6 @@
 /** Completes the roles that have a `service` for one run: their passwords, commands and connections. */
 import { randomBytes } from 'node:crypto';
+import { dirname, join } from 'node:path';
 import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import {
   passwordPrefix,
@@ -74,11 +75,16 @@ function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provide
   return {
     role: { user: osUserOf(server), ...role, ...sessionsOf(role, targetAt), ...proxyLogin, isReady },
     login: async () => login,
-    async command({ host, clientPort: port, dataDirectory: directory }, service) {
+    async command({ id, host, clientPort: port, dataDirectory: directory }, service) {
       const common = { host, port, directory, password: login.password, database, config: await service.config() };
       if (nodes === 'containers') return serverCommand(server, { ...common, mayLosePower: true });
-      if (imageOf(service) === undefined) return serverCommand(server, { ...common, program: findServer(server) });
-      return serverCommand(server, { ...common, ...inOwnContainer(service) });
+      if (imageOf(service) !== undefined) return serverCommand(server, { ...common, ...inOwnContainer(service) });
+      const program = defined(findServer(server), 'a service without an image has an installed server');
+      // It is removed with the cluster's data.
+      const template = join(dirname(directory), `.template-${id}.tar`);
+      const hasTemplate =
+        nodes === 'processes' && (await (await import('./template.ts')).copyTemplate(server, program, template));
+      return serverCommand(server, { ...common, program, ...(hasTemplate && { template }) });
     },
   };
 }

@@ -54,6 +54,8 @@ export interface ServerLaunch {
   /** Undefined in a container, where the script looks for it. */
   readonly program?: string | undefined;
   readonly mayLosePower?: boolean;
+  /** The path of an archive from `copyTemplate`. */
+  readonly template?: string | undefined;
   readonly host: string;
   readonly port: number;
   readonly directory: string;
@@ -65,7 +67,7 @@ export interface ServerLaunch {
 
 /** The password is in the environment, because every user of the machine can read command lines. */
 export function serverCommand(server: Server, launch: ServerLaunch): Required<Omit<Command, 'files'>> {
-  const { program, host, port, directory, password, database, config } = launch;
+  const { program, host, port, directory, password, database, config, template } = launch;
   const lookUp = server.programs.map((name) => `command -v ${name}`).join(' || ');
   const prelude =
     program === undefined
@@ -74,8 +76,8 @@ server=$(${lookUp}) || { echo 'error: expected ${server.programs.join(' or ')} i
       : `[ -x "$server" ] || { echo "error: the user $(id -un) cannot run $server: install it elsewhere, or set the role's 'user'"; exit 1; }`;
   const script = `set -eu
 umask 077
-server=$1 host=$2 port=$3 database=$5 password=$FAULTLINE_PASSWORD
-unset FAULTLINE_PASSWORD
+server=$1 host=$2 port=$3 database=$5 password=$FAULTLINE_PASSWORD template=\${FAULTLINE_TEMPLATE-}
+unset FAULTLINE_PASSWORD FAULTLINE_TEMPLATE
 mkdir -p "$4"
 cd "$4"
 shift 5
@@ -85,6 +87,6 @@ ${prelude}${server.script}`;
   return {
     program: '/bin/sh',
     arguments: ['-c', script, 'faultline', program ?? '', host, String(port), directory, database, ...settings],
-    environment: { FAULTLINE_PASSWORD: password },
+    environment: { FAULTLINE_PASSWORD: password, ...(template && { FAULTLINE_TEMPLATE: template }) },
   };
 }

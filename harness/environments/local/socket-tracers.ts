@@ -2,8 +2,8 @@
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import type { UserIds } from '../../processes/os-user.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import type { UserIds } from '../../support/os-user.ts';
 import { buildTracer } from '../../tracer/build.ts';
 import { MovedPort } from '../../tracer/network/moved-port.ts';
 import { connectionFilter } from '../../tracer/network/traced-sockets.ts';

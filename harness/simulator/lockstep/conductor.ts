@@ -5,9 +5,9 @@ import { closeSync, openSync, readSync, realpathSync, writeFileSync } from 'node
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { userIdsOf } from '../../processes/os-user.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { userIdsOf } from '../../support/os-user.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { scratchParent } from '../runtime/sqlite/scratch.ts';

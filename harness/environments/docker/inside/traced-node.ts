@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { UserIds } from '../../../processes/os-user.ts';
+import type { UserIds } from '../../../support/os-user.ts';
 import { realTime } from '../../../support/real-time.ts';
 import { TracedClock } from '../../../tracer/traced-clock.ts';
 import { Tracer } from '../../../tracer/tracer.ts';

@@ -1,7 +1,7 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
-import { type UserIds, userIdsOf } from '../../../processes/os-user.ts';
+import { type UserIds, userIdsOf } from '../../../support/os-user.ts';
 import type { NodeGuard } from '../guard/node-guard.ts';
 import type { SocketTracers } from '../socket-tracers.ts';
 import type { TracedNodes } from '../traced-nodes.ts';

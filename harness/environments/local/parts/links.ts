@@ -18,7 +18,7 @@ import { linkCapabilities, linkName } from '../../../network/link-capabilities.t
 import { connectionCapability } from '../../../network/proxy-control.ts';
 import { canIdentifySocketOwners } from '../../../network/socket-owners.ts';
 import { unusedServiceNotes } from '../../../processes/once-role.ts';
-import { userIdsOf } from '../../../processes/os-user.ts';
+import { userIdsOf } from '../../../support/os-user.ts';
 import type { InterceptedRoutes } from '../intercepted-routes.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
 import type { TracedNetwork } from '../traced-network.ts';

@@ -1,5 +1,5 @@
 /** Roles with a `service`, on real servers. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { connect as connectTcp } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { execa } from 'execa';
 import { Redis } from 'ioredis';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
-import { describe, expect, type TestContext, test } from 'vitest';
+import { describe, expect, type TestContext, test, vi } from 'vitest';
 import { encodeCommand } from '../../../../harness/databases/redis/decoder.ts';
 import { serviceProvider } from '../../../../harness/databases/services/provide.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
@@ -18,6 +18,7 @@ import type { System } from '../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
 import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import type { RoleDefinition } from '../../../../system-under-test/define/definition.ts';
+import { temporaryStore } from '../../../support/command-line.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
 import { engineFor } from '../../environments/engine/need-engine.ts';
 
@@ -157,6 +158,29 @@ describe('a service', () => {
     expect(await query(databases)).toEqual([]);
     expect(await query('select count(*) n from t')).toEqual([{ n: 2 }]);
     await db.expectPasswordHidden();
+  });
+
+  test('postgres starts from cached files with its own password, and also if they are unusable', async (context) => {
+    needs('pg_ctlcluster')(context);
+    const cache = temporaryStore();
+    context.onTestFinished(cache.remove);
+    context.onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv('FAULTLINE_CACHE_DIR', cache.path);
+    /** `initdb` chooses this number from the time. */
+    async function identifierOfNewServer() {
+      const { url, running } = await start(context, { service: 'postgres' });
+      const asAdmin = Object.assign(new URL(url), { username: 'faultline_admin' }).href;
+      await dialects.postgres.execute(asAdmin, 'create table t (id int)');
+      const [row] = await dialects.postgres.execute(url, 'select system_identifier from pg_control_system()');
+      await running.stop();
+      return row.system_identifier;
+    }
+    const first = await identifierOfNewServer();
+    expect(await identifierOfNewServer()).toBe(first);
+
+    const [archive] = globSync(join(cache.path, 'databases/*'));
+    truncateSync(archive!, 1_000_000);
+    expect(await identifierOfNewServer()).not.toBe(first);
   });
 
   async function tryRedis(context: TestContext, role: RoleDefinition<never>): Promise<void> {

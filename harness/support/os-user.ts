@@ -1,5 +1,5 @@
 import { execaSync } from 'execa';
-import { EnvironmentError } from '../support/errors.ts';
+import { EnvironmentError } from './errors.ts';
 
 export interface UserIds {
   readonly uid: number;
