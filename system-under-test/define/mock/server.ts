@@ -1,6 +1,6 @@
 /** The HTTP server of a mock. */
 
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
 import { defined } from '../../contract/defined.ts';
@@ -13,6 +13,9 @@ import { type CallEntry, type Journal, openJournal } from './journal.ts';
 import { type CallsPage, callsPath, resumePath, rewindPath, takePath } from './recorded-calls.ts';
 import { type CompiledRoute, compileRoutes, type MockRoutes, matchRoute } from './routes.ts';
 import { Webhooks } from './webhooks.ts';
+
+// An import would also load Node's WebSocket client, which takes a third of the start.
+const http = process.getBuiltinModule('node:http');
 
 export interface MockConfig {
   readonly routes: MockRoutes;
@@ -42,7 +45,7 @@ export function startMock(
   journal: Journal = openJournal(config.directory),
 ): Server {
   const mock = new Mock(config, log, journal);
-  const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
+  const server = http.createServer({ keepAliveTimeout: 0 }, async (request, response) => {
     const text = await textOf(request).catch(() => undefined);
     if (text === undefined) return; // the request is incomplete
     const { status, body } = await mock.handle(request, text);

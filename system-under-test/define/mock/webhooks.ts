@@ -1,8 +1,10 @@
 /** Delivers the webhooks of a mock at least once. */
-import { request as httpRequest } from 'node:http';
 import type { HttpRequest } from '../../contract/http.ts';
 import type { Journal } from './journal.ts';
 import type { Webhook } from './routes.ts';
+
+// Not an import, for the same reason as in server.ts.
+const http = process.getBuiltinModule('node:http');
 
 const timeoutMs = 5000;
 const firstRetryMs = 100;
@@ -106,10 +108,12 @@ export class Webhooks {
 function send(address: string, { method, path, headers = {}, body }: HttpRequest): Promise<number> {
   return new Promise((resolve, reject) => {
     const options = { method, agent: false, signal: AbortSignal.timeout(timeoutMs) };
-    const request = httpRequest(`http://${address}${path}`, options, (response) => {
-      response.on('error', reject).resume();
-      resolve(response.statusCode!);
-    }).on('error', reject);
+    const request = http
+      .request(`http://${address}${path}`, options, (response) => {
+        response.on('error', reject).resume();
+        resolve(response.statusCode!);
+      })
+      .on('error', reject);
     if (body !== undefined) request.setHeader('content-type', 'application/json');
     for (const [name, value] of Object.entries(headers)) if (value !== null) request.setHeader(name, String(value));
     request.end(body === undefined ? undefined : JSON.stringify(body));

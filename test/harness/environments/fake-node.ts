@@ -2,11 +2,13 @@
  * A minimal node that follows the process contract: it announces itself and responds to probes, status requests and
  * hooks.
  */
-import { createServer } from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
+
+// An import would also load Node's WebSocket client, which takes a third of the start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 const launch = JSON.parse(process.argv[2] ?? '') as NodeLaunch;
 const { id, cluster, host, options } = launch;

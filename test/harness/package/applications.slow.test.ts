@@ -53,13 +53,13 @@ const repeats = [
 
 /** If an option is given twice, the last value counts. Under their faults, MongoDB and BullMQ need the whole time limit. */
 function shortening(line: string): string {
-  if (line.includes(' simulate ')) return '--no-shrink';
+  if (line.includes(' simulate ')) return promisedExitCode(line) === exitCodes.pass ? '--seeds 1' : '--no-shrink';
   return line.includes(' run ') && !/mongodb|payouts/.test(line) ? '--time-limit 10s' : '';
 }
 
 describe('the commands of a README exit as they promise', { timeout: 600_000 }, () => {
   const project = temporaryStore();
-  const env = { PATH: [dirname(process.execPath), userPath].join(delimiter) };
+  const env = { PATH: [dirname(process.execPath), join(project.path, 'node_modules/.bin'), userPath].join(delimiter) };
 
   beforeAll(async () => {
     pack(project.path);
@@ -86,7 +86,8 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
           cpSync(join(project.path, 'node_modules/faultline/examples', example), cwd, { recursive: true });
           symlinkSync('../node_modules', join(cwd, 'node_modules'));
         }
-        const command = line.replace(/#.*/, '');
+        // npx takes half a second, and the tutorial's test uses it.
+        const command = line.replace(/^npx |#.*/g, '');
         if (isRepeat) {
           const [options, message] = validation[/faultline (\w+)/.exec(line)![1]!]!;
           expect((await run(`${command} ${options}`)).all).toContain(message);

@@ -3,8 +3,10 @@ import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import http from 'node:http';
 import { text } from 'node:stream/consumers';
+
+// An import would also load Node's WebSocket client, which takes a third of the start.
+const http = process.getBuiltinModule('node:http');
 
 const { node, host, clientPort, peerPort, directory, owner, route, storage, start } = JSON.parse(process.argv[2]);
 const [ownerHost, ownerPort] = owner.split(':');

@@ -1,8 +1,10 @@
 // A counter service in three roles. `db` speaks a line protocol, and `app` serves HTTP on top of it.
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { createServer as httpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
+
+// An import would also load Node's WebSocket client, which takes a third of the start.
+const { createServer: httpServer } = process.getBuiltinModule('node:http');
 
 const [role, host, port, argument, behaviour] = process.argv.slice(2);
 

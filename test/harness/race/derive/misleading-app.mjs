@@ -1,7 +1,9 @@
 /** Handlers whose responses hide what they did. With paths as arguments, it is their client. */
 import { randomUUID } from 'node:crypto';
-import { createServer } from 'node:http';
 import pg from 'pg';
+
+// An import would also load Node's WebSocket client, which takes a third of the start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 const { BASE_URL, DATABASE_URL, PORT } = process.env;
 const sign = (challenge) => [...challenge].reverse().join('');

@@ -2,7 +2,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
 import pg from 'pg';
 
 const { DATABASE_URL, REDIS_URL, PREFIX = 'bull', SCHEMA, SLOTS = '4', POLL_SECONDS = '0.5' } = process.env;
@@ -11,7 +10,7 @@ const pool = new pg.Pool({ connectionString: DATABASE_URL });
 pool.on('error', console.error).on('connect', (client) => client.on('error', console.error));
 const clients = new AsyncLocalStorage();
 
-export const redis = new Redis(REDIS_URL, { maxRetriesPerRequest: null });
+export const redis = REDIS_URL && new (await import('ioredis')).Redis(REDIS_URL, { maxRetriesPerRequest: null });
 export const query = async (text, ...values) => (await (clients.getStore() ?? pool).query(text, values)).rows;
 
 export async function transaction(work) {

@@ -9,6 +9,8 @@ export interface Group {
   readonly declared?: readonly string[] | false;
   readonly nemesis?: readonly ('kill' | 'lost-reply')[];
   readonly environment?: object;
+  /** Starts the mock of an outside service. */
+  readonly callsApi?: true;
   readonly cases: Readonly<Record<string, readonly [expected: string, race: object]>>;
 }
 
@@ -34,6 +36,7 @@ const idempotent = ['pass: job', race('enqueue?job=restock&attempts=3&fixed=1')]
 export const groups: Readonly<Record<string, Group>> = {
   bullmq: {
     queue: 'bullmq',
+    callsApi: true,
     cases: {
       'before-commit': ['early job in invoices.is_mailed', race('invoice')],
       ...twoJobs,
@@ -108,6 +111,7 @@ export const groups: Readonly<Record<string, Group>> = {
   'lost replies': {
     queue: 'bullmq',
     nemesis: ['lost-reply'],
+    callsApi: true,
     cases: {
       repeated,
       'repeated-call': ['note: after a fault, job notify repeats', race('enqueue?job=notify&attempts=3')],
@@ -138,6 +142,7 @@ export const groups: Readonly<Record<string, Group>> = {
   },
 };
 
+const inPostgres = ['pg-boss', 'graphile-worker', 'table', 'outbox', 'declared'];
 const python = ['/usr/bin/python3', '-B', 'tasks.py'];
 const commands: Readonly<Record<string, readonly string[]>> = {
   celery: python,
@@ -145,18 +150,19 @@ const commands: Readonly<Record<string, readonly string[]>> = {
   sidekiq: ['ruby', 'app.rb'],
 };
 
-export function systemOf({ queue, workers = 1, slots = 4, declared, cases, environment: more }: Group) {
+export function systemOf({ queue, workers = 1, slots = 4, declared, callsApi, cases, environment: more }: Group) {
   const command = commands[queue] ?? [process.execPath, 'app.mjs'];
+  const usesRedis = !inPostgres.includes(queue);
   const database = { DATABASE_URL: '{{urls.db}}' };
   const environment = {
     ...database,
     ...more,
-    REDIS_URL: '{{urls.redis}}',
-    API_URL: '{{urls.api}}',
+    ...(usesRedis && { REDIS_URL: '{{urls.redis}}' }),
+    ...(callsApi && { API_URL: '{{urls.api}}' }),
     QUEUE: queue,
     SLOTS: `${slots}`,
   };
-  const dependsOn = ['db', 'migrate', 'redis', 'api'];
+  const dependsOn = ['db', 'migrate', ...(usesRedis ? ['redis'] : []), ...(callsApi ? ['api'] : [])];
   const webhook = { to: 'app', path: '/paid?charge={{response.id}}&fixed={{query.fixed}}' };
   const mock = {
     charge: { method: 'POST', path: '/charges', body: { id: 'ch_{{call}}' }, webhook },
@@ -171,8 +177,8 @@ export function systemOf({ queue, workers = 1, slots = 4, declared, cases, envir
   };
   const roles = {
     db: { service: 'postgres', queues: declared },
-    redis: { service: 'redis' },
-    api: { mock },
+    ...(usesRedis && { redis: { service: 'redis' } }),
+    ...(callsApi && { api: { mock } }),
     migrate: { once: true, dependsOn: ['db'], command: [process.execPath, 'migrate.mjs'], environment: database },
     app: {
       dependsOn,

@@ -1,5 +1,7 @@
-import { createServer } from 'node:http';
 import { gzipSync } from 'node:zlib';
+
+// An import would also load Node's WebSocket client, which takes a third of the start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 export class Refusal extends Error {
   constructor(status = 409) {
