@@ -8,6 +8,8 @@ const isolated = 'test/**/*.isolated.test.ts';
 /** These need Vite's loader, as `vi.mock` does. */
 const vite = 'test/**/*.vite.test.ts';
 const slow = 'test/**/*.slow.test.ts';
+const isolatedSlow = 'test/**/*.isolated.slow.test.ts';
+const waiting = 'test/**/*.waiting.slow.test.ts';
 
 const seeded = 'test/support/seed-properties.ts';
 const globalSetup = 'test/support/slow-setup.ts';
@@ -15,6 +17,7 @@ const globalSetup = 'test/support/slow-setup.ts';
 const experimental = { viteModuleRunner: false };
 /** Sharing processes saves the startup, imports and compilation for each file. */
 const sharedProcess = { isolate: false, setupFiles: seeded, experimental };
+const sharedSlowProcess = { ...sharedProcess, globalSetup, setupFiles: ['test/support/shared-process.ts', seeded] };
 const ownProcess = { globalSetup, setupFiles: ['test/support/direct-imports.ts', seeded], experimental };
 
 const project = (test: NonNullable<TestProjectInlineConfiguration['test']>): TestProjectInlineConfiguration => ({
@@ -34,10 +37,18 @@ export default defineConfig({
         exclude: [long, isolated, vite, slow],
         ...sharedProcess,
       }),
-      project({ name: 'long', include: [long], ...sharedProcess }),
+      project({ name: 'long', include: [long], ...sharedSlowProcess }),
       project({ name: 'isolated', include: [isolated], ...ownProcess }),
       project({ name: 'vite', include: [vite, 'examples/**/*.test.ts'] }),
-      project({ name: 'slow', include: [slow], maxConcurrency: 2, ...ownProcess }),
+      project({
+        name: 'slow',
+        include: [slow],
+        exclude: [isolatedSlow, waiting],
+        maxConcurrency: 2,
+        ...sharedSlowProcess,
+      }),
+      project({ name: 'waiting', include: [waiting], ...sharedSlowProcess }),
+      project({ name: 'isolated-slow', include: [isolatedSlow], maxConcurrency: 2, ...ownProcess }),
     ],
     exclude: ['**/node_modules/**'],
     // Only catches hangs: on a busy machine a real cluster can take ten times as long as usual.

@@ -196,9 +196,7 @@ interface Surroundings {
 }
 
 /** Command lines that need a shell or keep running. The time limit of `check` counts from the start of the process. */
-const needsProcess = /[|>*$]|\b(?:serve|doctor|check)\b/;
-/** These start threads or processes, which load faster from the bundle than from a host's sources. */
-const startsWorkers = /faultline (?:campaign|simulate .*--no-shrink)\b/;
+const needsProcess = /[|>*$]|\b(?:serve|doctor|check|campaign)\b/;
 
 /** Two processes that each execute commands one at a time. */
 export class Hosts {
@@ -209,7 +207,6 @@ export class Hosts {
     const { directory, more } = surroundings;
     // A config file is loaded once in a process.
     if (needsProcess.test(line) || existsSync(join(directory, 'faultline.config.ts'))) return shell(line, surroundings);
-    if (startsWorkers.test(`${line} ${more}`)) return shell(line, surroundings);
     const words = [...`${line} ${more}`.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain!);
     const host = this.#hosts[this.#next++ % this.#hosts.length]!;
     const asked = { directory, words: words.slice(words.indexOf('faultline') + 1) };

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RunSummary } from '../../harness/store/run-summary.ts';
+import { canHost, runInHost } from './host-pool.ts';
 
 export const launcher = join(import.meta.dirname, '../../harness/cli/faultline.js');
 
@@ -69,7 +70,12 @@ export function start(
   return { child, ended, said };
 }
 
-export const faultline = (...args: string[]): Promise<ExitedCommand> => start(args).ended;
+/** In the slow tests, common commands reuse a process. Use `start` to test what a process does at its start or exit. */
+export async function faultline(...args: string[]): Promise<ExitedCommand> {
+  if (bundledMain === undefined || !canHost(args)) return start(args).ended;
+  const began = performance.now();
+  return { ...(await runInHost(args)), ms: performance.now() - began };
+}
 
 /** Returns the JSON output of `faultline run`. */
 export async function summaryOfRun(...args: string[]): Promise<RunSummary> {

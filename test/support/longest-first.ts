@@ -3,7 +3,6 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Files in real time that take minutes. */
 const longest = [
   'package/applications',
-  'jobs/suite',
   'compose/project',
   'docs/tutorial',
   'ssh/restore',
@@ -11,7 +10,7 @@ const longest = [
   'hits/hits',
   'package/package',
   'environments/docker',
-  'tests/own-tests',
+  'sources/libraries',
   'derive/command',
   'plug-in/etcd',
   'crash/command',
@@ -26,6 +25,8 @@ export class LongestFirst extends BaseSequencer {
     const isNamed = (name: string, { moduleId }: TestSpecification): boolean =>
       moduleId.endsWith(`/${name}.slow.test.ts`);
     const first = longest.flatMap((name) => files.filter((file) => isNamed(name, file)));
-    return [...new Set([...first, ...(await super.sort(files))])];
+    const sorted = [...new Set([...first, ...(await super.sort(files))])];
+    // A shared process ends when a file of another project is next.
+    return [...Map.groupBy(sorted, ({ project }) => project.name).values()].flat();
   }
 }

@@ -25,7 +25,9 @@ await currentBundle();
 
 const cores = availableParallelism();
 const run = execa({ stdio: 'inherit', preferLocal: true, reject: false });
-const realTime = run`${vitest('real-time', ['slow'], cores)}`;
+const realTime = run`${vitest('real-time', ['slow', 'isolated-slow'], cores)}`;
+// These need less than half a core. There are few of them, so a shard or a filter may leave none.
+const waiting = run`${vitest('waiting', ['waiting'], Math.ceil(cores / 2))} --passWithNoTests`;
 
 // Linux divides the CPU among sessions first (see "autogroup" in sched(7)), and nodes have their own. So a low priority
 // must be that of a whole session, which the terminal's signals do not reach.
@@ -36,8 +38,9 @@ if (existsSync(autogroup)) writeFileSync(autogroup, niceness);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => {
     realTime.kill(signal);
+    waiting.kill(signal);
     if (computing.exitCode === null) process.kill(-computing.pid!, signal);
   });
 
-const results = await Promise.all([realTime, computing]);
+const results = await Promise.all([realTime, waiting, computing]);
 if (results.some(({ failed }) => failed)) process.exitCode = 1;

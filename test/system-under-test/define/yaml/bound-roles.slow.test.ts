@@ -15,7 +15,7 @@ function check(source: string) {
   return faultline('system', 'check', path);
 }
 
-// environments/roles.slow.test.ts runs the correct behaviour.
+// environments/roles.isolated.slow.test.ts runs the correct behaviour.
 test('with lost replies, a retry is a violation', async () => {
   const { verdict } = await summaryOfRun(
     ...['--system', file, '--option', 'behaviour=retry', '--workload', 'counter'],
