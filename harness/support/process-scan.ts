@@ -106,10 +106,21 @@ function markedName(pid: number, cluster: string): string {
   return entries.find((entry) => entry.startsWith(mark))?.slice(mark.length) ?? '';
 }
 
-export const allPids = (): number[] =>
-  namesIn('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number);
+/** Without the kernel's threads, which are most of the entries of /proc on many machines. */
+export function allPids(): number[] {
+  const names = namesIn('/proc');
+  const ofKernel = kernelThreads();
+  return names.filter((name) => /^\d+$/.test(name) && !ofKernel.has(name)).map(Number);
+}
+
+/** PF_KTHREAD in include/linux/sched.h. */
+const kernelThreadFlag = 0x200000;
+
+/** They are the children of kthreadd, which has pid 2. In a pid namespace, that is an ordinary process. */
+function kernelThreads(): ReadonlySet<string> {
+  const flags = Number(statFieldsOf(2)[6]);
+  return new Set(flags & kernelThreadFlag ? textOf('/proc/2/task/2/children').split(' ') : []);
+}
 
 const liveProcesses = (): Stat[] =>
   allPids()
@@ -126,9 +137,13 @@ interface Stat {
 }
 
 /** proc(5), /proc/PID/stat: the command is in parentheses and may contain anything; the fields from the third on follow. */
-function statOf(pid: number): Stat {
+function statFieldsOf(pid: number): string[] {
   const text = textOf(`/proc/${pid}/stat`);
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  return text.slice(text.lastIndexOf(')') + 2).split(' ');
+}
+
+function statOf(pid: number): Stat {
+  const fields = statFieldsOf(pid);
   const [parent, session, startedTicks] = [fields[1], fields[3], fields[19] ?? 0].map(Number) as [
     number,
     number,
