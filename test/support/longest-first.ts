@@ -10,7 +10,6 @@ const longest = [
   'hits/hits',
   'package/package',
   'environments/docker',
-  'sources/libraries',
   'derive/command',
   'plug-in/etcd',
   'crash/command',

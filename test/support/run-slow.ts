@@ -5,7 +5,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { execa } from 'execa';
-import { currentBundle } from '../../harness/support/clone-bundle.ts';
 
 const niceness = '8';
 
@@ -20,8 +19,8 @@ function vitest(name: string, projects: readonly string[], workers: number): str
   ];
 }
 
-// Otherwise both would build it at once.
-await currentBundle();
+// Otherwise several workers would build the package and the clone's bundle at once.
+await import('../../harness/package/build.ts');
 
 const cores = availableParallelism();
 const run = execa({ stdio: 'inherit', preferLocal: true, reject: false });

@@ -13,6 +13,8 @@ const examplesOf = (page: string): string[] =>
   [...readFileSync(join(root, page), 'utf8').matchAll(/```ts\n([\s\S]*?)```/g)].map((match) => match[1]!);
 
 test('the examples of the manual, and the output of system init, have no type errors', () => {
+  // Without `paths`, the examples get the package's declarations, and the sources need not be checked again.
+  execFileSync(process.execPath, ['harness/package/build.ts'], { cwd: root });
   const folder = mkdtempSync(join(root, '.types-'));
   try {
     const examples = [
@@ -28,7 +30,8 @@ test('the examples of the manual, and the output of system init, have no type er
     for (const [at, example] of examples.entries())
       writeFileSync(join(folder, `example-${at}.ts`), example.replace("'../store.ts'", "'./store.ts'"));
     writeFileSync(join(folder, 'store.ts'), examples[0]!.replace('const store', 'export const store'));
-    const options = { extends: '../tsconfig.json', compilerOptions: { noUnusedLocals: false }, include: ['*.ts'] };
+    const compilerOptions = { noUnusedLocals: false, paths: {} };
+    const options = { extends: '../tsconfig.json', compilerOptions, include: ['*.ts'] };
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(options));
     let complaints = '';
     try {
