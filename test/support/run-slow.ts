@@ -1,6 +1,6 @@
 /**
  * `npm run test:slow [-- OPTIONS OF VITEST]`. Tests in real time fail if they are starved, so each has a core. They wait
- * for about a third of their time, which the tests that only compute use at a lower priority.
+ * for part of their time, which the tests that only compute use at a lower priority.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
