@@ -28,8 +28,8 @@ export const postgres: DatabaseDescriptor = {
 export LC_ALL=C
 if [ ! -d data ]; then
   rm -rf new
-  if ! { [ -n "$template" ] && tar -xf "$template" && [ -d new ]; }; then
-    rm -rf new
+  [ -z "$template" ] || tar -xf "$template" || rm -rf new
+  if [ ! -d new ]; then
     ${initialize}
   fi
   echo 'host all all all scram-sha-256' >> new/pg_hba.conf
