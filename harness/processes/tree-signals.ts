@@ -6,11 +6,12 @@ import type { OwnedProcess } from '../support/process-scan.ts';
 import { processState, send } from '../support/process-table.ts';
 import { hasExited } from './child.ts';
 
-/** A signal takes effect within microseconds, but a busy host may be slow to show it. */
-const signalTimeoutMs = 2000;
+export type Signal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
+
+/** A busy host may be slow to show the effect. A killed process must also finish its syncs and free its memory. */
+const timeoutsMs: Readonly<Record<Signal, number>> = { SIGKILL: 30_000, SIGSTOP: 2000, SIGCONT: 2000 };
 const pollIntervalMs = 5;
 
-export type Signal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 const hasTakenEffect: Readonly<Record<Signal, (state: ProcessState) => boolean>> = {
   SIGKILL: (state) => state === 'gone',
   SIGSTOP: (state) => state !== 'running',
@@ -26,9 +27,10 @@ export async function waitForSignal(
 ): Promise<void> {
   const { pid } = child;
   if (pid === undefined) return; // it was never spawned
+  const timeoutMs = timeoutsMs[name];
   const leaderDone = (): boolean => hasExited(child) || hasTakenEffect[name](processState(pid));
   for (let waitedMs = 0; !(signalLate(descendantsOf(pid), name) && leaderDone()); waitedMs += pollIntervalMs) {
-    if (waitedMs > signalTimeoutMs) throw new Error(`${node}: ${name} had no effect within ${signalTimeoutMs} ms`);
+    if (waitedMs > timeoutMs) throw new Error(`${node}: ${name} had no effect within ${timeoutMs} ms`);
     await wait(pollIntervalMs);
   }
 }

@@ -6,7 +6,7 @@
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { ProcessState } from '../../nemesis/cluster.ts';
-import { stateOf } from './process-table.ts';
+import { stateFromStat, statFieldsOf } from './process-table.ts';
 
 export interface SessionLeader {
   readonly name: string;
@@ -136,12 +136,6 @@ interface Stat {
   readonly startedTicks: number;
 }
 
-/** proc(5), /proc/PID/stat: the command is in parentheses and may contain anything; the fields from the third on follow. */
-function statFieldsOf(pid: number): string[] {
-  const text = textOf(`/proc/${pid}/stat`);
-  return text.slice(text.lastIndexOf(')') + 2).split(' ');
-}
-
 function statOf(pid: number): Stat {
   const fields = statFieldsOf(pid);
   const [parent, session, startedTicks] = [fields[1], fields[3], fields[19] ?? 0].map(Number) as [
@@ -149,7 +143,7 @@ function statOf(pid: number): Stat {
     number,
     number,
   ];
-  return { pid, state: stateOf(fields[0]!, pid), parent, session, startedTicks };
+  return { pid, state: stateFromStat(fields, pid), parent, session, startedTicks };
 }
 
 export function namesIn(directory: string): string[] {

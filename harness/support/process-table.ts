@@ -4,7 +4,7 @@
  */
 // Not execa: importing it takes about 130 ms of CPU time, and every system lookup loads this file.
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { ProcessState } from '../../nemesis/cluster.ts';
 
@@ -15,13 +15,13 @@ export interface ProcessIdentity {
 }
 
 interface Entry {
-  readonly letter: string;
+  readonly state: ProcessState;
   readonly started: string;
 }
 
 /** A zombie (exited but not yet reaped) counts as `gone`. */
 export function processState(pid: number): ProcessState {
-  return stateOf(entryOf(pid)?.letter ?? '', pid);
+  return entryOf(pid)?.state ?? 'gone';
 }
 
 /**
@@ -31,10 +31,33 @@ export function processState(pid: number): ProcessState {
 export const tracedStops = new Map<number, 'paused' | 'held'>();
 
 /** Maps a state letter of proc(5) and ps(1). */
-export function stateOf(letter: string, pid: number): ProcessState {
+function stateOf(letter: string, pid: number): ProcessState {
   if ('ZX'.includes(letter)) return 'gone';
   const traced = letter === 't' ? tracedStops.get(pid) : undefined;
   return letter === 'T' || traced === 'paused' || (traced === 'held' && hasPendingStop(pid)) ? 'stopped' : 'running';
+}
+
+/** The fields of proc(5)'s /proc/PID/stat from the third on. They follow the command, which may contain anything. */
+export function statFieldsOf(pid: number): string[] {
+  const text = read(`/proc/${pid}/stat`);
+  return text === undefined ? [] : text.slice(text.lastIndexOf(')') + 2).split(' ');
+}
+
+/** The fields show the main thread. It can be a zombie while other threads still hold the ports and files. */
+export function stateFromStat(fields: readonly string[], pid: number): ProcessState {
+  const state = stateOf(fields[0] ?? '', pid);
+  const hasOtherThreads = Number(fields[17]) > 1;
+  if (state !== 'gone' || !hasOtherThreads) return state;
+  const states = threadsOf(pid).map((thread) => stateOf(statFieldsOf(thread)[0] ?? '', thread));
+  return states.find((one) => one !== 'gone') ?? 'gone';
+}
+
+function threadsOf(pid: number): number[] {
+  try {
+    return readdirSync(`/proc/${pid}/task`).map(Number);
+  } catch {
+    return []; // the process has been reaped
+  }
 }
 
 function hasPendingStop(pid: number): boolean {
@@ -45,7 +68,7 @@ function hasPendingStop(pid: number): boolean {
 /** Undefined when there is no such process. */
 export function identify(pid: number): ProcessIdentity | undefined {
   const entry = entryOf(pid);
-  return entry === undefined || 'ZX'.includes(entry.letter) ? undefined : { pid, started: entry.started };
+  return entry === undefined || entry.state === 'gone' ? undefined : { pid, started: entry.started };
 }
 
 export const isAlive = (identity: ProcessIdentity): boolean => identify(identity.pid)?.started === identity.started;
@@ -75,14 +98,11 @@ export function send(pid: number, name: NodeJS.Signals): boolean {
 
 const entryOf = (pid: number): Entry | undefined => (process.platform === 'linux' ? fromProc(pid) : fromPs(pid));
 
-/** proc(5): the command is in parentheses and may contain anything; fields 3 (state) and 22 (start, in ticks) follow. */
 function fromProc(pid: number): Entry | undefined {
-  const text = read(`/proc/${pid}/stat`);
-  const fields = text?.slice(text.lastIndexOf(')') + 2).split(' ');
-  const letter = fields?.[0];
-  const ticks = fields?.[19];
-  if (letter === undefined || ticks === undefined) return undefined;
-  return { letter, started: `${bootOf()}+${ticks}` };
+  const fields = statFieldsOf(pid);
+  const startedTicks = fields[19];
+  if (startedTicks === undefined) return undefined;
+  return { state: stateFromStat(fields, pid), started: `${bootOf()}+${startedTicks}` };
 }
 
 let boot: string | undefined;
@@ -99,7 +119,7 @@ function fromPs(pid: number): Entry | undefined {
       stdio: 'pipe',
     }).trim();
     const [stat = '', ...started] = line.split(/\s+/);
-    return stat === '' ? undefined : { letter: stat.charAt(0), started: started.join(' ') };
+    return stat === '' ? undefined : { state: stateOf(stat.charAt(0), pid), started: started.join(' ') };
   } catch {
     return undefined; // `ps` exits with 1 when there is no such process
   }
