@@ -47,7 +47,7 @@ export default defineConfig({
         maxConcurrency: 2,
         ...sharedSlowProcess,
       }),
-      project({ name: 'waiting', include: [waiting], ...sharedSlowProcess }),
+      project({ name: 'waiting', include: [waiting], maxConcurrency: 2, ...sharedSlowProcess }),
       project({ name: 'isolated-slow', include: [isolatedSlow], maxConcurrency: 2, ...ownProcess }),
     ],
     exclude: ['**/node_modules/**'],

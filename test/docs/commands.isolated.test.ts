@@ -14,7 +14,7 @@ function shortening({ line, exitCode }: Command): string {
   const isPlainPass = exitCode === exitCodes.pass && !/--rate |--system redlock /.test(line);
   const options: Readonly<Record<string, string>> = {
     campaign: '--environment simulated --seed 1 --shard 1/1000',
-    replay: '--environment simulated --times 1',
+    replay: `--environment simulated --times 1${line.includes('--shrink') ? ' --jobs 1' : ''}`,
     run: `--environment simulated${line.includes('--seed ') ? '' : ' --seed 1'}${isPlainPass ? ' --rate 150' : ''}`,
     serve: '--port 0',
     simulate: `--jobs 1 --no-shrink ${exitCode === exitCodes.pass ? '--seeds 1' : '--stop-after 1'}`,

@@ -24,6 +24,7 @@ function shortened(line: string, isOutputShown: boolean): string {
   const command = line.replace(/\s+#.*/, '');
   if (/ run --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --rate 100 --time-limit 6s`;
   if (/ simulate --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
+  if (/ run --system tickets\S+ .*# pass/.test(line)) return `${command} --rate 50`;
   return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;
 }
 

@@ -3,18 +3,18 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Files in real time that take minutes. */
 const longest = [
   'package/applications',
-  'compose/project',
   'docs/tutorial',
-  'ssh/restore',
   'race/suite',
   'hits/hits',
   'package/package',
-  'environments/docker',
   'derive/command',
   'plug-in/etcd',
   'crash/command',
   'plug-in/databases',
   'race/reduction',
+  'tracer/servers',
+  'runtime/contract-versions',
+  'docs/pictures',
   'cli/exit-and-heal',
 ];
 

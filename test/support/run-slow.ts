@@ -30,7 +30,7 @@ const waiting = run`${vitest('waiting', ['waiting'], Math.ceil(cores / 2))} --pa
 
 // Linux divides the CPU among sessions first (see "autogroup" in sched(7)), and nodes have their own. So a low priority
 // must be that of a whole session, which the terminal's signals do not reach.
-const command = vitest('computing', ['long', 'isolated', 'vite'], Math.ceil(cores / 2));
+const command = vitest('computing', ['long', 'isolated', 'vite'], cores);
 const computing = run({ detached: true })`nice -n ${niceness} ${command}`;
 const autogroup = `/proc/${computing.pid}/autogroup`;
 if (existsSync(autogroup)) writeFileSync(autogroup, niceness);

@@ -21,7 +21,7 @@ describe('--resume', () => {
   it('continues a simulation that was killed, to the same digest', async () => {
     const store = join(folder.path, 'seeds');
     const args = ['simulate', '--system', 'snowflake', '--workload', 'unique-ids', '--jobs', '1', '--store', store];
-    args.push('--time-limit', '2s');
+    args.push('--time-limit', '2s', '--rate', '20');
     const killed = start([...args, '--seeds', '1..1000000']);
     await untilFinished(store);
     killed.child.kill('SIGKILL');
@@ -39,7 +39,7 @@ describe('--resume', () => {
     const store = join(folder.path, 'runs');
     const file = join(folder.path, 'campaign.yaml');
     const cells = 'systems: snowflake\nworkloads: unique-ids\nnemeses: none\nenvironment: simulated\n';
-    writeFileSync(file, `${cells}time-limit: 2s\nrepeat: 5\n`);
+    writeFileSync(file, `${cells}time-limit: 2s\nrate: 20\nrepeat: 5\n`);
     const interrupted = start(['campaign', file, '--store', store]);
     await interrupted.said('[1/5]');
     interrupted.child.kill('SIGTERM');

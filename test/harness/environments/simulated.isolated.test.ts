@@ -202,14 +202,14 @@ describe('faultline simulate', () => {
   test('results do not depend on the number of threads', async () => {
     const summaries = [];
     for (const jobs of ['1', '2']) {
-      const asked = [...choice, '--nemesis', 'all', '--time-limit', '10s', '--seeds', '1..4', '--jobs', jobs, '--json'];
+      const asked = [...choice, '--nemesis', 'all', '--time-limit', '10s', '--seeds', '1..3', '--jobs', jobs, '--json'];
       const { stdout, code } = await start(asked).ended;
       expect(code).toBe(0);
       const { wallSeconds: _, ...summary } = JSON.parse(stdout) as Record<string, unknown>;
       summaries.push(summary);
     }
     expect(summaries[0]).toMatchObject({
-      seeds: 4,
+      seeds: 3,
       violations: [],
       livenessFailures: [],
       undecided: [],

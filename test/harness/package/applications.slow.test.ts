@@ -53,8 +53,10 @@ const repeats = [
 
 /** If an option is given twice, the last value counts. Under their faults, MongoDB and BullMQ need the whole time limit. */
 function shortening(line: string): string {
-  if (line.includes(' simulate ')) return promisedExitCode(line) === exitCodes.pass ? '--seeds 1' : '--no-shrink';
-  return line.includes(' run ') && !/mongodb|payouts/.test(line) ? '--time-limit 10s' : '';
+  if (line.includes(' simulate '))
+    return promisedExitCode(line) === exitCodes.pass ? '--seeds 1' : '--no-shrink --jobs 1';
+  if (line.includes(' mongodb ')) return '--rate 50';
+  return line.includes(' run ') && !line.includes(' payouts ') ? '--time-limit 10s' : '';
 }
 
 describe('the commands of a README exit as they promise', { timeout: 600_000 }, () => {

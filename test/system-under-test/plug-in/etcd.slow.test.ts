@@ -40,7 +40,8 @@ describe('etcd in processes', () => {
     ['none', 'violation', ['--time-limit=60s', '--stop-on-violation']],
     ['revision', 'pass', ['--time-limit=7s']],
   ])('a resource whose fencing is %s under a lock whose holders pause: %s', async (fencing, expected, until) => {
-    const options = ['--option', `fencing=${fencing}`, '--option', 'election-ms=500'];
+    // Each client is a process.
+    const options = ['--concurrency', '3', '--option', `fencing=${fencing}`, '--option', 'election-ms=500'];
     const { verdict, why } = await run('fenced-lock', '--nemesis', 'client-pause', ...until, ...options);
     expect(verdict, why).toBe(expected);
   });

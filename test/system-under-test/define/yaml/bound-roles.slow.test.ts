@@ -19,7 +19,7 @@ function check(source: string) {
 test('with lost replies, a retry is a violation', async () => {
   const { verdict } = await summaryOfRun(
     ...['--system', file, '--option', 'behaviour=retry', '--workload', 'counter'],
-    ...['--nemesis', 'lost-reply:db', '--time-limit', '8s', '--store', store.path],
+    ...['--nemesis', 'lost-reply:db', '--rate', '100', '--time-limit', '8s', '--store', store.path],
   );
   expect(verdict).toBe('violation');
 });
