@@ -19,7 +19,7 @@ interface Entry {
   readonly started: string;
 }
 
-/** A zombie (exited but not yet reaped) counts as `gone`. */
+/** A process is `gone` once all of its threads have exited, even if it has not been reaped. */
 export function processState(pid: number): ProcessState {
   return entryOf(pid)?.state ?? 'gone';
 }
