@@ -7,9 +7,8 @@ import { fields } from '../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
-import { findEnvironment, outlivesRun } from '../environments/catalogue.ts';
+import { findEnvironment } from '../environments/catalogue.ts';
 import { planRaces, raceDefaults } from '../race/plan.ts';
-import { failoverSeconds, toleratesAnyMinority, withProgressBound } from '../run/availability/needs.ts';
 import { defaults, defaultsFor, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
@@ -59,105 +58,16 @@ const matrix = fields({
 export type Matrix = z.output<typeof matrix> & Pick<RunRequest, 'hasDrawnFaults'>;
 
 const campaignWorkloads = ['register', 'set', 'counter', 'lock', 'fenced-lock'];
-const short: Matrix = { nodes: 5, concurrency: '2n', rate: 120, jobs: 'auto' };
 
-/**
- * The campaign of `npm run campaign`: short concurrent runs, as many at once as fit the machine. The `all` nemesis needs a
- * longer time limit because it first injects each fault alone. Its runs are also the heaviest, so they are spread out.
- */
-export function defaultCampaign(overrides: CampaignOverrides = {}): readonly Matrix[] {
-  const { system = defaults.system, environment } = overrides;
-  const workloads = defaultWorkloads(system);
-  const defined = systemNamed(system);
-  const matrices = workloads.flatMap((workload) => {
-    const common = { ...short, systems: [system], workloads: [workload] };
-    const usual = defaultNemeses(defined, { workload, environment, options: {} });
-    const single = usual.filter((name) => name !== 'all');
-    const testsStaleLeader = staleLeaderWorkloads.includes(workload) && electsLeaders(defined, environment);
-    return [
-      { ...common, nemeses: ['all'], 'time-limit': '36s' },
-      { ...common, nemeses: single, 'time-limit': '7s' },
-      ...(testsStaleLeader ? [{ ...common, ...staleLeaderMatrix }] : []),
-    ];
-  });
-  // Seeds count up, so new runs go at the end.
-  return [...matrices, ...clockMatrices(system, environment), ...failoverMatrices(system, overrides)];
-}
+/** The fields of a matrix that the flags of `run` set. Those without a flag are absent. */
+export type RunSettings = Pick<
+  Matrix,
+  'workloads' | 'nemeses' | 'nodes' | 'concurrency' | 'rate' | 'time-limit' | 'bugs' | 'options'
+>;
 
-/** Without a bound, a failover that takes longer than this counts as none. */
-const defaultFailoverSeconds = 30;
-
-/** One run in which the leader stays down for longer than a failover may take. */
-function failoverMatrices(name: string, { environment, progressWithin }: CampaignOverrides): Matrix[] {
-  const system = withProgressBound(systemNamed(name), progressWithin);
-  const { progress } = system.health;
-  // A system in TypeScript shows only in a run whether it has a leader.
-  const mayFailOver = hasLeaderAndFollowers(system) || (progress?.isDeclared && (system.processes?.maxNodes ?? 3) >= 3);
-  if (!mayFailOver || !toleratesAnyMinority(system) || outlivesRun(environment)) return [];
-  const withinMs = progress?.withinMs?.({});
-  const seconds = withinMs === undefined ? defaultFailoverSeconds : failoverSeconds(withinMs);
-  return defaultWorkloads(name)
-    .filter((workload) => exceededLimit(system, { workload, options: {}, faults: ['kill'] }) === undefined)
-    .slice(0, 1)
-    .map((workload) => ({
-      ...short,
-      systems: [name],
-      workloads: [workload],
-      nemeses: [`kill:leader=${seconds}s`],
-      'time-limit': `${seconds + 4}s`,
-      hasDrawnFaults: true,
-    }));
-}
-
-/** Many clients, because most of them soon wait for a write that the isolated leader cannot commit. */
-const skewedLeaderMatrix: Matrix = { concurrency: '4n', 'time-limit': '30s' };
-
-/**
- * Only a run can determine whether its host can set a program's clocks, and whether the program reads them. All shards must
- * plan the same runs, so these skip their fault if it does not apply.
- */
-function clockMatrices(name: string, environment: string | undefined): Matrix[] {
-  if (outlivesRun(environment)) return [];
-  const system = systemNamed(name);
-  const workloads = defaultWorkloads(name);
-  const has = (workload: string, fault: string): boolean =>
-    defaultNemeses(system, { workload, environment, options: {} }).includes(fault);
-  const matricesOf = (fault: string, chosen: readonly string[], settings: Matrix): Matrix[] =>
-    chosen
-      .filter((workload) => exceededLimit(system, { workload, options: {}, faults: [fault] }) === undefined)
-      .map((workload) => ({
-        ...short,
-        ...settings,
-        systems: [name],
-        workloads: [workload],
-        nemeses: [fault],
-        hasDrawnFaults: true,
-      }));
-  const withoutClock = workloads.filter((workload) => !has(workload, 'clock'));
-  const partitioned = hasLeaderAndFollowers(system) ? workloads.filter((workload) => has(workload, 'partition')) : [];
-  const withLeases = partitioned.filter((workload) => staleLeaderWorkloads.includes(workload));
-  return [
-    ...matricesOf('skewed-leader', withLeases.length > 0 ? withLeases : partitioned.slice(0, 1), skewedLeaderMatrix),
-    ...matricesOf('clock', withoutClock, { 'time-limit': '7s' }),
-  ];
-}
-
-function hasLeaderAndFollowers({ health, simulation, processes }: System): boolean {
-  // Every plugged-in system has the role, even if no node ever takes it.
-  const hasLeader = simulation === undefined ? health.hasLeader === true : health.roles?.leader !== undefined;
-  return hasLeader && processes !== undefined && (processes.maxNodes ?? 3) >= 3;
-}
-
-/** Workloads in which a leader may respond from local state without going through its log. */
-const staleLeaderWorkloads = ['register', 'lock'];
-/** High concurrency, because a client must be waiting on the right node at the right moment. */
-const staleLeaderMatrix: Matrix = { nemeses: ['stale-leader'], concurrency: '4n', 'time-limit': '2m' };
-
-/** True if `stale-leader` can be injected and the system has no simulation that would cover it instead. */
-function electsLeaders(system: System, environment: string | undefined): boolean {
-  const { simulation, processes } = system;
-  const canPartition = isInContainers(environment) || (processes?.direct === undefined && process.platform === 'linux');
-  return simulation === undefined && hasLeaderAndFollowers(system) && !outlivesRun(environment) && canPartition;
+/** Options override one by one. Races take only those. */
+export function withRunSettings(given: Matrix, { options, ...forRuns }: RunSettings = {}): Matrix {
+  return { ...given, ...(given.races === undefined && forRuns), options: { ...given.options, ...options } };
 }
 
 export interface CampaignOverrides {
@@ -167,20 +77,21 @@ export interface CampaignOverrides {
   readonly isolation?: string | undefined;
   readonly requestTimeout?: string | undefined;
   readonly progressWithin?: string | undefined;
+  readonly settings?: RunSettings | undefined;
 }
 
 /** Bounded because all runs are planned and validated before the first one starts. */
 export const maxCampaignRuns = 100_000;
 
 /**
- * Expands the matrices into validated run plans. Seeds count up from `seed`, and restart at a matrix's own seed if it
+ * Expands each matrix into its validated run plans. Seeds count up from `seed`, and restart at a matrix's own seed if it
  * has one.
  */
 export function expandCampaign(
   campaign: readonly Matrix[],
   seed: number,
   overrides: CampaignOverrides = {},
-): RunPlan[] {
+): RunPlan[][] {
   let next = overrides.seed ?? seed;
   const cells = campaign.map((given) => cellsOf(given, overrides));
   const total = campaign.reduce((sum, { repeat = 1 }, at) => sum + repeat * cells[at]!.length, 0);
@@ -192,7 +103,7 @@ export function expandCampaign(
     overrides.isolation !== undefined || campaign.some(({ isolation }) => isolation !== undefined);
   if (requestsIsolation && cells.flat().every(({ isolation }) => isolation === undefined))
     throw new UsageError('--isolation: no workload of this campaign checks an isolation level; add append or wr');
-  return campaign.flatMap((given, at) => {
+  return campaign.map((given, at) => {
     next = overrides.seed === undefined ? (given.seed ?? next) : next;
     const requests = Array.from({ length: given.repeat ?? 1 }, () => cells[at]!).flat();
     return requests.map((request) => plan({ ...request, seed: next++ }));
@@ -272,7 +183,7 @@ export const readCampaignFile = (path: string): readonly Matrix[] =>
   parseCampaign(readTextFile(path, 'campaign file'), path);
 
 /** The default campaign workloads that the system supports, or all of its workloads if it supports none of them. */
-function defaultWorkloads(system: string): readonly string[] {
+export function defaultWorkloads(system: string): readonly string[] {
   if (system.startsWith(maelstromPrefix))
     throw new UsageError(`${system}: expected a campaign file that names its workload, as in 'workloads: broadcast'`);
   const offered = workloadsFor(systemNamed(system)).map(({ name }) => name);
@@ -280,14 +191,14 @@ function defaultWorkloads(system: string): readonly string[] {
   return usual.length > 0 ? usual : offered;
 }
 
-interface Setting extends Pick<RunRequest, 'workload' | 'options'>, Pick<CampaignOverrides, 'environment'> {}
+interface Setting extends Pick<RunRequest, 'workload' | 'options' | 'nodes'>, Pick<CampaignOverrides, 'environment'> {}
 
 /** The default nemeses, except faults that cannot be injected into the system or that it does not claim to tolerate. */
-function defaultNemeses(system: System, { workload, options, environment }: Setting): readonly string[] {
+export function defaultNemeses(system: System, { workload, options, environment, nodes }: Setting): readonly string[] {
   const { clocks, simulation, maelstrom } = system;
   const features: Features = {
     processes: true,
-    partitioning: hasLinksToCut(system, { options, environment }),
+    partitioning: hasLinksToCut(system, { options, environment, nodes }),
     // Maelstrom nodes usually keep their data in memory.
     durability: maelstrom === undefined,
     // For other systems, see `clockMatrices`.
@@ -299,14 +210,15 @@ function defaultNemeses(system: System, { workload, options, environment }: Sett
   );
 }
 
-function hasLinksToCut(system: System, { options, environment }: Omit<Setting, 'workload'>): boolean {
+function hasLinksToCut(system: System, { options, environment, nodes }: Omit<Setting, 'workload'>): boolean {
   const { processes } = system;
   const found = findEnvironment(environment);
   if (found?.hasLinks !== undefined && system[found.field!] !== undefined) return found.hasLinks(system, options);
-  return processes?.maxNodes !== 1 && (!processes?.direct || isInContainers(environment));
+  const isSingle = processes?.maxNodes === 1 || (nodes === 1 && system.topology === undefined);
+  return !isSingle && (!processes?.direct || isInContainers(environment));
 }
 
-const isInContainers = (environment: string | undefined): boolean =>
+export const isInContainers = (environment: string | undefined): boolean =>
   findEnvironment(environment)?.nodes === 'containers';
 
 /** Parses one matrix or a list of matrices. */

@@ -9,7 +9,9 @@ export interface CampaignOptions {
   readonly id?: string;
   readonly signal: AbortSignal;
   /** Asked before a run joins `active` others, until it resolves to true. See `hasIdleCpu`. */
-  readonly hasRoom?: ((active: number) => Promise<boolean>) | undefined;
+  readonly hasRoom?: ((active: number, plan: JobPlan) => Promise<boolean>) | undefined;
+  /** The most runs at once while this one executes. The executor's capacity applies too. */
+  readonly maxActive?: ((plan: JobPlan) => number) | undefined;
   readonly onStart: (plan: JobPlan) => void;
   /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
   readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
@@ -86,7 +88,7 @@ export const isExclusive = (plan: JobPlan): boolean =>
 /** Resolves when every job that was started has ended. */
 async function dispatch(
   jobs: readonly Job[],
-  { executor: { capacity }, hasRoom, signal }: CampaignOptions,
+  { executor: { capacity }, hasRoom, maxActive = () => capacity, signal }: CampaignOptions,
   work: (job: Job) => Promise<void>,
 ): Promise<void> {
   const waiting = [...jobs];
@@ -94,13 +96,16 @@ async function dispatch(
   while (waiting.length > 0 && !signal.aborted) {
     const isClusterInUse = [...active.keys()].some(({ plan }) => isExclusive(plan));
     const job = waiting.find(({ plan }) => !isClusterInUse || !isExclusive(plan));
-    if (job === undefined || active.size >= capacity) {
+    const isAtLimit = ({ plan }: Job): boolean => active.size >= Math.min(capacity, maxActive(plan));
+    if (job === undefined || [job, ...active.keys()].some(isAtLimit)) {
       await Promise.race(active.values());
       continue;
     }
     // The end of a run makes the measurement obsolete.
     const mayStart =
-      hasRoom === undefined || active.size === 0 || (await Promise.race([hasRoom(active.size), ...active.values()]));
+      hasRoom === undefined ||
+      active.size === 0 ||
+      (await Promise.race([hasRoom(active.size, job.plan), ...active.values()]));
     if (mayStart !== true || signal.aborted) continue;
     waiting.splice(waiting.indexOf(job), 1);
     active.set(

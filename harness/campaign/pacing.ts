@@ -6,7 +6,7 @@ import { cpuTimes } from '../support/host.ts';
 /** A run waits for much of its time. This bound also holds where the measurement misses a limit, as with a CPU quota. */
 export const maxPacedRuns = (): number => 2 * availableParallelism();
 
-/** Half of what the load of a run needs. A busier machine batches more, and waiting for more leaves a fifth of it idle. */
+/** Half of the CPU that one run needs. Runs need less on a busy machine, so a higher threshold would leave it partly idle. */
 const minIdleCores = 0.3;
 /** Starting a cluster takes about this much CPU time. */
 const startCpuMs = 2000;

@@ -7,17 +7,19 @@ import { environmentNamed } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
+import { counted } from '../support/format.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
 import { whyUnsuitable } from '../workloads/weak-reads.ts';
 import {
   type CampaignOverrides,
-  defaultCampaign,
   expandCampaign,
   type Matrix,
   racesOf,
   readCampaignFile,
+  withRunSettings,
 } from './campaign-file.ts';
 import { configCampaign } from './config-campaign.ts';
+import { defaultCampaign } from './default-campaign.ts';
 import { commandOfJob, type JobPlan } from './races/jobs.ts';
 import type { CampaignRecord } from './record.ts';
 import { itemsOfShard, parseShard } from './shard.ts';
@@ -36,27 +38,37 @@ export interface PlannedRun {
   readonly plan: JobPlan;
   readonly place: number;
   readonly repetition: number;
+  /** The most runs at once while this one executes. With `auto`, it follows the load of the machine. */
+  readonly jobs: number | 'auto';
 }
 
 export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'planned' | 'sharding'> {
   /** The runs of this shard. */
   readonly runs: readonly PlannedRun[];
-  /** The number of runs at once. With `auto`, it follows the load of the machine. */
-  readonly jobs: number | 'auto';
   /** One for each system or workload that is left out. */
   readonly warnings: readonly string[];
 }
 
+interface Entry extends Pick<Matrix, 'jobs'> {
+  readonly plans: readonly JobPlan[];
+}
+
 /** @throws UsageError naming the file and the field */
 export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignRequest): PlannedCampaign {
-  const listed = file === undefined ? configCampaign() : readCampaignFile(file);
+  const written = file === undefined ? configCampaign() : readCampaignFile(file);
+  const listed = written?.map((matrix) => withRunSettings(matrix, overrides.settings));
   const matrices = listed ?? defaultCampaign(overrides);
   const ofRuns = matrices.filter(({ races }) => races === undefined);
-  const all = withFileContext(file, () => [
-    ...expandCampaign(ofRuns, freshSeed, overrides),
-    ...matrices.flatMap((given) => racesOf(given, overrides)),
+  const entries = withFileContext(file, overrides, (): Entry[] => [
+    ...expandCampaign(ofRuns, freshSeed, overrides).map((plans, at) => ({ plans, jobs: ofRuns[at]?.jobs })),
+    ...matrices.map((given) => ({ plans: racesOf(given, overrides), jobs: given.jobs })),
   ]);
-  const warnings = [...systemsWithoutRuns(matrices, overrides), ...skippedWorkloads(listed, overrides)];
+  const all = entries.flatMap(({ plans }) => plans);
+  const warnings = [
+    ...systemsWithoutRuns(matrices, overrides),
+    ...skippedWorkloads(listed, overrides),
+    ...ignoredSettings(all, overrides),
+  ];
   if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
   if (ofRuns.length === 0 && overrides.seed !== undefined) warnings.push('--seed is ignored: races have no seed');
   const namesNoSystem = listed === undefined || ofRuns.some(({ systems }) => systems === undefined);
@@ -65,9 +77,8 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
   const common = {
     warnings,
     command: commandFor(file, ofRuns, all[0]!.seed, overrides),
-    jobs: matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1),
   };
-  const runs = withPlaces(all);
+  const runs = withPlaces(entries, matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1));
   if (shard === undefined) return { ...common, runs, planned: all.length };
   const own = parseShard(shard);
   if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]!.seed === undefined)
@@ -90,7 +101,8 @@ function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOve
 }
 
 /** Applies where the campaign, and not the user, chose the workloads. */
-function skippedWorkloads(listed: readonly Matrix[] | undefined, { system }: CampaignOverrides): string[] {
+function skippedWorkloads(listed: readonly Matrix[] | undefined, { system, settings }: CampaignOverrides): string[] {
+  if (settings?.workloads !== undefined) return [];
   const open = listed?.filter(({ workloads, races }) => (workloads ?? races) === undefined) ?? [{}];
   const names = open.flatMap(({ systems = [] }: Matrix) => (system === undefined ? systems : [system]));
   return [...new Set(names)].flatMap((name) => {
@@ -101,14 +113,25 @@ function skippedWorkloads(listed: readonly Matrix[] | undefined, { system }: Cam
   });
 }
 
+function ignoredSettings(plans: readonly JobPlan[], { settings = {} }: CampaignOverrides): string[] {
+  const onlyForRuns = flagsOf({ settings }).filter(([flag]) => flag !== '--option');
+  const warnings = plans.flatMap((plan) => {
+    if ('races' in plan) return onlyForRuns.map(([flag]) => `${flag} is ignored for races`);
+    if (settings.nodes === undefined || settings.nodes === plan.nodes.length) return [];
+    return `--nodes is ignored: system '${plan.system.name}' defines ${counted(plan.nodes.length, 'node')}`;
+  });
+  return [...new Set(warnings)];
+}
+
 /** Approximate time to start a cluster, wait for recovery and check the history, regardless of the load. */
 const runOverheadMs = 8_000;
 
 const expectedMs = ({ plan }: PlannedRun): number => ('races' in plan ? 0 : plan.timeLimitMs) + runOverheadMs;
 
-function withPlaces(plans: readonly JobPlan[]): PlannedRun[] {
+function withPlaces(entries: readonly Entry[], defaultJobs: PlannedRun['jobs']): PlannedRun[] {
   const counts = new Map<string, number>();
-  return plans.map((plan, place) => {
+  const runs = entries.flatMap(({ plans, jobs = defaultJobs }) => plans.map((plan) => ({ plan, jobs })));
+  return runs.map(({ plan, jobs }, place) => {
     const cell = JSON.stringify([
       plan.system.name,
       plan.workload.name,
@@ -117,16 +140,25 @@ function withPlaces(plans: readonly JobPlan[]): PlannedRun[] {
     ]);
     const repetition = (counts.get(cell) ?? 0) + 1;
     counts.set(cell, repetition);
-    return { plan, place, repetition };
+    return { plan, place, repetition, jobs };
   });
 }
 
 /** Prefixes usage errors with the campaign file's path, and names the field instead of the flag. */
-function withFileContext<Result>(file: string | undefined, work: () => Result): Result {
+function withFileContext<Result>(
+  file: string | undefined,
+  { settings }: CampaignOverrides,
+  work: () => Result,
+): Result {
   try {
     return work();
   } catch (error) {
     if (file === undefined || !(error instanceof UsageError)) throw error;
+    // The invalid value may come from either.
+    if (settings !== undefined)
+      throw new UsageError(`${file} with ${flagsOf({ settings }).flat().join(' ')}: ${error.message}`, {
+        cause: error,
+      });
     throw new UsageError(`${file}: ${error.message.replace(/^--/, '')}`, { cause: error });
   }
 }
@@ -136,20 +168,34 @@ function commandFor(
   file: string | undefined,
   matrices: readonly Matrix[],
   firstSeed: number,
-  { seed, system, environment, isolation, requestTimeout, progressWithin }: CampaignOverrides,
+  overrides: CampaignOverrides,
 ): string[] {
-  const hasOwnSeed = seed === undefined && matrices[0]?.seed !== undefined;
-  return [
-    ...['npx', 'faultline', 'campaign'],
-    ...(file === undefined ? [] : [file]),
-    ...(system === undefined ? [] : ['--system', system]),
-    ...(environment === undefined ? [] : ['--environment', environment]),
-    ...(isolation === undefined ? [] : ['--isolation', isolation]),
-    ...(requestTimeout === undefined ? [] : ['--request-timeout', requestTimeout]),
-    ...(progressWithin === undefined ? [] : ['--progress-within', progressWithin]),
-    ...(hasOwnSeed || matrices.length === 0 ? [] : ['--seed', String(firstSeed)]),
-    ...configArguments(),
-  ];
+  const hasOwnSeed = overrides.seed === undefined && matrices[0]?.seed !== undefined;
+  const seed = hasOwnSeed || matrices.length === 0 ? undefined : firstSeed;
+  const files = file === undefined ? [] : [file];
+  return ['npx', 'faultline', 'campaign', ...files, ...flagsOf({ ...overrides, seed }).flat(), ...configArguments()];
+}
+
+function flagsOf({ settings = {}, ...overrides }: CampaignOverrides): (readonly [flag: string, value: string])[] {
+  const values = {
+    '--system': overrides.system,
+    '--environment': overrides.environment,
+    '--workload': settings.workloads,
+    '--nemesis': settings.nemeses,
+    '--nodes': settings.nodes,
+    '--concurrency': settings.concurrency,
+    '--rate': settings.rate,
+    '--time-limit': settings['time-limit'],
+    '--bug': settings.bugs,
+    '--option': Object.entries(settings.options ?? {}).map(([name, value]) => `${name}=${value}`),
+    '--isolation': overrides.isolation,
+    '--request-timeout': overrides.requestTimeout,
+    '--progress-within': overrides.progressWithin,
+    '--seed': overrides.seed,
+  };
+  return Object.entries(values).flatMap(([flag, given = []]) =>
+    [given].flat().map((value) => [flag, String(value)] as const),
+  );
 }
 
 /** A short hash that identifies the list of runs. */

@@ -1,11 +1,10 @@
 import { resolve } from 'node:path';
-import type { Argv } from 'yargs';
 import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
 import { hasIdleCpu, maxPacedRuns } from '../campaign/pacing.ts';
-import { planCampaign } from '../campaign/planning.ts';
+import { type PlannedRun, planCampaign } from '../campaign/planning.ts';
 import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
@@ -18,39 +17,18 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
-import { CiReporter, ciOptions } from './ci-reporter.ts';
+import { campaignOptions, runSettings } from './campaign-options.ts';
+import { CiReporter } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, requiredText, text, warn } from './command.ts';
-import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
+import { endExecution, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { parallelRuns } from './parallel-runs.ts';
-import { progressWithinOption, requestTimeoutOption } from './run-options.ts';
-import { storeOption } from './store-option.ts';
 
 /**
  * `faultline campaign [FILE]`: executes a matrix of runs concurrently, then summarises the failures in the terminal and
  * on a page.
  */
 export const campaign: Command = {
-  options: (argv: Argv) =>
-    executionOptions(ciOptions(storeOption(argv)))
-      .positional('file', {
-        type: 'string',
-        describe: 'a campaign file; docs/guide/runs-and-campaigns.md has an example',
-      })
-      .option('system', { type: 'string', describe: 'system to test; overrides the campaign file; default: raft-kv' })
-      .option('environment', { type: 'string', describe: 'where nodes run; overrides the campaign file' })
-      .option('isolation', {
-        type: 'string',
-        describe: 'isolation level to check; overrides the campaign file',
-      })
-      .option('request-timeout', requestTimeoutOption)
-      .option('progress-within', progressWithinOption)
-      .option('jobs', {
-        type: 'number',
-        describe: 'number of parallel runs, but one on an existing cluster; default: as many as the CPUs have time for',
-      })
-      .option('seed', { type: 'number', describe: 'seed of the first run; each later run adds 1' })
-      .option('shard', { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' })
-      .option('json', { type: 'boolean', describe: 'print one JSON object per run' }),
+  options: campaignOptions,
   async run(args) {
     const request = {
       file: text(args, 'file'),
@@ -61,6 +39,7 @@ export const campaign: Command = {
       requestTimeout: text(args, 'request-timeout'),
       progressWithin: text(args, 'progress-within'),
       seed: number(args, 'seed'),
+      settings: runSettings(args),
     };
     const seed = freshSeed();
     const fresh = planCampaign({ ...request, freshSeed: seed });
@@ -70,7 +49,7 @@ export const campaign: Command = {
     const checkpoint = await openCheckpoint(args, ['campaign', request], systemsOf);
     const { choices, startedAt } = checkpoint;
     choices.seed ??= seed;
-    const { runs, jobs, warnings, ...beginning } =
+    const { runs, warnings, ...beginning } =
       choices.seed === seed ? fresh : planCampaign({ ...request, freshSeed: Number(choices.seed) });
     for (const line of warnings) warn(line);
     const plans = runs.map(({ plan }) => plan);
@@ -84,8 +63,10 @@ export const campaign: Command = {
     const progress = json ? silentProgress : progressOf(plans);
     const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
     choices.id = writer.id;
-    const local = { jobs: parallelRuns(args, jobs === 'auto' ? maxPacedRuns() : jobs, plans) };
-    const isPaced = isLocal && jobs === 'auto' && args.jobs === undefined;
+    const runsByPlan = new Map(runs.map((run) => [run.plan, run]));
+    const planned = (plan: JobPlan): PlannedRun => defined(runsByPlan.get(plan), 'every run was planned');
+    const local = { jobs: parallelRuns(args, Math.max(1, ...new Set(runs.map(maxActive))), plans) };
+    const usesPlannedJobs = isLocal && args.jobs === undefined;
     await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
     // In order, because a run may replace an earlier one.
     let writing = Promise.resolve();
@@ -94,7 +75,10 @@ export const campaign: Command = {
       executor,
       id: writer.id,
       signal: interrupt.signal,
-      hasRoom: isPaced ? hasIdleCpu : undefined,
+      ...(usesPlannedJobs && {
+        maxActive: (plan) => maxActive(planned(plan)),
+        hasRoom: async (_, plan) => planned(plan).jobs !== 'auto' || hasIdleCpu(),
+      }),
       onStart: progress.start,
       // A worker executes the jobs of other commands too, so no run is alone there.
       onOverload: isLocal ? progress.overload : undefined,
@@ -103,10 +87,7 @@ export const campaign: Command = {
       },
       onEnd: (run, replaces) => {
         progress.end(run, replaces);
-        const { place, repetition } = defined(
-          runs.find(({ plan }) => plan === run.plan),
-          'a finished run is one of the planned runs',
-        );
+        const { place, repetition } = planned(run.plan);
         writing = writing.then(async () =>
           writer.add({ ...(await campaignRun(store, writer.id, run)), place, repetition }),
         );
@@ -138,6 +119,8 @@ export const campaign: Command = {
     return exitCodes[verdict];
   },
 };
+
+const maxActive = ({ jobs }: PlannedRun): number => (jobs === 'auto' ? maxPacedRuns() : jobs);
 
 async function prepareEnvironments(plans: readonly JobPlan[]): Promise<void> {
   const distinct = new Map(plans.map((plan) => [`${plan.environment} ${plan.system.name}`, plan]));

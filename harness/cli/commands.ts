@@ -24,6 +24,18 @@ export const commandGroups: readonly CommandGroup[] = [
     title: 'Test a system',
     commands: [
       {
+        usage: 'campaign [file]',
+        summary: 'run a matrix of tests: the default one, or one from a YAML file',
+        examples: [
+          'campaign --environment docker',
+          'campaign --system my-db.yaml --nodes 3',
+          'campaign --workload register,lock --nemesis partition,clock',
+          'campaign nightly.yaml --junit junit.xml',
+        ],
+        hasVerdict: true,
+        load: async () => (await import('./campaign.ts')).campaign,
+      },
+      {
         usage: 'run',
         summary: 'run one test: start a cluster, run clients, inject faults, check the history',
         examples: [
@@ -32,28 +44,6 @@ export const commandGroups: readonly CommandGroup[] = [
         ],
         hasVerdict: true,
         load: async () => (await import('./run.ts')).run,
-      },
-      {
-        usage: 'race [name..]',
-        summary: "find the races of a web application, by forcing the orders of its requests' statements",
-        examples: [
-          "race --system tickets.yaml --record 'npm test'",
-          'race --system tickets.yaml',
-          'race --system tickets.yaml same-seat --nemesis kill,lost-reply',
-        ],
-        hasVerdict: true,
-        load: async () => (await import('./race.ts')).race,
-      },
-      {
-        usage: 'crash',
-        summary: 'crash a server at every step at which it changes its files, and check what survives',
-        examples: [
-          'crash --system my-db.yaml --nodes 1',
-          'crash --system my-db.yaml --list',
-          "crash --system etcd --nemesis disk:error --at 'admin defragment'",
-        ],
-        hasVerdict: true,
-        load: async () => (await import('./crash.ts')).crash,
       },
       {
         usage: 'simulate',
@@ -68,54 +58,26 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('./simulate.ts')).simulate,
       },
       {
-        usage: 'campaign [file]',
-        summary: 'run a matrix of tests: the default one, or one from a YAML file',
-        examples: ['campaign --system raft-kv', 'campaign nightly.yaml --junit junit.xml'],
-        hasVerdict: true,
-        load: async () => (await import('./campaign.ts')).campaign,
-      },
-      {
-        usage: 'maelstrom <action>',
-        summary: "test: run a Maelstrom node, with Maelstrom's flags and exit codes; serve: browse the results",
+        usage: 'crash',
+        summary: 'crash a server at every step at which it changes its files, and check what survives',
         examples: [
-          'maelstrom test -w broadcast --bin ./node --node-count 5 --time-limit 20 --nemesis partition',
-          'maelstrom test -w echo --bin ./node -- --flag-of-the-node',
-          'maelstrom serve',
+          'crash --system my-db.yaml --nodes 1',
+          'crash --system my-db.yaml --list',
+          "crash --system etcd --nemesis disk:error --at 'admin defragment'",
         ],
         hasVerdict: true,
-        load: async () => (await import('./maelstrom/maelstrom.ts')).maelstrom,
-      },
-      {
-        usage: 'merge <stores..>',
-        summary: 'merge the shards of a campaign that ran on several machines',
-        examples: ['merge shards --junit junit.xml'],
-        hasVerdict: true,
-        load: async () => (await import('./merge.ts')).merge,
-      },
-      {
-        usage: 'worker',
-        summary: 'execute the seeds and runs that other machines submit with --queue',
-        examples: ['worker --queue redis://localhost:6379 --jobs 4'],
-        load: async () => (await import('./worker.ts')).worker,
-      },
-      {
-        usage: 'scorecard',
-        summary: 'measure how often and how fast each planted bug is caught, and check that the correct build passes',
-        examples: ['scorecard --system paxos --seeds 20 --catches 3'],
-        hasVerdict: true,
-        load: async () => (await import('./scorecard.ts')).scorecard,
+        load: async () => (await import('./crash.ts')).crash,
       },
     ],
   },
   {
-    title: 'Investigate results',
+    title: 'Inspect results',
     commands: [
       {
-        usage: 'runs',
-        summary: 'list stored runs, newest first',
-        examples: ['runs --verdict violation'],
-        ignoresConfig: true,
-        load: async () => (await import('./runs.ts')).runs,
+        usage: 'report <run>',
+        summary: 'rebuild or open the report of a stored run',
+        examples: ['report latest --open'],
+        load: async () => (await import('./report.ts')).report,
       },
       {
         usage: 'serve',
@@ -124,10 +86,11 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('./serve.ts')).serve,
       },
       {
-        usage: 'report <run>',
-        summary: 'rebuild the report of a stored run',
-        examples: ['report latest'],
-        load: async () => (await import('./report.ts')).report,
+        usage: 'runs',
+        summary: 'list stored runs, newest first',
+        examples: ['runs --verdict violation'],
+        ignoresConfig: true,
+        load: async () => (await import('./runs.ts')).runs,
       },
       {
         usage: 'replay <what..>',
@@ -155,6 +118,70 @@ export const commandGroups: readonly CommandGroup[] = [
         summary: 'export a run as a bug report, or for Knossos, Elle, Jepsen or Perfetto',
         examples: ['export latest --format jepsen'],
         load: async () => (await import('./export.ts')).exportRun,
+      },
+    ],
+  },
+  {
+    title: 'Plug in your system',
+    commands: [
+      {
+        usage: 'init [path]',
+        summary: 'write a system file: a template for a cluster, or for a web application by inspecting it',
+        examples: [
+          'init my-db.yaml',
+          'init',
+          'init services/api --openapi docs/api.yaml',
+          "init --command './db --port {{clientPort}}'",
+        ],
+        load: async () => (await import('./init/init.ts')).init,
+      },
+      {
+        usage: 'system <action> [file]',
+        summary: 'check: start your system and test its file; init: write a template for a cluster, as init does',
+        examples: ['system check', 'system check my-db.yaml', 'system init my-db.yaml'],
+        hasVerdict: true,
+        load: async () => (await import('./system.ts')).system,
+      },
+      {
+        usage: 'doctor',
+        summary: "report what is missing for faults on this machine, or on a system's Compose project or hosts",
+        examples: ['doctor', 'doctor --system my-db.yaml'],
+        hasVerdict: true,
+        load: async () => (await import('./doctor.ts')).doctor,
+      },
+    ],
+  },
+  {
+    title: 'Other tests',
+    commands: [
+      {
+        usage: 'race [name..]',
+        summary: "find the races of a web application, by forcing the orders of its requests' statements",
+        examples: [
+          "race --system tickets.yaml --record 'npm test'",
+          'race --system tickets.yaml',
+          'race --system tickets.yaml same-seat --nemesis kill,lost-reply',
+        ],
+        hasVerdict: true,
+        load: async () => (await import('./race.ts')).race,
+      },
+      {
+        usage: 'maelstrom <action>',
+        summary: "test: run a Maelstrom node, with Maelstrom's flags and exit codes; serve: browse the results",
+        examples: [
+          'maelstrom test -w broadcast --bin ./node --node-count 5 --time-limit 20 --nemesis partition',
+          'maelstrom test -w echo --bin ./node -- --flag-of-the-node',
+          'maelstrom serve',
+        ],
+        hasVerdict: true,
+        load: async () => (await import('./maelstrom/maelstrom.ts')).maelstrom,
+      },
+      {
+        usage: 'scorecard',
+        summary: 'measure how often and how fast each planted bug is caught, and check that the correct build passes',
+        examples: ['scorecard --system paxos --seeds 20 --catches 3'],
+        hasVerdict: true,
+        load: async () => (await import('./scorecard.ts')).scorecard,
       },
     ],
   },
@@ -188,7 +215,7 @@ export const commandGroups: readonly CommandGroup[] = [
       },
       {
         usage: 'models',
-        summary: 'list the models and properties for check --model',
+        summary: 'list the models and properties for check --model, and the isolation levels',
         examples: ['models --json'],
         ignoresConfig: true,
         load: async () => (await import('./lists.ts')).models,
@@ -196,27 +223,20 @@ export const commandGroups: readonly CommandGroup[] = [
     ],
   },
   {
-    title: 'Set up and clean up',
+    title: 'Manage machines and stores',
     commands: [
       {
-        usage: 'init [path]',
-        summary: 'write a system file: for a web application by inspecting it, or a template for a cluster',
-        examples: ['init', 'init services/api --openapi docs/api.yaml', "init --command './db --port {{clientPort}}'"],
-        load: async () => (await import('./init/init.ts')).init,
+        usage: 'worker',
+        summary: 'execute the seeds and runs that other machines submit with --queue',
+        examples: ['worker --queue redis://localhost:6379 --jobs 4'],
+        load: async () => (await import('./worker.ts')).worker,
       },
       {
-        usage: 'system <action> [file]',
-        summary: 'check: start your system and test its file; init: write a template for a cluster, as init does',
-        examples: ['system check', 'system check my-db.yaml', 'system init my-db.yaml'],
+        usage: 'merge <stores..>',
+        summary: 'merge the shards of a campaign that ran on several machines',
+        examples: ['merge shards --junit junit.xml'],
         hasVerdict: true,
-        load: async () => (await import('./system.ts')).system,
-      },
-      {
-        usage: 'doctor',
-        summary: "report what is missing for faults on this machine, or on a system's Compose project or hosts",
-        examples: ['doctor', 'doctor --system my-db.yaml'],
-        hasVerdict: true,
-        load: async () => (await import('./doctor.ts')).doctor,
+        load: async () => (await import('./merge.ts')).merge,
       },
       {
         usage: 'docker <build>',

@@ -7,11 +7,11 @@ export const configOption = {
   describe: 'config file that defines your systems; default: faultline.config.ts, if present',
 } as const;
 
-const firstExamples = [
-  'run --system raft-kv --workload register --nemesis partition',
-  'simulate --system raft-kv --bug stale-follower-read --seeds 1..20',
-  'check history.edn --model cas-register',
-];
+const mainUses = [
+  ['  Run a campaign', 'faultline campaign --environment docker'],
+  ['  Open a report', 'faultline report latest --open'],
+  ['  Plug in a system', 'faultline init my-db.yaml'],
+] as const;
 
 /** The text of `faultline --help` above the global options. yargs can group options, but not commands. */
 export function mainUsage(width: number): string {
@@ -23,8 +23,8 @@ export function mainUsage(width: number): string {
   return [
     'faultline <command>\n',
     'Break distributed systems on purpose, record one history, and prove what broke.\n',
+    columns(mainUses, width),
     ...groups,
-    formatExamples(firstExamples),
     'Options and examples of one command: faultline <command> --help',
   ].join('\n');
 }

@@ -1,6 +1,7 @@
 import type { Argv } from 'yargs';
 import { models as modelCatalogue } from '../../checkers/index.ts';
 import { properties } from '../../checkers/properties/catalogue.ts';
+import { isolationNamed, isolationNames } from '../../checkers/transactions/isolation.ts';
 import { faultSummaries, scenarioSummaries } from '../../nemesis/nemeses.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -98,6 +99,8 @@ export const models: Command = {
       },
       ...[...properties].map(([name, { summary }]) => ({ name, kind: 'property', summary })),
     ];
-    return printList(args, items, columns(rowsOf(items)));
+    const levels = [...Map.groupBy(isolationNames, isolationNamed).values()].map((names) => `  ${names.join(', ')}\n`);
+    const levelList = `Levels for --isolation, with their aliases:\n${levels.join('')}`;
+    return printList(args, items, `${columns(rowsOf(items))}\n${levelList}`);
   },
 };

@@ -5,8 +5,11 @@ import { type Args, texts } from './command.ts';
 
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
 const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option', 'accept'];
-/** In `check`, `--ignore` takes a list instead. */
-const accumulatingInRace: readonly string[] = [...accumulating, 'ignore', 'disable'];
+/** Those that accumulate only in one command. */
+const accumulatingIn: Readonly<Record<string, readonly string[]>> = {
+  race: ['ignore', 'disable'],
+  campaign: ['workload', 'nemesis'],
+};
 
 /** Its value is optional, and may contain a password. */
 const queue = 'queue';
@@ -26,7 +29,7 @@ export function resolveRepeatedOptions(args: Args, given: readonly string[], war
   const assignments = new Set(texts(args, 'option'));
   for (const [name, values] of Map.groupBy(assignments, (one) => one.split('=')[0]))
     if (values.length > 1) warn(`warning: --option ${name} was given different values; using the last one`);
-  const kept = [args._].flat()[0] === 'race' ? accumulatingInRace : accumulating;
+  const kept = [...accumulating, ...(accumulatingIn[String([args._].flat()[0])] ?? [])];
   return Object.fromEntries(
     Object.entries(args).map(([name, parsed]) => {
       const value = typeof parsed === 'number' ? numbersTyped(name, given, parsed) : parsed;

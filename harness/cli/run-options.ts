@@ -21,24 +21,35 @@ export const progressWithinOption = {
   describe: 'how soon healthy nodes must serve and a healed node must catch up, such as 10s',
 } as const;
 
+export const systemOption = {
+  type: 'string',
+  describe: 'system to test: the path of a system file, or a name from faultline systems',
+} as const;
+
+export const environmentOption = {
+  type: 'string',
+  describe: `where nodes run: ${environments.map(({ name, summary }) => `${name} (${summary})`).join(', ')}`,
+} as const;
+
+/** The headings that the help of `run` and `campaign` share. */
+export const groupRunOptions = (argv: Argv): Argv =>
+  argv
+    .group(['system', 'environment', 'nodes', 'option', 'bug'], 'System:')
+    .group(['workload', 'nemesis', 'concurrency', 'rate', 'time-limit', 'request-timeout', 'seed'], 'Load and faults:')
+    .group(['isolation', 'progress-within'], 'Checks:');
+
+export const outputOptions = ['store', 'json', 'junit', 'summary'];
+
 export function runOptions(argv: Argv): Argv {
   return choiceOptions(storeOption(argv))
-    .option('environment', {
-      type: 'string',
-      default: defaults.environment,
-      describe: `where nodes run: ${environments.map(({ name, summary }) => `${name} (${summary})`).join(', ')}`,
-    })
+    .option('environment', { ...environmentOption, default: defaults.environment })
     .option('seed', { type: 'number', describe: 'seed of all random choices; default: a new one' });
 }
 
 /** The options that describe a run, apart from environment and seed. `givenSettings` parses them. */
 export function choiceOptions(argv: Argv): Argv {
   return argv
-    .option('system', {
-      type: 'string',
-      defaultDescription: "faultline.yaml, or the config's only system",
-      describe: 'system to test: the path of a system file, or a name from faultline systems',
-    })
+    .option('system', { ...systemOption, defaultDescription: "faultline.yaml, or the config's only system" })
     .option('workload', {
       type: 'string',
       describe: 'client workload: a name from faultline workloads, or the path of a module',
@@ -71,7 +82,7 @@ export function choiceOptions(argv: Argv): Argv {
     .option('isolation', {
       type: 'string',
       defaultDescription: 'the level that the system declares, or strict-serializable',
-      describe: 'isolation level to check, such as snapshot-isolation',
+      describe: 'isolation level to check, such as snapshot-isolation; see faultline models',
     })
     .option('bug', {
       type: 'string',

@@ -39,7 +39,7 @@ export const flagsOf: Readonly<Record<string, readonly SettingName[]>> = {
   run: [...ofRun, 'nemesis', 'environment'],
   crash: ofRun,
   simulate: [...ofRun, 'nemesis'],
-  campaign: ['environment', 'progress-within'],
+  campaign: [...ofRun, 'nemesis', 'environment'],
   replay: ['environment', 'progress-within', 'option'],
   race: ['nemesis', 'environment', 'time-limit', 'option', 'preemptions', 'all-orders'],
   maelstrom: [...ofLoad, 'nemesis', 'environment'],
@@ -79,7 +79,7 @@ export function setting(name: SettingName, value?: string, owner: 'run' | 'race'
   if (flagsOf[command]?.includes(name)) return value === undefined ? `--${name}` : `--${name} ${value}`;
   if (command === 'campaign' && field !== undefined) {
     if (value === undefined) return `'${field}' of a campaign file`;
-    return `'${field}: ${name === 'option' ? `{ ${value.replace('=', ': ')} }` : value}' in a campaign file`;
+    return `'${field}: ${value}' in a campaign file`;
   }
   const words = ['faultline', owner];
   if (config !== undefined) words.push('--config', config);

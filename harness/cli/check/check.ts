@@ -49,7 +49,12 @@ export const check: Command = {
         describe: 'shrink and explain violations of linearizability; --no-explain gives the same verdict sooner',
       })
       .option('per-key', { type: 'boolean', describe: 'also print the verdict for each key' })
-      .option('json', { type: 'boolean', describe: 'print one JSON object per file' }),
+      .option('json', { type: 'boolean', describe: 'print one JSON object per file' })
+      .group(['model', 'workload', 'isolation', 'consistency'], 'What to check:')
+      .group(['initial', 'failed-cas', 'nil-reads', 'accounts', 'negative-balances', 'linearizable'], 'Model settings:')
+      .group(['format', 'keyed', 'rename', 'ignore', 'follow', 'idle', 'store'], 'Input:')
+      .group(['time-limit', 'memory-limit'], 'Limits:')
+      .group(['json', 'report', 'explain', 'per-key', 'junit', 'summary'], 'Output:'),
   run: (args) => (flag(args, 'follow') ? follow(args) : checkFiles(args)),
 };
 

@@ -1,5 +1,4 @@
 import type { Argv } from 'yargs';
-import { isolationNames } from '../../../checkers/transactions/isolation.ts';
 import { linearizabilityOptions } from './linearizability-options.ts';
 import { propertyOptions } from './property-options.ts';
 
@@ -18,8 +17,9 @@ export const modelOptions = (argv: Argv): Argv =>
           describe: 'instead of --model: all checkers of this workload, for a history that was exported from its run',
         })
         .option('isolation', {
-          choices: isolationNames,
-          describe: 'isolation level for list-append and rw-register; default: as in the run, or strict-serializable',
+          type: 'string',
+          describe:
+            'isolation level for list-append and rw-register; see faultline models; default: as in the run, or strict-serializable',
         }),
     ),
   );

@@ -8,9 +8,9 @@ import { unorderedQueue } from '../../../checkers/models/unordered-queue.ts';
 import type { PropertyOptions } from '../../../checkers/properties/catalogue.ts';
 import type { SequentialOptions } from '../../../checkers/sequential/sequential.ts';
 import type { IsolationChecker } from '../../../checkers/transactions/checker.ts';
-import type { IsolationName } from '../../../checkers/transactions/isolation.ts';
+import { type IsolationName, isolationNames } from '../../../checkers/transactions/isolation.ts';
 import { type TransactionModel, transactionModels } from '../../../checkers/transactions/model.ts';
-import { UsageError } from '../../support/errors.ts';
+import { UsageError, unknownName } from '../../support/errors.ts';
 import { type Args, text } from '../command.ts';
 import { responseSemanticsOf } from './linearizability-options.ts';
 import { type ResolvedModel, resolveModel } from './model-option.ts';
@@ -54,6 +54,8 @@ export async function propertyCheckOf(args: Args): Promise<PropertyCheck | undef
   }
   const name = Object.hasOwn(maelstromAliases, given) ? maelstromAliases[given]! : given;
   const isolation = text(args, 'isolation') as IsolationName | undefined;
+  if (isolation !== undefined && !isolationNames.includes(isolation))
+    throw unknownName('isolation level', isolation, isolationNames);
   if (isTransactionModel(name)) {
     rejectModelOptions(args, name);
     return await isolationCheck(name, isolation, options);

@@ -108,3 +108,8 @@ test.each([
   expect(starts.map((start) => start.others).slice(0, others.length)).toEqual(others);
   expect(Math.max(...starts.map((start) => start.others))).toBeLessThan(3);
 });
+
+test('a run with a limit of one starts alone, and no other run joins it', async () => {
+  const { starts } = await campaign({}, { maxActive: ({ seed }) => (seed === 3 ? 1 : 3) });
+  expect(starts.map(({ others }) => others)).toEqual([0, 1, 0, 0]);
+});

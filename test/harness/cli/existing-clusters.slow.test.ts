@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCampaign } from '../../../harness/campaign/campaign.ts';
-import { defaultCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { defaultCampaign } from '../../../harness/campaign/default-campaign.ts';
 import { LocalExecutor } from '../../../harness/campaign/work/local-executor.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';

@@ -95,7 +95,7 @@ describe('flags', () => {
   });
 
   test.each([
-    ['nemesis/faults/new.ts', 'name it in --nemesis', /campaign.* lack --nemesis/],
+    ['nemesis/faults/new.ts', 'name it in --nemesis', /scorecard.* lack --nemesis/],
     ['harness/run/new.ts', 'use --environment local', /: simulate lack --environment/],
     ['harness/campaign/crash/new.ts', 'raise --patience', /: crash lack --patience/],
     ['harness/run/new.ts', 'use faultline simulate --seed 1', /: simulate lack --seed/],
@@ -128,7 +128,7 @@ describe('setting', () => {
 
   test.each([
     ['run', '--nemesis power'],
-    ['campaign', "'nemeses: power' in a campaign file"],
+    ['campaign', '--nemesis power'],
     ['replay', 'faultline run --system db.yaml --workload set --nemesis power'],
   ])('in %s, a fault is chosen with %s', (command, expected) => {
     using _ = adviseFor({ command, system: 'db.yaml', workload: 'set' });

@@ -25,7 +25,7 @@ test('the flag overrides the field of a system, and both are validated', () => {
 
 test('the flag overrides a campaign file', () => {
   const matrix = { workloads: ['register'], nemeses: ['none'], 'request-timeout': '3s' };
-  expect(expandCampaign([matrix], 1, { requestTimeout: '4s' })[0]!.workload.timeoutMs).toBe(4000);
+  expect(expandCampaign([matrix], 1, { requestTimeout: '4s' }).flat()[0]!.workload.timeoutMs).toBe(4000);
 });
 
 test('the API passes it on', () =>
@@ -37,7 +37,7 @@ test("a server's own timeout is not the request timeout", () => {
 });
 
 test('a run without faults notes its timeouts if a checker could not decide', () => {
-  const [calm, faulty] = expandCampaign([{ workloads: ['register'], nemeses: ['none', 'kill'] }], 1);
+  const [calm, faulty] = expandCampaign([{ workloads: ['register'], nemeses: ['none', 'kill'] }], 1).flat();
   const verdict = { verdict: 'undecided', why: 'too few replies' } as VerdictRecord;
   const errors = [{ f: 'read', outcome: 'unknown', count: 6, example: 'timeout' }] as const;
   expect(timeoutNotes(verdict, errors, calm!)[0]).toContain('6 operations timed out (the request timeout is 1.5 s');

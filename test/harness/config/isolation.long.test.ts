@@ -71,11 +71,16 @@ test('an unknown level, or one that nothing would check, is refused', () => {
 
 test('campaigns and swarms apply the level to the workloads that check one', () => {
   const campaign = parseCampaign('workloads: [set, wr]\nnemeses: none\nisolation: serializable\n', 'c.yaml');
-  expect(expandCampaign(campaign, 1).map(({ isolation }) => isolation)).toEqual([undefined, 'serializable']);
-  expect(expandCampaign(campaign, 1, { isolation: 'causal' }).map(({ isolation }) => isolation)).toEqual([
-    undefined,
-    'causal',
-  ]);
+  expect(
+    expandCampaign(campaign, 1)
+      .flat()
+      .map(({ isolation }) => isolation),
+  ).toEqual([undefined, 'serializable']);
+  expect(
+    expandCampaign(campaign, 1, { isolation: 'causal' })
+      .flat()
+      .map(({ isolation }) => isolation),
+  ).toEqual([undefined, 'causal']);
   const levels = Array.from(
     { length: 30 },
     (_, seed) => plan(swarmRequest({ system: 'raft-kv', isolation: 'causal' }, seed)).isolation,

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { defaultCampaign, expandCampaign, parseCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { expandCampaign, parseCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { defaultCampaign } from '../../../harness/campaign/default-campaign.ts';
 import { commandOf, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { UsageError } from '../../../harness/support/errors.ts';
 import { exitCodes, mostSevere } from '../../../harness/support/exit-codes.ts';
@@ -74,7 +75,7 @@ describe('a plan', () => {
 
 describe('a campaign', () => {
   test('the default one is every workload of raft-kv with every kind of fault', () => {
-    const plans = expandCampaign(defaultCampaign(), 100);
+    const plans = expandCampaign(defaultCampaign(), 100).flat();
     const cells = new Set(plans.map(({ workload, nemesis }) => `${workload.name} ${nemesis}`));
     expect(cells.size).toBe(5 * 6 + 3);
     expect(new Set(plans.map(({ seed }) => seed)).size).toBe(33);
@@ -92,14 +93,18 @@ describe('a campaign', () => {
     ],
     ['galera', 'register', ['all', 'none', 'kill', 'pause', 'clock']], // it has no leader, and its links need containers
   ])('the default one of %s has its workloads, and the faults that it should tolerate', (system, workload, nemeses) => {
-    const plans = expandCampaign(defaultCampaign({ system }), 1);
+    const plans = expandCampaign(defaultCampaign({ system }), 1).flat();
     expect(new Set(plans.map((plan) => plan.system.name))).toEqual(new Set([system]));
     expect(plans.filter((plan) => plan.workload.name === workload).map(({ nemesis }) => nemesis)).toEqual(nemeses);
   });
 
   test('a system on the command line replaces those in the file', () => {
     const matrix = parseCampaign('systems: [raft-kv, paxos-kv]\nworkloads: set\nnemeses: kill\n', 'c.yaml');
-    expect(expandCampaign(matrix, 1, { system: 'vr-kv' }).map(({ system }) => system.name)).toEqual(['vr-kv']);
+    expect(
+      expandCampaign(matrix, 1, { system: 'vr-kv' })
+        .flat()
+        .map(({ system }) => system.name),
+    ).toEqual(['vr-kv']);
   });
 
   test('a version in a file stays a string, and a number stays a number', () => {
@@ -113,14 +118,14 @@ describe('a campaign', () => {
       'workloads: [register, set]\nnemeses: kill\nseed: 5\nrepeat: 2\ntime-limit: 3s\n',
       'c.yaml',
     );
-    const plans = expandCampaign(matrix, 1);
+    const plans = expandCampaign(matrix, 1).flat();
     expect(plans.map(({ workload, seed }) => `${workload.name} ${seed}`)).toEqual([
       'register 5',
       'set 6',
       'register 7',
       'set 8',
     ]);
-    expect(expandCampaign(matrix, 1, { seed: 50 })[0]!.seed).toBe(50);
+    expect(expandCampaign(matrix, 1, { seed: 50 }).flat()[0]!.seed).toBe(50);
   });
 
   test.each([

@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { defaultCampaign, expandCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { defaultCampaign } from '../../../harness/campaign/default-campaign.ts';
 import { runInChildProcess } from '../../../harness/campaign/work/child-run.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { summaryOfRun } from '../../support/command-line.ts';
@@ -62,7 +63,9 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
     test('passes the default campaign without the tracer, which lists clock as skipped', async () => {
       vi.stubEnv('FAULTLINE_TRACER', 'off');
       onTestFinished(() => void vi.unstubAllEnvs());
-      const planned = expandCampaign(defaultCampaign({ system }), 1).find(({ nemesis }) => nemesis === 'clock')!;
+      const planned = expandCampaign(defaultCampaign({ system }), 1)
+        .flat()
+        .find(({ nemesis }) => nemesis === 'clock')!;
       const unit = { kind: 'run', request: { ...planned.request, timeLimit: '2s' }, place: 0 } as const;
       const { result } = await runInChildProcess(unit, scratchDirectory(), new AbortController().signal);
       expect(result).toMatchObject({ summary: { verdict: 'pass', skippedFaults: [{ name: 'clock' }] } });

@@ -1,0 +1,68 @@
+import type { Argv } from 'yargs';
+import type { RunSettings } from '../campaign/campaign-file.ts';
+import { ciOptions } from './ci-reporter.ts';
+import { type Args, number, text, texts } from './command.ts';
+import { executionOptions } from './execution.ts';
+import {
+  environmentOption,
+  givenOptions,
+  groupRunOptions,
+  outputOptions,
+  progressWithinOption,
+  requestTimeoutOption,
+  systemOption,
+} from './run-options.ts';
+import { storeOption } from './store-option.ts';
+
+export const campaignOptions = (argv: Argv): Argv =>
+  executionOptions(ciOptions(storeOption(groupRunOptions(fileArgument(argv)))))
+    .options({
+      system: { ...systemOption, defaultDescription: 'raft-kv' },
+      environment: { ...environmentOption, defaultDescription: 'local' },
+      nodes: { type: 'number', describe: 'number of nodes' },
+      option: { type: 'string', describe: 'set an option of the system: NAME=VALUE; see faultline systems' },
+      bug: { type: 'string', describe: 'plant a bug in the system; see faultline bugs' },
+      workload: { type: 'string', describe: 'workloads to run, such as register,lock; see faultline workloads' },
+      nemesis: {
+        type: 'string',
+        describe: 'faults of one run, such as partition,clock; repeat it for more runs; see faultline faults',
+      },
+      concurrency: { type: 'string', describe: 'number of clients: 10, or 2n for two per node' },
+      rate: { type: 'number', describe: 'total operations per second in each run' },
+      'time-limit': { type: 'string', describe: 'duration of the load in each run' },
+      'request-timeout': requestTimeoutOption,
+      seed: { type: 'number', describe: 'seed of the first run; each later run adds 1' },
+      isolation: { type: 'string', describe: 'isolation level to check; see faultline models' },
+      'progress-within': progressWithinOption,
+      jobs: {
+        type: 'number',
+        describe: 'number of parallel runs, but one on an existing cluster; default: as many as the CPUs have time for',
+      },
+      shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
+      json: { type: 'boolean', describe: 'print one JSON object per run' },
+    })
+    .group(['jobs', 'shard', 'resume', 'queue', 'job-timeout'], 'Execution:')
+    .group(outputOptions, 'Output:');
+
+const fileArgument = (argv: Argv): Argv =>
+  argv.positional('file', {
+    type: 'string',
+    describe: 'a campaign file, whose fields the options override; docs/guide/runs-and-campaigns.md has an example',
+  });
+
+/** Undefined if none is given, which keeps the identity of a stored checkpoint. */
+export function runSettings(args: Args): RunSettings | undefined {
+  const distinct = (values: string[]): string[] | undefined => (values.length === 0 ? undefined : [...new Set(values)]);
+  const settings: RunSettings = {
+    workloads: distinct(texts(args, 'workload').flatMap((list) => list.split(',').map((name) => name.trim()))),
+    nemeses: distinct(texts(args, 'nemesis')),
+    nodes: number(args, 'nodes'),
+    concurrency: text(args, 'concurrency'),
+    rate: number(args, 'rate'),
+    'time-limit': text(args, 'time-limit'),
+    bugs: distinct(texts(args, 'bug')),
+    options: args.option === undefined ? undefined : givenOptions(args),
+  };
+  const given = Object.entries(settings).filter(([, value]) => value !== undefined);
+  return given.length === 0 ? undefined : Object.fromEntries(given);
+}
