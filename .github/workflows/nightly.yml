@@ -12,6 +12,7 @@ jobs:
   all:
     uses: ./.github/workflows/suite.yml
     with:
+      part: all
       sanitize: true
       seed: ${{ github.run_number }}
 
@@ -34,6 +35,10 @@ jobs:
           FAULTLINE_SWEEP: 10
 
   campaign:
+    strategy:
+      fail-fast: false
+      matrix:
+        environment: [local, docker]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -43,7 +48,9 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npm run campaign
+      - run: npm run campaign -- --environment "$ENVIRONMENT"
+        env:
+          ENVIRONMENT: ${{ matrix.environment }}
 
   swarm:
     strategy:

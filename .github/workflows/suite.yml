@@ -3,6 +3,10 @@ name: suite
 on:
   workflow_call:
     inputs:
+      part:
+        description: The slow tests to run; see CONTRIBUTING.md.
+        type: string
+        default: ci
       sanitize:
         description: Builds the C code with sanitizers.
         type: boolean
@@ -35,8 +39,9 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run "$SHARD"
+      - run: .ci/run "$SHARD" "$PART"
         env:
+          PART: ${{ inputs.part }}
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
           FAULTLINE_SANITIZE: ${{ inputs.sanitize && '1' || '' }}
           FAULTLINE_SEED: ${{ inputs.seed }}

@@ -25,6 +25,7 @@ export interface RunningCommand {
 }
 
 interface StartOptions {
+  readonly node?: string;
   readonly script?: string;
   readonly cwd?: string;
   /** Starts a process group, so that `process.kill(-pid)` acts like Ctrl-C in a terminal. */
@@ -34,10 +35,10 @@ interface StartOptions {
 /** Runs `faultline` in a separate process, as a user would. */
 export function start(
   args: readonly string[],
-  { script = bundledMain ?? launcher, ownGroup = false, cwd }: StartOptions = {},
+  { node = process.execPath, script = bundledMain ?? launcher, ownGroup = false, cwd }: StartOptions = {},
 ): RunningCommand {
   const began = performance.now();
-  const child = spawn(process.execPath, [script, ...args], {
+  const child = spawn(node, [script, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: ownGroup,
     cwd,

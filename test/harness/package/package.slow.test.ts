@@ -158,22 +158,6 @@ describe('the installed package on Node 20', () => {
     expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
   });
 
-  test('a run stops on a violation', async () => {
-    const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--bug', 'stale-follower-read', '--seed', '3'];
-    const until = [
-      '--nemesis',
-      'partition',
-      '--nodes',
-      '3',
-      '--rate',
-      '200',
-      '--time-limit',
-      '90s',
-      '--stop-on-violation',
-    ];
-    expect(await faultline(1, 'run', ...runArgs, ...until, '--store', 'store-stopped')).toMatch(/stopped early/);
-  });
-
   test('a campaign does its runs in parallel', async () => {
     writeFileSync(join(directory, 'campaign.yaml'), campaign);
     const args = [launcher, 'campaign', 'campaign.yaml', '--jobs', '2', '--store', 'store-campaign', '--json'];

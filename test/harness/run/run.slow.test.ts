@@ -4,6 +4,7 @@ import { afterAll, describe, expect, test, vi } from 'vitest';
 import { readLive } from '../../../harness/processes/read-live.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { faultline, isAlive, start, temporaryStore } from '../../support/command-line.ts';
+import { needsNode20, node20 } from '../../support/oldest-node.ts';
 
 /** End-to-end tests through the CLI, with real servers and real faults. */
 const store = temporaryStore();
@@ -40,7 +41,8 @@ describe('a run', () => {
     expect(live()).toEqual([]);
   });
 
-  test('with a planted bug is a violation, in two runs with one seed at the same time', async () => {
+  test('with a planted bug stops at the violation, in two simultaneous runs with one seed, one on Node 20', async (context) => {
+    needsNode20(context);
     const args = run(
       '--workload',
       'register',
@@ -55,11 +57,24 @@ describe('a run', () => {
       '3',
       '--json',
     );
-    const both = await Promise.all([faultline(...args), faultline(...args)]);
+    const both = await Promise.all([faultline(...args), start(args, { node: node20! }).ended]);
+    expect(both.map(({ stderr }) => stderr)).toEqual(['', '']);
     const summaries = both.map(({ stdout }) => summaryOf(stdout));
     expect(both.map(({ code }) => code)).toEqual([1, 1]);
     expect(summaries[0]!.dir).not.toBe(summaries[1]!.dir);
-    expect(summaries[0]!.why).toMatch(/^not linearizable: no order explains /);
+    for (const { dir, why } of summaries) {
+      const stored = (file: string) => JSON.parse(readFileSync(join(dir, file), 'utf8'));
+      expect(why).toMatch(/^not linearizable: no order explains /);
+      expect(stored('run.json').phases).toMatchObject(['start', 'ready', 'load', 'stop'].map((name) => ({ name })));
+      expect(stored('verdict.json').vacuity).toContainEqual(
+        expect.objectContaining({
+          name: 'completed',
+          ok: false,
+          what: expect.stringMatching(/^stopped early: not linearizable: .*"r\d+"/),
+        }),
+      );
+      expect(existsSync(join(dir, 'report.html'))).toBe(true);
+    }
     const again = await faultline('check', join(summaries[0]!.dir, 'history.jsonl'), '--json');
     expect(JSON.parse(again.stdout)).toMatchObject({ verdict: 'violation' });
     expect(again.code).toBe(1);

@@ -1,8 +1,6 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { files } from '../../../harness/store/names.ts';
-import { parseRunRecord, parseVerdictRecord } from '../../../harness/store/run-record.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
 
@@ -15,28 +13,6 @@ const run = (...args: string[]) =>
     ...['run', '--system', 'raft-kv', '--store', store.path, '--rate', '200', '--nemesis', 'partition'],
     ...['--nodes', '3', '--seed', '3', '--stop-on-violation', ...args],
   );
-
-test('a run stops early at a violation and is checked and reported as usual', async () => {
-  const { code, stdout, stderr } = await run(
-    ...['--workload', 'register', '--bug', 'stale-follower-read', '--time-limit', '90s', '--json'],
-  );
-  expect(stderr).toBe('');
-  expect(code).toBe(1);
-  const { dir, verdict, why } = JSON.parse(stdout) as RunSummary;
-  expect({ verdict, why }).toEqual({ verdict: 'violation', why: expect.stringMatching(/^not linearizable: /) });
-  const record = parseRunRecord(readFileSync(join(dir, files.run), 'utf8'));
-  const judged = parseVerdictRecord(readFileSync(join(dir, files.verdict), 'utf8'));
-  if (!record.ok || !judged.ok) throw new Error('the records cannot be read');
-  const { phases } = record.record;
-  expect(phases.map(({ name }) => name)).toEqual(['start', 'ready', 'load', 'stop']);
-  expect((phases[3]!.endNs! - phases[0]!.startNs) / 1e9).toBeLessThan(45);
-  expect(judged.record.vacuity).toContainEqual({
-    name: 'completed',
-    ok: false,
-    what: expect.stringMatching(/^stopped early: not linearizable: .*"r\d+"/),
-  });
-  expect(existsSync(join(dir, files.report))).toBe(true);
-});
 
 test('a run without a violation runs to completion', async () => {
   const { code, stdout } = await run('--workload', 'register', '--time-limit', '6s', '--json');

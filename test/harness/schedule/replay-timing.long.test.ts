@@ -27,6 +27,7 @@ const cases = workloads
 
 test.each(cases)('a schedule of %s on %s shows no violation when its timing changes', async (workload, system) => {
   expect(system).toBeDefined();
+  const verdicts: string[][] = [];
   await fc.assert(
     fc.asyncProperty(fc.nat(1000), fc.integer({ min: -700, max: 700 }), async (seed, shiftMs) => {
       const request = { system, workload, nemesis: faults.join(), nodes: 3, rate: 60, timeLimit: '6s', seed };
@@ -41,6 +42,7 @@ test.each(cases)('a schedule of %s on %s shows no violation when its timing chan
       const shifted = { ...schedule!, actions: actions.filter(({ atMs, untilMs }) => atMs < untilMs) };
       const replay = await simulate({ ...request, seed: seed + 1 }, { schedule: shifted, verdictOnly: true });
       expect(replay.verdict.verdict, replay.verdict.why).not.toBe('violation');
+      verdicts.push([verdict.verdict, replay.verdict.verdict]);
       // raft-kv refuses a wrong owner, but a system that knows only tokens would seem to have two holders.
       const events = replay.history
         .trim()
@@ -51,4 +53,6 @@ test.each(cases)('a schedule of %s on %s shows no violation when its timing chan
     }),
     { seed: 1, numRuns: workload.includes('lock') ? 6 : 2, endOnFailure: true },
   );
+  // Undecided runs alone would show nothing.
+  expect(verdicts).toContainEqual(['pass', 'pass']);
 });

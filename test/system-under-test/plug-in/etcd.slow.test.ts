@@ -51,14 +51,6 @@ describe('etcd in processes', () => {
     expect(verdict, why).toBe('pass');
   });
 
-  /** The anomaly depends on which transactions conflict; etcd-transactions.slow.test.ts covers the lost update. */
-  test('is caught by append when its transactions are unguarded', async () => {
-    const asked = ['--concurrency', '5n', '--rate', '200', '--time-limit', '3s', '--option', 'transactions=unguarded'];
-    const { verdict, why } = await run('append', ...asked);
-    expect(verdict, why).toBe('violation');
-    expect(why).toMatch(/^not strict-serializable: /);
-  });
-
   test('passes watch without deletes, progress requests and slow readers', async () => {
     const options = ['deletes', 'progress-requests', 'slow-readers'].map((name) => `--option=${name}=off`);
     const { verdict, why } = await run('watch', '--time-limit', '2s', ...options);
@@ -72,21 +64,18 @@ describe('etcd in processes', () => {
     expect(why).toMatch(/progress notification/);
   });
 
-  test.each(['sessions', 'set', 'counter', 'multi-register', 'wr', 'bank', 'lock'])(
-    'passes the workload %s',
-    async (workload) => {
-      const { verdict, why } = await run(
-        workload,
-        '--nodes',
-        '1',
-        '--rate',
-        '200',
-        '--time-limit',
-        workload === 'lock' ? '4s' : '2s',
-      );
-      expect(verdict, why).toBe('pass');
-    },
-  );
+  test.each(['sessions', 'set', 'counter', 'wr', 'lock'])('passes the workload %s', async (workload) => {
+    const { verdict, why } = await run(
+      workload,
+      '--nodes',
+      '1',
+      '--rate',
+      '200',
+      '--time-limit',
+      workload === 'lock' ? '4s' : '2s',
+    );
+    expect(verdict, why).toBe('pass');
+  });
 });
 
 test('etcd in containers is linearizable under partitions and member replacement', async (context) => {

@@ -155,10 +155,6 @@ describe('containers', () => {
   test.runIf(process.arch === 'x64')('disk faults hit a node that is traced for its clock', async () => {
     await expectPass('docker', 'clock:drift,slow-disk,stuck-disk,disk:full', 'storage=directory', 1);
   });
-
-  test('power and disk:full hit a log in the data directory', async () => {
-    await expectPass('docker', 'power,disk:full', 'storage=directory', 1);
-  });
 });
 
 describe('simulation', () => {

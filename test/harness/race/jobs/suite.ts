@@ -69,17 +69,6 @@ export const groups: Readonly<Record<string, Group>> = {
     workers: 0,
     cases: { 'before-commit': ['undecided: a single request .* jobs enqueued in', race('invoice')] },
   },
-  'pg-boss': { queue: 'pg-boss', cases: perQueue },
-  'graphile-worker': { queue: 'graphile-worker', cases: perQueue },
-  celery: { queue: 'celery', slots: 2, cases: perQueue },
-  'celery with one slot': {
-    queue: 'celery',
-    slots: 1,
-    environment: { TRANSPORT: JSON.stringify({ global_keyprefix: 'shop:', sep: ':', priority_steps: [0, 1, 2] }) },
-    cases: { 'two-jobs': ['pass: job tag', race('twoTags')] },
-  },
-  rq: { queue: 'rq', workers: 2, cases: perQueue },
-  sidekiq: { queue: 'sidekiq', cases: perQueue },
   list: {
     queue: 'list',
     cases: {
@@ -140,6 +129,21 @@ export const groups: Readonly<Record<string, Group>> = {
     nemesis: ['kill', 'lost-reply'],
     cases: { idempotent },
   },
+};
+
+/** Further libraries for the mechanisms above. */
+export const libraryGroups: Readonly<Record<string, Group>> = {
+  'pg-boss': { queue: 'pg-boss', cases: perQueue },
+  'graphile-worker': { queue: 'graphile-worker', cases: perQueue },
+  celery: { queue: 'celery', slots: 2, cases: perQueue },
+  'celery with one slot': {
+    queue: 'celery',
+    slots: 1,
+    environment: { TRANSPORT: JSON.stringify({ global_keyprefix: 'shop:', sep: ':', priority_steps: [0, 1, 2] }) },
+    cases: { 'two-jobs': ['pass: job tag', race('twoTags')] },
+  },
+  rq: { queue: 'rq', workers: 2, cases: perQueue },
+  sidekiq: { queue: 'sidekiq', cases: perQueue },
 };
 
 const inPostgres = ['pg-boss', 'graphile-worker', 'table', 'outbox', 'declared'];

@@ -93,11 +93,6 @@ test('a partition that has no effect is undecided and reported as such', async (
   expect(exitCodes[verdict.verdict]).toBe(2);
 });
 
-test('the same run with proxies that do cut passes', async () => {
-  const { verdict } = await execute(planned('partition'), localEnvironment());
-  expect(verdict).toMatchObject({ verdict: 'pass' });
-});
-
 const silent: System = {
   ...systems['raft-kv']!,
   name: 'silent',

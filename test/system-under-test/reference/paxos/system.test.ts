@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Hosting } from '../../../../system-under-test/contract/simulation.ts';
 import { program } from '../../../../system-under-test/reference/paxos/program.ts';
 import { parseRequest } from '../../../../system-under-test/reference/paxos/request.ts';
+import { rules } from '../../../../system-under-test/reference/paxos/rules.ts';
 import { paxos } from '../../../../system-under-test/reference/paxos/system.ts';
 import { outcomeOf, requestOf } from '../../contract/exchange.ts';
 
@@ -37,9 +38,8 @@ test('a node that has lost its data does not rejoin as the same acceptor', async
 
 test('every rule has a planted bug', () => {
   expect(paxos.bugs.map(({ replaces }) => replaces).sort()).toEqual(
-    [
-      ...['chosenAmong', 'getMustPropose', 'isMajority', 'mayAccept', 'mayPromise', 'nextBallot'],
-      ...['restored', 'valueToPropose'],
-    ].map((rule) => `rule ${rule}`),
+    Object.keys(rules)
+      .sort()
+      .map((rule) => `rule ${rule}`),
   );
 });

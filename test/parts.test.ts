@@ -1,0 +1,25 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { filesOf, partNames, parts, slowFiles } from './support/parts.ts';
+
+const files = slowFiles().sort();
+
+test('every slow test is in exactly one part, and CI omits only third-party', () => {
+  expect(partNames.flatMap(filesOf).sort()).toEqual(files);
+  expect(['ci', 'third-party'].flatMap(filesOf).sort()).toEqual(files);
+});
+
+test('every prefix matches a file', () => {
+  const prefixes = Object.values(parts).flat();
+  expect(prefixes.filter((prefix) => !files.some((file) => file.startsWith(prefix)))).toEqual([]);
+});
+
+test('a misspelled part or path is an error', () => {
+  expect(() => filesOf('container')).toThrow(/one of core, .*found 'container'/);
+  expect(() => filesOf('test/nowhere')).toThrow("found 'test/nowhere'");
+});
+
+test('CONTRIBUTING.md lists every part', () => {
+  const page = readFileSync(new URL('../CONTRIBUTING.md', import.meta.url), 'utf8');
+  expect(partNames.filter((name) => !page.includes(`| \`${name}\` |`))).toEqual([]);
+});

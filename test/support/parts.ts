@@ -1,0 +1,86 @@
+/** The named parts of the slow tests. CONTRIBUTING.md says which sources each one covers. */
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Path prefixes. A file belongs to the part with its longest prefix. */
+export const parts: Readonly<Record<string, readonly string[]>> = {
+  core: ['test/'],
+  checkers: ['test/checkers/', 'test/harness/cli/check/', 'test/harness/in-process/'],
+  simulator: ['test/harness/simulator/'],
+  'plug-ins': [
+    'test/harness/cli/init/',
+    'test/harness/config/',
+    'test/harness/system-check/',
+    'test/system-under-test/define/',
+    'test/system-under-test/plug-in/',
+  ],
+  containers: [
+    'test/harness/environments/compose',
+    'test/harness/environments/docker',
+    'test/harness/environments/engine/',
+    'test/harness/environments/further-ports.',
+    'test/harness/environments/hits/',
+    'test/harness/environments/roles.',
+  ],
+  tracer: ['test/harness/campaign/crash/', 'test/harness/environments/file-damage/', 'test/harness/tracer/'],
+  applications: [
+    'test/harness/campaign/races/',
+    'test/harness/databases/',
+    'test/harness/environments/compose/race.',
+    'test/harness/environments/safety/',
+    'test/harness/race/',
+    'test/harness/report/race/',
+    'test/harness/run/applications.',
+  ],
+  'remote-hosts': [
+    'test/harness/campaign/queue/',
+    'test/harness/campaign/work/',
+    'test/harness/cli/existing-clusters.',
+    'test/harness/cli/exit-and-heal.',
+    'test/harness/environments/external.',
+    'test/harness/environments/ssh/',
+  ],
+  package: ['examples/', 'test/docs/', 'test/harness/package/'],
+  'third-party': [
+    'test/harness/package/applications.',
+    'test/harness/package/peers.',
+    'test/harness/race/derive/tests/npm-frameworks.',
+    'test/harness/race/jobs/libraries.',
+    'test/harness/race/sources/libraries.',
+    'test/harness/simulator/runtime/contract-versions.',
+    'test/system-under-test/plug-in/consul.',
+    'test/system-under-test/plug-in/databases.',
+    'test/system-under-test/plug-in/ready-to-run.',
+  ],
+};
+
+export const partNames = Object.keys(parts);
+
+const partSets: Readonly<Record<string, readonly string[]>> = {
+  all: partNames,
+  ci: partNames.filter((name) => name !== 'third-party'),
+};
+
+export const slowFiles = (): string[] =>
+  globSync(['test/**/*.{long,isolated,vite,slow}.test.ts', 'examples/**/*.test.ts'], {
+    cwd: join(import.meta.dirname, '../..'),
+    exclude: ['**/node_modules'],
+  });
+
+const longestFirst = Object.entries(parts)
+  .flatMap(([name, prefixes]) => prefixes.map((prefix) => ({ name, prefix })))
+  .sort((a, b) => b.prefix.length - a.prefix.length);
+
+export const partOf = (file: string): string | undefined =>
+  longestFirst.find(({ prefix }) => file.startsWith(prefix))?.name;
+
+/** `word` names a part or a set of parts, or is a piece of a path with a slash. Throws if it selects nothing. */
+export function filesOf(word: string): string[] {
+  const names = partSets[word] ?? [word];
+  const isSelected = (file: string): boolean =>
+    word.includes('/') ? file.includes(word) : names.some((name) => name === partOf(file));
+  const files = slowFiles().filter(isSelected);
+  if (files.length > 0) return files;
+  const known = [...partNames, ...Object.keys(partSets)].join(', ');
+  throw new Error(`expected the path of slow tests, or one of ${known}; found '${word}'`);
+}
