@@ -9,6 +9,7 @@ import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
 import { resultOfSearch } from './crash/result.ts';
 import { gapsOf } from './gaps.ts';
+import { notesInCampaign } from './notes.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
 
@@ -35,6 +36,7 @@ const dataOf = (campaign: CampaignRecord): CampaignData => ({ ...headOf(campaign
 export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
   const skippedFaults = skippedInCampaign(campaign.runs);
+  const notes = notesInCampaign(campaign.runs);
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
   const measured = campaign.runs.flatMap(({ availability }) => availability ?? []);
   return {
@@ -43,6 +45,7 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
     planned,
     command,
     ...(skippedFaults.length > 0 && { skippedFaults }),
+    ...(notes.length > 0 && { notes }),
     ...(measured.length > 0 && { availability: availabilityTable(measured) }),
     ...(repeatedRuns.length > 0 && { repeatedRuns }),
     ...(endedAt === undefined ? {} : { endedAt, ...outcomeOf(campaign) }),

@@ -1,8 +1,9 @@
 import { relative, resolve, sep } from 'node:path';
+import { notesOf } from '../report/data/warnings.ts';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
 import { detailLines } from '../report/race/text.ts';
 import { invariantDetails } from '../report/story-text.ts';
-import { readRunRecord } from '../store/layout.ts';
+import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { endOf } from '../store/run-summary.ts';
 import { storedRuns } from '../store/stored-runs.ts';
 import { defined } from '../support/defined.ts';
@@ -49,6 +50,8 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
   const checked = record.ok
     ? dotOf(id, record.record, summary)
     : { ...withoutDirectory(run), ...outcomeOf(summary), id };
+  const verdict = await readVerdictRecord(summary.dir);
+  const notes = verdict.ok ? notesOf(verdict.record) : [...(summary.notes ?? [])];
   const broken = endOf(summary) === 'error' ? error(summary.infrastructureError!) : {};
   const { diagnosis, invariants = [] } = summary;
   const ofCrash = diagnosis?.crashTrace === undefined ? [] : [diagnosis.sentence, ...diagnosis.crashTrace];
@@ -57,6 +60,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...checked,
     ...broken,
     ...(explanation.length > 0 && { explanation }),
+    ...(notes.length > 0 && { notes }),
     ...(summary.availability && { availability: summary.availability }),
     ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),
     bugs: [...checked.bugs],

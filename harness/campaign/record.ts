@@ -26,6 +26,8 @@ const campaignRun = z.object({
   headline: z.string(),
   /** Line by line: the file operations before a crash point, or the offending rows and the result of each invariant. */
   explanation: z.array(z.string()).exactOptional(),
+  /** Those of the run's verdict. */
+  notes: z.array(z.string()).exactOptional(),
   availability: availabilitySchema.exactOptional(),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),
   /** Set if the run was repeated because an overload had left it undecided. `id` is that of the earlier run. */

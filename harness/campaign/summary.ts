@@ -10,6 +10,7 @@ import { searchSections } from './crash/output.ts';
 import { resultOfSearch } from './crash/result.ts';
 import { failureLines, matrixLines, repeatedLines, undecidedLines } from './format.ts';
 import { gapsOf } from './gaps.ts';
+import { notesInCampaign } from './notes.ts';
 import type { CampaignRecord } from './record.ts';
 import { endedAs, outcomesOf } from './results.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
@@ -59,7 +60,15 @@ function matrixSections({ store, record, overview }: FinishedCampaign, paint: Pa
     undecidedLines(record.runs),
     repeatedLines(record.runs),
     gapsOf(record),
+    noteLines(notesInCampaign(record.runs)),
   ];
+}
+
+const maxNotes = 5;
+
+function noteLines(notes: readonly string[]): string[] {
+  const more = notes.length > maxNotes ? [`and ${notes.length - maxNotes} more on the page`] : [];
+  return [...notes.slice(0, maxNotes), ...more].map((note) => `note      ${oneLine(note)}`);
 }
 
 /** The reasons are on the page, if there is one. */

@@ -19,7 +19,15 @@ interface Violation {
   readonly diagnosis: Diagnosis;
 }
 
-const records = [files.run, files.verdict, files.history, files.schedule, files.violation, files.reproduction];
+const records = [
+  files.run,
+  files.verdict,
+  files.history,
+  files.schedule,
+  files.observations,
+  files.violation,
+  files.reproduction,
+];
 
 /** @throws UsageError */
 export async function issueText(given: string): Promise<string> {

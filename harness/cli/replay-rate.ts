@@ -1,22 +1,23 @@
 /** Compares the replays of a run with the rate at which it is known to fail, or stores that rate. */
+
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { conditionsOf } from '../campaign/replay/conditions.ts';
 import { cleanReplaysNeeded, luckOf, maxLuck, whyNotClean } from '../campaign/replay/luck.ts';
 import { showsKind } from '../campaign/replay/search.ts';
+import { type CheckedRun, weakerChecks } from '../campaign/replay/weaker-checks.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { RunRequest } from '../run/plan.ts';
 import { readSchedule } from '../schedule/schedule-file.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
+import { readObservations } from '../store/observations.ts';
 import { type Reproduction, writeReproduction } from '../store/reproduction.ts';
-import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
+import type { RunRecord } from '../store/run-record.ts';
 import { counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
 
-export interface ReplayedRun {
-  readonly record: RunRecord;
-  readonly verdict: VerdictRecord;
+export interface ReplayedRun extends CheckedRun {
   readonly infrastructureError?: string | undefined;
 }
 
@@ -46,12 +47,17 @@ export async function compareWithRate(replays: Replays): Promise<RateComparison>
   const { directory, stored, request, runs } = replays;
   const [record, verdict] = await Promise.all([readRunRecord(directory), readVerdictRecord(directory)]);
   if (!record.ok || !verdict.ok || verdict.record.verdict !== 'violation' || runs.length === 0) return { lines: [] };
-  const original = { record: record.record, verdict: verdict.record };
+  const observed = await readObservations(directory);
+  const original = {
+    record: record.record,
+    verdict: verdict.record,
+    ...(observed.ok && { observations: observed.record }),
+  };
   const rate = stored?.environment === request.environment && stored.failed > 0 ? stored : undefined;
   if (runs.some((run) => run.verdict.verdict === 'violation'))
     return { lines: rate === undefined ? await storeRate(replays, original) : [describeRate(rate)] };
-  if (request.isolation !== recordedRequest(directory).isolation)
-    return { lines: ['This says nothing about a fix, because the run that failed was checked at another level.'] };
+  const weaker = runs.map((run) => weakerChecks(run, original)[0]);
+  if (!weaker.includes(undefined)) return { lines: [oneLine(`This says nothing about a fix, because ${weaker[0]}.`)] };
   if (rate !== undefined) return judgeFix(replays, rate, original);
   return {
     lines: [
@@ -66,16 +72,20 @@ const describeRate = ({ failed, replays }: Reproduction): string =>
 
 function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): RateComparison {
   const { directory, request, runs } = replays;
-  const doubts = runs.flatMap((run) => run.infrastructureError ?? whyNotClean(run, original) ?? []);
+  const doubts = runs.flatMap(
+    (run) => run.infrastructureError ?? whyNotClean(run, original) ?? weakerChecks(run, original)[0] ?? [],
+  );
   const clean = runs.length - doubts.length;
   const luck = luckOf(rate, clean);
   const needed = cleanReplaysNeeded(rate)!;
   const moreNeeded = Math.max(0, needed - clean);
   const isSameSetup = !hasOtherSettings(replays) && conditionsOf(request).definitions === rate.definitions;
-  const isUnchanged = isSameSetup && runs.some(({ record }) => testsSame(record, original.record));
+  const isSameProgram = runs.some(({ record }) => testsSame(record, original.record));
+  const isUnchanged = isSameSetup && isSameProgram;
   const confirmed = luck < maxLuck && !isUnchanged;
   const lines = [`${describeRate(rate)} The chance of ${counted(clean, 'clean replay')} by luck is ${percent(luck)}.`];
   if (doubts.length > 0) lines.push(oneLine(`${counted(doubts.length, 'replay')} did not count: ${doubts[0]}`));
+  if (confirmed && isSameProgram) lines.push('The program is unchanged; only its definition or its settings differ.');
   if (isUnchanged)
     lines.push('No fix is confirmed: the program and its settings are those that failed. Is the build current?');
   else if (confirmed) lines.push('The fix is confirmed for this run.');

@@ -154,7 +154,8 @@ async function replaySchedule(
 }
 
 /** Without the history, which may be large. */
-const outcomeOf = ({ record, verdict, infrastructureError }: StoredRun): ReplayedRun => ({
+const outcomeOf = ({ record, verdict, observations, infrastructureError }: StoredRun): ReplayedRun => ({
+  observations,
   record,
   verdict,
   infrastructureError,

@@ -19,13 +19,13 @@ import type { Definitions } from '../config/definition-file.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { TracedCalls } from '../config/traced-calls.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
+import type { LogSearch } from '../store/observations.ts';
 import type { MessageCounts } from '../store/run-record.ts';
 import type { NodeStart } from '../store/violation-record.ts';
 import type { Time } from '../support/time.ts';
 import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
 import type { CrashControl } from './crash-control.ts';
-import type { LogSearch } from './log-errors.ts';
 import type { FollowLog } from './log-watch.ts';
 import type { NodeLog } from './node-log.ts';
 import type { OptionalTracer, SkipReason, TracerSuspicion } from './tracing.ts';
@@ -73,6 +73,8 @@ export interface ClusterPlan {
   readonly holdData?: ((node: string, path: string) => void) | undefined;
   /** Copies data that is about to be removed with its container. Never rejects, and has a time limit. */
   readonly copyData?: ((list: (signal: AbortSignal) => Promise<readonly DataArchive[]>) => Promise<void>) | undefined;
+  /** Called whenever a process of a node starts or exits, for whatever reason. */
+  readonly onProcess?: ((node: string, event: 'start' | 'exit', how?: string) => void) | undefined;
   /** For environments whose nodes outlive the harness. */
   readonly journal?: Journal | undefined;
 }
@@ -147,6 +149,8 @@ export interface RunningCluster {
   mayBypassLinks?(): Promise<boolean>;
   /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot observe it. */
   isBusy?(node: string): boolean | undefined;
+  /** The node's processes on this machine. Empty if it is down, or if the harness cannot see them. */
+  pidsOf?(node: string): readonly number[];
   /** Present if the harness routes the nodes' messages. */
   messageCounts?(): MessageCounts;
   /** Describes the messages of nodes that violated their protocol. */
@@ -186,6 +190,8 @@ export interface Crash {
   /** "exit code 1", "SIGSEGV". */
   readonly how: string;
   readonly logTail: string;
+  /** The space that was left on the node's disk, if it could be measured. */
+  readonly freeBytes?: number | undefined;
 }
 
 /** The system guarantees the longer of ten election timeouts and 5 s. This allows three times that for a busy host. */

@@ -1,4 +1,5 @@
 /** Searches the nodes' logs for the system's `logErrors`, or else for the usual signs of a failed assertion. */
+
 import { closeSync, openSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
@@ -6,24 +7,9 @@ import { stripVTControlCharacters } from 'node:util';
 import { withoutPasswords } from '../../system-under-test/contract/service.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { files } from '../store/names.ts';
+import type { LogMatch, LogSearch } from '../store/observations.ts';
 import { sleep, type Time } from '../support/time.ts';
 import { chunksOf, gapMarker, logLimit } from './log-limit.ts';
-
-/** The first line of a node that matches, and the number of all that do. */
-export interface LogMatch {
-  readonly node: string;
-  /** When the line was first seen. */
-  readonly atNs: number;
-  readonly lineNumber: number;
-  readonly line: string;
-  readonly count: number;
-}
-
-export interface LogSearch {
-  readonly matches: readonly LogMatch[];
-  /** By node. A node is missing if its log could not be read. */
-  readonly logs: ReadonlyMap<string, 'read' | 'empty' | 'cut'>;
-}
 
 const usualErrors = [
   // Go
@@ -50,11 +36,25 @@ export const plainLine = (raw: string): string =>
 export const withoutSecrets = (line: string, system: Pick<System, 'redact'>): string =>
   withoutPasswords(system.redact?.(line) ?? line).trim();
 
+export const maxArrivals = 10_000;
+
+/** The times at which a log reached each size. In a long run, the older ones become sparser. */
+class Growth {
+  points: (readonly [size: number, atNs: number])[] = [];
+
+  record(size: number, atNs: number): void {
+    if (size > (this.points.at(-1)?.[0] ?? 0)) this.points.push([size, Math.round(atNs)]);
+    if (this.points.length > maxArrivals)
+      this.points = this.points.filter((_, at) => at % 2 === 0 || at > maxArrivals / 2);
+  }
+}
+
 /** Searches the output of one node, which arrives in pieces. */
 export class LogScanner {
   readonly #node: string;
   readonly #system: System;
   readonly #patterns: readonly RegExp[];
+  readonly #arrivals = new Growth();
   #partialLine = '';
   #lineNumber = 0;
   #lastNs = 0;
@@ -64,14 +64,17 @@ export class LogScanner {
   constructor(node: string, system: System) {
     this.#node = node;
     this.#system = system;
-    this.#patterns = system.logErrors?.map((pattern) => new RegExp(pattern)) ?? usualErrors;
+    const isPluggedIn = (system.simulation ?? system.maelstrom) === undefined;
+    this.#patterns = system.logErrors?.map((pattern) => new RegExp(pattern)) ?? (isPluggedIn ? usualErrors : []);
   }
 
   write(text: string, atNs: number): void {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop()!.slice(0, maxLineLength + 1);
     this.#lastNs = atNs;
-    for (const line of lines) this.#search(line);
+    if (this.#patterns.length === 0) this.#lineNumber += lines.length;
+    else for (const line of lines) this.#search(line);
+    this.#arrivals.record(this.#lineNumber, atNs);
   }
 
   #search(raw: string): void {
@@ -95,17 +98,19 @@ export class LogScanner {
     for (const scanner of scanners) if (scanner.#partialLine !== '') scanner.write('\n', scanner.#lastNs);
     return {
       matches: scanners.flatMap((scanner) => scanner.#match ?? []).sort((a, b) => a.atNs - b.atNs),
-      logs: new Map(scanners.map((one) => [one.#node, one.#isCut ? 'cut' : one.#lineNumber === 0 ? 'empty' : 'read'])),
+      nodes: Object.fromEntries(
+        scanners.map((one) => [one.#node, { state: one.#state, arrivals: one.#arrivals.points }]),
+      ),
     };
+  }
+
+  get #state(): 'cut' | 'empty' | 'read' {
+    if (this.#isCut) return 'cut';
+    return this.#lineNumber === 0 ? 'empty' : 'read';
   }
 }
 
-const sampleEveryMs = 250;
-
-interface LogSize {
-  readonly bytes: number;
-  readonly atNs: number;
-}
+const sampleEveryMs = 100;
 
 /**
  * Records how the logs grow, and searches them when the returned function is called, after the nodes have stopped. A search
@@ -117,14 +122,11 @@ export function watchLogFiles(
   nodes: readonly string[],
   time: Time,
 ): () => LogSearch {
-  const logs = nodes.map((node) => ({ node, path: join(directory, files.nodeLog(node)), sizes: [] as LogSize[] }));
+  const logs = nodes.map((node) => ({ node, path: join(directory, files.nodeLog(node)), sizes: new Growth() }));
   const stop = new AbortController();
   const sample = async (): Promise<void> => {
     for (; !stop.signal.aborted; await sleep(time, sampleEveryMs, stop.signal))
-      for (const { path, sizes } of logs) {
-        const bytes = sizeOf(path) ?? 0;
-        if (bytes > (sizes.at(-1)?.bytes ?? 0)) sizes.push({ bytes, atNs: time.nowNs() });
-      }
+      for (const { path, sizes } of logs) sizes.record(sizeOf(path) ?? 0, time.nowNs());
   };
   void sample();
   return () => {
@@ -132,20 +134,22 @@ export function watchLogFiles(
     const scanners = logs.flatMap(({ node, path, sizes }) => {
       const bytes = sizeOf(path);
       if (bytes === undefined) return [];
-      return scanFile(new LogScanner(node, system), path, [...sizes, { bytes, atNs: time.nowNs() }]);
+      return scanFile(new LogScanner(node, system), path, [...sizes.points, [bytes, time.nowNs()]]);
     });
-    return LogScanner.finish(scanners);
+    const search = LogScanner.finish(scanners);
+    for (const node of nodes) search.nodes[node] ??= { state: 'missing', arrivals: [] };
+    return search;
   };
 }
 
 const sizeOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.size;
 
-function scanFile(scanner: LogScanner, path: string, sizes: readonly LogSize[]): LogScanner {
+function scanFile(scanner: LogScanner, path: string, sizes: Growth['points']): LogScanner {
   const file = openSync(path, 'r');
   const decoder = new StringDecoder();
   let offset = 0;
   try {
-    for (const { bytes, atNs } of sizes)
+    for (const [bytes, atNs] of sizes)
       for (const chunk of chunksOf(file, offset, bytes - offset)) {
         offset += chunk.length;
         scanner.write(decoder.write(chunk), atNs);

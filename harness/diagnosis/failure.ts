@@ -36,6 +36,8 @@ export interface Failure {
   }[];
   /** Events other than operations and faults that belong in the story, such as lost replies. */
   readonly events?: readonly StoryLine[];
+  /** For a failure that the statuses of these nodes showed, and no operation. */
+  readonly seen?: { readonly nodes: readonly string[]; readonly atNs: number };
   /** When the counterexample was processed in the background, and by which workers, if known. */
   readonly background?: { readonly workers: readonly string[]; readonly fromNs: number; readonly toNs: number };
   /**

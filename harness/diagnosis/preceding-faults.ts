@@ -17,7 +17,7 @@ export interface FaultContext {
 }
 
 export interface UntimedFailure {
-  readonly failure: Pick<Failure, 'kind'>;
+  readonly failure: Pick<Failure, 'kind' | 'seen'>;
   /** The finding's reason, which is searched for node names. */
   readonly why: string;
   readonly episodes: readonly FaultEpisode[];
@@ -56,18 +56,23 @@ export function precedingFaultsOf({
     };
   }
   if (failure.kind === 'malformed answer') return { episodes: [], sentence: 'The time was not recorded.' };
+  const { seen } = failure;
+  const detected = `The failure was detected at ${seen ? formatTime(seen.atNs) : 'the end of the run'}`;
   if (faultsUnknown || (episodes.length === 0 && unrecordedOf({ notes }, episodes).length > 0))
-    return { episodes: [], sentence: 'The failure was detected at the end of the run.' };
+    return { episodes: [], sentence: `${detected}.` };
   if (episodes.length === 0) return { episodes: [], sentence: 'No fault was active in this run.' };
-  const named = nodes.filter((node) => new RegExp(`\\b${node}\\b`).test(why));
-  const before = episodes.filter(
-    (episode) => !episode.isLivenessTest && (named.length === 0 || episode.nodes.some((node) => named.includes(node))),
-  );
+  const named = seen?.nodes ?? nodes.filter((node) => new RegExp(`\\b${node}\\b`).test(why));
+  const before = episodes
+    .filter(({ fromNs }) => seen === undefined || fromNs <= seen.atNs)
+    .filter(
+      (episode) =>
+        !episode.isLivenessTest && (named.length === 0 || episode.nodes.some((node) => named.includes(node))),
+    );
   const subjects = named.length === 0 ? nodes : named;
   const last = new Set(subjects.map((node) => before.findLast((episode) => episode.nodes.includes(node))));
   const lastFaults = before.filter((episode) => last.has(episode));
-  if (failure.kind !== 'no recovery' || lastFaults.length === 0)
-    return { episodes: [], sentence: 'The failure was detected at the end of the run; no fault stands out.' };
+  if ((failure.kind !== 'no recovery' && seen === undefined) || lastFaults.length === 0)
+    return { episodes: [], sentence: `${detected}; no fault stands out.` };
   const descriptions = lastFaults.map(
     (episode) => `${describeFault(episode, nodes, 'then')} at ${formatTime(episode.fromNs)}${scenarioSuffix(episode)}`,
   );

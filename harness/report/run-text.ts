@@ -10,7 +10,6 @@ import type {
   UnusualResponse,
   VerdictRecord,
 } from '../store/run-record.ts';
-import { responseSizeCheck } from '../store/run-record.ts';
 import { verdictLine } from '../store/run-summary.ts';
 import { totalOf } from '../store/stored-runs.ts';
 import { count, counted, seconds, shellCommand } from '../support/format.ts';
@@ -113,9 +112,7 @@ function overloadLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): stri
 
 export function noteLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): string[] {
   if (verdict === undefined) return [];
-  const oversized = verdict.vacuity.filter(
-    ({ name, what }) => name === responseSizeCheck && !verdict.why.includes(what),
-  );
+  const oversized = verdict.vacuity.filter(({ kind, what }) => kind === 'response-size' && !verdict.why.includes(what));
   const notes = [...oversized.map(({ what }) => what), ...notesOf(verdict)];
   return notes.map((note) => briefLine('note       ', note, placeOf(reportPath)));
 }

@@ -14,6 +14,7 @@ import { IdleGate } from './idle-gate.ts';
 import { drive } from './load.ts';
 import type { RunPlan } from './plan.ts';
 import type { Recorder } from './recorder.ts';
+import type { Redactor } from './redactor.ts';
 import type { NodeAttempts } from './stayed-down.ts';
 import { ResponseShapes } from './unusual-responses.ts';
 import type { ExchangeLog } from './violation/exchange-log.ts';
@@ -50,6 +51,7 @@ export interface ClientsOptions {
   readonly plan: RunPlan;
   readonly running: RunningCluster;
   readonly recorder: Recorder;
+  readonly redactor: Redactor;
   readonly time: Time;
   readonly exchangeLog?: ExchangeLog | undefined;
   /** Interrupts the clients. */
@@ -92,8 +94,8 @@ export class Clients {
   #watched = new Watched();
   /** Counts since `watchResponses`. */
   #responses: { -readonly [Count in keyof ResponseCounts]: number } = { completed: 0, missing: 0 };
-  /** Nanoseconds that clients spent in indeterminate operations, by phase. */
-  readonly indeterminateNs: Record<string, number> = {};
+  /** The operations from whose first request the redactor has learned the credentials. */
+  readonly #learned = new Set<string>();
   /** Outcome counts by phase, then by operation name. */
   readonly counts: Record<string, Record<string, OutcomeCounts>> = {};
 
@@ -137,6 +139,14 @@ export class Clients {
     await Promise.race([working, aborted(signal).then(() => sleep(time, interruptGraceMs))]);
   }
 
+  /** Only before the load, and only for reads. */
+  async performUnrecorded(operation: ClientOperation & { readonly node: string }): Promise<ClientResult> {
+    const result = await this.#clientOf(0, 0).perform(operation);
+    // Its connection may still get the response.
+    if (result.type === 'info') this.#retire(0);
+    return result;
+  }
+
   /** The history shows the request that is sent, instead of the seed that it comes from. */
   readonly #performRequest = (worker: number, process: number, operation: ClientOperation): Promise<ClientResult> =>
     this.gate.pass(async () => {
@@ -151,7 +161,7 @@ export class Clients {
     operation: ClientOperation,
     recorded = operation,
   ): Promise<ClientResult> => {
-    const { recorder, onInvoke, time, exchangeLog } = this.#options;
+    const { recorder, onInvoke, redactor, exchangeLog } = this.#options;
     const { workload, concurrency } = this.#options.plan;
     const watcher = workload.object === 'feed' ? watcherOf({ ...operation, object: 'feed' } as Operation) : undefined;
     // A watcher keeps its subscription, whichever worker acts for it, so it has a slot after those of the workers.
@@ -164,12 +174,15 @@ export class Clients {
     const index = recorder.invoke(process, recorded);
     if (phase === 'final' && operation.node !== undefined) this.finalTargets.set(index, operation.node);
     increment(watched.active, operation.f);
-    const startNs = time.nowNs();
-    const exchanges: Exchange[] | undefined = exchangeLog && [];
+    const exchanges: Exchange[] | undefined = exchangeLog || !this.#learned.has(operation.f) ? [] : undefined;
     const result = await client.perform(directed, exchanges);
-    if (result.type === 'info')
-      this.indeterminateNs[phase] = (this.indeterminateNs[phase] ?? 0) + time.nowNs() - startNs;
-    recorder.complete(process, recorded, result);
+    if (!this.#learned.has(operation.f)) for (const exchange of exchanges ?? []) redactor.exchange(exchange);
+    this.#learned.add(operation.f);
+    recorder.complete(
+      process,
+      recorded,
+      result.type === 'ok' ? result : { ...result, error: redactor.text(result.error) },
+    );
     if (exchanges?.length) exchangeLog?.add(index, exchanges);
     if (result.redirectedBy !== undefined) this.redirectedBy.set(index, result.redirectedBy);
     if (result.type === 'ok' && result.look !== undefined && workload.object !== 'request')
@@ -244,13 +257,18 @@ export class Clients {
     this.#serving.set(worker, type === 'ok' ? node : next);
   }
 
+  #retire(worker: number): void {
+    const slot = this.#slots.get(worker);
+    if (slot === undefined) return;
+    this.#protocolErrors.push(...slot.client.protocolErrors);
+    this.#slots.delete(worker);
+    void slot.close();
+  }
+
   #clientOf(worker: number, process: number): Client {
     const slot = this.#slots.get(worker);
     if (slot?.process === process) return slot.client;
-    if (slot !== undefined) {
-      this.#protocolErrors.push(...slot.client.protocolErrors);
-      void slot.close();
-    }
+    this.#retire(worker);
     const { plan, running } = this.#options;
     const { system, workload } = plan;
     const { nodes } = this;

@@ -1,8 +1,10 @@
 /** Evaluates the invariants of an application before, during and after the load, and records the results in the history. */
+
 import type { InvariantEvaluation } from '../../checkers/properties/applications/invariants.ts';
 import type { Application, Invariant, Observation } from '../../system-under-test/contract/application.ts';
 import { brief } from '../../system-under-test/contract/json.ts';
 import { TimeLimit } from '../client/time-limit.ts';
+import type { Incident } from '../store/observations.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { aborted, nsPerMs, sleep, type Time } from '../support/time.ts';
 import type { IdleGate } from './idle-gate.ts';
@@ -60,7 +62,10 @@ export class InvariantChecks {
   }
 
   /** Runs until `stop` is aborted, or resolves early to the reason why more load is useless. */
-  async duringLoad(requests: IdleGate, stop: AbortSignal): Promise<string | undefined> {
+  async duringLoad(
+    requests: IdleGate,
+    stop: AbortSignal,
+  ): Promise<Omit<Extract<Incident, { kind: 'stopped-early' }>, 'kind'> | undefined> {
     const { application, readers, time } = this.#options;
     const startMs = this.#nowMs;
     let restMs = loadIntervalMs;
@@ -77,11 +82,16 @@ export class InvariantChecks {
         }
         if (stop.aborted && result instanceof Error) return undefined;
         this.#record(invariant, result, { isDue: true });
-        if (isFailure(result)) return `invariant "${invariant.name}" was violated`;
+        if (isFailure(result)) return { what: `invariant "${invariant.name}" was violated` };
       }
       if (stop.aborted) return undefined;
       const mistake = roundMs - startMs >= misconfiguredAfterMs ? application.misconfiguredRequest() : undefined;
-      if (mistake !== undefined) return [await readers.unusedDatabase(), mistake].filter(Boolean).join('. ');
+      if (mistake !== undefined) {
+        const unused = await readers.unusedDatabase();
+        return unused
+          ? { what: `${unused}. ${mistake}`, cause: 'unused service' }
+          : { what: mistake, cause: 'failing request' };
+      }
       restMs = Math.max(loadIntervalMs, restPerWork * (this.#nowMs - roundMs));
     }
   }

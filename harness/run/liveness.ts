@@ -3,10 +3,10 @@ import type { Cluster } from '../../nemesis/cluster.ts';
 import { healAll } from '../../nemesis/heal-all.ts';
 import { drawMinority, injectOutage, type Minority, prepareOutage } from '../../nemesis/minority.ts';
 import type { Health, Statuses } from '../../system-under-test/contract/health.ts';
+import type { MinorityTest, NodeSighting } from '../store/observations.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import type { NamedOutage } from './availability/outages.ts';
-import type { StoppedReplica } from './availability/status-log.ts';
 import type { ResponseCounts, Watch } from './clients.ts';
 
 const pollMs = 10;
@@ -55,15 +55,7 @@ export interface LivenessOptions {
 }
 
 /** How the load fared while a minority was lost. */
-export interface LivenessResult {
-  readonly minority: Minority | undefined;
-  readonly withinMs: number;
-  /** Time until every kind of operation had succeeded; undefined if one never did. */
-  readonly afterMs: number | undefined;
-  /** True if, late in the time limit, clients were still attempting a kind of operation that had never succeeded. */
-  readonly refused: boolean;
-  /** Responses counted after the system's response guarantee took effect. */
-  readonly responses: ResponseCounts;
+export interface LivenessResult extends MinorityTest {
   /** Status of every node just before the minority returned. */
   readonly before: Statuses;
 }
@@ -181,12 +173,12 @@ export interface LivenessFailure {
   /** The indexes of operations that show it. */
   readonly operations?: readonly number[];
   /** For `no recovery`: the replicas that stayed behind. */
-  readonly stopped?: readonly StoppedReplica[];
+  readonly stopped?: readonly NodeSighting[];
   readonly why: string;
 }
 
 /** Undefined if the cluster made progress, or if clients stopped attempting the operations. */
-export function stalled(result: LivenessResult): LivenessFailure | undefined {
+export function stalled(result: MinorityTest): LivenessFailure | undefined {
   const { minority, afterMs, refused, withinMs, responses } = result;
   const outage = minority === undefined ? 'all nodes healthy' : `only ${describeMinority(minority)}`;
   const failure = (what: string) =>
@@ -202,7 +194,7 @@ export function disrupted(
   { minority, before }: LivenessResult,
   now: Statuses,
   { progress }: Health,
-): LivenessFailure | undefined {
+): string | undefined {
   const why = minority && progress?.disruption?.(before, now);
-  return why ? { problem: 'needless election', why: `${why} (before, ${describeMinority(minority)})` } : undefined;
+  return why ? `${why} (before, ${describeMinority(minority)})` : undefined;
 }

@@ -14,9 +14,9 @@ import { withNewClients } from '../workloads/generator/new-clients.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { toleratesAnyMinority } from './availability/needs.ts';
 import type { CrashScript } from './crash/crash-stage.ts';
-import { HostLoadMonitor } from './host-load.ts';
 import { faultTime, injectFaults, type Overtime } from './inject-faults.ts';
-import { testLiveness } from './liveness.ts';
+import { type LivenessResult, testLiveness } from './liveness.ts';
+import { sampleStatuses } from './observe/sample-statuses.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import { sampleClocks } from './sample-clocks.ts';
@@ -40,8 +40,8 @@ export async function loadWithFaults(
   running: RunningCluster,
   faults: readonly Fault[],
   script?: CrashScript,
-): Promise<void> {
-  const { plan, schedule, environment, signal, hostUsage, stopEarly: onViolation } = state.options;
+): Promise<LivenessResult | undefined> {
+  const { plan, schedule, environment, signal, stopEarly: onViolation } = state.options;
   const { time } = environment;
   const clients = state.activeClients;
   const recording = state.activeRecording;
@@ -82,22 +82,19 @@ export async function loadWithFaults(
   const over = new AbortController();
   early.addEventListener('abort', recordStop, { signal: over.signal });
 
-  state.phase('load');
   state.roles = roleTrackerOf(state);
-  const monitor = hostUsage && new HostLoadMonitor(time, hostUsage);
-  const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs, monitor);
-  const stopMeasuring = monitor?.start();
+  const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs);
   const load = clients.work('load', generator, stopLoad);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
-  const injectAndCheck = async (): Promise<void> => {
+  const injectAndCheck = async (): Promise<LivenessResult | undefined> => {
     state.nemesis = await injectFaults(state, running, faults, {
       stop: stopFaults,
       overtime: allowsOvertime ? overtime : undefined,
     });
     recording.faultsEnded(state.nemesis.endedAtMs);
-    if (limits !== undefined) await checkProgress(state, running, { endNs, limits, stop: stopFaults });
+    return limits && (await loseMinority(state, running, { endNs, limits, stop: stopFaults }));
   };
-  const follow = async (given: CrashScript): Promise<void> => {
+  const follow = async (given: CrashScript): Promise<undefined> => {
     given.stage.stop = stopFaults;
     await given.duringLoad();
     state.nemesis = given.stage.report;
@@ -107,24 +104,29 @@ export async function loadWithFaults(
   });
   const sampling = sampleClocks(running.cluster, time, state.clocks, Promise.allSettled([load, faultsAndProgress]));
 
-  const all = [load, faultsAndProgress, sampling];
+  const all = [load, faultsAndProgress, sampling] as const;
   if (script === undefined) sampleStatuses(state, running, over.signal);
   if (state.options.watchesLeader) void watchLeader(recording.cluster, time, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
   if (environment.drive === undefined && serviceRoles(plan.system.topology).length > 0)
     void abortAtFailure(running, time, broken, over.signal);
   const checking = state.invariants?.duringLoad(clients.gate, AbortSignal.any([early, over.signal]));
-  void checking?.then((reason) => reason && found.abort(reason));
+  void checking?.then((reason) => reason && found.abort(reason.what));
   await Promise.allSettled(all);
   over.abort();
   const delayMs = state.roles?.clock.delayMs ?? 0;
   if (delayMs > 0 && !early.aborted) recording.loadEnded(plan.timeLimitMs + delayMs);
-  if (checking !== undefined) await checking;
-  state.hostLoad = stopMeasuring?.();
+  const ofInvariants = checking && (await checking);
   recording.end();
-  await Promise.all(all);
-  if (broken.signal.aborted) state.stopEarly(String(broken.signal.reason));
-  if (stopEarly?.aborted) state.stopEarly(String(stopEarly.reason));
+  const [, liveness] = await Promise.all(all);
+  if (broken.signal.aborted) state.observer.report('stopped-early', String(broken.signal.reason));
+  if (stopEarly?.aborted)
+    state.observer.incidents.push({
+      kind: 'stopped-early',
+      what: String(stopEarly.reason),
+      cause: ofInvariants?.cause,
+    });
+  return liveness;
 }
 
 /** A simulated replay repeats the recorded elections, so it swaps only the first leader. */
@@ -136,18 +138,6 @@ function roleTrackerOf({ options, recording }: RunState): RoleTracker | undefine
   const peersOf = (node: string): readonly string[] =>
     topology === undefined && plan.nodes.includes(node) ? plan.nodes : (roleOf(topology, node)?.nodes ?? [node]);
   return new RoleTracker({ schedule, cluster, leader, peersOf, time: faultTime(environment.time) });
-}
-
-/** Simulations are sampled only for the index of a user's system, because the requests change what a seed does. */
-function sampleStatuses({ statusLog, options }: RunState, running: RunningCluster, over: AbortSignal): void {
-  const { plan, environment } = options;
-  const { system } = plan;
-  const isUseful =
-    environment.drive === undefined
-      ? statusLog.hasIndexes || statusLog.leaders.length > 0
-      : statusLog.hasIndexes && system.simulation === undefined;
-  const query = () => queryStatuses({ running, system, nodes: clientNodes(system.topology, plan.nodes) });
-  if (isUseful) void statusLog.sample(system.health, query, environment.time, over);
 }
 
 /** Each wait of a script has its own limit. */
@@ -198,16 +188,11 @@ export const forLaterPhase = ({ leaseMs }: Workload, generator: Generator): Gene
 const idle: Generator = { next: () => ({ kind: 'wait', rest: idle }), update: () => idle };
 
 /** Generates the load until `endNs`, and continues until `lastNs` if progress is checked under load. */
-function generatorOf(
-  { options, recording, roles }: RunState,
-  endNs: number,
-  lastNs: number,
-  monitor: HostLoadMonitor | undefined,
-): Generator {
+function generatorOf({ options, recording, roles, observer }: RunState, endNs: number, lastNs: number): Generator {
   const { plan, schedule, environment } = options;
   const { rate, seed, workload } = plan;
   const nodes = clientNodes(plan.system.topology, plan.nodes);
-  const observed = (generator: Generator): Generator => monitor?.observe(generator) ?? generator;
+  const observed = (generator: Generator): Generator => observer.host?.watchPace(generator) ?? generator;
   const load =
     schedule === undefined
       ? until(endNs, rate === 0 ? idle : stagger(rate, observed(workload.load(undefined, nodes))))
@@ -234,36 +219,48 @@ interface ProgressLimits {
 }
 
 /** Undefined if progress is not checked, because the run uses real time or the system guarantees none. */
-function progressLimits({ progressWithinMs, options }: RunState): ProgressLimits | undefined {
-  if (progressWithinMs === undefined || options.environment.drive === undefined) return undefined;
+function progressLimits({ progressBound, isVirtualTime, options }: RunState): ProgressLimits | undefined {
+  if (progressBound === undefined || progressBound.hasShortTimeout || !isVirtualTime) return undefined;
   const { timeoutMs, attempts } = options.plan.workload;
-  return { healthyMs: progressWithinMs, servedMs: progressWithinMs + timeoutMs * attempts };
+  return { healthyMs: progressBound.withinMs, servedMs: progressBound.withinMs + timeoutMs * attempts };
 }
 
-interface ProgressCheck {
+interface MinorityPlan {
   /** The end of the load with faults. */
   readonly endNs: number;
   readonly limits: ProgressLimits;
   readonly stop: AbortSignal;
 }
 
-async function checkProgress(
+/** Waits for all nodes to serve, and then takes a minority down. */
+async function loseMinority(
   state: RunState,
   running: RunningCluster,
-  { endNs, limits, stop }: ProgressCheck,
-): Promise<void> {
+  { endNs, limits, stop }: MinorityPlan,
+): Promise<LivenessResult | undefined> {
   const { plan, environment } = state.options;
   const { time } = environment;
   const { health } = plan.system;
+  const onRequest = state.observeStatus;
   const clients = state.activeClients;
   await sleep(time, Math.max(0, endNs - time.nowNs()) / nsPerMs, stop);
-  if (stop.aborted) return;
+  if (stop.aborted) return undefined;
   // Check this first: the next election could bring back a node that was unable to rejoin by itself.
-  const ready = await untilReady({ running, health, nodes: plan.nodes, time, limitMs: limits.healthyMs, signal: stop });
-  if (stop.aborted) return;
-  state.notConverged = ready.missing;
-  if (state.notConverged !== undefined) return;
-  state.progress = await testLiveness({
+  const ready = await untilReady({
+    running,
+    health,
+    nodes: plan.nodes,
+    time,
+    limitMs: limits.healthyMs,
+    signal: stop,
+    onRequest,
+  });
+  if (stop.aborted) return undefined;
+  if (ready.missing !== undefined) {
+    state.observer.report('not-converged', `the nodes did not reach the same state after healing: ${ready.missing}`);
+    return undefined;
+  }
+  return await testLiveness({
     cluster: state.activeRecording.cluster,
     time,
     seed: plan.seed,
@@ -275,7 +272,7 @@ async function checkProgress(
       state.phase('majority');
       return clients.watch(1);
     },
-    queryStatuses: () => queryStatuses({ running, nodes: plan.nodes }),
+    queryStatuses: () => queryStatuses({ running, nodes: plan.nodes, onRequest }),
     avoid: (nodes) => {
       clients.avoided = nodes;
     },

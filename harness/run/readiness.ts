@@ -1,8 +1,10 @@
-import type { Health, Statuses } from '../../system-under-test/contract/health.ts';
+import type { Health, NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { statusTimeoutMs, whyNotReady } from '../client/why-not-ready.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
+import { samplesOf } from './observe/status-log.ts';
+import { divergenceIn } from './verdict/replicas.ts';
 
 const pollMs = 50;
 
@@ -17,15 +19,13 @@ export interface WaitOptions {
   readonly signal: AbortSignal;
   /** Gives up once a node has crashed. */
   readonly stopsAtCrash?: boolean;
-  readonly onStatuses?: (statuses: Statuses) => void;
+  readonly onRequest?: (node: string, response: Promise<NodeStatus | undefined>) => void;
 }
 
 export interface WaitResult {
   /** Describes the unmet condition. Undefined if the condition was met. */
   readonly missing: string | undefined;
   readonly statuses: Statuses;
-  /** Describes replicas that applied the same log prefix but differ. Waiting cannot fix this. */
-  readonly divergence: string | undefined;
 }
 
 /** Waits until every node responds and the system's health check reports it ready. */
@@ -44,9 +44,17 @@ export function untilRecovered(wait: WaitOptions): Promise<WaitResult> {
   });
 }
 
-export async function queryStatuses(wait: Pick<WaitOptions, 'running' | 'nodes' | 'system'>): Promise<Statuses> {
-  const { running, nodes, system } = wait;
-  const responses = await Promise.all(nodes.map((node) => running.status(node, statusTimeoutMs(system))));
+export async function queryStatuses(
+  wait: Pick<WaitOptions, 'running' | 'nodes' | 'system' | 'onRequest'>,
+): Promise<Statuses> {
+  const { running, nodes, system, onRequest } = wait;
+  const responses = await Promise.all(
+    nodes.map((node) => {
+      const response = running.status(node, statusTimeoutMs(system));
+      onRequest?.(node, response);
+      return response;
+    }),
+  );
   return new Map(nodes.map((node, i) => [node, responses[i]]));
 }
 
@@ -56,21 +64,24 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
   for (;;) {
     const lost = wait.running.lostToDamage?.() ?? [];
     const statuses = await queryStatuses({ ...wait, nodes: wait.nodes.filter((node) => !lost.includes(node)) });
-    wait.onStatuses?.(statuses);
     const missing = missingIn(statuses);
-    const divergence = health.divergence?.(statuses);
     const failure = wait.running.infrastructureError();
-    if (failure !== undefined) return { missing: failure, statuses, divergence };
-    if (missing === undefined || divergence !== undefined) return { missing, statuses, divergence };
+    if (failure !== undefined) return { missing: failure, statuses };
+    if (missing === undefined || haveDiverged(health, statuses)) return { missing, statuses };
     const hasCrashed = wait.stopsAtCrash && wait.running.crashes().length > 0;
     if (signal.aborted || hasCrashed || time.nowNs() >= endNs) {
       const within = `within ${Math.round(wait.limitMs / 1000)} s`;
       const explained = signal.aborted || hasCrashed ? undefined : await explainUnready(wait, statuses, within);
-      return { missing: explained ?? `${missing} ${within}`, statuses, divergence };
+      return { missing: explained ?? `${missing} ${within}`, statuses };
     }
     await sleep(time, pollMs, signal);
   }
 }
+
+/** Waiting cannot fix this. */
+const haveDiverged = (health: Health, statuses: Statuses): boolean =>
+  divergenceIn([...statuses].flatMap(([node, status]) => samplesOf(health, node, status, { fromNs: 0, toNs: 0 }))) !==
+  undefined;
 
 /** Undefined if every node has a status, or for a built-in system, whose nodes never reject a status request. */
 async function explainUnready(wait: WaitOptions, statuses: Statuses, within: string): Promise<string | undefined> {

@@ -71,7 +71,7 @@ export function faultsIn({ nemesis, plannedFaults }: RunState): FaultRecord[] {
   });
 }
 
-export const skippedFaultsIn = ({ skippedFaults, options, nemesis }: RunState): SkippedFault[] => [
+const skippedFaultsIn = ({ skippedFaults, options, nemesis }: RunState): SkippedFault[] => [
   ...skippedFaults,
   ...inapplicableFaults(options.plan, nemesis),
 ];
@@ -104,7 +104,7 @@ const stepsOf = ({ faults }: NemesisReport): ScheduleStep[] =>
     .sort((a, b) => a.atNs - b.atNs);
 
 /** Completed operations per second of the load. */
-export function opsPerSecond({ phases, clients }: Pick<RunState, 'phases' | 'clients'>): number {
+function opsPerSecond({ phases, clients }: Pick<RunState, 'phases' | 'clients'>): number {
   const load = phases.find(({ name }) => name === 'load');
   if (load?.endNs === undefined) return 0;
   const counts = Object.values(clients?.counts.load ?? {});

@@ -22,6 +22,11 @@ export class Recorder {
   #closed = false;
   /** The run's phase, written into every event. */
   phase = 'start';
+  /** The times of the last successful operation, and of the last event of a fault. */
+  lastSuccessNs = 0;
+  lastNoteNs = Number.NEGATIVE_INFINITY;
+  /** The longest time without a success that ended in one, since the caller last reset it. */
+  longestStallNs = 0;
   readonly onEvent: ((event: HistoryEvent) => void) | undefined;
 
   constructor(time: Time, sink: HistorySink, onEvent?: (event: HistoryEvent) => void) {
@@ -80,6 +85,11 @@ export class Recorder {
     if (error !== undefined) event.error = error;
     event.phase = this.phase;
     this.#sink.append(serializeEvent(event));
+    if (process === 'nemesis') this.lastNoteNs = event.time;
+    if (type === 'ok') {
+      this.longestStallNs = Math.max(this.longestStallNs, event.time - this.lastSuccessNs);
+      this.lastSuccessNs = event.time;
+    }
     this.onEvent?.(event);
   }
 }

@@ -1,25 +1,22 @@
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
-import type { Statuses } from '../../system-under-test/contract/health.ts';
-import type { AssertionReport } from '../cluster/assertions/tally.ts';
+import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
 import type { Crash, Environment } from '../cluster/environment.ts';
-import type { LogSearch } from '../cluster/log-errors.ts';
-import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { RoleTracker } from '../schedule/role-tracker.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { CrashRecord } from '../store/crash-record.ts';
+import type { Guarantees, LogSearch } from '../store/observations.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
 import { defined } from '../support/defined.ts';
-import { HostTimeline } from './availability/host-timeline.ts';
-import { StatusLog } from './availability/status-log.ts';
 import type { Clients } from './clients.ts';
-import type { HostLoad, HostUsage } from './host-load.ts';
 import type { InvariantChecks } from './invariant-checks.ts';
-import { disrupted, type LivenessFailure, type LivenessResult, stalled } from './liveness.ts';
+import type { HostGauges } from './observe/host-monitor.ts';
+import { Observer } from './observe/observer.ts';
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
+import { Redactor } from './redactor.ts';
 import { UsedKeys } from './used-keys.ts';
 import type { ViolationRecorder } from './violation/violation-recorder.ts';
 
@@ -42,6 +39,8 @@ export interface RunOptions {
   readonly commit?: string | undefined;
   /** The programs that have been started so far. */
   readonly programs?: () => readonly Tested[];
+  /** That of the `StartLog` which observes the plan's commands. */
+  readonly redactor?: Redactor;
   /** Absent for a run that is not stored. */
   readonly violationRecorder?: ViolationRecorder;
   /** See `RunRecord.campaign`. */
@@ -67,7 +66,7 @@ export interface RunOptions {
   readonly nowMs: () => number;
   readonly loopLag: () => RunRecord['loopLag'];
   /** Absent if the host cannot affect the run, as on virtual time. */
-  readonly hostUsage?: () => HostUsage;
+  readonly hostGauges?: HostGauges;
   /** Starts watching the nodes' log files. The function that it returns searches them. Real time only. */
   readonly watchLogs?: () => () => LogSearch;
   /** Called when a phase starts. */
@@ -84,16 +83,14 @@ export interface PlannedFaults {
   readonly steps: readonly ScheduleStep[];
 }
 
-/** The state of a run in progress. Each phase adds to it, and the record and verdict are built from it. */
+/** The parts of a run in progress, and the contents of its record. What the verdict needs besides goes to `observer`. */
 export class RunState {
   /** The plan changes if the cluster has `definitions`. */
   options: RunOptions;
   readonly recorder: Recorder;
+  readonly observer = new Observer();
+  readonly redactor: Redactor;
   readonly keys = new UsedKeys();
-  readonly phases: { name: string; startNs: number; endNs?: number }[] = [];
-
-  /** The reason that the load never started. */
-  notReady: string | undefined;
 
   clients: Clients | undefined;
   /** Only for the requests of an application. */
@@ -102,78 +99,40 @@ export class RunState {
   recording: ScheduleRecording | undefined;
   /** Only for a replay on real processes. */
   roles: RoleTracker | undefined;
+
+  readonly phases: { name: string; startNs: number; endNs?: number }[] = [];
   plannedFaults: PlannedFaults = { names: [], steps: [] };
+  skippedFaults: readonly SkippedFault[] = [];
   nemesis: NemesisReport | undefined;
   /** Only for a run with `--at`. */
   crash: CrashRecord | undefined;
-  readonly crashNotes: string[] = [];
   readonly clocks: ClockSample[] = [];
-  /** The reason that not all nodes were serving long after every fault was healed. Undefined if they were. */
-  notConverged: string | undefined;
-  /** The result of the liveness test with a minority down. Virtual time only. */
-  progress: LivenessResult | undefined;
-  /** Real time only. */
-  hostLoad: HostLoad | undefined;
-  /** Sampled only for a progress bound in real time. */
-  readonly hostTimeline = new HostTimeline();
-  readonly statusLog = new StatusLog();
-  /** The reason that the load and faults stopped early, if they did. */
-  stoppedEarly: string | undefined;
-
-  notRecovered: string | undefined;
-  /** When every node had recovered from the faults. */
-  recoveredNs: number | undefined;
-  /** Set if they had not within the time limit, although every fault was healed. */
-  missedRecovery: LivenessFailure | undefined;
-  /** Describes the limit at which the final operations were abandoned. */
-  finalTimeout: string | undefined;
-  /** What the final operations left out, and how long they stalled. */
-  finalNotes: readonly string[] = [];
-  /** The time of the last successful client operation. */
-  succeededNs = 0;
-  /** The longest wait for a success in the final phase. */
-  finalStallNs = 0;
   /** The statuses that the nodes reported after the faults. */
   statuses: Statuses = new Map();
-  /** Describes replicas that disagree. */
-  divergence: string | undefined;
-
-  crashes: readonly Crash[] = [];
-  logSearch: LogSearch | undefined;
-  /** See `RunningCluster`. */
-  protocolErrors: readonly string[] = [];
   tested: readonly Tested[] = [];
-  skippedFaults: readonly SkippedFault[] = [];
-  whyShared: string | undefined;
-  /** The failure of a tracer that the run could do without. */
-  tracerObstacle: string | undefined;
-  securityNotes: readonly string[] = [];
-  environmentNotes: readonly string[] = [];
-  /** See `RunningCluster`. */
-  distortion: string | undefined;
-  /** A sign that the nodes were not started as intended. A pass refutes it, and does not show it. */
-  startNote: string | undefined;
   messages: MessageCounts | undefined;
-  assertions: AssertionReport | undefined;
-  /** Not redacted, so they must not be stored. */
-  statements?: readonly RecordedStatement[] | undefined;
-  /** A failure of the environment or host, not of the system under test. */
-  infrastructureError: string | undefined;
 
   constructor(options: RunOptions) {
     this.options = options;
+    this.redactor = options.redactor ?? new Redactor(options.plan.system);
     this.recorder = new Recorder(options.environment.time, options.history, (event) => {
       options.onEvent?.(event);
-      if (event.type === 'ok') this.#succeed(event.time);
       this.keys.record(event);
     });
   }
 
-  #succeed(atNs: number): void {
-    const phase = this.phases.at(-1);
-    if (phase?.name === 'final')
-      this.finalStallNs = Math.max(this.finalStallNs, atNs - Math.max(phase.startNs, this.succeededNs));
-    this.succeededNs = atNs;
+  /** The caller keeps the original promise, because another one would reorder the events of a simulation. */
+  readonly observeStatus = (node: string, response: Promise<NodeStatus | undefined>): void => {
+    const fromNs = this.nowNs;
+    const { health } = this.options.plan.system;
+    response.then(
+      (status) => this.observer.statusLog.record(health, node, status, { fromNs, toNs: this.nowNs }),
+      () => undefined,
+    );
+  };
+
+  get isVirtualTime(): boolean {
+    return this.options.environment.drive !== undefined;
   }
 
   get activeClients(): Clients {
@@ -192,50 +151,12 @@ export class RunState {
     return this.options.stopsAtCrash ?? this.options.schedule?.stopsAtCrash ?? false;
   }
 
-  /** The bounds of the reference systems leave no room for a real host, so they hold only on virtual time. */
-  get #boundMs(): number | undefined {
-    const { plan, environment } = this.options;
-    const { progress } = plan.system.health;
-    return environment.drive !== undefined || progress?.isDeclared ? progress?.withinMs?.(plan.options) : undefined;
-  }
-
-  /** The progress bound that this run checks. */
-  get progressWithinMs(): number | undefined {
-    return this.options.plan.hasShortTimeout ? undefined : this.#boundMs;
-  }
-
-  /** Clients that give up early would make a correct system seem to stall. */
-  get progressNotes(): string[] {
-    return this.options.plan.hasShortTimeout && this.#boundMs !== undefined
-      ? ["progress was not checked, because --request-timeout is shorter than the workload's timeout"]
-      : [];
-  }
-
-  /**
-   * Explains how the cluster missed its progress bound. Undefined if it met the bound, has none, or the run was
-   * interrupted or stopped early.
-   */
-  get notLive(): LivenessFailure | undefined {
-    const { progress, progressWithinMs, notReady, notRecovered, notConverged, interrupted, statuses } = this;
-    if (progressWithinMs === undefined || (interrupted ?? this.stoppedEarly) !== undefined) return undefined;
-    const { system, workload } = this.options.plan;
-    const isDeclared = system.health.progress?.isDeclared === true;
-    // A cluster that never started is more likely misconfigured than buggy.
-    if (isDeclared && (notReady ?? this.infrastructureError) !== undefined) return undefined;
-    // A replica that stays behind also explains a stall in the test with a lost minority.
-    const isBehind = isDeclared && this.missedRecovery?.stopped !== undefined;
-    if (this.options.environment.drive === undefined || isBehind) return this.missedRecovery;
-    const noRecovery = (why: string | undefined) =>
-      why === undefined ? undefined : ({ ...this.missedRecovery, problem: 'no recovery', why } as const);
-    if (notConverged !== undefined)
-      return noRecovery(`the nodes did not reach the same state after healing: ${notConverged}`);
-    // A user's operation that never succeeded, or final operations that never end, prove nothing about the system.
-    const counts = Object.values(this.clients?.counts ?? {});
-    const isSuspect = workload.isOwn && workload.operations.some((f) => !counts.some((kinds) => kinds[f]?.ok));
-    const underLoad =
-      progress && ((isSuspect ? undefined : stalled(progress)) ?? disrupted(progress, statuses, system.health));
-    const isUnfinished = workload.isOwn && notRecovered === this.finalTimeout;
-    return noRecovery(notReady) ?? underLoad ?? noRecovery(isUnfinished ? undefined : notRecovered);
+  /** The bounds of the reference systems leave no room for a real host, or for clients that give up early. */
+  get progressBound(): Guarantees['progress'] {
+    const { system, options, hasShortTimeout } = this.options.plan;
+    const { withinMs, isDeclared } = system.health.progress ?? {};
+    if (withinMs === undefined || !(isDeclared || (this.isVirtualTime && !hasShortTimeout))) return undefined;
+    return { withinMs: withinMs(options), isDeclared, hasShortTimeout };
   }
 
   get interrupted(): string | undefined {
@@ -243,29 +164,30 @@ export class RunState {
     return signal.aborted ? `the run was interrupted (${String(signal.reason)})` : undefined;
   }
 
-  /** Skips the remaining phases. */
-  stopEarly(reason: string): void {
-    this.stoppedEarly ??= `stopped early: ${reason}`;
-    this.notRecovered = 'the run was stopped before recovery';
+  /** The remaining phases are skipped. */
+  get endsEarly(): boolean {
+    return this.options.signal.aborted || this.observer.has('stopped-early');
   }
 
   /** Ends the current phase and starts the next. */
   phase(name: string): void {
-    this.#endPhase();
-    this.phases.push({ name, startNs: this.nowNs });
+    // No sample of the host may span two phases.
+    const startNs = this.observer.host?.endSample() ?? this.nowNs;
+    this.#endPhase(startNs);
+    this.phases.push({ name, startNs });
     this.recorder.phase = name;
     this.options.onPhase(name);
   }
 
   /** Ends the last phase and closes the history. */
   end(): void {
-    this.#endPhase();
+    this.#endPhase(this.nowNs);
     this.recorder.close();
     this.options.history.close();
   }
 
-  #endPhase(): void {
+  #endPhase(endNs: number): void {
     const open = this.phases.at(-1);
-    if (open !== undefined && open.endNs === undefined) open.endNs = this.nowNs;
+    if (open !== undefined && open.endNs === undefined) open.endNs = endNs;
   }
 }

@@ -1,8 +1,8 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
-import { performance } from 'node:perf_hooks';
 import type { Crash } from '../cluster/environment.ts';
 import { watchLogFiles } from '../cluster/log-errors.ts';
+import { redactLogFiles } from '../cluster/redact-logs.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
@@ -13,9 +13,10 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { StalledSimulation } from '../simulator/core/stalled.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
+import { writeObservations } from '../store/observations.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
-import { cpuTimes, monotonicMs, now, watchLoopLag } from '../support/host.ts';
+import { monotonicMs, now, watchLoopLag } from '../support/host.ts';
 import { removeTree } from '../support/locked-files.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -23,8 +24,8 @@ import { faultlineVersion } from '../support/version.ts';
 import { repeatAfterLoop } from './endless-loop.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
-import type { HostUsage } from './host-load.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
+import { hostGauges } from './observe/host-gauges.ts';
 import type { RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
@@ -165,6 +166,7 @@ async function execute(
     plan: programs.plan,
     programs: () => programs.list,
     violationRecorder,
+    redactor: violationRecorder.redactor,
     ...(schedule === undefined ? {} : { schedule, command: replayCommand(directory) }),
     environment,
     runDirectory: directory,
@@ -182,11 +184,10 @@ async function execute(
     tracerObstacle,
     nowMs: monotonicMs,
     loopLag: watchLoopLag(ended.signal),
-    ...(environment.drive === undefined && { hostUsage }),
-    ...(environment.drive === undefined &&
-      (plan.system.simulation ?? plan.system.maelstrom) === undefined && {
-        watchLogs: () => watchLogFiles(directory, plan.system, plan.nodes, environment.time),
-      }),
+    ...(environment.drive === undefined && {
+      hostGauges: hostGauges(),
+      watchLogs: () => watchLogFiles(directory, plan.system, plan.nodes, environment.time),
+    }),
     onPhase: (name) => progress?.phase(name, environment.time),
     ...(progress === undefined ? {} : { onEvent: (event) => progress.event(event) }),
     persist: (record) => {
@@ -196,34 +197,28 @@ async function execute(
       return environment.drive === undefined ? pendingWrite : Promise.resolve();
     },
   });
-  const state = await (environment.drive?.(work) ?? work).finally(() => {
+  const unchecked = await (environment.drive?.(work) ?? work).finally(() => {
     progress?.end();
     ended.abort('ended');
     return Promise.allSettled([pendingWrite]);
   });
   programs.checkAtEnd();
-  const outcome = await checkInterruptibly(() => outcomeOf(state), signal);
-  if (outcome.verdict.verdict !== 'violation') return outcome;
+  const { state } = unchecked;
+  const notes = [...unchecked.observations.notes, ...programs.warnings.map((text) => ({ text }))];
+  const observations = { ...unchecked.observations, notes };
+  const outcome = await checkInterruptibly(() => outcomeOf({ ...unchecked, observations }), signal);
   try {
-    await violationRecorder.store(directory, state.options.plan.system, outcome.verdict);
+    if (outcome.verdict.verdict === 'violation')
+      await violationRecorder.store(directory, state.options.plan.system, outcome.verdict);
+    // The report of any verdict may quote them.
+    else if (plan.system.simulation === undefined) redactLogFiles(directory, state.redactor.text);
     return outcome;
   } catch (error) {
-    // A full disk must not hide the violation.
+    // A full disk must not hide the verdict.
     const infrastructureError = outcome.infrastructureError ?? storeErrorMessage(error);
     if (infrastructureError === undefined) throw error;
     return { ...outcome, infrastructureError };
   }
-}
-
-function hostUsage(): HostUsage {
-  const { user, system } = process.cpuUsage();
-  const { busyMs, idleMs } = cpuTimes();
-  return {
-    loopBusyMs: performance.eventLoopUtilization().active,
-    harnessCpuMs: (user + system) / 1000,
-    hostBusyMs: busyMs,
-    hostIdleMs: idleMs,
-  };
 }
 
 async function journalOf(
@@ -253,10 +248,15 @@ export function shrinkCommand({ directory, record, verdict, schedule }: StoredRu
   return isShrinkable ? [...replayCommand(directory), '--shrink'] : undefined;
 }
 
-async function writeRecords(directory: string, { record, verdict, schedule }: RunOutcome): Promise<void> {
+export async function writeRecords(
+  directory: string,
+  { record, verdict, schedule, observations }: RunOutcome,
+): Promise<void> {
   await writeRunRecord(directory, record);
   await writeVerdictRecord(directory, verdict);
   if (schedule !== undefined) await writeSchedule(directory, schedule);
+  // Last, because `check` then relies on the others.
+  await writeObservations(directory, observations);
 }
 
 /** Writes the report and the `latest` links. Resolves to the report's path. */

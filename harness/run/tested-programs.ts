@@ -15,7 +15,7 @@ export class TestedPrograms {
   readonly #notify: Notify;
   readonly #started: { readonly commands: readonly StartedProgram[]; readonly programs: readonly Tested[] }[] = [];
   readonly #changed: Tested[] = [];
-  #failure: string | undefined;
+  readonly warnings: string[] = [];
 
   private constructor(plan: RunPlan, notify: Notify) {
     const { system, upgraded } = plan;
@@ -52,9 +52,7 @@ export class TestedPrograms {
       }
     }
     if (names.size > 0)
-      this.#notify(
-        `warning: ${[...names].join(', ')} changed during the run, so the verdict may be about either version`,
-      );
+      this.#warn(`${[...names].join(', ')} changed during the run, so the verdict may be about either version`);
   }
 
   #observed(system: System, isInContainer: boolean): System {
@@ -77,6 +75,12 @@ export class TestedPrograms {
     return { ...system, processes: { ...processes, command } };
   }
 
+  #warn(message: string): void {
+    if (this.warnings.includes(message)) return;
+    this.warnings.push(message);
+    this.#notify(`warning: ${message}`);
+  }
+
   #add(commands: readonly StartedProgram[]): void {
     this.#started.push({ commands, programs: this.#programsOf(commands) });
   }
@@ -85,9 +89,7 @@ export class TestedPrograms {
     try {
       return fingerprintOf(commands).programs;
     } catch (error) {
-      const { message } = error as Error;
-      if (this.#failure !== message) this.#notify(`warning: cannot identify the tested programs: ${message}`);
-      this.#failure = message;
+      this.#warn(`cannot identify the tested programs: ${(error as Error).message}`);
       return [];
     }
   }

@@ -53,10 +53,10 @@ export async function repeatUntraced<Run extends Attempted>(
   return isFinal ? first : attempt(first.tracerObstacle);
 }
 
-export function tracingNotes({ options, notReady }: RunState, running: RunningCluster | undefined): string[] {
+export function tracingNotes({ options, observer }: RunState, running: RunningCluster | undefined): string[] {
   if (options.tracerObstacle !== undefined)
     return [`the run was started again without the tracer: ${options.tracerObstacle}`];
-  if (notReady === undefined || options.signal.aborted || running?.optionalTracer?.() === undefined) return [];
+  if (!observer.has('not-ready') || options.signal.aborted || running?.optionalTracer?.() === undefined) return [];
   return ['the nodes ran under the tracer; if they start only without it, set FAULTLINE_TRACER=off'];
 }
 

@@ -15,6 +15,7 @@ export const files = {
   verdict: 'verdict.json',
   schedule: 'schedule.json',
   report: 'report.html',
+  observations: 'observations.json',
   /** Only after a violation. */
   violation: 'violation.json',
   /** Only after replays have measured how often the run fails. */

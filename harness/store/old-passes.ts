@@ -20,6 +20,7 @@ const runFiles: readonly string[] = [
   files.history,
   files.verdict,
   files.schedule,
+  files.observations,
   files.report,
   files.messages,
   ...Object.values(maelstromFiles),

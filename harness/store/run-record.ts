@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Finding as CheckerFinding } from '../../checkers/checker.ts';
 import { availabilitySchema } from './availability.ts';
+import { coverageCheckSchema } from './conditions.ts';
 import { crashRecordSchema } from './crash-record.ts';
 import { diagnosisSchema } from './diagnosis.ts';
 
@@ -158,18 +159,6 @@ const finding = z.object({
   details: value.exactOptional(),
 });
 
-/** One coverage requirement, without which a pass would be vacuous, and whether it was met. */
-const coverageCheck = z.object({
-  name: z.string(),
-  ok: z.boolean(),
-  /** The requirement was met, but the run provides less evidence than its duration suggests. */
-  weak: z.literal(true).exactOptional(),
-  /** A description of the count: "412 operations succeeded while a fault was active". */
-  what: z.string(),
-  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked`, `missed`, `outage`, `busy` or `overload`. */
-  cause: z.string().exactOptional(),
-});
-
 /** Errors of one kind of operation that differ only in keys, ids and counts. */
 const frequentError = z.object({
   f: z.string(),
@@ -227,7 +216,7 @@ export const verdictRecordSchema = z.object({
   /** Most frequent first. Absent if every operation succeeded. */
   errors: z.array(frequentError).exactOptional(),
   findings: z.array(finding),
-  vacuity: z.array(coverageCheck),
+  vacuity: z.array(coverageCheckSchema),
   checkMs: z.number(),
 });
 
@@ -249,7 +238,6 @@ export type Figures = z.infer<typeof figures>;
 export type Latencies = z.infer<typeof latencies>;
 export type Latency = z.infer<typeof latency>;
 export type FrequentError = z.infer<typeof frequentError>;
-export type CoverageCheck = z.infer<typeof coverageCheck>;
 
 /** Converts a checker's finding to its stored form. */
 export function findingRecord({ checker, verdict, details }: CheckerFinding): Finding {
@@ -282,9 +270,3 @@ export function parseRecord<T>(schema: z.ZodType<T>, text: string): ReadResult<T
   if (result.success) return { ok: true, record: result.data };
   return { ok: false, missing: false, problem: z.prettifyError(result.error) };
 }
-
-/** The name of the check that counts responses that were `too-large`. */
-export const responseSizeCheck = 'response size';
-
-/** The name of the check that reports a load far below the requested rate, or an overloaded machine. */
-export const rateCheck = 'rate';

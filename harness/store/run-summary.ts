@@ -1,8 +1,9 @@
 import type { InvariantSummary } from '../../checkers/properties/applications/invariants.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
+import type { CoverageCheck } from './conditions.ts';
 import { invariantsIn } from './invariants.ts';
-import type { CoverageCheck, FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
+import type { FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
 
 /** The output of `run --json`, and of `campaign --json` for each run. */
 export interface RunSummary {
@@ -78,8 +79,8 @@ function weakEvidenceIn({ vacuity }: VerdictRecord): Pick<RunSummary, 'weakEvide
 }
 
 /** An idle machine would not change these: an interrupt, unknown responses, or a fault that misses the system. */
-const isUnrelatedToLoad = ({ name, cause }: CoverageCheck): boolean =>
-  name === 'completed' || name === 'understood' || cause === 'missed' || cause === 'never invoked';
+const isUnrelatedToLoad = ({ kind, cause }: CoverageCheck): boolean =>
+  kind === 'completed' || kind === 'understood' || cause === 'missed' || cause === 'never invoked';
 
 function overloadIn({ verdict, vacuity }: VerdictRecord): Pick<RunSummary, 'overload'> {
   const overload = vacuity.find(({ cause }) => cause === 'overload');

@@ -100,6 +100,10 @@ export const processesOfUser = (uid: number, name: string): readonly OwnedProces
     .filter(({ pid }) => statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === uid)
     .map(({ pid, state }) => ({ name, pid, state }));
 
+/** Empty if the engine's processes are not visible here. */
+export const pidsInContainer = (id: string): number[] =>
+  allPids().filter((pid) => textOf(`/proc/${pid}/cgroup`).includes(id));
+
 function markedName(pid: number, cluster: string): string {
   const mark = `${variable}=${cluster}/`;
   const entries = textOf(`/proc/${pid}/environ`).split('\0');

@@ -117,7 +117,7 @@ function findProblem(workload: Partial<Workload>): string | undefined {
         )
       )
         return `has an ${message}`;
-      warnOnce(`workload '${name}' has an ${message}; the field is ignored`);
+      warnOnce(`workload '${name}' has an ${message}; the field is ignored`, name);
       continue;
     }
     const [expected, isValid] = rules[field as Field];

@@ -30,6 +30,12 @@ export interface ActionDefinition<Fields, Capability extends CapabilityName, Rec
   readonly endsWithProcess?: true;
   /** The node is unavailable while the action is active. */
   readonly stopsNode?: true;
+  /**
+   * Which nodes need not serve clients because of the action. Default: its `targets`, while it is active.
+   * - `permanently`: also afterwards, since only the system knows whether they have recovered.
+   * - `until restarted`: from its start, and again from its end, until the target has a new process.
+   */
+  readonly impairs?: 'targets' | 'nothing' | 'all nodes' | 'permanently' | 'until restarted';
   begin(capability: Capabilities[Capability], action: Fields, now: ReplayState<Fields>): Promise<unknown> | undefined;
   /** Absent for instantaneous actions. */
   end?(capability: Capabilities[Capability], action: Fields, now: ReplayState<Fields>): Promise<unknown> | undefined;

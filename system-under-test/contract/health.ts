@@ -6,6 +6,8 @@ export interface NodeStatus {
   readonly cluster?: string;
   /** The node's role, in the system's own terms: `leader`, `follower`, `metadata`. */
   readonly role?: string;
+  /** The replication group, if the cluster has several. Terms, indexes and digests are compared within it. */
+  readonly group?: string;
   readonly term?: number;
   /** The leader that the node follows; null if it knows none. */
   readonly leader?: string | null;
@@ -40,8 +42,8 @@ export interface Health {
    * after the faults.
    */
   unrecovered?(statuses: Statuses, earlier?: Statuses): string | undefined;
-  /** Describes replicas that contradict each other. Unlike lag, divergence does not resolve with time. */
-  divergence?(statuses: Statuses): string | undefined;
+  /** The statuses of a node's replicas, one for each of its groups. Absent if there is nothing to compare. */
+  replicas?(status: NodeStatus): readonly NodeStatus[];
   /** By role name, the nodes that currently have the role. Faults can target roles. */
   readonly roles?: Readonly<Record<string, (statuses: Statuses) => readonly string[]>>;
   /** Declares statically that one node will report itself as leader. */

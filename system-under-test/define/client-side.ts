@@ -5,7 +5,7 @@ import { type AnyCall, adaptCustomOperation, adaptOperation, type Setting } from
 import { adaptWatch } from './defined-watch.ts';
 import type { Status, SystemDefinition } from './definition.ts';
 import type { OperationName } from './operation-forms.ts';
-import { replicaStatus } from './replica-status.ts';
+import { groupStatus, replicaStatus } from './replica-status.ts';
 import { warnOnce } from './warn-once.ts';
 
 /** The client part of a system definition, for any protocol. */
@@ -55,6 +55,7 @@ export function clientSide<Client>(
           id: node,
           ...(!isLeaderless && { role: leads ? 'leader' : 'follower' }),
           ...(term === undefined ? {} : { term }),
+          ...groupStatus(reported.group),
           ...validReplicaStatus(reported),
         };
       },

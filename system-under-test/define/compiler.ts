@@ -3,6 +3,7 @@ import type { HttpRequest, HttpResponse } from '../contract/http.ts';
 import { type Json, quoteLargeIntegers } from '../contract/json.ts';
 import type { MicroOperation } from '../kit/service/command.ts';
 import type { Expression, RequestTemplate } from './common-fields.ts';
+import { hideDerived } from './run-secrets.ts';
 import type { Field, Source } from './source.ts';
 import { transact } from './transact.ts';
 
@@ -108,7 +109,8 @@ export class Compiler {
     // Most requests only reference their arguments, which can be looked up without evaluating JSONata.
     if (!names.includes(undefined))
       return async (context) => build(whole(names.map((name) => context[name!] as Json))) as Json;
-    const all = program(`{${slots.map((source, at) => `"${at}": ${source}`).join(', ')}}`);
+    const compile = slots.some((source) => someNode(treeOf(source), isCallOnSecret)) ? programWithSecrets : program;
+    const all = compile(`{${slots.map((source, at) => `"${at}": ${source}`).join(', ')}}`);
     return async (context) => {
       const values = (await all(context)) as Readonly<Record<number, Json>>;
       return build(whole(slots.map((_, at) => values[at]))) as Json;
@@ -262,8 +264,33 @@ export const program = (source: string, timeoutMs?: number): Program<unknown> =>
 
 const untimedProgram = bySource(newProgram);
 
-function newProgram(source: string, timeoutMs?: number): Program<unknown> {
+const isCall = ({ type }: Node): boolean => type === 'function' || type === 'apply';
+const readsSecret = (node: Node): boolean => referencedNames(node).some((name) => name.split('.')[0] === 'secrets');
+
+const someNode = (tree: unknown, matches: (node: Node) => boolean): boolean =>
+  typeof tree === 'object' &&
+  tree !== null &&
+  (matches(tree as Node) || Object.values(tree).some((child) => someNode(child, matches)));
+
+/** A path passes a secret to its calls as their context, and a block through its variables. */
+function isCallOnSecret(node: Node): boolean {
+  const passesOn = node.type === 'path' || (node.expressions?.length ?? 0) > 1;
+  return (isCall(node) || (passesOn && someNode(node, isCall))) && readsSecret(node);
+}
+
+/** JSONata calls this after each node of an expression, the innermost first (2.3.0, `evaluate` in jsonata.js). */
+type ExitHook = (node: Node, input: unknown, scope: jsonata.Environment, result: Json) => void;
+const exitHookName = Symbol.for('jsonata.__evaluate_exit') as unknown as string;
+
+const programWithSecrets = bySource((source) =>
+  newProgram(source, undefined, (node, _input, scope, result) => {
+    if (isCallOnSecret(node)) hideDerived(scope.lookup('$').secrets, result);
+  }),
+);
+
+function newProgram(source: string, timeoutMs?: number, onExit?: ExitHook): Program<unknown> {
   const expression = jsonata(source, timeoutMs === undefined ? undefined : { timeout: timeoutMs });
+  if (onExit !== undefined) expression.assign(exitHookName, onExit);
   for (const [name, help] of Object.entries(helpers))
     expression.registerFunction(name, (given: unknown, more: unknown) =>
       given === undefined ? undefined : help(given, more),

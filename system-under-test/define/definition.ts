@@ -229,17 +229,24 @@ export interface ClientAddress {
 
 /**
  * A node's status: whether it is ready for clients or, in a system with a leader, whether it is the leader. If two
- * nodes claim leadership, the one with the higher `term` wins.
+ * nodes claim leadership, the one with the higher `term` wins; two leaders of one term are a violation.
  * In a system with a leader, clients start once one is elected, and faults can target it.
  *
  * `applied` is the index of the last log entry that the node has applied: after the faults, every node must catch up.
  * `digest` is a hash of the state at exactly that index: equal indexes with different digests are a violation.
+ * If the cluster has several replication groups, such as shards, `group` names the node's.
  */
 export type Status =
   | boolean
   | undefined
-  | { readonly leads: boolean; readonly term?: number; readonly applied?: number; readonly digest?: string }
-  | { readonly applied: number; readonly digest?: string };
+  | {
+      readonly leads: boolean;
+      readonly term?: number;
+      readonly applied?: number;
+      readonly digest?: string;
+      readonly group?: string | number;
+    }
+  | { readonly applied: number; readonly digest?: string; readonly group?: string | number };
 
 type OnNode = (about: { readonly node: string; readonly host: string }) => Awaitable<string>;
 type OnLink = (about: {

@@ -26,3 +26,6 @@ const describe = (value: unknown): string => (value === undefined ? 'nothing' : 
 
 const unusable = (detail: string): NoResponse =>
   new NoResponse(detail, { notSent: false, didNotHappen: false, detail });
+
+export const groupStatus = (group: unknown): Pick<NodeStatus, 'group'> =>
+  group === undefined || group === null ? {} : { group: `group ${excerpt(group as Json)}` };

@@ -142,6 +142,22 @@ export class SecretValues {
     if (value.length >= minEmbeddedLength) this.#secrets.set(bytes, new Secret(bytes));
   }
 
+  /** Also finds the secret inside Base64, whatever was encoded before and after it. */
+  addWithBase64(given: string): void {
+    this.add(given);
+    const bytes = Buffer.from(given.trim());
+    if (isTrivial(given.trim())) return;
+    for (const encoding of ['base64', 'base64url'] as const)
+      for (const offset of [0, 1, 2]) {
+        const encoded = Buffer.concat([Buffer.alloc(offset), bytes]).toString(encoding);
+        // The characters at either end also depend on the neighbouring bytes.
+        const start = Math.ceil((4 * offset) / 3);
+        const end = Math.floor((4 * (offset + bytes.length)) / 3);
+        for (const form of [encoded.slice(start), encoded.slice(start, end)])
+          if (form.length >= minEmbeddedLength && !this.#secrets.has(form)) this.#secrets.set(form, new Secret(form));
+      }
+  }
+
   spansIn(text: string): Span[] {
     return [...this.#secrets.values()].flatMap((secret) => secret.spansIn(text));
   }

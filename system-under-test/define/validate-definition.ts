@@ -152,7 +152,10 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
       (name) => name.toLowerCase() === field.toLowerCase() && !Object.hasOwn(given, name),
     );
     if (meant !== undefined) throw new TypeError(`${system}: unknown field '${field}': did you mean '${meant}'?`);
-    warnOnce(`${system}: the unknown field '${field}' is ignored; known: ${definitionFields.join(', ')}`);
+    warnOnce(
+      `${system}: the unknown field '${field}' is ignored; known: ${definitionFields.join(', ')}`,
+      definition.name,
+    );
   }
   if (!/^[a-z0-9][a-z0-9-]*$/.test(definition.name))
     throw new TypeError(`${system}: 'name' must contain only lower-case letters, digits and hyphens`);
@@ -167,7 +170,10 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
   for (const [name, call] of Object.entries(definition.ownOperations ?? {})) {
     if (typeof call !== 'function') throw new TypeError(`${system}: own operation '${name}' must be a function`);
     if (Object.hasOwn(definition.operations ?? {}, name))
-      warnOnce(`${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`);
+      warnOnce(
+        `${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`,
+        definition.name,
+      );
   }
   const { summary = 'defined in TypeScript' } = definition;
   const usable = withoutUnusable(given, source) as typeof definition;
@@ -185,7 +191,7 @@ function withoutUnusable(given: Readonly<Record<string, unknown>>, source: Sourc
         throw source.error([field], "this field cannot be combined with 'roles'");
       parse(source, z.object({ [field]: definitionSchema.shape[field] }), given);
     } catch (error) {
-      warnOnce(`${(error as Error).message}; '${field}' is ignored`);
+      warnOnce(`${(error as Error).message}; '${field}' is ignored`, String(given.name));
       delete usable[field];
     }
   }

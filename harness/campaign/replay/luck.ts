@@ -1,7 +1,10 @@
 /** Whether replays without a violation show that a bug is fixed. */
+
 import { missedRolesNote } from '../../schedule/role-tracker.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { incidentIn, type Observations } from '../../store/observations.ts';
 import type { Reproduction } from '../../store/reproduction.ts';
-import type { CoverageCheck, RunRecord, VerdictRecord } from '../../store/run-record.ts';
+import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 
 /** A fix counts as confirmed below this probability of luck. */
@@ -30,6 +33,7 @@ export function cleanReplaysNeeded(rate: Rate): number | undefined {
 export interface ComparedRun {
   readonly record: Pick<RunRecord, 'operations'>;
   readonly verdict: VerdictRecord;
+  readonly observations?: Observations | undefined;
 }
 
 /**
@@ -39,8 +43,8 @@ export interface ComparedRun {
 export function whyNotClean(replay: ComparedRun, failed: ComparedRun): string | undefined {
   const { verdict, why, findings, vacuity } = replay.verdict;
   // Its faults may have hit other nodes, unless the run failed without those roles too.
-  const missedRoles = missedRolesIn(replay.verdict);
-  if (missedRoles !== undefined && missedRolesIn(failed.verdict) === undefined) return missedRoles;
+  const missedRoles = missedRolesIn(replay);
+  if (missedRoles !== undefined && missedRolesIn(failed) === undefined) return missedRoles;
   if (verdict === 'pass') return undefined;
   const unmet = vacuity.filter(({ ok }) => !ok);
   const needed = unmet.find((check) => !isAboutSize(check, failed.verdict));
@@ -48,14 +52,17 @@ export function whyNotClean(replay: ComparedRun, failed: ComparedRun): string | 
   return finding?.why ?? needed?.what ?? (unmet.length === 0 ? why : missingSuccesses(replay, failed));
 }
 
-const missedRolesIn = ({ notes }: VerdictRecord): string | undefined =>
-  notes?.find((note) => note.startsWith(missedRolesNote));
+/** A run of an earlier release has only the note. */
+const missedRolesIn = ({ observations, verdict }: ComparedRun): string | undefined =>
+  observations === undefined
+    ? verdict.notes?.find((note) => note.startsWith(missedRolesNote))
+    : incidentIn(observations, 'missed-roles')?.what;
 
 /** Whether the check only asks for more operations, or for a fault that shrinking has removed. */
-function isAboutSize({ name, cause }: CoverageCheck, failed: VerdictRecord): boolean {
-  if (name.startsWith('enough ') || name.startsWith('operations during ') || cause === 'overload') return true;
-  const isUnmet = failed.vacuity.some((check) => check.name === name && !check.ok);
-  return name.endsWith(' took hold') && cause === undefined && isUnmet;
+function isAboutSize({ kind, subject, cause }: CoverageCheck, failed: VerdictRecord): boolean {
+  if (kind === 'enough-successes' || kind === 'load-during-fault' || cause === 'overload') return true;
+  const isUnmet = failed.vacuity.some((check) => check.kind === kind && check.subject === subject && !check.ok);
+  return kind === 'fault-effect' && cause === undefined && isUnmet;
 }
 
 function missingSuccesses(replay: ComparedRun, failed: ComparedRun): string | undefined {

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
-import { evidenceOf } from '../../run/verdict/check-run.ts';
+import { evidenceOf } from '../../run/verdict/finding-kinds.ts';
 import type { Finding, VerdictRecord } from '../../store/run-record.ts';
 import { nsPerSecond } from '../../support/time.ts';
 

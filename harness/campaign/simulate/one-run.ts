@@ -6,7 +6,9 @@ import { loopAmong, repeatAfterLoop } from '../../run/endless-loop.ts';
 import { HistoryBuffer } from '../../run/history-buffer.ts';
 import { plan, type RunRequest } from '../../run/plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
-import { livenessChecker } from '../../run/verdict/check-run.ts';
+import { crashesIn } from '../../run/verdict/crashes.ts';
+import { livenessChecker } from '../../run/verdict/witnesses.ts';
+import { StartLog } from '../../run/violation/start-log.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { Finding, SkippedFault, VerdictKind } from '../../store/run-record.ts';
@@ -91,8 +93,10 @@ async function attemptRun(
   const environment = create();
   const sink = new HistoryBuffer();
   let clockReads = 0;
+  const startLog = new StartLog(plan({ ...request, environment: environment.name }));
   const work = runUnchecked({
-    plan: plan({ ...request, environment: environment.name }),
+    plan: startLog.plan,
+    redactor: startLog.redactor,
     ...(schedule === undefined ? {} : { schedule }),
     ...(verdictOnly && { verdictOnly }),
     stopsAtCrash,
@@ -113,12 +117,16 @@ async function attemptRun(
     onPhase: () => undefined,
     persist: async () => undefined,
   });
-  const state = await environment.drive(work);
+  const run = await environment.drive(work);
   const virtualSeconds = environment.time.nowNs() / nsPerSecond;
   const reached = Object.fromEntries(environment.reached);
   const { events } = sink;
-  const trace = { history: sink.readBack().toString(), crashes: state.crashes, whyShared: state.whyShared };
-  return { ...trace, check: () => ({ ...outcomeOf(state), ...trace, events, virtualSeconds, reached }) };
+  const trace = {
+    history: sink.readBack().toString(),
+    crashes: startLog.redactor.record(crashesIn(run.observations)),
+    whyShared: run.whyShared,
+  };
+  return { ...trace, check: () => ({ ...outcomeOf(run), ...trace, events, virtualSeconds, reached }) };
 }
 
 /** False for a reference system, whose runs take a fraction of the time. */
@@ -167,7 +175,9 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     checker === livenessChecker ? 'liveness' : 'safety',
   );
   // A run that ended at its violation had no chance to meet the requirements.
-  const hasEndedEarly = verdict.vacuity.some(({ name, ok }) => name === 'completed' && !ok);
+  const hasEndedEarly = verdict.vacuity.some(({ kind, ok }) => kind === 'completed' && !ok);
+  // Unlike missing coverage, other seeds cannot make up for this.
+  const hasMissedBound = verdict.vacuity.some(({ kind, ok }) => kind === 'progress' && !ok);
   const coverage = hasEndedEarly && verdict.verdict === 'violation' ? [] : verdict.vacuity;
   return {
     seed,
@@ -175,7 +185,7 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     why: verdict.why,
     ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
     safety: worstVerdict(safety),
-    liveness: worstVerdict(liveness),
+    liveness: hasMissedBound ? 'undecided' : worstVerdict(liveness),
     shown: Object.fromEntries(coverage.map(({ name, ok }) => [name, ok])),
     events,
     virtualSeconds,

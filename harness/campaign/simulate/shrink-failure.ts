@@ -1,6 +1,6 @@
 import { formatStory } from '../../diagnosis/story.ts';
 import type { RunRequest } from '../../run/plan.ts';
-import { crashChecker } from '../../run/verdict/check-run.ts';
+import { crashChecker } from '../../run/verdict/witnesses.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';

@@ -1,7 +1,7 @@
 /** One run for shrinking. Its job and result are plain data, because they are sent between threads. */
 import { loopAmong } from '../../run/endless-loop.ts';
 import type { RunRequest } from '../../run/plan.ts';
-import { crashChecker } from '../../run/verdict/check-run.ts';
+import { crashChecker } from '../../run/verdict/witnesses.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';

@@ -29,7 +29,7 @@ export const packedFiles = z.object({
 export type PackedFiles = z.infer<typeof packedFiles>;
 
 const ofPass: readonly string[] = [files.run, files.verdict, files.report];
-const byPriority: readonly string[] = [...ofPass, files.schedule, files.history];
+const byPriority: readonly string[] = [...ofPass, files.schedule, files.history, files.observations];
 
 /** Takes each file that still fits, in order of priority. The logs share what is left, and lose their beginnings. */
 export async function packFiles(directory: string, isPass: boolean, limit: Size): Promise<PackedFiles> {

@@ -1,41 +1,19 @@
 import { check } from '../../../checkers/check.ts';
-import { type Finding, judge } from '../../../checkers/checker.ts';
+import { judge } from '../../../checkers/checker.ts';
 import { Notes } from '../../../checkers/framework/notes.ts';
 import { noteUnansweredFinalReads } from '../../../checkers/framework/unanswered-reads.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { isEvaluation } from '../../../checkers/history/named-events.ts';
 import { headline } from '../../../checkers/linearizability/explain/headline.ts';
-import type { KeyResult } from '../../../checkers/linearizability/linearizability.ts';
 import { models } from '../../../checkers/models/models.ts';
 import { heapFull, monotonicMs, residentBytes } from '../../../checkers/parallel/runtime.ts';
-import type { IsolationResult } from '../../../checkers/transactions/checker.ts';
 import { guardModel } from '../../../checkers/user-model/guarded-model.ts';
 import { findLawViolation } from '../../../checkers/user-model/laws.ts';
 import { graver, pass, undecided, type Verdict } from '../../../checkers/verdict.ts';
 import { Budget, type FileLimits } from './budget.ts';
 import type { PropertyCheck } from './property-check.ts';
+import type { PropertyResult } from './property-result.ts';
 import { type ReadSettings, readWithin } from './read.ts';
-
-/** The result of checking one property. */
-export interface PropertyResult {
-  /** The name of the property or model. */
-  readonly checker: string;
-  /** The algorithm that decided the verdict. */
-  readonly procedure: string;
-  readonly verdict: Verdict;
-  /** Linearizability checks only. */
-  readonly perKey: readonly KeyResult[];
-  /** For a history that is not linearizable, a sentence on whether it is at least sequentially consistent. */
-  readonly weaker?: string;
-  /** Transaction checks only. */
-  readonly isolation?: IsolationResult;
-  /** With `--no-explain`: the violation was neither located exactly nor shrunk. */
-  readonly unexplained?: true;
-  /** The checker is the user's, whatever its name. */
-  readonly own?: true;
-  /** For linearizability and transactions, only notes. */
-  readonly details?: Finding['details'];
-}
 
 export interface CheckedFile {
   readonly file: string;
@@ -75,17 +53,19 @@ export async function checkFile(
     return { ...common, verdict, results: [], history: undefined, checkMs: 0 };
   }
   const history = properties.reduce(prepared, reading.result);
-  if (history.length === 0 && !history.named.some(isEvaluation)) {
+  const ofRun = properties.find((property) => property.kind === 'run');
+  if (ofRun === undefined && history.length === 0 && !history.named.some(isEvaluation)) {
     const verdict = undecided('the history has no operations');
     return { ...common, verdict, results: [], history, checkMs: 0 };
   }
   const results: PropertyResult[] = [];
-  for (const property of properties) {
+  for (const property of properties.filter((one) => one.kind !== 'run')) {
     const result = await checkProperty(property, history, budget, explain);
     results.push(property.kind === 'other' ? result : withFinalReadNotes(result, history));
   }
   const verdict = results.map((propertyResult) => propertyResult.verdict).reduce(graver, pass as Verdict);
-  return { ...common, verdict, results, history, checkMs: monotonicMs() - parsedMs };
+  const concluded = ofRun && (await import('./findings.ts')).concludeRun(ofRun, results, history);
+  return { ...common, verdict, results, ...concluded, history, checkMs: monotonicMs() - parsedMs };
 }
 
 /** These checks need no final reads, but without one, the last writes are not tested. */
@@ -100,7 +80,7 @@ const prepared = (history: History, property: PropertyCheck): History =>
   ('prepare' in property ? property.prepare?.(history) : undefined) ?? history;
 
 async function checkProperty(
-  property: PropertyCheck,
+  property: Exclude<PropertyCheck, { kind: 'run' }>,
   history: History,
   budget: Budget,
   explain: ExplainedKeys,

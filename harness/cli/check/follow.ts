@@ -123,7 +123,8 @@ async function followerOf(
   }
   const checkers: Checker[] = [];
   for (const property of properties) {
-    if (property.kind === 'sequential' || mayPassLater(property.checker, args)) return undefined;
+    if (property.kind === 'sequential' || property.kind === 'run' || mayPassLater(property.checker, args))
+      return undefined;
     checkers.push(property.checker);
   }
   const [property] = properties;

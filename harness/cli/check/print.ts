@@ -19,7 +19,8 @@ import { invariantLines, storyLines } from '../../report/story-text.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
 import { oneLine, printable } from '../../support/terminal.ts';
-import type { CheckedFile, PropertyResult } from './check-file.ts';
+import type { CheckedFile } from './check-file.ts';
+import type { PropertyResult } from './property-result.ts';
 
 export interface PrintOptions {
   readonly json: boolean;

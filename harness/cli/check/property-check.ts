@@ -10,6 +10,7 @@ import type { SequentialOptions } from '../../../checkers/sequential/sequential.
 import type { IsolationChecker } from '../../../checkers/transactions/checker.ts';
 import { type IsolationName, isolationNames } from '../../../checkers/transactions/isolation.ts';
 import { type TransactionModel, transactionModels } from '../../../checkers/transactions/model.ts';
+import type { Finding, VerdictRecord } from '../../store/run-record.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 import { type Args, text } from '../command.ts';
 import { responseSemanticsOf } from './linearizability-options.ts';
@@ -21,7 +22,9 @@ export type PropertyCheck =
   | ({ readonly kind: 'linearizable'; readonly checker: LinearizabilityChecker; readonly modelUrl?: string } & Prepared)
   | ({ readonly kind: 'sequential' } & ResolvedModel & Pick<SequentialOptions, 'failedCas' | 'initial'> & Prepared)
   | { readonly kind: 'isolated'; readonly checker: IsolationChecker }
-  | { readonly kind: 'other'; readonly checker: Checker; readonly own?: true };
+  | { readonly kind: 'other'; readonly checker: Checker; readonly own?: true }
+  /** Comes last, and turns the findings of the others into the verdict of a stored run. */
+  | { readonly kind: 'run'; verdictOf(history: History, findings: readonly Finding[]): VerdictRecord };
 
 /** A check may need to transform the history first. */
 interface Prepared {

@@ -81,6 +81,7 @@ const bareName = (name: string): string => name.trim().replace(/^:/, '');
 
 /** The names of the operations that the model or property understands, if it lists them. */
 function operationsOf(property: PropertyCheck): readonly string[] | undefined {
+  if (property.kind === 'run') return undefined;
   if (property.kind === 'isolated') return ['txn'];
   if (property.kind === 'other') return property.checker.operations;
   const { operations } = property.kind === 'sequential' ? property.model : property.checker.asks.model;

@@ -38,10 +38,7 @@ async function checksOfWorkload(name: string, isolation: string | undefined): Pr
  * @throws UsageError
  */
 export async function checksOfRun(path: string, isolation?: string): Promise<readonly PropertyCheck[]> {
-  const [{ readRunRecord }, { storedEvidence }] = await Promise.all([
-    import('../../store/layout.ts'),
-    import('../../run/verdict/stored-evidence.ts'),
-  ]);
+  const { readRunRecord } = await import('../../store/layout.ts');
   const directory = dirname(path);
   const run = await readRunRecord(directory);
   if (!run.ok)
@@ -52,8 +49,30 @@ export async function checksOfRun(path: string, isolation?: string): Promise<rea
   const { atReads } = await import('../../workloads/weak-reads.ts');
   const promised = atReads(await workloadOf(run.record, directory), run.record.reads);
   const workload = atIsolation(promised, isolation ?? run.record.isolation);
-  const verdict = await verdictOf(directory);
-  return await checksOf(workload, storedEvidence({ run: run.record, verdict, workload }));
+  return [...(await checksOf(workload, [])), await runCheckOf(directory, run.record, workload)];
+}
+
+async function runCheckOf(directory: string, run: RunRecord, workload: Workload): Promise<PropertyCheck> {
+  const [{ readObservations }, { readActions }, { verdictOf }, { concludeFromRecords }] = await Promise.all([
+    import('../../store/observations.ts'),
+    import('../../store/read-actions.ts'),
+    import('../../run/verdict/verdict.ts'),
+    import('../../run/verdict/conclude.ts'),
+  ]);
+  const [observed, schedule] = await Promise.all([readObservations(directory), readActions(directory)]);
+  if (!observed.ok && !observed.missing)
+    throw new UsageError(
+      `${join(directory, files.observations)} cannot be read: ${observed.problem}; restore it, or remove it to rely on ${files.verdict}`,
+    );
+  if (observed.ok && (schedule !== undefined || !run.phases.some(({ name }) => name === 'load'))) {
+    const records = { run, observations: observed.record, schedule, workload };
+    return { kind: 'run', verdictOf: (history, findings) => verdictOf({ ...records, history }, findings) };
+  }
+  const verdict = await storedVerdict(directory);
+  return {
+    kind: 'run',
+    verdictOf: (history, findings) => concludeFromRecords({ run, history, workload }, verdict, findings),
+  };
 }
 
 async function checksOf(workload: Workload, evidence: readonly Checker[]): Promise<readonly PropertyCheck[]> {
@@ -78,7 +97,7 @@ export async function workloadOf({ workload, workloadFile }: RunRecord, director
   );
 }
 
-async function verdictOf(directory: string): Promise<VerdictRecord | undefined> {
+async function storedVerdict(directory: string): Promise<VerdictRecord | undefined> {
   const [{ readVerdictRecord }, { isRunFinished }] = await Promise.all([
     import('../../store/layout.ts'),
     import('../../run/follow/run-over.ts'),

@@ -1,10 +1,12 @@
 /** The contents of `results.edn`, with Maelstrom's keys. Keys for which a run has no measurement are left out. */
+
 import type { History } from '../../../checkers/history/history.ts';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { defaultMaelstromSettings, type MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
 import type { StoredRun } from '../../run/stored-run.ts';
-import { isWitness } from '../../run/verdict/check-run.ts';
 import { limitsChecker, withinLimits } from '../../run/verdict/figures.ts';
+import { isWitness } from '../../run/verdict/finding-kinds.ts';
+import type { ConditionKind } from '../../store/conditions.ts';
 import {
   type Figures,
   type Finding,
@@ -55,7 +57,7 @@ export function resultsOf(run: CheckedRun, evidence: Evidence): Results {
   const parts = partsOf(run.verdict, evidence);
   const part = (name: keyof typeof parts): EdnMap => judged(parts[name]);
   const missing = vacuity.flatMap(({ ok, what }) => (ok ? [] : [what]));
-  const rate = vacuity.find(({ name, weak }) => name === 'rate' && weak);
+  const rate = vacuity.find(({ kind, weak }) => kind === 'rate' && weak);
   const total = (type: keyof Counts): number => [...byF.values()].reduce((sum, counts) => sum + counts[type], 0);
   const map = {
     ':perf': { ':valid?': true },
@@ -79,8 +81,8 @@ export function resultsOf(run: CheckedRun, evidence: Evidence): Results {
   return { map, outcome, remarks };
 }
 
-const lacks = ({ vacuity }: Pick<VerdictRecord, 'vacuity'>, check: string): boolean =>
-  vacuity.some(({ name, ok }) => name === check && !ok);
+const lacks = ({ vacuity }: Pick<VerdictRecord, 'vacuity'>, check: ConditionKind): boolean =>
+  vacuity.some(({ kind, ok }) => kind === check && !ok);
 
 /** Maelstrom crashes if a node does not reply to `init`. */
 function outcomeOf({ verdict, infrastructureError }: CheckedRun): ExitOutcome {

@@ -7,7 +7,7 @@ const kinds = [
   ['stale read'],
   // All kinds that are not listed.
   [],
-  ['replicas differ'],
+  ['replicas differ', 'two leaders'],
   ['node crashed', 'error in log'],
   ['malformed answer'],
   ['no progress', 'no recovery', 'needless election'],

@@ -17,6 +17,7 @@ export const runCheckExplainers: Readonly<Record<string, (finding: Finding, hist
   'nodes stayed up': crashed,
   'assertions hold': assertionFailure,
   'replicas agree': diverged,
+  'one leader per term': twoLeaders,
   'no errors in logs': logged,
   'makes progress': stalled,
   'answers are well-formed': malformed,
@@ -63,11 +64,32 @@ function logged({ why, details }: Finding): Failure {
 }
 
 function diverged({ why, details }: Finding): Failure {
-  const { nodes } = fieldsOf(details);
+  const { nodes, samples } = fieldsOf(details);
   const subject = Array.isArray(nodes) && (nodes.length === 0 ? 'Replicas' : formatList(nodes.map(String)));
   const headline = subject ? `${subject} hold different states after the same entries` : why;
-  return runFailure('replicas differ', headline, 'replicas that differ');
+  const events = recordsIn(samples).map(({ node, fromNs, applied, digest }) => ({
+    atNs: Number(fromNs),
+    text: `${node} reports the digest ${digest} at index ${applied}`,
+  }));
+  return { ...runFailure('replicas differ', headline, 'replicas that differ'), ...inStatuses(nodes, events) };
 }
+
+function twoLeaders({ why, details }: Finding): Failure {
+  const { nodes, samples } = fieldsOf(details);
+  const claims = recordsIn(samples);
+  const subject = formatList(claims.map(({ node }) => String(node)));
+  const headline = claims[0] === undefined ? why : `${subject} both led term ${claims[0].term}`;
+  const events = claims.map(({ node, fromNs, toNs, term }) => ({
+    atNs: Number(fromNs),
+    text: `${node} claims to lead term ${term}, until ${formatTime(Number(toNs))}`,
+  }));
+  return { ...runFailure('two leaders', headline, 'leaders of one term'), ...inStatuses(nodes, events) };
+}
+
+const inStatuses = (nodes: unknown, events: NonNullable<Failure['events']>): Pick<Failure, 'events' | 'seen'> =>
+  Array.isArray(nodes) && events.length > 0
+    ? { events, seen: { nodes: nodes.map(String), atNs: Math.max(...events.map(({ atNs }) => atNs)) } }
+    : {};
 
 /** An outage that exceeded a declared bound. */
 function missedBound(finding: Finding, history: History): Failure {

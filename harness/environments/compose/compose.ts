@@ -27,6 +27,7 @@ import { SupervisedClients } from '../../processes/supervised-clients.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
 import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
+import { pidsInContainer } from '../../support/process-scan.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { NodeControl } from '../control/node-control.ts';
@@ -322,6 +323,10 @@ class ComposeCluster implements RunningCluster {
 
   logOf(node: NodeName): NodeLog {
     return this.#nodes.logOf(node);
+  }
+
+  pidsOf(node: NodeName): readonly number[] {
+    return pidsInContainer(this.#nodes.get(node).inspection.Id);
   }
 
   crashes(): readonly Crash[] {

@@ -254,7 +254,7 @@ export class ProjectNodes {
 
   async #watch(): Promise<void> {
     const byId = new Map([...this.#containers].map(([node, { inspection }]) => [inspection.Id, node]));
-    const filters = { container: [...byId.keys()], event: ['die', 'start', 'pause', 'unpause', 'destroy'] };
+    const filters = { container: [...byId.keys()], event: ['die', 'start', 'pause', 'unpause', 'destroy', 'oom'] };
     this.#events = (await this.#options.engine.getEvents({ filters })) as Readable;
     const fail = (message: string): void => {
       if (!this.#isClosed) this.error ??= message;
@@ -268,6 +268,10 @@ export class ProjectNodes {
       if (node === undefined) return;
       const removed = `the container of ${node} was removed during the run`;
       if (Action === 'destroy') return fail(removed);
+      if (Action === 'oom') return fail(`the container of ${node} ran out of memory: raise the limit of its service`);
+      const { onProcess } = this.#options.plan;
+      if (Action === 'start') onProcess?.(node, 'start');
+      if (Action === 'die') onProcess?.(node, 'exit', `exit code ${Actor.Attributes.exitCode}`);
       if (Action === 'die') this.get(node).onExit(Number(Actor.Attributes.exitCode));
       this.get(node)
         .refresh()

@@ -1,4 +1,5 @@
 /** Assembles a cluster in containers from `parts/`, and orders its start and its stop. */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
@@ -12,6 +13,7 @@ import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import type { SkipReason } from '../../cluster/tracing.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
+import { pidsInContainer } from '../../support/process-scan.ts';
 import type { Time } from '../../support/time.ts';
 import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
@@ -77,6 +79,7 @@ export class DockerCluster implements RunningCluster {
       image,
       clusterId,
       onNodeExit: (node, exit) => {
+        plan.onProcess?.(node, 'exit', exit.how);
         this.#tracers.recordExit(node, exit);
         this.#exits.record(node, exit);
       },
@@ -96,7 +99,10 @@ export class DockerCluster implements RunningCluster {
       stateOf,
       status: (node, timeoutMs) => this.status(node, timeoutMs),
       isRemoved: (node) => this.#control.isRemoved(node),
-      onStarted: (node) => this.#control.steps.started(node),
+      onStarted: (node) => {
+        plan.onProcess?.(node, 'start');
+        this.#control.steps.started(node);
+      },
     });
     this.#clients = new NodeClients({
       plan,
@@ -155,6 +161,7 @@ export class DockerCluster implements RunningCluster {
       plan,
       time,
       start: async (group) => {
+        for (const node of group) plan.onProcess?.(node, 'start');
         await Promise.all(group.map((node) => hostOf(node).start()));
         await this.#addresses.chooseRoute();
       },
@@ -270,6 +277,10 @@ export class DockerCluster implements RunningCluster {
 
   logOf(node: NodeName): NodeLog {
     return readLog(this.#hosts.logPathOf(node), this.#options.plan.system);
+  }
+
+  pidsOf(node: NodeName): readonly number[] {
+    return pidsInContainer(this.#hosts.containerOf(node).id);
   }
 
   crashes(): readonly Crash[] {

@@ -180,6 +180,8 @@ export interface NodeExit {
   readonly excused?: boolean | undefined;
   /** The OOM killer killed the node or one of its processes. */
   readonly oomKilled: boolean;
+  /** See `Crash`. */
+  readonly freeBytes?: number;
   /** Of this process only. Not redacted, because the host does not know the secrets. */
   readonly logTail: string;
   readonly tracerProblem?: string | undefined;

@@ -94,6 +94,7 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
   const exits: NodeExits = new NodeExits({
     time,
     nodes,
+    directories: [data.root, plan.runDirectory],
     mayExit: (node) =>
       disks.hasFlippedLog(node) ||
       control.isRemoved(node) ||

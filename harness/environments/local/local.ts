@@ -280,6 +280,10 @@ export class LocalCluster implements RunningCluster {
     return havePeerSockets(this.#plan.nodes.map((node) => this.#parts.trees.pidsOf(node)));
   }
 
+  pidsOf(node: NodeName): readonly number[] {
+    return this.#parts.trees.pidsOf(node);
+  }
+
   isBusy(node: NodeName): boolean | undefined {
     return this.#parts.trees.isBusy(node);
   }

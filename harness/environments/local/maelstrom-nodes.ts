@@ -121,6 +121,7 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
         // The error of `spawn` is on its way to the caller.
         if (!wasSpawned) return;
         if (pid === undefined) throw new Error(`node ${name} did not start: the system could not execute ${path}`);
+        plan.onProcess?.(name, 'start');
         // This fails if the process has exited already, which is reported as a crash.
         await defined(supervisor, 'the supervisor starts before any node')
           .register(name, pid)
@@ -128,6 +129,7 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
       },
       onExit(pid, how, expected) {
         supervisor?.unregister(pid).catch(() => undefined);
+        plan.onProcess?.(name, 'exit', how);
         const atNs = time.nowNs();
         if (!expected) time.after(drainMs, () => events.onCrash({ node: name, atNs, how, logTail: logTail(logPath) }));
       },

@@ -84,6 +84,7 @@ function simulatedHost(plan: ClusterPlan, { simulation, runtime, command }: Host
       // As an event of its own, so that the harness's code never runs as part of the node.
       onMessages: (text) => void simulation.after(0, () => events.onOutput(name, text)),
       onCrash: events.onCrash,
+      onProcess: plan.onProcess,
     });
   }
 

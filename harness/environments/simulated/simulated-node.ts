@@ -87,6 +87,7 @@ export class SimulatedNode {
     this.#gate = gate;
     this.#handler = undefined;
     const { plan, cluster, reached } = this.#context;
+    plan.onProcess?.(this.name, 'start');
     const world = this.#world(++this.#incarnations, gate);
     const hosted = await this.#system
       .simulation!.host({
@@ -111,6 +112,7 @@ export class SimulatedNode {
 
   /** Loses unsynced data and fails all pending requests. */
   kill(): void {
+    if (this.state !== 'gone') this.#context.plan.onProcess?.(this.name, 'exit');
     this.#gate.close();
     this.#abandonStart();
     this.#hosted?.stop();

@@ -178,7 +178,9 @@ class SshCluster implements RunningCluster {
     const start = async (node: NodeName): Promise<void> => {
       const wasDown = this.#hostOf(node).state === 'gone';
       await act('start')(node);
-      if (wasDown) this.#control.steps.started(node);
+      if (!wasDown) return;
+      this.#plan.onProcess?.(node, 'start');
+      this.#control.steps.started(node);
     };
     return {
       nodes: this.#plan.nodes,
@@ -187,7 +189,7 @@ class SshCluster implements RunningCluster {
       addressOf: this.#addressOf,
       ...this.#control.roles,
       processes: {
-        kill: act('kill'),
+        kill: (node) => act('kill')(node).then(() => this.#plan.onProcess?.(node, 'exit')),
         start,
         pause: act('pause'),
         resume: act('resume'),
@@ -243,6 +245,7 @@ class SshCluster implements RunningCluster {
     if (this.#stopped !== undefined) return;
     // Only a process's parent learns its exit code.
     const crash = { node: host.node, atNs: this.#time.nowNs(), how: 'an unknown exit status', logTail: '' };
+    this.#plan.onProcess?.(host.node, 'exit');
     this.#crashes.push(crash);
     crash.logTail = tailOf((await this.logOf(host.node)).text);
   }

@@ -25,7 +25,7 @@ export const checkersOf = ({ findings }: VerdictRecord, run: RunRecord | undefin
     .filter((checker) => checker !== 'replicas agree' || hasComparableReplicas(Object.values(run?.nodeInfo ?? {})));
 
 /** Whether at least two nodes reported a digest of their state at the same position of the log. */
-export function hasComparableReplicas(statuses: readonly unknown[]): boolean {
+function hasComparableReplicas(statuses: readonly unknown[]): boolean {
   const positions = statuses
     .map(fieldsOf)
     .flatMap(({ applied, digest }) => (applied === undefined || digest === undefined ? [] : [applied]));

@@ -1,7 +1,8 @@
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
 import type { Availability } from '../../store/availability.ts';
+import type { ConditionKind, CoverageCheck } from '../../store/conditions.ts';
 import type { CrashRecord } from '../../store/crash-record.ts';
-import type { CoverageCheck, Finding } from '../../store/run-record.ts';
+import type { Finding } from '../../store/run-record.ts';
 import { setting } from '../../support/settings.ts';
 import { keysNotPassed } from './explanation.ts';
 import type { Report } from './report.ts';
@@ -24,15 +25,15 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
     ...undecided.flatMap(adviceForChecker),
   ]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
-  if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer());
-  if (unmet.some(({ cause }) => cause === 'busy')) advice.delete(outageAdvice(availability));
+  if (unmet.some(({ kind, cause }) => cause === 'errors' || blocking.includes(kind))) advice.delete(longer());
+  if (unmet.some(({ kind }) => kind === 'progress')) advice.delete(outageAdvice(availability));
   return {
     missing: [...unmet.map(({ what }) => what), ...undecided.map(({ checker, why }) => `${checker}: ${why}`)],
     advice: [...advice],
   };
 }
 
-const blocking = ['completed', 'ready', 'understood'];
+const blocking: readonly ConditionKind[] = ['completed', 'ready', 'understood'];
 
 const longer = (): string =>
   `Run longer, or with more load: ${setting('time-limit')}, ${setting('rate')}, ${setting('concurrency')}.`;
@@ -52,24 +53,25 @@ export function failoverAdvice(runs: readonly Availability[]): string {
 const outageAdvice = (availability: Availability | undefined): string =>
   `${failoverAdvice(availability ? [availability] : [])} With a bound such as ${setting('progress-within', '10s')}, a longer outage is a violation.`;
 
-function adviceFor({ name, cause, what }: CoverageCheck, availability: Availability | undefined): string {
+function adviceFor({ kind, cause, timedOut }: CoverageCheck, availability: Availability | undefined): string {
   if (cause === 'outage') return outageAdvice(availability);
   if (cause === 'busy') return 'Repeat the run on an idle machine.';
-  if (name === 'completed' && what.includes('never connected to')) return "Correct the role's environment.";
-  if (name === 'completed' && what.includes('the request never succeeded'))
-    return "Correct the request's path, body or login; the node logs may show more.";
-  if (what.includes('--request-timeout'))
+  if (cause === 'unproven')
+    return `To decide whether the bound holds, use one long fault at a time, and more attempts: ${setting('rate')}, ${setting('concurrency')}.`;
+  if (cause === 'unused service') return "Correct the role's environment.";
+  if (cause === 'failing request') return "Correct the request's path, body or login; the node logs may show more.";
+  if (timedOut)
     return 'Requests timed out. If the system is only slow, raise --request-timeout; otherwise see the node logs.';
-  if (name === 'answered') return 'The application did not recover from the faults; see the node logs.';
+  if (kind === 'final-requests') return 'The application did not recover from the faults; see the node logs.';
   if (cause === 'errors')
     return 'Most of these operations ended with an error. Fix its cause in the workload, the client or the system; the node logs may show more.';
   if (cause === 'never invoked')
     return "Check that the workload's load generates each of its 'operations'. A rare one needs a longer run.";
-  if (name.endsWith(' took hold'))
+  if (kind === 'fault-effect')
     return `Run longer (${setting('time-limit')}); faultline doctor shows which faults work on this host.`;
-  if (name === 'completed') return 'Repeat the run and let it finish.';
-  if (name === 'ready' || name === 'recovered') return 'See the node logs for the cause.';
-  if (name === 'understood') return 'Correct the system definition; faultline system check finds such mistakes.';
+  if (kind === 'completed') return 'Repeat the run and let it finish.';
+  if (kind === 'ready' || kind === 'recovered') return 'See the node logs for the cause.';
+  if (kind === 'understood') return 'Correct the system definition; faultline system check finds such mistakes.';
   return longer();
 }
 

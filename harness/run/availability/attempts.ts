@@ -4,8 +4,9 @@ import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { isHttpError } from '../../../system-under-test/contract/application.ts';
 import { firstWhere } from '../../diagnosis/operation-index.ts';
 import type { Outage } from '../../store/availability.ts';
+import { isRead, isRefusal, valueAt } from '../../workloads/effects.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import type { Interval, Period } from './periods.ts';
+import { type Interval, lengthOf, type Period } from './periods.ts';
 
 /** The operations of a run, with what the measurements need to know about each. */
 export class Attempts {
@@ -18,6 +19,8 @@ export class Attempts {
   readonly seeksServer: boolean;
   readonly #periods: readonly Period[];
   readonly #countsRefusals: boolean;
+  /** In the order in which they ended. Empty if it is unknown which operations write. */
+  readonly #writes: Int32Array;
   /** See `Clients.redirectedBy`. */
   readonly #redirectedBy: ReadonlyMap<number, string>;
 
@@ -38,11 +41,51 @@ export class Attempts {
     const all = Int32Array.from({ length: history.length }, (_, op) => op);
     all.sort((a, b) => this.endedNs[a]! - this.endedNs[b]! || a - b);
     // Only the user knows what the operations of an own workload do.
-    const groups =
-      workload.isOwn || this.#countsRefusals
-        ? { operation: all }
-        : { write: all.filter((op) => !isRead(history, op)), read: all.filter((op) => isRead(history, op)) };
+    const isOpaque = workload.isOwn || this.#countsRefusals;
+    const reads = (op: number): boolean => isRead(this.#nameOf(op), valueAt(history, history.input[op]));
+    this.#writes = all.filter((op) => !isOpaque && !reads(op));
+    const groups = isOpaque ? { operation: all } : { write: this.#withoutRefusalsInOutages(), read: all.filter(reads) };
     this.kinds = Object.entries(groups).map(([name, operations]) => new AttemptsOfKind(name, operations, this));
+  }
+
+  /**
+   * A refusal shows that the system responds, but not that it can write. So it counts as service, unless a write fails
+   * before the next change. A failure is disregarded if the same request is then refused, since it had nothing to write.
+   */
+  #withoutRefusalsInOutages(): Int32Array {
+    const { history } = this;
+    const requestOf = (op: number): string => `${history.f[op]} ${history.key[op]}`;
+    const refusedLater = new Set<string>();
+    const kept: number[] = [];
+    let failsLater = false;
+    for (const op of this.#writes.toReversed()) {
+      if (this.#isRefusal(op)) {
+        refusedLater.add(requestOf(op));
+        if (failsLater) continue;
+      } else if (this.isServed(op)) {
+        refusedLater.clear();
+        failsLater = false;
+      } else failsLater ||= this.isDue(op) && !refusedLater.has(requestOf(op));
+      kept.push(op);
+    }
+    return Int32Array.from(kept).reverse();
+  }
+
+  /** The writes, with every refusal as an unsuccessful attempt. */
+  changes(): AttemptsOfKind {
+    return new AttemptsOfKind('write', this.#writes, this, (op) => this.isServed(op) && !this.#isRefusal(op));
+  }
+
+  #nameOf(op: number): string {
+    return this.history.names.get(this.history.f[op]!);
+  }
+
+  #isRefusal(op: number): boolean {
+    return isRefusal(this.history, op, this.#nameOf(op));
+  }
+
+  intervalOf(op: number): Interval {
+    return { fromNs: this.history.invokedNs[op]!, toNs: this.endedNs[op]! };
   }
 
   /** An application that refuses a request has served it. */
@@ -77,6 +120,8 @@ export class Attempts {
   }
 }
 
+type Gap = Pick<Outage, 'fromNs' | 'toNs' | 'isOpen'>;
+
 export class AttemptsOfKind {
   readonly name: string;
   readonly #attempts: Attempts;
@@ -84,11 +129,13 @@ export class AttemptsOfKind {
   readonly #operations: Int32Array;
   /** For each position: the earliest invocation among the operations from there on. */
   readonly #firstInvokedNs: Float64Array;
+  readonly #isServed: (op: number) => boolean;
 
-  constructor(name: string, all: Int32Array, attempts: Attempts) {
+  constructor(name: string, all: Int32Array, attempts: Attempts, isServed = (op: number) => attempts.isServed(op)) {
+    this.#isServed = isServed;
     this.name = name;
     this.#attempts = attempts;
-    this.#operations = all.filter((op) => attempts.isServed(op) || attempts.isDue(op));
+    this.#operations = all.filter((op) => isServed(op) || attempts.isDue(op));
     const first = new Float64Array(this.#operations.length + 1).fill(Number.POSITIVE_INFINITY);
     for (let at = this.#operations.length - 1; at >= 0; at--)
       first[at] = Math.min(first[at + 1]!, attempts.history.invokedNs[this.#operations[at]!]!);
@@ -96,52 +143,49 @@ export class AttemptsOfKind {
   }
 
   get hasSucceeded(): boolean {
-    return this.#operations.some((op) => this.#attempts.isServed(op));
+    return this.#operations.some(this.#isServed);
   }
 
   /** An outage lasts from the first attempt after a success until the next success, or else the last attempt. */
-  longestOutage({ fromNs, toNs }: Interval): Pick<Outage, 'fromNs' | 'toNs' | 'isOpen'> | undefined {
+  outagesIn({ fromNs, toNs }: Interval, longerThanNs: number): Gap[] {
     const { endedNs } = this.#attempts;
     const operations = this.#operations;
+    const outages: Gap[] = [];
     let at = this.#firstEndingAfter(fromNs);
     let startNs = Math.max(fromNs, this.#firstInvokedNs[at]!);
     let lastNs = fromNs;
-    let longest: Interval = { fromNs, toNs: fromNs };
     for (; at < operations.length && endedNs[operations[at]!]! <= toNs; at++) {
       lastNs = endedNs[operations[at]!]!;
-      if (!this.#attempts.isServed(operations[at]!)) continue;
-      if (lastNs - startNs > lengthOf(longest)) longest = { fromNs: startNs, toNs: lastNs };
+      if (!this.#isServed(operations[at]!)) continue;
+      if (lastNs - startNs > longerThanNs) outages.push({ fromNs: startNs, toNs: lastNs });
       startNs = Math.max(lastNs, this.#firstInvokedNs[at + 1]!);
     }
     const isPending = this.#firstInvokedNs[at]! < toNs;
-    const open = { fromNs: startNs, toNs: isPending ? toNs : lastNs };
-    if (lengthOf(open) > lengthOf(longest)) return { ...open, isOpen: true };
-    return lengthOf(longest) > 0 ? longest : undefined;
+    const open: Gap = { fromNs: startNs, toNs: isPending ? toNs : lastNs, isOpen: true };
+    if (lengthOf(open) > longerThanNs) outages.push(open);
+    return outages;
   }
 
-  /** The operations that overlap the interval and were due but not served. */
-  unsuccessfulIn({ fromNs, toNs }: Interval): number[] {
+  longestOutage(interval: Interval): Gap | undefined {
+    const outages = this.outagesIn(interval, 0);
+    return outages.length === 0 ? undefined : outages.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
+  }
+
+  overlapping({ fromNs, toNs }: Interval): number[] {
     const found: number[] = [];
     for (let at = this.#firstEndingAfter(fromNs); this.#firstInvokedNs[at]! < toNs; at++) {
       const op = this.#operations[at]!;
-      if (!this.#attempts.isServed(op) && this.#attempts.history.invokedNs[op]! < toNs) found.push(op);
+      if (this.#attempts.history.invokedNs[op]! < toNs) found.push(op);
     }
     return found;
+  }
+
+  /** The operations that overlap the interval and were due but not served. */
+  unsuccessfulIn(interval: Interval): number[] {
+    return this.overlapping(interval).filter((op) => !this.#isServed(op));
   }
 
   #firstEndingAfter(ns: number): number {
     return firstWhere(this.#operations.length, (at) => this.#attempts.endedNs[this.#operations[at]!]! > ns);
   }
-}
-
-export const lengthOf = ({ fromNs, toNs }: Interval): number => toNs - fromNs;
-
-/** The names that the built-in workloads give to reads. */
-const readNames = ['read', 'get', 'fetch'];
-
-function isRead({ names, f, input, values }: History, op: number): boolean {
-  const name = names.get(f[op]!);
-  if (name !== 'txn' || input[op]! < 0) return readNames.includes(name);
-  const steps = values.get(input[op]!);
-  return Array.isArray(steps) && steps.every((step) => Array.isArray(step) && step[0] === 'r');
 }

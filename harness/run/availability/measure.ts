@@ -1,11 +1,11 @@
 /** The availability figures of each fault. */
 
 import type { FaultAvailability, Outage } from '../../store/availability.ts';
+import type { NodeSighting } from '../../store/observations.ts';
 import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { type Attempts, type AttemptsOfKind, lengthOf } from './attempts.ts';
-import type { Interval, Period } from './periods.ts';
-import type { LeaderSighting } from './status-log.ts';
+import type { Attempts, AttemptsOfKind } from './attempts.ts';
+import { type Interval, lengthOf, type Period } from './periods.ts';
 
 export const noFault = 'none';
 
@@ -17,7 +17,7 @@ export const toMs = (ns: number): number => Math.round(ns / nsPerMs);
 export function availabilityByFault(
   attempts: Attempts,
   periods: readonly Period[],
-  leaders: readonly LeaderSighting[],
+  leaders: readonly NodeSighting[],
 ): FaultAvailability[] {
   // An election may end after the fault that caused it.
   const causes = leaders
@@ -47,7 +47,7 @@ interface Span extends Interval {
   readonly periods: readonly Period[];
 }
 
-function joined(periods: readonly Period[]): Span[] {
+export function joined(periods: readonly Period[]): Span[] {
   const groups: Period[][] = [];
   for (const period of periods) {
     const last = groups.at(-1);

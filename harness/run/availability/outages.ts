@@ -1,12 +1,11 @@
 /** The outages that bear on a verdict. */
 import type { Availability, Outage } from '../../store/availability.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
-import { type Attempts, lengthOf } from './attempts.ts';
 import { noFault } from './measure.ts';
-import type { Period } from './periods.ts';
+import { lengthOf } from './periods.ts';
 
 /** Fewer attempts do not show that the system was unable to serve. */
-const minAttempts = 3;
+export const minAttempts = 3;
 /** The actions of one fault may lie this far apart. */
 const minOutageNs = 200 * nsPerMs;
 /** Most systems elect a leader sooner, so a longer outage that lasts until its fault ends belongs in the headline. */
@@ -26,7 +25,8 @@ export interface NamedOutage extends Outage {
 const outagesIn = ({ faults, nodes }: Availability): NamedOutage[] =>
   faults
     .flatMap(({ fault, outages }) => Object.entries(outages).map(([kind, one]) => ({ ...one, kind, fault, nodes })))
-    .filter((outage) => outage.unsuccessful >= minAttempts && lengthOf(outage) >= minOutageNs)
+    // Requests that hang make few attempts.
+    .filter((outage) => lengthOf(outage) >= (outage.unsuccessful >= minAttempts ? minOutageNs : notableNs))
     .sort(byLength);
 
 /** Writes come first, unless reads were out for a second longer. */
@@ -51,39 +51,4 @@ export function describeOutage(outage: NamedOutage): string {
   const when = fault === noFault ? 'without a fault' : `during '${fault}'`;
   const who = healthy.length === 1 ? `${healthy[0]} was` : `${healthy.length} of ${nodes} nodes were`;
   return `no ${kind} succeeded for ${(lengthOf(outage) / nsPerSecond).toFixed(1)} s ${when}, although ${who} healthy`;
-}
-
-export interface MissedBound extends NamedOutage {
-  /** The attempts that started after the bound had passed, and that ended without success during the outage. */
-  readonly late: readonly number[];
-}
-
-export interface Bound {
-  readonly withinMs: number;
-  readonly requestTimeoutMs: number;
-  /** The number of nodes that serve clients. */
-  readonly nodes: number;
-}
-
-/**
- * The outages that exceed the bound, in order. Each lies within one period, because the start or the end of a
- * fault may cause another election. A kind of operation that never succeeded may be a mistake of the client.
- */
-export function missedBounds(attempts: Attempts, periods: readonly Period[], bound: Bound): MissedBound[] {
-  const { history, endedNs, seeksServer } = attempts;
-  // A client that searches for the leader may first wait for the previous one.
-  const dueNs = (bound.withinMs + (seeksServer ? bound.requestTimeoutMs : 0)) * nsPerMs;
-  const kinds = attempts.kinds.filter(({ hasSucceeded }) => hasSucceeded);
-  const judged = periods.filter((period) => period.healthy.length > 0 && lengthOf(period) > dueNs);
-  return judged.flatMap((period) =>
-    kinds.flatMap((kind): MissedBound[] => {
-      const outage = kind.longestOutage(period);
-      if (outage === undefined) return [];
-      const all = kind.unsuccessfulIn(outage);
-      const late = all.filter((op) => history.invokedNs[op]! >= outage.fromNs + dueNs && endedNs[op]! <= outage.toNs);
-      if (late.length < minAttempts) return [];
-      const about = { kind: kind.name, fault: period.faults.join() || noFault, nodes: bound.nodes };
-      return [{ ...outage, ...about, healthy: [...period.healthy], unsuccessful: all.length, late }];
-    }),
-  );
 }

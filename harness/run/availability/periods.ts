@@ -1,16 +1,21 @@
 /** Divides a run into periods in which no fault started or ended. */
-import type { ActionKind } from '../../../nemesis/actions/action.ts';
+import { definitionOf } from '../../../nemesis/actions/action.ts';
 import { clientsEnd } from '../../../nemesis/cluster.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
+import type { NodeSighting, ProcessEvent } from '../../store/observations.ts';
+import { nsPerMs } from '../../support/time.ts';
 import { healthyNodes, type Requirement } from './needs.ts';
-import type { LeaderSighting } from './status-log.ts';
 
 export interface Interval {
   readonly fromNs: number;
   readonly toNs: number;
 }
+
+export const lengthOf = ({ fromNs, toNs }: Interval): number => toNs - fromNs;
+
+const never = Number.POSITIVE_INFINITY;
 
 export interface Period extends Interval {
   /** The names of the active faults. */
@@ -28,31 +33,20 @@ interface Disturbance extends Interval {
   readonly links: readonly (readonly string[])[];
 }
 
-/** These leave their node healthy. */
-const harmlessKinds: readonly ActionKind[] = ['upgrade', 'add', 'hand-over', 'order', 'administer'];
-/** Only the system knows whether a node has recovered from these. */
-const damagingKinds: readonly ActionKind[] = [
-  'flip-bit',
-  'tear-log',
-  'rot-data',
-  'forge-data',
-  'destroy-data',
-  'damage-files',
-];
-
 export interface PeriodInput {
   readonly facts: RunFacts;
   readonly requirement: Requirement;
   readonly crashes: readonly Pick<Crash, 'node' | 'atNs'>[];
-  readonly leaders: readonly LeaderSighting[];
+  readonly leaders: readonly NodeSighting[];
+  readonly processes: readonly ProcessEvent[];
 }
 
-/** The periods of the load, in order. */
-export function periodsOf(load: Interval, { facts, requirement, crashes, leaders }: PeriodInput): Period[] {
+/** The periods of a phase with load, in order. */
+export function periodsOf(load: Interval, input: PeriodInput): Period[] {
+  const { facts, requirement, crashes, leaders } = input;
   const episodes = faultEpisodesOf(facts);
-  const never = Number.POSITIVE_INFINITY;
   const disturbances: Disturbance[] = [
-    ...episodes.flatMap((episode) => disturbancesOf(episode, facts.nodes)),
+    ...episodes.flatMap((episode) => disturbancesOf(episode, input)),
     // A fault that leaves no record may have hit any node.
     ...unrecordedOf(facts, episodes).map(({ fault, fromNs, toNs = never }) => ({
       fault,
@@ -83,13 +77,40 @@ export function periodsOf(load: Interval, { facts, requirement, crashes, leaders
 const endsOfClientLinks = (links: Disturbance['links']): string[] =>
   links.filter((link) => link.includes(clientsEnd)).flat();
 
-function disturbancesOf({ fault, actions, firstNs, lastNs }: FaultEpisode, all: readonly string[]): Disturbance[] {
-  const { kind } = actions[0]!;
+function disturbancesOf(episode: FaultEpisode, { facts, processes }: PeriodInput): Disturbance[] {
+  const { fault, actions, firstNs, lastNs } = episode;
   const links = actions.flatMap((action) => ('links' in action ? action.links : []));
-  const targets = actions.flatMap((action) => ('node' in action ? action.node : []));
-  const withBadClientLinks = endsOfClientLinks(links);
-  // The failures of a paused client say nothing about any node.
-  const nodes = kind === 'pause-client' ? all : harmlessKinds.includes(kind) ? [] : [...targets, ...withBadClientLinks];
-  const damage = { fromNs: firstNs, toNs: Number.POSITIVE_INFINITY, nodes, links: [] };
-  return [{ fault, fromNs: firstNs, toNs: lastNs, nodes, links }, ...(damagingKinds.includes(kind) ? [damage] : [])];
+  const targets = [...actions.flatMap((action) => ('node' in action ? action.node : [])), ...endsOfClientLinks(links)];
+  const whileActive = (nodes: readonly string[]): Disturbance => ({
+    fault,
+    fromNs: firstNs,
+    toNs: lastNs,
+    nodes,
+    links,
+  });
+  const restartAt = (node: string, ms: number): Disturbance => {
+    const fromNs = facts.beganNs + ms * nsPerMs;
+    const start = processes.find((one) => one.node === node && one.event === 'start' && one.atNs >= fromNs);
+    return { fault, fromNs, toNs: start?.atNs ?? never, nodes: [node], links: [] };
+  };
+  const { impairs = 'targets' } = definitionOf(actions[0]!.kind);
+  switch (impairs) {
+    case 'nothing':
+      return [whileActive([])];
+    case 'targets':
+      return [whileActive(targets)];
+    case 'all nodes':
+      return [whileActive(facts.nodes)];
+    case 'permanently':
+      return [whileActive(targets), { fromNs: firstNs, toNs: never, nodes: targets, links: [] }];
+    case 'until restarted':
+      return [
+        whileActive([]),
+        ...actions.flatMap((one) =>
+          'node' in one ? [one.atMs, one.untilMs].map((ms) => restartAt(one.node, ms)) : [],
+        ),
+      ];
+    default:
+      return impairs satisfies never;
+  }
 }

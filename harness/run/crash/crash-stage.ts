@@ -183,7 +183,7 @@ export class CrashStage {
     const doubt = exit === undefined ? await this.#doubtAboutTimeout(node) : undefined;
     if (doubt === undefined && this.record.crashes.length > 0 && this.running.infrastructureError() === undefined)
       this.record.failure = { node, why, ...(exit && { error: this.control.errorOf(node) }) };
-    this.state.stopEarly(doubt === undefined ? why : `${why}, but ${doubt}`);
+    this.state.observer.report('stopped-early', doubt === undefined ? why : `${why}, but ${doubt}`);
   }
 
   /** A timeout counts against a node only if the node has nothing left to do. */

@@ -30,9 +30,9 @@ export async function serveWithout(
   const unserved = state.activeClients.watch(1);
   const limitMs = states.includes('gone') ? 0 : Math.max(minWaitMs, firstStartFactor * firstStartMs);
   if (!(await stage.waitFor(limitMs, () => unserved().size === 0)))
-    state.crashNotes.push(
+    state.observer.note([
       `the cluster did not serve without ${late.join(', ')}, so a late restart tested nothing more`,
-    );
+    ]);
   await stage.kill(early);
   control.allowsExits = false;
 }

@@ -20,10 +20,11 @@ export class Observation implements CrashScript {
   async afterStart(): Promise<boolean> {
     const { started, control, plan, state } = this.stage;
     const { missing } = await started.untilReady({ stopsAtCrash: true });
-    if (missing !== undefined) state.notReady = state.interrupted ?? `the cluster never became ready: ${missing}`;
+    if (missing !== undefined)
+      state.observer.report('not-ready', state.interrupted ?? `the cluster never became ready: ${missing}`);
     for (const [node, log] of control.takeSteps()) {
       if (roleOf(plan.system.topology, node)?.service === undefined) this.#add('start', node, pointsIn(log));
-      else state.crashNotes.push(`the first start of ${node} was not tested, because faultline installs that service`);
+      else state.observer.note([`the first start of ${node} was not tested, because faultline installs that service`]);
     }
     return missing === undefined;
   }
@@ -37,13 +38,13 @@ export class Observation implements CrashScript {
     const { stage } = this;
     const { plan, control, state, running } = stage;
     if ([...control.takeSteps().values()].some((log) => log.length > 0) && plan.system.setUp !== undefined)
-      state.crashNotes.push("the file operations of the system's setup were not tested");
+      state.observer.note(["the file operations of the system's setup were not tested"]);
     await Promise.all([stage.waitFor(plan.timeLimitMs), stage.untilServed()]);
     this.#leader = await running.cluster.leader();
     this.#ofLoad = control.takeSteps();
     for (const [node, log] of this.#ofLoad) this.#add('load', node, pointsOfLoad(log));
     const miss = await (await running.cluster.hits!.power!(plan.nodes))();
-    if (miss !== undefined) return state.stopEarly(`${miss.what} (remedy: ${miss.remedy})`);
+    if (miss !== undefined) return state.observer.report('stopped-early', `${miss.what} (remedy: ${miss.remedy})`);
     for (const action of Object.keys(plan.system.admin ?? {})) await this.#observeAdmin(action);
     if (plan.nemesis === 'kill') await this.#observeCatchUp();
   }
@@ -73,11 +74,11 @@ export class Observation implements CrashScript {
       }
     }
     if (!attempts.some((attempt) => attempt.proven)) {
-      state.crashNotes.push(`admin action ${attempts[0]!.what}`);
+      state.observer.note([`admin action ${attempts[0]!.what}`]);
       // The actions of a reference system do not apply to every cluster.
       if (userDefined !== undefined) stage.record.failedAction ??= action;
     } else if (!stage.record.points.some(({ phase }) => phase === adminPhase(action)))
-      state.crashNotes.push(`admin action '${action}' had no file operations other than those of the load`);
+      state.observer.note([`admin action '${action}' had no file operations other than those of the load`]);
   }
 
   async #observeCatchUp(): Promise<void> {

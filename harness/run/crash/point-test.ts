@@ -39,10 +39,10 @@ export class PointTest implements CrashScript {
       await stage.inject(event.nodes, evidenceOf(event, target));
       if (await stage.untilReady(event.node)) return true;
       // A search has seen the system start in its observation.
-      if (state.options.campaign === undefined) state.finalNotes = [noBaseline];
+      if (state.options.campaign === undefined) state.observer.note([noBaseline]);
     }
     state.nemesis = stage.report;
-    state.notReady = state.interrupted ?? 'the load was not started';
+    state.observer.report('not-ready', state.interrupted ?? 'the load was not started');
     return false;
   }
 
@@ -132,8 +132,8 @@ export class PointTest implements CrashScript {
       const what = `no node reached the point '${formatPoint(target)}'${target.occurrence > 1 ? ` ${target.occurrence} times` : ''}`;
       const remedy = `faultline crash --list shows the points; for a rare one, raise ${setting('time-limit')}`;
       await stage.inject([], { ...unmeasurable(what, {}), miss: { kind: 'unconfirmed', remedy } });
-      if (stage.state.stoppedEarly === undefined && !stage.stop.aborted) stage.record.isMissed = true;
-      stage.state.stopEarly(what);
+      if (!stage.state.observer.has('stopped-early') && !stage.stop.aborted) stage.record.isMissed = true;
+      stage.state.observer.report('stopped-early', what);
     }
     return event;
   }

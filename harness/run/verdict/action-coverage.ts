@@ -1,7 +1,9 @@
 /** One working action proves `admin` or `membership`, and must not hide another of the user's that never works. */
+
 import { fieldsIn } from '../../../system-under-test/contract/json.ts';
 import { type Injection, injectionsOf, type Note, noteOf } from '../../schedule/notes.ts';
-import type { CoverageCheck } from '../../store/run-record.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { condition } from '../../store/conditions.ts';
 import { setting } from '../../support/settings.ts';
 
 /** The field of each fault's target that names the action. */
@@ -15,14 +17,14 @@ export function actionCoverage(notes: readonly Note[]): CoverageCheck[] {
     return [...required].flatMap((action) => {
       const attempts = own.filter(({ target }) => fieldsIn(target)[field] === action);
       if (attempts.some(({ provenNs }) => provenNs !== undefined)) return [];
-      const name = `${fault} action ${action}`;
+      const about = condition('fault-action', `${fault} action ${action}`);
       const failure = attempts.map(evidenceOf).findLast((evidence) => evidence !== undefined);
       const what = `${fault} action '${action}' is unproven: ${failure?.what ?? `it never ran; raise ${setting('time-limit')}`}`;
       // Unlike `admin`, `membership` is part of `all`, where the only attempt at a change may find no majority.
       const isExcused = fault === 'membership' && attempts.every((attempt) => overlapsOther(attempt, all));
       return isExcused
-        ? { name, ok: true, weak: true, what: `${what} (tried only during other faults)` }
-        : { name, ok: false, what };
+        ? { ...about, ok: true, weak: true, what: `${what} (tried only during other faults)` }
+        : { ...about, ok: false, what };
     });
   });
 }

@@ -5,13 +5,15 @@ import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import { injectionsOf, noteOf } from '../../schedule/notes.ts';
 import type { Availability } from '../../store/availability.ts';
-import type { CoverageCheck, FrequentError, MinCounts, RunRecord } from '../../store/run-record.ts';
-import { responseSizeCheck } from '../../store/run-record.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { condition } from '../../store/conditions.ts';
+import type { FrequentError, MinCounts, RunRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { describeOutage, notableOutageIn, openOutageIn } from '../availability/outages.ts';
 import { actionCoverage } from './action-coverage.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
+import type { FailedFinal } from './final-operations.ts';
 import { frequentErrors } from './frequent-errors.ts';
 import { missedTriggersIn, triggerCoverage } from './trigger-coverage.ts';
 
@@ -19,9 +21,6 @@ import { missedTriggersIn, triggerCoverage } from './trigger-coverage.ts';
 export const minOkOverall = 10;
 /** Every kind of operation must succeed at least this often while a fault is active, summed over its injections. */
 export const minOkDuringFault = 3;
-
-export const replayCheck = 'replayed faults';
-export const skippedCheck = 'skipped faults';
 
 export interface CoverageInput extends FaultClaims {
   readonly history: History;
@@ -44,7 +43,8 @@ export interface CoverageInput extends FaultClaims {
   /** In a replay: why a fault did not hit the system. */
   readonly missedReplay?: string | undefined;
   /** Why the run ended early. Undefined if it did not. */
-  readonly interrupted: string | undefined;
+  readonly earlyEnd?: Pick<CoverageCheck, 'what' | 'cause'> | undefined;
+  readonly failedFinal?: FailedFinal | undefined;
 }
 
 /**
@@ -52,12 +52,13 @@ export interface CoverageInput extends FaultClaims {
  * vacuous.
  */
 export function coverageChecks(input: CoverageInput): CoverageCheck[] {
-  const { notReady, notRecovered, unrecognisedResponses, interrupted } = input;
+  const { notReady, unrecognisedResponses, earlyEnd } = input;
   const checks: CoverageCheck[] = [];
-  if (interrupted !== undefined) checks.push({ name: 'completed', ok: false, what: interrupted });
-  if (notReady !== undefined) return [...checks, { name: 'ready', ok: false, what: notReady }];
-  checks.push({ name: 'ready', ok: true, what: 'the cluster became ready before the load started' });
-  if (unrecognisedResponses !== undefined) checks.push({ name: 'understood', ok: false, what: unrecognisedResponses });
+  if (earlyEnd !== undefined) checks.push({ ...condition('completed'), ok: false, ...earlyEnd });
+  if (notReady !== undefined) return [...checks, { ...condition('ready'), ok: false, what: notReady }];
+  checks.push({ ...condition('ready'), ok: true, what: 'the cluster became ready before the load started' });
+  if (unrecognisedResponses !== undefined)
+    checks.push({ ...condition('understood'), ok: false, what: unrecognisedResponses });
   checks.push(...oversized(input.history));
   const { errors = frequentErrors(input.history) } = input;
   checks.push(...input.operations.map((f) => enoughOk(input, f, errors)), ...neverOk(input, errors));
@@ -74,12 +75,22 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   }
   checks.push(...notableOutage(input, checks), ...actionCoverage(input.history.named));
   if (input.missedReplay !== undefined)
-    checks.push({ name: replayCheck, ok: false, what: input.missedReplay, cause: 'missed' });
+    checks.push({ ...condition('replayed-faults'), ok: false, what: input.missedReplay, cause: 'missed' });
   const skipped = input.skippedFaults?.length ?? 0;
-  if (skipped > 0) checks.push({ name: skippedCheck, ok: true, what: `${counted(skipped, 'fault')} skipped` });
-  if (notRecovered !== undefined) checks.push({ name: 'recovered', ok: false, what: notRecovered });
-  else checks.push({ name: 'recovered', ok: true, what: 'after healing, every node served again' });
-  return checks;
+  if (skipped > 0)
+    checks.push({ ...condition('skipped-faults'), ok: true, what: `${counted(skipped, 'fault')} skipped` });
+  return [...checks, recovered(input)];
+}
+
+function recovered({ notRecovered, failedFinal }: CoverageInput): CoverageCheck {
+  const about = condition('recovered');
+  if (notRecovered === undefined) return { ...about, ok: true, what: 'after healing, every node served again' };
+  return {
+    ...about,
+    ...failedFinal,
+    ok: false,
+    what: failedFinal ? `${notRecovered}; ${failedFinal.what}` : notRecovered,
+  };
 }
 
 /** Undefined if every node serves clients, and a majority is enough. */
@@ -90,9 +101,10 @@ export const vulnerablePartOf = (
 /** States a long outage, unless an unmet check does. A system with `minCounts` need not be available. */
 function notableOutage({ availability, minCounts }: CoverageInput, checks: readonly CoverageCheck[]): CoverageCheck[] {
   const outage = availability && minCounts === undefined ? notableOutageIn(availability) : undefined;
-  const what = outage && describeOutage(outage);
-  if (what === undefined || checks.some((check) => check.what.includes(what))) return [];
-  return [{ name: 'available', ok: true, weak: true, what, cause: 'outage' }];
+  if (outage === undefined) return [];
+  if (outage.isOpen && checks.some(({ cause, subject }) => cause === 'outage' && subject === outage.fault)) return [];
+  const what = describeOutage(outage);
+  return [{ ...condition('available'), ok: true, weak: true, what, cause: 'outage' }];
 }
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
@@ -101,7 +113,7 @@ function enoughOk({ history, minCounts }: CoverageInput, f: string, all: readonl
   const min = minCounts?.ok ?? minOkOverall;
   const count = countOk(history, f, [always]);
   const what = `${counted(count, `${f} operation`)} succeeded (at least ${min} needed)`;
-  const check = { name: `enough ${f}`, ok: count >= min, what };
+  const check = { ...condition('enough-successes', f), ok: count >= min, what };
   if (check.ok) return check;
   const errors = all.filter((error) => error.f === f);
   const failures = errors.reduce((sum, error) => sum + error.count, 0);
@@ -129,7 +141,7 @@ function neverOk({ history, operations, mayFail }: CoverageInput, errors: readon
     .filter(([f]) => !operations.includes(f) && mayFail?.(f) === false)
     .filter(([f]) => countOk(history, f, [always]) === 0 && isInLoad(f))
     .map(([f, [first]]) => ({
-      name: `enough ${f}`,
+      ...condition('enough-successes', f),
       ok: false,
       what: `no ${f} operation succeeded, and the workload does not list it as 'occasional'; ${describeErrors(first!)}`,
       cause: 'errors',
@@ -144,7 +156,7 @@ function oversized(history: History): CoverageCheck[] {
   }
   if (count === 0) return [];
   const what = `${counted(count, 'operation')} ended with too-large: the response exceeds the client's size limit`;
-  return [{ name: responseSizeCheck, ok: true, weak: true, what }];
+  return [{ ...condition('response-size'), ok: true, weak: true, what }];
 }
 
 /** The reason recorded for the fault's first unmeasurable injection, in parentheses. */
@@ -160,7 +172,12 @@ function missedSystem({ name, proven, evidence = [] }: ClaimedFault): CoverageCh
   const misses = evidence.filter(({ remedy }) => remedy !== undefined);
   const miss = misses.find(({ unmeasurable }) => !unmeasurable) ?? misses.at(-1);
   if (miss === undefined || proven > 0) return undefined;
-  return { name: `${name} took hold`, ok: false, what: describeMiss(`fault '${name}'`, miss), cause: 'missed' };
+  return {
+    ...condition('fault-effect', name),
+    ok: false,
+    what: describeMiss(`fault '${name}'`, miss),
+    cause: 'missed',
+  };
 }
 
 export const describeMiss = (subject: string, { what, remedy }: { what: string; remedy?: string }): string =>
@@ -170,7 +187,7 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
   const { name, injections, proven, unmeasurable = 0 } = fault;
   if (fault.played && injections > 0)
     return {
-      name: `${name} took hold`,
+      ...condition('fault-effect', name),
       ok: true,
       what: `fault '${name}' was repeated as recorded, not measured again`,
     };
@@ -182,7 +199,7 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
       : measured === 0
         ? `fault '${name}' is unproven: none of its ${injections} injections could be measured${whyUnmeasured(name, history)}`
         : `fault '${name}' took effect in ${proven} of ${measured} measured injections`;
-  return { name: `${name} took hold`, ok: proven > 0 && proven * 2 >= measured, what };
+  return { ...condition('fault-effect', name), ok: proven > 0 && proven * 2 >= measured, what };
 }
 
 /**
@@ -198,12 +215,12 @@ function exercised(
 ): CoverageCheck {
   const unserved = openOutageIn(input.availability, fault);
   const servedBy = (unserved === undefined ? input.servedBy : undefined) ?? faultKindNamed(fault)?.mayInterrupt;
-  const name = `operations during ${fault}`;
+  const about = condition('load-during-fault', fault);
   if (input.minCounts !== undefined) {
     const tried = countTried(history, windows);
     const min = input.minCounts.duringFault;
     const what = `while '${fault}' was active, ${counted(tried, 'operation')} ran (at least ${min} needed)`;
-    return { name, ok: tried >= min, what };
+    return { ...about, ok: tried >= min, what };
   }
   const during = successes(history, operations, windows);
   const hadNoMajority = windows.length > 0 && windows.every(({ servable }) => !servable);
@@ -221,15 +238,15 @@ function exercised(
           ? `${counted(uncounted, 'operation')} succeeded during '${fault}', but none counts, because no injection was proven`
           : `${counted(uncounted + during.total, 'operation')} succeeded around '${fault}', but too few of them started and completed ` +
             `while it was proven active: ${during.description} (at least ${minOkDuringFault} of each needed)`;
-    if (ok || unserved === undefined || windows.length === 0) return { name, ok, what };
-    return { name, ok, what: `${describeOutage(unserved)}; ${what}`, cause: 'outage' };
+    if (ok || unserved === undefined || windows.length === 0) return { ...about, ok, what };
+    return { ...about, ok, what: `${describeOutage(unserved)}; ${what}`, cause: 'outage' };
   }
   const tried = countTried(history, windows);
   const firstEndNs = Math.min(...windows.map(({ toNs }) => toNs));
   const { min, description } = successes(history, operations, [{ ...always, fromNs: firstEndNs }]);
   const outage = hadNoMajority ? 'left no majority to serve' : `kept the ${servedBy} from serving`;
   return {
-    name,
+    ...about,
     ok: tried >= minOkDuringFault && min >= minOkDuringFault,
     what:
       `while '${fault}' ${outage}, ${tried} operations were tried (at least ${minOkDuringFault} needed), ` +

@@ -3,7 +3,7 @@ import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { type History, OK } from '../../../checkers/history/history.ts';
 import type { Stability } from '../../../checkers/properties/sets/stability.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
-import type { MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
+import type { Guarantees } from '../../store/observations.ts';
 import type { Figures, MessageCounts } from '../../store/run-record.ts';
 
 export const limitsChecker = 'within limits';
@@ -29,7 +29,7 @@ export function figuresOf(
   };
 }
 
-type Limits = MaelstromSettings['limits'];
+type Limits = NonNullable<Guarantees['limits']>;
 
 /** No checker if no limit is set. The figures of a run that ended early prove nothing. */
 export function withinLimits(limits: Limits, figures: Figures, isComplete: boolean): Checker[] {

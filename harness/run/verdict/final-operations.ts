@@ -3,15 +3,19 @@ import { type History, OK } from '../../../checkers/history/history.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import { undecided } from '../../../checkers/verdict.ts';
 import { brief } from '../../../system-under-test/contract/json.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
 import { counted } from '../../support/format.ts';
 import { finalRequirement } from '../../workloads/final-reads.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { errorText } from './frequent-errors.ts';
+import { timeoutFlag } from './timeouts.ts';
 
 export const finalChecker = 'final operations';
 
 /** The node that the workload chose for a final operation, by the index of its invocation. */
 export type FinalTargets = ReadonlyMap<number, string>;
+
+export type FailedFinal = Pick<CoverageCheck, 'what' | 'timedOut'>;
 
 /**
  * Describes the final operations that failed and did not succeed on a retry. Undefined if there are none.
@@ -22,7 +26,7 @@ export function failedFinalOperations(
   history: History,
   workload: Workload,
   targets: FinalTargets = new Map(),
-): string | undefined {
+): FailedFinal | undefined {
   const final: number[] = [];
   for (let op = 0; op < history.length; op++) if (history.phase(op) === 'final') final.push(op);
   if (final.every((op) => history.outcome[op] === OK)) return undefined;
@@ -46,7 +50,10 @@ export function failedFinalOperations(
   const target = targets.get(index) ?? node;
   const subject = `${f}${key === undefined ? '' : ` of ${brief(key)}`}${target === undefined ? '' : ` at ${target}`}`;
   const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'other final operation')})`;
-  return `the final ${subject} did not succeed${others}: ${errorText(error)}`;
+  return {
+    what: `the final ${subject} did not succeed${others}: ${errorText(error)}`,
+    ...timeoutFlag(errorText(error)),
+  };
 }
 
 /** A finding instead of a coverage check, because other seeds cannot make up for a state that was never read. */

@@ -1,7 +1,45 @@
-import { type CoverageCheck, rateCheck } from '../../store/run-record.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { condition } from '../../store/conditions.ts';
+import type { HostObservations } from '../../store/observations.ts';
 import { count, duration } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
-import type { HostLoad } from '../host-load.ts';
+import { type Interval, lengthOf } from '../availability/periods.ts';
+import { busyShareOf, describeQuota, samplesIn, saturatedShare, sumOfSamples } from './host-load.ts';
+
+/** How the machine coped with the load of a run in real time. Shares are from 0 to 1. */
+export interface HostLoad {
+  readonly durationMs: number;
+  /** How late the harness's timers fired on average. */
+  readonly meanDelayMs: number;
+  readonly maxDelayMs: number;
+  /** The sum of the delays that were too long to catch up on. */
+  readonly stalledMs: number;
+  /** The share of the time in which the event loop was not waiting for events. */
+  readonly loopBusyShare: number;
+  /** The harness's CPU time, as a share of one core. */
+  readonly harnessCpuShare: number;
+  /** The share of the time of all cores that was not idle. */
+  readonly hostCpuShare: number;
+  /** The CPU quota, if it throttled the run for much of the time. */
+  readonly bindingQuota?: number | undefined;
+  readonly isSelfPaced: boolean;
+}
+
+export function hostLoadIn(host: HostObservations, load: Interval): HostLoad {
+  const total = sumOfSamples(samplesIn(host, load));
+  const durationMs = Math.max(1, lengthOf(total) / nsPerMs);
+  return {
+    durationMs,
+    meanDelayMs: total.delayMs / Math.max(1, total.ticks),
+    maxDelayMs: total.maxDelayMs,
+    stalledMs: total.stalledMs,
+    loopBusyShare: Math.min(1, total.loopBusyMs / durationMs),
+    harnessCpuShare: total.harnessCpuMs / durationMs,
+    hostCpuShare: busyShareOf(total),
+    bindingQuota: total.throttledMs > maxStalledShare * durationMs ? host.quotaCores : undefined,
+    isSelfPaced: host.isSelfPaced,
+  };
+}
 
 export interface MeasuredLoad {
   readonly host: HostLoad;
@@ -15,7 +53,6 @@ export interface MeasuredLoad {
 }
 
 const minRateShare = 0.8;
-const saturatedShare = 0.9;
 /** A request and its response wake the client and the server, and usually another server. */
 const wakeupsPerOperation = 4;
 const maxStalledShare = 0.2;
@@ -34,7 +71,7 @@ export function overloadCheck(load: MeasuredLoad): CoverageCheck | undefined {
     bottleneck === undefined
       ? (stallsOf(host) ?? saturationOf(load))
       : `the machine could not keep the requested rate: ${achieved}, and ${bottleneck}`;
-  return what === undefined ? undefined : { name: rateCheck, ok: true, weak: true, what, cause: 'overload' };
+  return what === undefined ? undefined : { ...condition('rate'), ok: true, weak: true, what, cause: 'overload' };
 }
 
 /** Arrivals are a Poisson process, so their number may be three standard deviations lower by chance. */
@@ -47,6 +84,7 @@ function isBehind({ host, rate, opsPerSecond }: MeasuredLoad): boolean {
 }
 
 function bottleneckOf({ host, opsPerSecond, concurrency, hasFaults }: MeasuredLoad): string | undefined {
+  if (host.bindingQuota !== undefined) return `${describeQuota(host.bindingQuota)} throttled the run`;
   const isHostSaturated = host.hostCpuShare >= saturatedShare;
   // A synchronous client that waits for a slow system also keeps the event loop busy, but uses no CPU.
   if (host.loopBusyShare >= saturatedShare && (isHostSaturated || host.harnessCpuShare >= 0.5))
@@ -64,10 +102,13 @@ function stallsOf({ stalledMs, maxDelayMs, durationMs }: HostLoad): string | und
 }
 
 /** A saturated machine can keep the rate, and still delay the probes of a fault or the restart of a node. */
-const saturationOf = ({ host, lacksEvidence }: MeasuredLoad): string | undefined =>
-  lacksEvidence && host.hostCpuShare >= saturatedShare
+function saturationOf({ host, lacksEvidence }: MeasuredLoad): string | undefined {
+  if (!lacksEvidence) return undefined;
+  if (host.bindingQuota !== undefined) return `${describeQuota(host.bindingQuota)} throttled the run`;
+  return host.hostCpuShare >= saturatedShare
     ? `the machine's CPUs were ${percent(host.hostCpuShare)} busy during the load`
     : undefined;
+}
 
 const percent = (share: number): string => `${Math.round(share * 100)}%`;
 

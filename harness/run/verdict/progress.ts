@@ -1,81 +1,171 @@
-/** Measures the availability of a run, and checks it against the system's bound. */
+/** Checks a run against the system's progress bound. */
 
 import type { Checker } from '../../../checkers/checker.ts';
-import type { History } from '../../../checkers/history/history.ts';
 import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
-import { outlivesRun } from '../../environments/catalogue.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import type { Availability } from '../../store/availability.ts';
-import { type CoverageCheck, rateCheck } from '../../store/run-record.ts';
+import { type CoverageCheck, condition } from '../../store/conditions.ts';
+import { incidentIn, type NodeSighting, nodeByOperation, type Observations } from '../../store/observations.ts';
 import { setting } from '../../support/settings.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { Attempts, lengthOf } from '../availability/attempts.ts';
+import { Attempts } from '../availability/attempts.ts';
 import { availabilityByFault, toMs } from '../availability/measure.ts';
-import { failoverSeconds, requirementOf } from '../availability/needs.ts';
-import { describeOutage, type MissedBound, missedBounds } from '../availability/outages.ts';
-import { type Interval, type Period, periodsOf } from '../availability/periods.ts';
-import type { LeaderSighting } from '../availability/status-log.ts';
-import type { LivenessFailure } from '../liveness.ts';
-import type { RunState } from '../run-state.ts';
+import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts';
+import { failoverSeconds } from '../availability/needs.ts';
+import { describeOutage } from '../availability/outages.ts';
+import { type Interval, lengthOf, type Period, periodsOf } from '../availability/periods.ts';
+import { type LivenessFailure, stalled } from '../liveness.ts';
 import { countOk } from './coverage.ts';
+import { crashesIn, infrastructureErrorIn } from './crashes.ts';
+import { type Evidence, phaseOf, requestTimeoutOf } from './evidence.ts';
+import { lostTimeIn } from './host-load.ts';
+import { divergenceIn } from './replicas.ts';
 import { makesProgress } from './witnesses.ts';
 
 export interface ProgressResult {
   /** Undefined if the load never started. */
   readonly availability: Availability | undefined;
-  readonly failure: LivenessFailure | undefined;
-  /** Empty if there is no bound, or if an overload may explain why it was missed. */
+  readonly failure?: LivenessFailure | undefined;
+  /** Empty if there is no bound, or if `checks` has an unmet condition instead. */
   readonly checkers: readonly Checker[];
-  /** Unmet if the bound was missed during an overload. */
+  /** Unmet if the bound was missed, but the system may not be to blame. */
   readonly checks: readonly CoverageCheck[];
   /** What the failure assumes, or without one, what a pass did not test. */
   readonly notes: readonly string[];
 }
 
-/** A failure, and the time in which an overload could have caused it. */
+/** A missed bound, and the reason that it is no violation, if any. */
 interface Suspicion {
   readonly failure: LivenessFailure;
-  readonly during?: Interval | undefined;
+  readonly doubt?: { readonly cause: 'busy' | 'unproven'; readonly what: string } | undefined;
 }
 
-export function checkProgress(
-  state: RunState,
-  history: History,
-  facts: RunFacts,
-  windows: readonly FaultWindow[],
-): ProgressResult {
-  const { progressWithinMs, notLive, hostTimeline } = state;
-  const { availability, missed = [], notes = [] } = measure(state, history, facts, windows) ?? {};
-  const suspicions: Suspicion[] = [
-    ...missed.map((outage) => ({ failure: failureOf(outage, progressWithinMs!, history), during: outage })),
-    ...(notLive === undefined ? [] : [{ failure: notLive, during: phaseOf(state, 'recover') }]),
-  ];
-  const overloadOf = ({ during }: Suspicion): string | undefined => during && hostTimeline.overloadIn(during);
-  const failure = suspicions.find((suspicion) => overloadOf(suspicion) === undefined)?.failure;
-  const [excused] = failure === undefined ? suspicions : [];
-  if (excused === undefined) {
-    const checkers = progressWithinMs === undefined ? [] : [makesProgress(failure)];
+export function checkProgress(evidence: Evidence, facts: RunFacts, windows: readonly FaultWindow[]): ProgressResult {
+  const { observations } = evidence;
+  const { availability, missed = [], notes = [] } = measure(evidence, facts, windows) ?? {};
+  const suspicions = [...missed.map((outage) => suspicionOf(outage, evidence)), ...afterFaults(evidence)];
+  const failure = suspicions.find(({ doubt }) => doubt === undefined)?.failure;
+  if (failure !== undefined)
     return {
       availability,
       failure,
-      checkers,
+      checkers: [makesProgress(failure)],
       checks: [],
-      notes: failure === undefined ? notes : assumptionsOf(failure, state),
+      notes: assumptionsOf(failure, observations),
     };
-  }
+  const [first] = suspicions;
+  if (first?.doubt === undefined)
+    return {
+      availability,
+      checkers: observations.guarantees.progress ? [makesProgress(undefined)] : [],
+      checks: [],
+      notes,
+    };
+  const { cause, what } = first.doubt;
   const checks: CoverageCheck[] = [
-    { name: 'progress', ok: false, what: `${excused.failure.why}, but ${overloadOf(excused)}`, cause: 'busy' },
-    { name: rateCheck, ok: true, weak: true, what: 'the machine was overloaded during an outage', cause: 'overload' },
+    { ...condition('progress'), ok: false, what: `${first.failure.why}, but ${what}`, cause },
   ];
-  return { availability, failure, checkers: [], checks, notes: [] };
+  if (cause === 'busy')
+    checks.push({
+      ...condition('rate'),
+      ok: true,
+      weak: true,
+      what: 'the machine was overloaded during an outage',
+      cause: 'overload',
+    });
+  return { availability, checkers: [], checks, notes: [] };
 }
 
-function assumptionsOf({ missed }: LivenessFailure, { options }: RunState): string[] {
+/** Nodes that hardly run miss their heartbeats and start over, so their work does not add up. */
+const starvedShare = 2 / 3;
+
+/** An overload explains a delay only if the bound would have held without the time that was lost. */
+function overloadDuring(
+  delay: Interval,
+  nodes: readonly string[],
+  { host, guarantees }: Observations,
+): Suspicion['doubt'] {
+  if (host === undefined || guarantees.progress === undefined) return undefined;
+  const { ms, cause } = lostTimeIn(host, delay, nodes);
+  const delayMs = lengthOf(delay) / nsPerMs;
+  const isExplained = ms > 0 && (delayMs - ms <= guarantees.progress.withinMs || ms >= starvedShare * delayMs);
+  return isExplained ? { cause: 'busy', what: `${cause} for ${(ms / 1000).toFixed(2)} s of that time` } : undefined;
+}
+
+function suspicionOf(outage: MissedBound, { history, observations }: Evidence): Suspicion {
+  const { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs, proof, doubt } = outage;
+  const cited = new Set([...proof.slice(0, 1), ...proof.slice(-1)]);
+  const failure: LivenessFailure = {
+    problem: 'no progress',
+    why: `${describeOutage(outage)}; the bound is ${withinMs / 1000} s`,
+    missed: { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs },
+    operations: Array.from(cited, (op) => history.index(op)).sort((a, b) => a - b),
+  };
+  const overload = overloadDuring(outage, [...healthy, ...observations.guarantees.needs.required], observations);
+  return { failure, doubt: overload ?? (doubt === undefined ? undefined : { cause: 'unproven', what: doubt }) };
+}
+
+/** The failures to recover, and those of the test with a lost minority. The best explanation comes first. */
+function afterFaults(evidence: Evidence): Suspicion[] {
+  const { run, observations } = evidence;
+  const { progress } = observations.guarantees;
+  if (run.crash?.failure !== undefined && observations.crashes.length === 0)
+    return [{ failure: { problem: 'no recovery', why: run.crash.failure.why } }];
+  if (progress === undefined || incidentIn(observations, 'interrupted', 'stopped-early')) return [];
+  // A cluster that never started is more likely misconfigured than buggy.
+  if (progress.isDeclared && (incidentIn(observations, 'not-ready') ?? infrastructureErrorIn(observations))) return [];
+  const slow = slowRecovery(evidence);
+  // A replica that stays behind also explains a stall in the test with a lost minority.
+  const isBehind = progress.isDeclared && slow?.failure.stopped !== undefined;
+  if (!observations.isVirtualTime || progress.hasShortTimeout || isBehind) return slow === undefined ? [] : [slow];
+  const failure = failureOnVirtualTime(evidence, slow?.failure);
+  return failure === undefined ? [] : [{ failure }];
+}
+
+function slowRecovery({ run, observations }: Evidence): Suspicion | undefined {
+  const slow = incidentIn(observations, 'slow-recovery');
+  // A divergence or a crash may end the wait early, and is the better explanation.
+  if (slow === undefined || crashesIn(observations).length > 0 || divergenceIn(observations.statuses)) return undefined;
+  const { what, stopped } = slow;
+  return {
+    failure: { problem: 'no recovery', why: what, ...(stopped.length > 0 && { stopped }) },
+    doubt: overloadDuring(slow, run.nodes, observations),
+  };
+}
+
+/** No host can cause these, so every step of the run counts. */
+function failureOnVirtualTime(
+  { run, observations, workload }: Evidence,
+  slow: LivenessFailure | undefined,
+): LivenessFailure | undefined {
+  const { minorityTest, guarantees } = observations;
+  const unready = incidentIn(observations, 'not-converged', 'not-ready');
+  if (unready !== undefined) return { ...slow, problem: 'no recovery', why: unready.what };
+  // A user's operation that never succeeded, or final operations that never end, prove nothing about the system.
+  const counts = Object.values(run.operations);
+  const isSuspect = workload.isOwn && guarantees.operations.some((f) => !counts.some((kinds) => kinds[f]?.ok));
+  const stall = minorityTest === undefined || isSuspect ? undefined : stalled(minorityTest);
+  if (stall !== undefined) return stall;
+  const last = incidentIn(
+    observations,
+    'needless-election',
+    'stayed-down',
+    'heal-failed',
+    'slow-recovery',
+    'final-timeout',
+  );
+  if (last === undefined || (last.kind === 'final-timeout' && workload.isOwn)) return undefined;
+  return last.kind === 'needless-election'
+    ? { problem: 'needless election', why: last.what }
+    : { ...slow, problem: 'no recovery', why: last.what };
+}
+
+function assumptionsOf({ missed }: LivenessFailure, { host }: Observations): string[] {
   const ownFaults = missed?.fault.split(',').filter(isOwnFault) ?? [];
   return [
     ...ownFaults.map((fault) => `a node counted as healthy unless the fault '${fault}' acted on it through 'cluster'`),
-    ...(outlivesRun(options.plan.environment)
+    ...(host?.nodes === 'elsewhere'
       ? ['only this machine was checked for an overload; if the nodes run on other hosts, check their load']
       : []),
   ];
@@ -83,58 +173,58 @@ function assumptionsOf({ missed }: LivenessFailure, { options }: RunState): stri
 
 interface Measurement {
   readonly availability: Availability;
-  readonly missed: readonly MissedBound[];
-  readonly notes: readonly string[];
+  readonly missed?: readonly MissedBound[];
+  readonly notes?: readonly string[];
 }
 
-function measure(
-  state: RunState,
-  history: History,
-  facts: RunFacts,
-  windows: readonly FaultWindow[],
-): Measurement | undefined {
-  const { system, workload, nodes } = state.options.plan;
-  const load = phaseOf(state, 'load');
-  const recover = phaseOf(state, 'recover');
+function measure(evidence: Evidence, facts: RunFacts, windows: readonly FaultWindow[]): Measurement | undefined {
+  const { history, run, observations, workload } = evidence;
+  const { guarantees, recoveredNs, crashes, processes } = observations;
+  const [load, recover, final] = ['load', 'recover', 'final'].map((name) => phaseOf(run, name));
   if (load === undefined) return undefined;
-  const requirement = requirementOf(system, nodes);
-  const leaders = leadersOf(state, facts);
-  const periods = periodsOf(load, { facts, requirement, leaders, crashes: state.crashes });
-  const seeksServer = system.health.servedBy !== undefined;
-  const attempts = new Attempts(history, workload, periods, seeksServer, state.clients?.redirectedBy);
-  const withinMs = system.health.progress?.isDeclared ? state.progressWithinMs : undefined;
+  const leaders = leadersOf(observations, facts);
+  const input = { facts, requirement: guarantees.needs, leaders, crashes, processes };
+  const bound = guarantees.progress?.isDeclared ? guarantees.progress : undefined;
+  const periods = periodsOf(load, input);
+  const finalPeriods = bound && final && recoveredNs !== undefined ? periodsOf(final, input) : [];
+  const redirectedBy = nodeByOperation(observations.redirectedBy);
+  const attempts = new Attempts(history, workload, periods, run.servedBy !== undefined, redirectedBy);
   const hasFaults = periods.some(({ faults }) => faults.length > 0);
-  const recoveryNs = recover && hasFaults && state.recoveredNs !== undefined && state.recoveredNs - recover.fromNs;
   const availability = {
-    nodes: requirement.serving.length,
-    ...(withinMs !== undefined && { withinMs }),
+    nodes: guarantees.needs.serving.length,
+    ...(bound && { withinMs: bound.withinMs }),
     faults: availabilityByFault(attempts, periods, leaders),
     okDuringFaults: countOk(history, undefined, windows),
-    ...(typeof recoveryNs === 'number' && { recoveryMs: toMs(recoveryNs) }),
+    ...(recover && hasFaults && recoveredNs !== undefined && { recoveryMs: toMs(recoveredNs - recover.fromNs) }),
     ...(leaders.length > 0 && { leaderChanges: leaders.length - 1 }),
   };
   // After a failed healing or a failure of the environment, the state of the nodes is unknown.
-  const isBroken = state.infrastructureError !== undefined || state.notRecovered?.startsWith('healing failed');
-  if (withinMs === undefined || isBroken) return { availability, missed: [], notes: [] };
-  const bound = { withinMs, requestTimeoutMs: workload.timeoutMs, nodes: availability.nodes };
-  const isTestedLater = state.progress?.minority !== undefined;
+  const isBroken = (infrastructureErrorIn(observations) ?? incidentIn(observations, 'heal-failed')) !== undefined;
+  if (bound === undefined || isBroken) return { availability };
+  const rules = {
+    ...bound,
+    requestTimeoutMs: requestTimeoutOf(evidence),
+    leaseMs: workload.leaseMs,
+    nodes: availability.nodes,
+  };
+  const ofFinal = new Attempts(history, workload, finalPeriods, attempts.seeksServer, redirectedBy);
+  const doubt = 'that was during the final operations, which may be slow by design';
+  const isTestedLater = observations.minorityTest?.minority !== undefined;
   return {
     availability,
-    missed: missedBounds(attempts, periods, bound),
-    notes: isTestedLater ? [] : untestedBound(periods, withinMs, hasFaults),
+    missed: [
+      ...missedBounds(attempts, periods, rules),
+      ...missedBounds(ofFinal, finalPeriods, rules).map((outage) => ({ ...outage, doubt })),
+    ],
+    notes: isTestedLater ? [] : untestedBound(periods, bound.withinMs, hasFaults),
   };
 }
 
-function phaseOf({ phases }: RunState, name: string): Interval | undefined {
-  const phase = phases.find((one) => one.name === name);
-  return phase && { fromNs: phase.startNs, toNs: phase.endNs ?? phase.startNs };
-}
-
-/** On virtual time, further status requests would change the run, so only the leaders that faults saw are known. */
-function leadersOf({ statusLog, options }: RunState, { schedule, beganNs }: RunFacts): readonly LeaderSighting[] {
-  if (options.environment.drive === undefined) return statusLog.leaders;
+/** On virtual time, further status requests would change the run, so the leaders that faults saw count too. */
+function leadersOf({ leaders, isVirtualTime }: Observations, { schedule, beganNs }: RunFacts): readonly NodeSighting[] {
+  if (!isVirtualTime) return leaders;
   const seen = (schedule?.leaders ?? []).map(({ node, atMs }) => ({ node, atNs: beganNs + atMs * nsPerMs }));
-  return [...seen, ...statusLog.leaders]
+  return [...seen, ...leaders]
     .sort((a, b) => a.atNs - b.atNs)
     .filter(({ node }, at, all) => node !== all[at - 1]?.node);
 }
@@ -151,14 +241,4 @@ function untestedBound(periods: readonly Period[], withinMs: number, hasFaults: 
       ? `${bound} was not tested during a fault, because none spared the nodes that the system needs for that long; give such a fault a duration, as in ${setting('nemesis', `kill:one=${failoverSeconds(withinMs)}s`)}`
       : `${bound} was not tested, because the nodes that the system needs were not known to be healthy for that long`,
   ];
-}
-
-function failureOf(missed: MissedBound, withinMs: number, history: History): LivenessFailure {
-  const { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, late } = missed;
-  return {
-    problem: 'no progress',
-    why: `${describeOutage(missed)}; the bound is ${withinMs / 1000} s`,
-    missed: { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs },
-    operations: [late[0]!, late.at(-1)!].map((op) => history.index(op)).sort((a, b) => a - b),
-  };
 }

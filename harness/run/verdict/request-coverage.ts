@@ -1,11 +1,14 @@
 /** Whether the requests of an application did enough for a pass. A refusal shows that it runs, but changes nothing. */
+
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { evaluationsOf } from '../../../checkers/properties/applications/invariants/evaluations.ts';
 import { isHttpError } from '../../../system-under-test/contract/application.ts';
-import type { CoverageCheck } from '../../store/run-record.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { condition } from '../../store/conditions.ts';
 import { count, counted } from '../../support/format.ts';
 import { unconfirmed } from '../invariant-checks.ts';
 import { errorText } from './frequent-errors.ts';
+import { timeoutFlag } from './timeouts.ts';
 
 /** With fewer refusals, a request that succeeds only now and then may have failed by chance. */
 const minRefusals = 50;
@@ -33,7 +36,7 @@ function unanswered(history: History, final: readonly number[]): CoverageCheck[]
   if (silent === undefined) return [];
   const { f, node, error } = silent.at(-1)!;
   const what = `after the load, ${node} neither accepted nor refused ${f} in ${silent.length} tries: ${errorText(error)}`;
-  return [{ name: 'answered', ok: false, what }];
+  return [{ ...condition('final-requests'), ok: false, what, ...timeoutFlag(errorText(error)) }];
 }
 
 /** Finds invariants that may have been violated for a while without proof. */
@@ -47,7 +50,7 @@ function barelyChecked(history: History): CoverageCheck[] {
       doubts > 0
         ? `invariant "${name}" failed ${counted(doubts, 'time')} during the load, but held when the requests were paused; only an invariant with a single read can prove a brief violation`
         : `invariant "${name}" could not be evaluated in ${errors.length} of ${all.length} checks during the load: ${errorText(errors.at(-1))}`;
-    return [{ name: `checks of ${name}`, ok: true, weak: true, what }];
+    return [{ ...condition('invariant-checks', name), ok: true, weak: true, what }];
   });
 }
 
@@ -56,7 +59,7 @@ function mostlyDown(history: History, load: readonly number[]): CoverageCheck[] 
   const answered = load.filter((op) => history.outcome[op] === OK || isRefused(history, op)).length;
   if (answered >= load.length / 10) return [];
   const what = `the application accepted or refused only ${count(answered)} of ${count(load.length)} requests`;
-  return [{ name: 'most requests', ok: true, weak: true, what }];
+  return [{ ...condition('answered-requests'), ok: true, weak: true, what }];
 }
 
 /** Finds a request that used up its data, such as the seats of a show, in the first half of the load. */
@@ -70,5 +73,5 @@ function exhausted(history: History, load: readonly number[], name: string): Cov
   const what =
     `${name} last succeeded ${seconds} s into the load, and was then refused ${count(refusals)} times; ` +
     'add a request that creates new data for it';
-  return [{ name: `most ${name}`, ok: true, weak: true, what }];
+  return [{ ...condition('success-share', name), ok: true, weak: true, what }];
 }

@@ -1,14 +1,16 @@
 /** Names the request timeout where it explains missing evidence. */
-import { isTimeout, timeoutSetting, withTimeoutHint } from '../../client/request-timeout.ts';
-import type { CoverageCheck, FrequentError, VerdictRecord } from '../../store/run-record.ts';
+import { isTimeout, withTimeoutHint } from '../../client/request-timeout.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import type { FrequentError, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
-import type { RunPlan } from '../plan.ts';
 
-/** Adds the hint if `text` ends with the error of operations that timed out. */
-export const namingTimeout = (text: string, errors: readonly FrequentError[], timeoutMs: number): string =>
-  errors.some(({ example }) => isTimeout(example) && text.endsWith(`: ${example}`))
-    ? withTimeoutHint(text, timeoutMs)
-    : text;
+export const timeoutFlag = (error = ''): Pick<CoverageCheck, 'timedOut'> =>
+  isTimeout(error) ? { timedOut: true } : {};
+
+export const namingTimeout = (
+  { what, timedOut }: Pick<CoverageCheck, 'what' | 'timedOut'>,
+  timeoutMs: number,
+): string => (timedOut ? withTimeoutHint(what, timeoutMs) : what);
 
 /** Adds the hint to the first unmet or weak check that timeouts explain. `errors` has the most frequent first. */
 export function checksNamingTimeout(
@@ -16,26 +18,26 @@ export function checksNamingTimeout(
   errors: readonly FrequentError[],
   timeoutMs: number,
 ): readonly CoverageCheck[] {
-  const isExplained = ({ name, ok, weak, what }: CoverageCheck): boolean => {
-    if (ok && !weak) return false;
-    const concerned = errors.find(({ f, outcome }) =>
-      name === 'answers' ? outcome === 'unknown' : [`enough ${f}`, `most ${f}`, 'most requests'].includes(name),
-    );
-    return concerned === undefined ? namingTimeout(what, errors, timeoutMs) !== what : isTimeout(concerned.example);
-  };
-  // A stored check has the hint already.
-  if (checks.some(({ what }) => what.includes(timeoutSetting))) return checks;
-  const first = checks.find(isExplained);
-  return checks.map((check) => (check === first ? { ...check, what: withTimeoutHint(check.what, timeoutMs) } : check));
+  const first = checks
+    .filter(({ ok, weak }) => !ok || weak)
+    .find((check) => check.timedOut ?? isTimeout(errors.find((error) => concerns(error, check))?.example ?? ''));
+  return checks.map((check) =>
+    check === first ? { ...check, what: withTimeoutHint(check.what, timeoutMs), timedOut: true } : check,
+  );
+}
+
+function concerns({ f, outcome }: FrequentError, { kind, subject }: CoverageCheck): boolean {
+  if (kind === 'enough-successes' || kind === 'success-share') return f === subject;
+  return kind === 'known-outcomes' ? outcome === 'unknown' : kind === 'answered-requests';
 }
 
 /** Without faults, timeouts may also explain why a checker could not decide. */
 export function timeoutNotes(
-  { verdict, why }: VerdictRecord,
+  { verdict, vacuity }: VerdictRecord,
   errors: readonly FrequentError[],
-  { nemesis, workload }: RunPlan,
+  { nemesis, timeoutMs }: { readonly nemesis: string; readonly timeoutMs: number },
 ): string[] {
-  if (verdict !== 'undecided' || nemesis !== 'none' || why.includes(timeoutSetting)) return [];
+  if (verdict !== 'undecided' || nemesis !== 'none' || vacuity.some(({ ok, timedOut }) => !ok && timedOut)) return [];
   const count = errors.filter(({ example }) => isTimeout(example)).reduce((sum, error) => sum + error.count, 0);
-  return count === 0 ? [] : [withTimeoutHint(`${counted(count, 'operation')} timed out`, workload.timeoutMs)];
+  return count === 0 ? [] : [withTimeoutHint(`${counted(count, 'operation')} timed out`, timeoutMs)];
 }

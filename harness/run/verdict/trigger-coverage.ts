@@ -1,7 +1,9 @@
 /** A fault whose log line never came has tested nothing, and its pattern may have a typo. */
+
 import { type MissedTrigger, missedTriggerNote } from '../../../nemesis/trigger.ts';
 import type { Note } from '../../schedule/notes.ts';
-import type { CoverageCheck } from '../../store/run-record.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { condition } from '../../store/conditions.ts';
 import { counted } from '../../support/format.ts';
 import { setting } from '../../support/settings.ts';
 
@@ -17,6 +19,6 @@ export function triggerCoverage(missed: readonly MissedTrigger[]): CoverageCheck
         '(remedy: replay again; if the program no longer logs this line, start a new run with another pattern)'
       : `fault '${fault}' was never injected: no node logged a line that matches ${pattern} while the fault waited ` +
         `(remedy: compare the pattern with the .log files of the run; if it is correct, add a fault that causes the line, or raise ${setting('time-limit')})`;
-    return { name: `${fault} was triggered`, ok: false, what, cause: 'missed' };
+    return { ...condition('fault-trigger', fault), ok: false, what, cause: 'missed' };
   });
 }

@@ -1,7 +1,14 @@
 /** A pass on weak evidence is still a pass, but is reported as weak. */
 
-import { type CoverageCheck, type OutcomeCounts, rateCheck } from '../../store/run-record.ts';
+import type { History } from '../../../checkers/history/history.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { condition } from '../../store/conditions.ts';
+import type { OutcomeCounts } from '../../store/run-record.ts';
 import { count } from '../../support/format.ts';
+import { lengthOf } from '../availability/periods.ts';
+import { defaults } from '../plan.ts';
+import { type Evidence, phaseOf } from './evidence.ts';
+import { hostLoadIn, overloadCheck } from './overload.ts';
 
 export interface LoadStats {
   /** By kind of operation. */
@@ -13,6 +20,31 @@ export interface LoadStats {
   readonly indeterminateShare: number;
   /** See `overloadCheck`. */
   readonly overload?: CoverageCheck | undefined;
+}
+
+/** `checks` are the run's other conditions. */
+export function loadStatsOf({ run, history, observations }: Evidence, checks: readonly CoverageCheck[]): LoadStats {
+  const { rate = 0, concurrency, opsPerSecond } = run;
+  const load = phaseOf(run, 'load');
+  const host = load && observations.host && hostLoadIn(observations.host, load);
+  const lacksEvidence = checks.some(({ ok }) => !ok);
+  const measured = host && { host, rate, concurrency, opsPerSecond, hasFaults: run.faults.length > 0, lacksEvidence };
+  const isKnown = checks.some(({ cause }) => cause === 'overload');
+  return {
+    overload: measured && !isKnown ? overloadCheck(measured) : undefined,
+    counts: run.operations.load ?? {},
+    requestedRate: rate === defaults.rate ? undefined : rate,
+    opsPerSecond,
+    indeterminateShare: load === undefined ? 0 : indeterminateNs(history) / Math.max(1, lengthOf(load) * concurrency),
+  };
+}
+
+function indeterminateNs(history: History): number {
+  const { givenUp, invokedNs } = history;
+  return givenUp.op.reduce(
+    (sum, op, row) => (history.phase(op) === 'load' ? sum + givenUp.ns[row]! - invokedNs[op]! : sum),
+    0,
+  );
 }
 
 /** Operations that a healthy system executes in any state. It may reject others, such as acquiring a held lock. */
@@ -32,20 +64,21 @@ export function weaknesses({
   overload,
 }: LoadStats): CoverageCheck[] {
   const weak = overload === undefined ? [] : [overload];
-  const add = (name: string, what: string): void => void weak.push({ name, ok: true, weak: true, what });
+  const add = (about: ReturnType<typeof condition>, what: string): void =>
+    void weak.push({ ...about, ok: true, weak: true, what });
   for (const [f, { ok, failed, unknown }] of Object.entries(counts)) {
     const tried = ok + failed + unknown;
     if (unconditional.includes(f) && ok < tried * minSuccessShare)
-      add(`most ${f}`, `${count(ok)} of ${count(tried)} ${f} operations succeeded`);
+      add(condition('success-share', f), `${count(ok)} of ${count(tried)} ${f} operations succeeded`);
   }
   if (indeterminateShare > maxIndeterminateShare)
     add(
-      'answers',
+      condition('known-outcomes'),
       `clients spent ${Math.floor(indeterminateShare * 100)}% of their time in operations with an unknown outcome`,
     );
   if (overload === undefined && opsPerSecond < Math.min(requestedRate / 10, enoughPerSecond)) {
     const done = count(Math.round(opsPerSecond));
-    add(rateCheck, `achieved ${done} of the requested ${count(requestedRate)} operations per second`);
+    add(condition('rate'), `achieved ${done} of the requested ${count(requestedRate)} operations per second`);
   }
   return weak;
 }

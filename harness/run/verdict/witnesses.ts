@@ -2,11 +2,9 @@
 
 import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
-import type { Statuses } from '../../../system-under-test/contract/health.ts';
 import type { ProtocolError } from '../../client/client.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
-import { defined } from '../../support/defined.ts';
 import { counted, seconds } from '../../support/format.ts';
 import type { LivenessFailure } from '../liveness.ts';
 
@@ -14,9 +12,10 @@ import type { LivenessFailure } from '../liveness.ts';
 export const livenessChecker = 'makes progress';
 export const crashChecker = 'nodes stayed up';
 export const replicasChecker = 'replicas agree';
+export const leadersChecker = 'one leader per term';
 export const wellFormedChecker = 'answers are well-formed';
 
-const witness = (
+export const witness = (
   name: string,
   why: string | undefined,
   details: NonNullable<Finding['details']>,
@@ -32,35 +31,6 @@ const witness = (
 export function makesProgress(failure: LivenessFailure | undefined): Checker {
   const { why, operations, ...details } = failure ?? {};
   return witness(livenessChecker, why, details, operations);
-}
-
-export const replicasAgree = (divergence: string | undefined, statuses: Statuses): Checker =>
-  witness(replicasChecker, divergence, { nodes: differingPair(statuses) });
-
-/** Names the nodes whose digest could not be compared, because no other node was at the same index. */
-export function uncomparedReplicas(statuses: Statuses): string[] {
-  const reported = [...statuses].filter(([, status]) => status?.digest !== undefined);
-  const alone = [...Map.groupBy(reported, ([, status]) => status!.applied).values()].filter(
-    ({ length }) => length === 1,
-  );
-  if (reported.length < 2 || alone.length === 0) return [];
-  const nodes = alone.map(([entry]) => entry![0]).join(', ');
-  return [`the digest of ${nodes} was not compared, because no other node had applied the same index`];
-}
-
-/** Empty if the replicas that differ belong to a group whose status only the system can interpret. */
-function differingPair(statuses: Statuses): string[] {
-  const reported = [...statuses].flatMap(([node, status]) =>
-    status?.applied === undefined || status.digest === undefined ? [] : [{ ...status, node }],
-  );
-  for (const { node, applied, digest } of reported) {
-    const first = defined(
-      reported.find((other) => other.applied === applied),
-      'some node reported this position',
-    );
-    if (first.digest !== digest) return [first.node, node];
-  }
-  return [];
 }
 
 const maxCrashDetails = 20;

@@ -18,7 +18,7 @@ export const workloadEvidence = (workload: Workload): Checker => ({
       unknownOperation(workload, history) ??
       missingOperation(workload, history) ??
       (workload.object === 'request' ? requestCoverage(history, [])[0]?.what : undefined) ??
-      failedFinalOperations(history, workload);
+      failedFinalOperations(history, workload)?.what;
     return { checker: name, verdict: why === undefined ? pass : undecided(why) };
   },
 });

@@ -7,14 +7,18 @@ import { digestOfFile } from '../../config/programs/files.ts';
 import { namedFiles } from '../../config/programs/named-files.ts';
 import type { NodeStart, ViolationRecord } from '../../store/violation-record.ts';
 import type { RunPlan } from '../plan.ts';
+import { Redactor } from '../redactor.ts';
 
 /** The commands that start the nodes of one run. They are not redacted. No start function is called an extra time. */
 export class StartLog {
   /** The run must use this plan, whose systems report their commands. */
   readonly plan: RunPlan;
   readonly #starts = new Map<string, NodeStart>();
+  /** Learns the credentials in each command. */
+  readonly redactor: Redactor;
 
   constructor(plan: RunPlan) {
+    this.redactor = new Redactor(plan.system);
     const { system, upgraded } = plan;
     this.plan = {
       ...plan,
@@ -68,7 +72,9 @@ export class StartLog {
     const key = `${node} ${occasion}`;
     if (this.#starts.has(key)) return;
     const { program = 'node', arguments: given, environment = {}, files = {} } = command;
-    this.#starts.set(key, { node, ...(occasion && { occasion }), words: [program, ...given], environment, files });
+    const start = { node, ...(occasion && { occasion }), words: [program, ...given], environment, files };
+    this.#starts.set(key, start);
+    this.redactor.start(start);
   }
 }
 

@@ -8,9 +8,9 @@ import { citedInIssue } from '../../report/issue/requests.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { type NodeStart, type PowerLoss, writeViolationRecord } from '../../store/violation-record.ts';
 import type { RunPlan } from '../plan.ts';
+import type { Redactor } from '../redactor.ts';
 import { ExchangeLog } from './exchange-log.ts';
 import { dataLimitBytes, HeldData } from './held-data.ts';
-import { ReportSecrets } from './report-secrets.ts';
 import { StartLog } from './start-log.ts';
 
 const maxSetUpRequests = 10;
@@ -36,9 +36,13 @@ export class ViolationRecorder implements Disposable {
     return this.#startLog.plan;
   }
 
+  get redactor(): Redactor {
+    return this.#startLog.redactor;
+  }
+
   /** `system` is the one that the clients used, which knows the secrets that were saved during the run. */
   async store(directory: string, system: System, { diagnosis }: VerdictRecord): Promise<void> {
-    const secrets = new ReportSecrets(system);
+    const secrets = this.redactor;
     const cited = diagnosis === undefined ? [] : citedInIssue(diagnosis).shown;
     const sent = cited.map((operation) => ({ operation, exchanges: this.exchanges.of(operation) }));
     const starts = this.starts ?? this.#startLog.starts;

@@ -1,5 +1,5 @@
 import type { ClockReading, Clocks, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
-import type { Crash } from '../../cluster/environment.ts';
+import type { ClusterPlan, Crash } from '../../cluster/environment.ts';
 import { describeTail, exitMessage } from '../../cluster/node-log.ts';
 import { sleep } from '../../support/time.ts';
 import { drawMs, type LatencyDistribution } from '../core/latency-profile.ts';
@@ -36,6 +36,7 @@ export interface ProgramNodeContext {
   /** Takes the standard output, which then is not logged. */
   onMessages?(text: string): void;
   onCrash(crash: Crash): void;
+  readonly onProcess?: ClusterPlan['onProcess'];
 }
 
 /** The time that Node takes before it runs a script. */
@@ -173,6 +174,7 @@ export class ProgramNode {
 
   #spawn(): SimulatedProcess {
     const { runtime, network, volume, log, command, directory, onMessages } = this.#context;
+    this.#context.onProcess?.(this.name, 'start');
     log.beginIncarnation();
     const spawned = runtime.spawn(this.name, ++this.#incarnations, (text) => log.write(text));
     this.#process = spawned;
@@ -188,6 +190,7 @@ export class ProgramNode {
 
   #onExit({ exitStatus, softRefusal }: SimulatedProcess): void {
     const { simulation, runtime, volume, log, onCrash } = this.#context;
+    this.#context.onProcess?.(this.name, 'exit', exitStatus);
     this.#process = undefined;
     volume.isFull = false;
     volume.slowSync(0);

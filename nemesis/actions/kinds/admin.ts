@@ -6,6 +6,7 @@ import { uniformWording } from '../wording.ts';
 export const administer = define({
   fields: { order: z.string(), choice: share },
   capability: 'administration',
+  impairs: 'nothing',
   begin: (administration, { order, choice }) => administration.carryOut(order, choice),
   recorders: { 'administration.carryOut': (log, order, choice) => log.instant({ order, choice }) },
   wording: { several: uniformWording('given'), one: { started: (be, [action]) => `${action!.order} ${be} ordered` } },

@@ -119,6 +119,7 @@ export const failDisk = define({
 export const tearLog = define({
   fields: { node, share },
   capability: 'diskDamage',
+  impairs: 'permanently',
   begin: (damage, { node, share }) => damage.tear(node, share),
   recorders: { 'diskDamage.tear': (log, node, share) => log.instant({ node, share }) },
   wording: {
@@ -131,6 +132,7 @@ export const tearLog = define({
 export const rotData = define({
   fields: { node, share },
   capability: 'diskDamage',
+  impairs: 'permanently',
   begin: (damage, { node, share }) => damage.rot!(node, share),
   recorders: { 'diskDamage.rot': (log, node, share) => log.instant({ node, share }) },
   wording: {
@@ -143,6 +145,7 @@ export const rotData = define({
 export const forgeData = define({
   fields: { node, share },
   capability: 'diskDamage',
+  impairs: 'permanently',
   begin: (damage, { node, share }) => damage.forge!(node, share),
   recorders: { 'diskDamage.forge': (log, node, share) => log.instant({ node, share }) },
   wording: {
@@ -155,6 +158,7 @@ export const forgeData = define({
 export const flipBit = define({
   fields: { node, share },
   capability: 'diskDamage',
+  impairs: 'permanently',
   stopsNode: true,
   begin: (damage, { node, share }) => damage.flip(node, share),
   async end(damage, action, now) {
@@ -180,6 +184,7 @@ export const flipBit = define({
 export const destroyData = define({
   fields: { node },
   capability: 'dataLoss',
+  impairs: 'permanently',
   begin: (loss, { node }) => loss.destroy(node),
   recorders: { 'dataLoss.destroy': (log, node) => log.instant({ node }) },
   wording: { several: uniformWording('left without data'), one: { of: 'disk', started: (be) => `${be} emptied` } },
@@ -191,6 +196,7 @@ const damageWords = { flip: 'flipped bits', truncate: 'truncated files', wipe: '
 export const damageFiles = define({
   fields: { node, how: z.enum(damageKinds), bits: z.int().min(0).max(1024), seed: z.int() },
   capability: 'fileDamage',
+  impairs: 'permanently',
   stopsNode: true,
   begin: (files, { node, how, bits, seed }) => files.damage(node, { how, bits, seed }),
   end: (files, { node }) => files.repair(node),

@@ -29,6 +29,7 @@ export const takeOut = define({
 export const add = define({
   fields: { node },
   capability: 'membership',
+  impairs: 'nothing',
   begin: (membership, { node }) => membership.add(node),
   recorders: {
     'membership.add'(log, node) {
@@ -42,6 +43,7 @@ export const add = define({
 export const handOver = define({
   fields: { node },
   capability: 'membership',
+  impairs: 'nothing',
   begin: (membership, { node }) => membership.handOver?.(node),
   recorders: { 'membership.handOver': (log, node) => log.instant({ node }) },
   wording: { several: uniformWording('made leaders'), one: { started: (be) => `${be} made leader` } },
@@ -53,6 +55,7 @@ const outcomes = { add: 'added', remove: 'removed', 'hand-over': 'made leader' }
 export const order = define({
   fields: { to: node, order: z.enum(['add', 'remove', 'hand-over']), node },
   capability: 'membership',
+  impairs: 'nothing',
   begin: (membership, { to, order, node }) => membership.order?.(to, order, node),
   recorders: { 'membership.order': (log, to, order, node) => log.instant({ to, order, node }) },
   wording: {

@@ -80,6 +80,8 @@ export const pause = define({
 export const pauseClient = define({
   fields: { client: z.string() },
   capability: 'clientProcesses',
+  // The failures of a paused client say nothing about any node.
+  impairs: 'all nodes',
   begin: (clients, { client }) => clients.pause(client),
   end: (clients, { client }, { active }) =>
     active.some((other) => other.client === client) ? undefined : clients.resume(client),
@@ -97,6 +99,7 @@ export const pauseClient = define({
 export const upgrade = define({
   fields: { node },
   capability: 'upgrades',
+  impairs: 'until restarted',
   begin: (upgrades, { node }) => upgrades.upgrade(node),
   end: (upgrades, { node }) => upgrades.downgrade(node),
   heal: (upgrades, { nodes }) => repairEach(nodes, 'downgrade', (node) => upgrades.downgrade(node)),

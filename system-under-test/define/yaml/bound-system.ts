@@ -17,9 +17,10 @@ import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
 import type { Redact } from '../redact-operations.ts';
 import { Redirects } from '../redirects.ts';
-import { replicaStatus } from '../replica-status.ts';
+import { groupStatus, replicaStatus } from '../replica-status.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import type { Definition } from '../validate-definition.ts';
+import { warnOnce } from '../warn-once.ts';
 import { BoundOperation, customSignature, signatureOf } from './bound-operation.ts';
 import { boundWatch } from './bound-watch.ts';
 import { type CompiledBinding, compileBinding } from './compiled-binding.ts';
@@ -213,15 +214,18 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
         throw new NoResponse(error.message, { notSent: true, didNotHappen: true, detail: error.message });
       });
       const response = await context.http(built);
-      const { ready, leads, term, ...replica } = (await read({
+      const { ready, leads, term, group, ...replica } = (await read({
         ...responseVariables(response),
         ...variables,
       })) as Context;
       if (ready !== true) return undefined;
+      if (leads === true && binding.status?.term !== undefined && typeof term !== 'number')
+        warnOnce("status.term is not a number, so the leaders' terms are not compared; $number() converts a string");
       return {
         id: context.node,
         ...(knowsLeaders ? { role: leads === true ? 'leader' : 'follower' } : {}),
         ...(typeof term === 'number' ? { term } : {}),
+        ...groupStatus(group),
         ...replicaStatus(Object.fromEntries(declared.map((name) => [name, replica[name]]))),
       };
     },

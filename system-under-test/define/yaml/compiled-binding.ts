@@ -77,8 +77,16 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     compiler.request(field, given, known, binding.headers);
   const { status, clock } = binding;
   const { 'feed-watch': watch, ...operations } = binding.operations;
-  const { request = { method: 'GET' as const, path: '/' }, ready = true, leads, term, applied, digest } = status ?? {};
-  const statusSources = Object.entries({ ready, leads, term, applied, digest }).flatMap(([name, given]) =>
+  const {
+    request = { method: 'GET' as const, path: '/' },
+    ready = true,
+    leads,
+    term,
+    group,
+    applied,
+    digest,
+  } = status ?? {};
+  const statusSources = Object.entries({ ready, leads, term, group, applied, digest }).flatMap(([name, given]) =>
     given === undefined ? [] : `"${name}": ${compiler.source(['status', name], given, [...responseNames, 'node'])}`,
   );
   return {

@@ -195,7 +195,12 @@ export const bindingSchema = fields({
       .boolean()
       .default(false)
       .describe('only the leader serves requests, so clients search for it; needs leads'),
-    term: expression.optional().describe('a number that increases with every new leader'),
+    term: expression
+      .optional()
+      .describe('a number that increases with every new leader; two leaders of one term are a violation'),
+    group: expression
+      .optional()
+      .describe("the node's replication group, such as its shard; terms, indexes and digests are compared within it"),
     applied: expression
       .optional()
       .describe(

@@ -29,30 +29,16 @@ function nonVoters(statuses: Statuses): string | undefined {
 
 /** Describes the nodes that have not applied everything that some node had applied in `target`. */
 function lagging(statuses: Statuses, target = statuses): string | undefined {
-  const applied = [...statuses].map(([node, status]) => ({
-    node,
-    applied: status!.applied ?? Number.POSITIVE_INFINITY,
-  }));
-  const highest = Math.max(...Array.from(target.values(), (status) => status?.applied ?? 0));
-  const late = applied.filter((one) => one.applied < highest);
-  if (late.length === 0) return undefined;
-  return `${late.map((one) => `${one.node} had applied ${one.applied} of ${highest}`).join(', ')}`;
+  const late = [...statuses].flatMap(([node, status]) => {
+    const peers = [...target.values()].filter((peer) => peer?.group === status?.group);
+    const highest = Math.max(...peers.map((peer) => peer?.applied ?? 0));
+    const applied = status?.applied ?? highest;
+    return applied < highest ? [`${node} had applied ${applied} of ${highest}`] : [];
+  });
+  return late.length === 0 ? undefined : late.join(', ');
 }
 
-/** Equal prefixes of the log have equal effects. */
-export function divergence(statuses: Statuses): string | undefined {
-  const byApplied = new Map<number, { readonly node: string; readonly digest: string }>();
-  for (const [node, status] of statuses) {
-    const { applied, digest } = status ?? {};
-    if (applied === undefined || digest === undefined) continue;
-    const other = byApplied.get(applied);
-    if (other === undefined) byApplied.set(applied, { node, digest });
-    else if (other.digest !== digest) {
-      return `${other.node} and ${node} have both applied ${applied} entries but their states differ (${other.digest}, ${digest})`;
-    }
-  }
-  return undefined;
-}
+export const oneReplica: NonNullable<Health['replicas']> = (status) => [status];
 
 /** A deposed leader may still report itself as leader, so the highest term wins. */
 export function leaderIn(statuses: Statuses): NodeStatus | undefined {
@@ -71,7 +57,7 @@ export const leaderRole: NonNullable<Health['roles']> = {
 export const replicaHealth = {
   unready: withoutLeader,
   unrecovered: (statuses, earlier) => withoutLeader(statuses) ?? lagging(statuses, earlier),
-  divergence,
+  replicas: oneReplica,
   roles: leaderRole,
 } satisfies Partial<Health>;
 

@@ -178,7 +178,7 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
     else this.#driver.handle({ kind: 'change-member', id, change: order });
   }
 
-  status(): Omit<Required<NodeStatus>, 'syncMs'> {
+  status(): Omit<Required<NodeStatus>, 'syncMs' | 'group'> {
     const { commitIndex, configuration } = this.#driver.status();
     const { role, term, leader } = this.#state;
     const { machine } = this.#application;

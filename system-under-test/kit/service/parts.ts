@@ -1,7 +1,7 @@
 import type { Health } from '../../contract/health.ts';
 import type { System } from '../../contract/system.ts';
 import { openSession, perform, status } from '../client/api-client.ts';
-import { divergence, leaderRole, needlessElection, notCaughtUp, withoutLeader } from '../client/consensus-health.ts';
+import { leaderRole, needlessElection, notCaughtUp, oneReplica, withoutLeader } from '../client/consensus-health.ts';
 import { watchFeed } from '../client/feed-watch.ts';
 import { operationNames } from '../client/operations.ts';
 import { partsOf } from '../node/parts.ts';
@@ -14,7 +14,7 @@ export const consensusHealth = {
   status,
   unready: withoutLeader,
   unrecovered: notCaughtUp,
-  divergence,
+  replicas: oneReplica,
   roles: leaderRole,
   progress: { withinMs: progressWithinMs, disruption: needlessElection },
 } satisfies Health;

@@ -1,7 +1,6 @@
 import type { Health, NodeStatus, Statuses } from '../../contract/health.ts';
 import { status } from '../../kit/client/api-client.ts';
 import {
-  divergence,
   leaderIn,
   leaderRole,
   needlessElection,
@@ -44,7 +43,10 @@ export const health: Health = {
   status,
   unready: (statuses) => firstProblem(statuses, withoutLeader),
   unrecovered: (statuses) => moving(statuses) ?? firstProblem(statuses, notCaughtUp),
-  divergence: (statuses) => firstProblem(statuses, divergence),
+  replicas: (own) => [
+    { ...own, group: 'the directory' },
+    ...Object.entries((own as ShardedStatus).groups).map(([group, replica]) => ({ ...replica, group })),
+  ],
   roles: {
     ...leaderRole,
     /** The leaders of the groups that own keys. */

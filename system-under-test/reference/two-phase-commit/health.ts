@@ -1,6 +1,6 @@
 import type { Health, NodeStatus, Statuses } from '../../contract/health.ts';
 import { commitHealth } from '../../kit/atomic-commit/health.ts';
-import { divergence, notCaughtUp, withoutLeader } from '../../kit/client/consensus-health.ts';
+import { notCaughtUp, withoutLeader } from '../../kit/client/consensus-health.ts';
 
 /** Includes the status of the decision group, if there is one. */
 type TwoPhaseStatus = NodeStatus & { readonly decisions?: NodeStatus };
@@ -19,5 +19,5 @@ export const health: Health = {
   ...commitHealth,
   unready: (statuses) => checkDecisionGroup(statuses, withoutLeader),
   unrecovered: (statuses) => checkDecisionGroup(statuses, notCaughtUp) ?? commitHealth.unrecovered(statuses),
-  divergence: (statuses) => checkDecisionGroup(statuses, divergence),
+  replicas: ({ decisions }: TwoPhaseStatus) => (decisions ? [{ ...decisions, group: 'the decision group' }] : []),
 };

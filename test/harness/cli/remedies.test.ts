@@ -1,4 +1,5 @@
 /** A message may name only flags and fields that its reader has. */
+
 import { describe, expect, test } from 'vitest';
 import yargs from 'yargs';
 import { z } from 'zod';
@@ -6,12 +7,13 @@ import { readHistory } from '../../../checkers/history/format.ts';
 import { parseCampaign } from '../../../harness/campaign/campaign-file.ts';
 import { commands } from '../../../harness/cli/commands.ts';
 import { undecidedReasonsOf } from '../../../harness/report/data/undecided.ts';
-import { conclude } from '../../../harness/run/verdict/check-run.ts';
+import { conclude } from '../../../harness/run/verdict/conclude.ts';
 import { finalCheckers } from '../../../harness/run/verdict/final-operations.ts';
 import { adviseFor, flagsOf, type SettingName, setting, settings } from '../../../harness/support/settings.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
 import { bindingSchema } from '../../../system-under-test/define/yaml/format.ts';
+import { findingsBy } from '../store/sample-run.ts';
 import { type Message, messages, messagesIn } from './messages.ts';
 
 const flags = new Map<string, readonly string[]>();
@@ -179,11 +181,7 @@ describe('fields', () => {
   ])('only the author of a workload is advised to change its generator: %s', (_, workload, expected) => {
     const read = readHistory('{"process":0,"type":"invoke","f":"read"}', { format: 'jsonl' });
     if (read.kind !== 'history') throw new Error('the history is malformed');
-    const verdict = conclude(read.history, finalCheckers('it failed', workload), [], {
-      timeMs: 1000,
-      memoryBytes: 2 ** 30,
-      now: () => 0,
-    });
+    const verdict = conclude(findingsBy(finalCheckers('it failed', workload), read.history), []);
     expect(undecidedReasonsOf({ verdict }).advice.map((line) => line.includes('generators'))).toEqual([expected]);
   });
 

@@ -3,9 +3,9 @@ import { settingsOf } from '../../../harness/api/run.ts';
 import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
 import { isTimeout, withRequestTimeout } from '../../../harness/client/request-timeout.ts';
 import { timeoutNotes } from '../../../harness/run/verdict/timeouts.ts';
-import type { VerdictRecord } from '../../../harness/store/run-record.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
+import { sampleVerdict } from '../store/sample-run.ts';
 
 const systemWith = (requestTimeout: string) =>
   defineSystem({
@@ -37,8 +37,8 @@ test("a server's own timeout is not the request timeout", () => {
 });
 
 test('a run without faults notes its timeouts if a checker could not decide', () => {
-  const [calm, faulty] = expandCampaign([{ workloads: ['register'], nemeses: ['none', 'kill'] }], 1).flat();
-  const verdict = { verdict: 'undecided', why: 'too few replies' } as VerdictRecord;
+  const [calm, faulty] = ['none', 'kill'].map((nemesis) => ({ nemesis, timeoutMs: 1500 }));
+  const verdict = sampleVerdict({ verdict: 'undecided', why: 'too few replies' });
   const errors = [{ f: 'read', outcome: 'unknown', count: 6, example: 'timeout' }] as const;
   expect(timeoutNotes(verdict, errors, calm!)[0]).toContain('6 operations timed out (the request timeout is 1.5 s');
   expect(timeoutNotes(verdict, errors, faulty!)).toEqual([]);

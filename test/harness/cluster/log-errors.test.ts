@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LogScanner } from '../../../harness/cluster/log-errors.ts';
+import { LogScanner, maxArrivals } from '../../../harness/cluster/log-errors.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 
 function search(system: Partial<System>, ...pieces: string[]) {
@@ -18,7 +18,7 @@ test('a line matches in pieces, in colour, with CRLF and without its line break,
 test('a line that is too long to search is reported, also if it arrives in pieces', () => {
   const scanner = new LogScanner('n1', { logErrors: ['failed'] } as unknown as System);
   for (const text of ['x'.repeat(10_000), 'failed', '\n']) scanner.write(text, 0);
-  expect(LogScanner.finish([scanner])).toEqual({ matches: [], logs: new Map([['n1', 'cut']]) });
+  expect(LogScanner.finish([scanner])).toMatchObject({ matches: [], nodes: { n1: { state: 'cut' } } });
 });
 
 test.each([
@@ -31,4 +31,13 @@ test.each([
 ])('without patterns, %s matches %i times', (line, count) => {
   expect(search({}, `${line}\n`)).toHaveLength(count);
   expect(search({ logErrors: [] }, `${line}\n`)).toEqual([]);
+});
+
+test('a long log keeps a bounded number of true times of arrival', () => {
+  const scanner = new LogScanner('n1', { logErrors: [] } as unknown as System);
+  for (let line = 1; line <= 50_000; line++) scanner.write('text\n', 10 * line);
+  const { arrivals } = LogScanner.finish([scanner]).nodes.n1!;
+  expect(arrivals.length).toBeLessThanOrEqual(maxArrivals);
+  expect(arrivals.filter(([line, atNs]) => atNs !== 10 * line)).toEqual([]);
+  expect([arrivals[0]![0], arrivals.at(-1)![0]]).toEqual([1, 50_000]);
 });

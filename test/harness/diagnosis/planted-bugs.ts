@@ -6,7 +6,7 @@
  */
 import { requestForBug } from '../../../harness/campaign/scorecard/bug-request.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
-import { evidenceOf } from '../../../harness/run/verdict/check-run.ts';
+import { evidenceOf } from '../../../harness/run/verdict/finding-kinds.ts';
 import type { VerdictRecord } from '../../../harness/store/run-record.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../../system-under-test/contract/planted-bug.ts';

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { runSummary } from '../../../harness/report/run-text.ts';
-import type { RunRecord, VerdictRecord } from '../../../harness/store/run-record.ts';
+import type { RunRecord } from '../../../harness/store/run-record.ts';
+import type { VerdictChanges } from '../store/sample-run.ts';
 import { sampleRun, sampleVerdict } from '../store/sample-run.ts';
 
 const passed = (checker: string, details?: object) =>
   ({ checker, verdict: 'pass', why: '', operations: [] as number[], details }) as const;
 
-const summary = (run: Partial<RunRecord>, verdict: Partial<VerdictRecord> = {}): string =>
+const summary = (run: Partial<RunRecord>, verdict: VerdictChanges = {}): string =>
   runSummary({ run: sampleRun(run), verdict: sampleVerdict({ verdict: 'pass', ...verdict }) }).replaceAll(/\s+/g, ' ');
 
 test('the header has the options and the number of successes', () => {

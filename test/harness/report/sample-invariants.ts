@@ -1,9 +1,9 @@
 import { historyOf } from '../../../checkers/history/pairing.ts';
 import { invariants } from '../../../checkers/properties/applications/invariants.ts';
 import { reportOfHistory } from '../../../harness/report/run-files.ts';
-import { conclude } from '../../../harness/run/verdict/check-run.ts';
+import { conclude } from '../../../harness/run/verdict/conclude.ts';
 import { SampleRequests } from '../../checkers/properties/applications/sample-requests.ts';
-import { unlimited } from '../../checkers/properties/check-helpers.ts';
+import { findingsBy } from '../store/sample-run.ts';
 
 /** A seat is sold twice while app2 is down. The other invariant's name looks like the start of a fault. */
 export function seatSoldTwice(note = 'aisle'): SampleRequests {
@@ -20,5 +20,5 @@ export function seatSoldTwice(note = 'aisle'): SampleRequests {
 
 export function reportOfRequests({ events }: SampleRequests) {
   const history = historyOf(events);
-  return { history, report: reportOfHistory(history, 'tickets', conclude(history, [invariants()], [], unlimited)) };
+  return { history, report: reportOfHistory(history, 'tickets', conclude(findingsBy([invariants()], history), [])) };
 }

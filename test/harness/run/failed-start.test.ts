@@ -44,7 +44,7 @@ function explain(logs: Record<string, string>, crashed?: string): Promise<string
     logOf: (node: string) => ({ path: `${node}.log`, text: logs[node] ?? '' }),
     cluster: { processes: { state: async (node: string) => (node === crashed ? 'gone' : 'running') } },
   } as unknown as RunningCluster;
-  return explainFailedStart({ missing: 'not ready', statuses, divergence: undefined }, running, plain, 'local');
+  return explainFailedStart({ missing: 'not ready', statuses }, running, plain, 'local');
 }
 
 test('quotes an unready node that has logged an error', async () => {

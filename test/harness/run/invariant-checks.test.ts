@@ -82,6 +82,6 @@ test.each([
           inFlight--;
         });
     })();
-  expect(await time.run(checks.duringLoad(gate, stop.signal))).toBe(reason);
+  expect((await time.run(checks.duringLoad(gate, stop.signal)))?.what).toBe(reason);
   expect(last).toEqual({ it: outcome });
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { SimulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { runAndStore } from '../../../harness/run/stored-run.ts';
-import { livenessChecker } from '../../../harness/run/verdict/check-run.ts';
+import { livenessChecker } from '../../../harness/run/verdict/witnesses.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { simulate } from '../environments/simulation.ts';
 

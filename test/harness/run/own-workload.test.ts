@@ -1,20 +1,21 @@
 /** The mistakes that a user can make in a workload, in short simulated runs of a correct system. */
+
 import { afterEach, describe, expect, test } from 'vitest';
-import { type Checker, judge } from '../../../checkers/checker.ts';
+import type { Checker } from '../../../checkers/checker.ts';
 import { readHistory } from '../../../checkers/history/format.ts';
-import { graver, pass, violation } from '../../../checkers/verdict.ts';
+import { pass, violation } from '../../../checkers/verdict.ts';
 import { type SimulatedRun, simulateSeed } from '../../../harness/campaign/simulate/one-run.ts';
 import { isUndecided } from '../../../harness/campaign/simulate/totals.ts';
 import { undecidedReasonsOf } from '../../../harness/report/data/undecided.ts';
 import { runSummary } from '../../../harness/report/run-text.ts';
 import { defaults } from '../../../harness/run/plan.ts';
-import { storedEvidence } from '../../../harness/run/verdict/stored-evidence.ts';
+import { concludeFromRecords } from '../../../harness/run/verdict/conclude.ts';
 import { parseVerdictRecord, serialise } from '../../../harness/store/run-record.ts';
 import { registerUserWorkloads, workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { each, insist, list } from '../../../harness/workloads/generator/combinators.ts';
 import { parseWorkload, type WorkloadDefinition } from '../../../harness/workloads/workload-file.ts';
-import { unlimited } from '../../checkers/properties/check-helpers.ts';
 import { simulate } from '../environments/simulation.ts';
+import { findingsBy } from '../store/sample-run.ts';
 
 afterEach(() => registerUserWorkloads([]));
 
@@ -28,14 +29,15 @@ function runOf(changes: Partial<WorkloadDefinition>): Promise<SimulatedRun> {
   return simulate(request);
 }
 
-/** The verdict of `faultline check` on the run's files. */
+/** The verdict of `faultline check` on the run's files, without its observations. */
 function checkedAgain({ record, history, verdict }: SimulatedRun, findings = verdict.findings) {
   const parsed = readHistory(history, { format: 'jsonl' });
   const stored = parseVerdictRecord(serialise({ ...verdict, findings }));
   if (parsed.kind !== 'history' || !stored.ok) throw new Error('the run is malformed');
   const workload = workloadNamed('own');
-  const checkers = [...workload.checkers(), ...storedEvidence({ run: record, verdict: stored.record, workload })];
-  return judge(checkers, parsed.history, unlimited).reduce((worst, { verdict }) => graver(worst, verdict), pass);
+  const evidence = { run: record, history: parsed.history, workload };
+  const again = concludeFromRecords(evidence, stored.record, findingsBy(workload.checkers(), parsed.history));
+  return { kind: again.verdict, why: again.why };
 }
 
 const summaryOf = ({ record, verdict }: SimulatedRun): string =>

@@ -1,17 +1,17 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
-import type { Limits } from '../../../checkers/checker.ts';
 import type { History } from '../../../checkers/history/history.ts';
-import { pass, undecided, violation } from '../../../checkers/verdict.ts';
+import { pass, violation } from '../../../checkers/verdict.ts';
 import { obstacleAtStart } from '../../../harness/cluster/tracing.ts';
 import { TracedNodes } from '../../../harness/environments/local/traced-nodes.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { repeatUntraced, tracedCallsOf } from '../../../harness/run/tracing.ts';
-import { excusing } from '../../../harness/run/verdict/distortion.ts';
+import { excusing } from '../../../harness/run/verdict/conclude.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
+import { findingsBy } from '../store/sample-run.ts';
 
 const etcd = plan({
   ...defaults,
@@ -60,12 +60,11 @@ test('a violation that the tracer may have caused is undecided, and a pass stays
     name: 'reads',
     check: () => ({ checker: 'reads', verdict }),
   }));
-  const verdicts = (distortion?: string) =>
-    excusing(checkers, distortion).map((one) => one.check({} as History, {} as Limits).verdict);
-  expect(verdicts().map(({ kind }) => kind)).toEqual(['violation', 'pass']);
-  expect(verdicts('a timer was early')).toEqual([
-    undecided('a timer was early, which may explain: a stale read'),
-    pass,
+  const verdicts = (distortion?: string) => excusing(distortion, findingsBy(checkers, {} as History));
+  expect(verdicts().map(({ verdict }) => verdict)).toEqual(['violation', 'pass']);
+  expect(verdicts('a timer was early')).toMatchObject([
+    { verdict: 'undecided', why: 'a timer was early, which may explain: a stale read' },
+    { verdict: 'pass' },
   ]);
 });
 

@@ -1,4 +1,8 @@
+import { type Checker, judge } from '../../../checkers/checker.ts';
+import type { History } from '../../../checkers/history/history.ts';
+import { coverageCheckSchema } from '../../../harness/store/conditions.ts';
 import type { RunRecord, VerdictRecord } from '../../../harness/store/run-record.ts';
+import { findingRecord } from '../../../harness/store/run-record.ts';
 
 /** A complete, plausible record. Tests override the fields they care about. */
 export const sampleRun = (changes: Partial<RunRecord> = {}): RunRecord => ({
@@ -25,12 +29,18 @@ export const sampleRun = (changes: Partial<RunRecord> = {}): RunRecord => ({
   ...changes,
 });
 
-export const sampleVerdict = (changes: Partial<VerdictRecord> = {}): VerdictRecord => ({
+/** Its conditions need no `kind`, like those of an earlier release. */
+export type VerdictChanges = Partial<Omit<VerdictRecord, 'vacuity'>> & { vacuity?: object[] };
+
+export const sampleVerdict = ({ vacuity = [], ...changes }: VerdictChanges = {}): VerdictRecord => ({
   version: 1,
   verdict: 'pass',
   why: '',
   findings: [],
-  vacuity: [],
+  vacuity: vacuity.map((check) => coverageCheckSchema.parse(check)),
   checkMs: 12,
   ...changes,
 });
+
+export const findingsBy = (checkers: readonly Checker[], history: History) =>
+  judge(checkers, history, { timeMs: 1e9, memoryBytes: 2 ** 33, now: () => 0 }).map(findingRecord);

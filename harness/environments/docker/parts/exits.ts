@@ -40,7 +40,7 @@ export class NodeExits {
       return;
     }
     const logTail = system.redact?.(exit.logTail) ?? exit.logTail;
-    this.#crashes.push({ node, atNs: time.nowNs(), how, logTail });
+    this.#crashes.push({ node, atNs: time.nowNs(), how, logTail, freeBytes: exit.freeBytes });
   }
 
   get crashes(): Crash[] {

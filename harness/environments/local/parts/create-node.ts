@@ -19,7 +19,7 @@ import type { ProcessTrees } from './process-trees.ts';
 import type { RunSupervisor } from './supervisor.ts';
 
 export interface CreateNodeOptions {
-  readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory'>;
+  readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory' | 'onProcess'>;
   readonly commands: Pick<NodeCommands, 'of'>;
   readonly launchers: Omit<Launchers, 'close'>;
   readonly data: Pick<DataDirectories, 'create' | 'wipe'>;
@@ -73,6 +73,7 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
     },
     onSpawn: async (pid) => {
       if (pid === undefined) return supervisor.handle.setStarting(name, false);
+      plan.onProcess?.(name, 'start');
       trees.onSpawn({ name, pid });
       if (addresses.ports.size > 0) outside.watch({ name, pid });
       await supervisor.handle.register(name, pid);
@@ -85,6 +86,7 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
     },
     onExit: (pid, how, isExpected, isExcused = false) => {
       supervisor.handle.unregister(pid).catch(() => undefined); // irrelevant once the supervisor has exited
+      plan.onProcess?.(name, 'exit', how);
       if (!isExpected) exits.onUnexpectedExit(name, how, isExcused);
     },
     afterExit: () => launchers.afterExit(name),

@@ -2,12 +2,15 @@ import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { Crash } from '../../../cluster/environment.ts';
 import { tailOf } from '../../../cluster/node-log.ts';
 import { excusedExitNote } from '../../../processes/exit-excuse.ts';
+import { freeBytesAt } from '../../../support/host.ts';
 import type { Time } from '../../../support/time.ts';
 import type { LocalNodes } from './nodes.ts';
 
 export interface NodeExitsOptions {
   readonly time: Pick<Time, 'nowNs'>;
   readonly nodes: Pick<LocalNodes, 'logOf'>;
+  /** The directories to which nodes write. */
+  readonly directories: readonly string[];
   /** Whether the node may exit now, without a note. */
   mayExit(node: NodeName): boolean;
   /** See `DamagedNodes.excusesExit`. */
@@ -26,11 +29,17 @@ export class NodeExits {
 
   /** Reports an exit that the harness did not cause. `isExcused` is true if the process's `exitExcuse` applies. */
   onUnexpectedExit(node: NodeName, how: string, isExcused: boolean): void {
-    const { time, nodes, mayExit, isExcusedByDamage } = this.#options;
+    const { time, nodes, directories, mayExit, isExcusedByDamage } = this.#options;
     if (mayExit(node)) return;
     if (isExcused) this.#notes.add(excusedExitNote(node, how));
     else if (!isExcusedByDamage(node, how))
-      this.#crashes.push({ node, atNs: time.nowNs(), how, logTail: tailOf(nodes.logOf(node).text) });
+      this.#crashes.push({
+        node,
+        atNs: time.nowNs(),
+        how,
+        logTail: tailOf(nodes.logOf(node).text),
+        freeBytes: freeBytesAt(...directories),
+      });
   }
 
   get crashes(): Crash[] {

@@ -60,6 +60,16 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
       <Undecided runs={ended} />
       <Repeated runs={repeated} />
       <Availability table={campaign?.availability} />
+      {campaign?.notes && campaign.crash === undefined && (
+        <section aria-labelledby="notes">
+          <h2 id="notes">Notes</h2>
+          <ul>
+            {campaign.notes.map((note) => (
+              <li key={note}>{note}</li>
+            ))}
+          </ul>
+        </section>
+      )}
       <SkippedFaults skipped={campaign?.skippedFaults} />
       {campaign && (
         <section aria-label="Repeat the campaign">

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cleanReplaysNeeded, luckOf, whyNotClean } from '../../../../harness/campaign/replay/luck.ts';
 import { missedRolesNote } from '../../../../harness/schedule/role-tracker.ts';
+import { coverageCheckSchema } from '../../../../harness/store/conditions.ts';
 
 const onesIn = (bits: number): number => bits.toString(2).replaceAll('0', '').length;
 
@@ -35,7 +36,7 @@ const runWith = (unmet: object[], reads = 6, findings: object[] = []) =>
     verdict: {
       verdict: 'undecided',
       findings,
-      vacuity: unmet.map((check) => ({ ok: false, what: 'unmet', ...check })),
+      vacuity: unmet.map((check) => coverageCheckSchema.parse({ ok: false, what: 'unmet', ...check })),
     },
   }) as never;
 

@@ -81,7 +81,12 @@ test("a run that did not pass arrives whole, once, and with this store's paths",
 test('a pass arrives as its records and its report, which name the rest', async () => {
   const dir = dirOf(await unpackRun(await packRun(resultOf({ ...summary, verdict: 'pass' }), worker), newStore()));
   expect(readdirSync(dir).sort()).toEqual(['report.html', 'run.json', 'verdict.json']);
-  expect(JSON.parse(read(dir, 'run.json')).leftOut).toEqual(['schedule.json', 'history.jsonl', 'n1.log']);
+  expect(JSON.parse(read(dir, 'run.json')).leftOut).toEqual([
+    'schedule.json',
+    'history.jsonl',
+    'observations.json',
+    'n1.log',
+  ]);
   expect(reportIn(dir).problems).toEqual([expect.stringContaining('did not send schedule.json, history.jsonl')]);
   expect(reportIn(dir).replay).toBeUndefined();
 });

@@ -1,12 +1,9 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { monotonicMs } from '../../../../checkers/parallel/runtime.ts';
 import { requestForBug } from '../../../../harness/campaign/scorecard/bug-request.ts';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { checkFile } from '../../../../harness/cli/check/check-file.ts';
 import { readingOf } from '../../../../harness/cli/check/reading-options.ts';
-import { checksOfRun } from '../../../../harness/cli/check/run-checks.ts';
 import { followerOfRun } from '../../../../harness/run/follow/follow-workload.ts';
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { files } from '../../../../harness/store/names.ts';
@@ -17,6 +14,7 @@ import { systems } from '../../../../system-under-test/catalogue.ts';
 import { ample } from '../../../checkers/follow/growing.ts';
 import { CommandHost } from '../../../support/command-host.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
+import { checkDirectory, checkStored, storeRun } from '../../run/verdict/stored.ts';
 
 const store = temporaryStore();
 const host = new CommandHost();
@@ -39,28 +37,17 @@ function systemFor(workload: Workload): string | undefined {
 async function stored(name: string, request: RunRequest) {
   const run = await simulatedRun(request);
   const directory = join(store.path, name);
-  mkdirSync(directory);
-  writeFileSync(join(directory, files.run), serialise(run.record));
-  writeFileSync(join(directory, files.history), run.history);
-  writeFileSync(join(directory, files.verdict), serialise(run.verdict));
+  await storeRun(directory, run);
   return { ...run, directory };
 }
 
 const reading = readingOf({}, undefined);
 
-async function checkAsRun(path: string) {
-  const limits = { sinceMs: monotonicMs(), timeMs: 600_000, memoryBytes: 2 ** 33, onSigint: () => undefined };
-  const request = { file: path, path, reading, properties: await checksOfRun(path) };
-  return checkFile(request, { ...limits, signal: new AbortController().signal });
-}
-
 /** Checks a stored run as a directory and as a growing file. */
 async function expectVerdict(name: string, request: RunRequest, expected: 'pass' | 'violation'): Promise<void> {
   const run = await stored(name, request);
   expect(run.verdict.verdict, run.verdict.why).toBe(expected);
-  const path = join(run.directory, files.history);
-  const { verdict } = await checkAsRun(path);
-  expect(verdict).toMatchObject({ kind: expected });
+  expect(await checkStored(run.directory)).toMatchObject({ kind: expected });
 
   const workload = workloadNamed(request.workload);
   const follower = followerOfRun(workload, { reading })!;
@@ -110,7 +97,7 @@ test.each([
   const path = join(directory, files.history);
   writeFileSync(join(directory, files.run), serialise({ ...record, workload: 'log' }));
   writeFileSync(path, events.map((event) => `${JSON.stringify(event)}\n`).join(''));
-  expect((await checkAsRun(path)).results[0]).toMatchObject({ checker: 'log', verdict: { kind } });
+  expect((await checkDirectory(directory)).results[0]).toMatchObject({ checker: 'log', verdict: { kind } });
   writeFileSync(join(store.path, 'log.edn'), (await faultline('export', directory, '--format', 'jepsen')).stdout);
   expect((await faultline('check', 'log.edn', '--model', 'log')).stdout).toMatch(new RegExp(`^${kind}`));
 });

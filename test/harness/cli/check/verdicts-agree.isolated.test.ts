@@ -6,9 +6,8 @@ import { properties } from '../../../../checkers/properties/catalogue.ts';
 import { requestForBug } from '../../../../harness/campaign/scorecard/bug-request.ts';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
-import { isWitness } from '../../../../harness/run/verdict/check-run.ts';
-import { files } from '../../../../harness/store/names.ts';
-import { serialise, type VerdictRecord } from '../../../../harness/store/run-record.ts';
+import { isWitness } from '../../../../harness/run/verdict/finding-kinds.ts';
+import type { VerdictRecord } from '../../../../harness/store/run-record.ts';
 import { requiredOperations, workloads } from '../../../../harness/workloads/catalogue.ts';
 import { maelstromWorkloads } from '../../../../harness/workloads/maelstrom/catalogue.ts';
 import type { Workload } from '../../../../harness/workloads/workload.ts';
@@ -18,6 +17,7 @@ import { Random } from '../../../checkers/linearizability/random.ts';
 import { sweep } from '../../../checkers/sweep.ts';
 import { CommandHost } from '../../../support/command-host.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
+import { storeRun } from '../../run/verdict/stored.ts';
 
 const store = temporaryStore();
 const host = new CommandHost();
@@ -49,9 +49,7 @@ function verdictsOfExport({ verdict, findings }: VerdictRecord) {
 async function expectAgreement(request: Partial<RunRequest> & { workload: string }, model: string | undefined) {
   const run = await simulatedRun({ ...defaults, environment: 'simulated', seed: 1, bugs: [], options: {}, ...request });
   const directory = mkdtempSync(join(store.path, 'run-'));
-  writeFileSync(join(directory, files.run), serialise(run.record));
-  writeFileSync(join(directory, files.history), run.history);
-  writeFileSync(join(directory, files.verdict), serialise(run.verdict));
+  await storeRun(directory, run);
   const context = `${JSON.stringify(request)}: ${run.verdict.why}`;
   counts[run.verdict.verdict]++;
   expect(await verdictOf(directory), context).toBe(run.verdict.verdict);

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { readHistory } from '../../../../checkers/history/format.ts';
 import { prettyEdn } from '../../../../harness/cli/maelstrom/edn.ts';
 import { resultsOf, Stats } from '../../../../harness/cli/maelstrom/results.ts';
-import type { VerdictRecord } from '../../../../harness/store/run-record.ts';
 import { defaultMaelstromSettings, type MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
+import type { VerdictChanges } from '../../store/sample-run.ts';
 import { sampleRun, sampleVerdict } from '../../store/sample-run.ts';
 
 type Completion = readonly [f: string, type: 'ok' | 'fail' | 'info'];
 
-type Given = Partial<VerdictRecord> & { readonly limits?: Partial<MaelstromSettings['limits']> };
+type Given = VerdictChanges & { readonly limits?: Partial<MaelstromSettings['limits']> };
 
 function results({ limits: some, ...verdict }: Given, ...completions: Completion[]) {
   const read = readHistory('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"fail","f":"read"}');
@@ -57,7 +57,7 @@ test("has Maelstrom's keys and layout", () => {
  :valid? true}`);
 });
 
-const lacking = (...names: string[]): Partial<VerdictRecord> => ({
+const lacking = (...names: string[]): VerdictChanges => ({
   verdict: 'undecided',
   vacuity: names.map((name) => ({ name, ok: false, what: `too little: ${name}` })),
 });

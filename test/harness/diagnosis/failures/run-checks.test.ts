@@ -4,7 +4,8 @@ import { historyOf } from '../../../../checkers/history/pairing.ts';
 import { runCheckExplainers } from '../../../../harness/diagnosis/failures/run-checks.ts';
 import { stalled } from '../../../../harness/run/liveness.ts';
 import { withinLimits } from '../../../../harness/run/verdict/figures.ts';
-import { makesProgress, replicasAgree, stayedUp, wellFormed } from '../../../../harness/run/verdict/witnesses.ts';
+import { replicaCheckers } from '../../../../harness/run/verdict/replicas.ts';
+import { makesProgress, stayedUp, wellFormed, witness } from '../../../../harness/run/verdict/witnesses.ts';
 import { findingRecord } from '../../../../harness/store/run-record.ts';
 import { defaultMaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import { eventsOf } from '../../../checkers/history/events.ts';
@@ -29,21 +30,23 @@ function explain(checker: Checker) {
 
 const crash = (logTail: string) => ({ node: 'n2', atNs: 4e9, how: 'exit code 1', logTail });
 const replicas = (...digests: string[]) =>
-  new Map(digests.map((digest, at) => [`n${at + 1}`, { id: `n${at + 1}`, applied: 17, digest }]));
+  digests.map((digest, at) => ({ node: `n${at + 1}`, fromNs: 1, toNs: 2, count: 1, applied: 17, digest }));
 const noProgress = stalled({
   minority: { outage: 'dead', nodes: ['n3'] },
   withinMs: 7500,
   afterMs: undefined,
   refused: true,
   responses: { completed: 0, missing: 0 },
-  before: new Map(),
 });
 
 test.each([
   ['n2 crashed: revision 150 not locked', stayedUp([crash('revision 150 not locked'), crash('other')])],
   ['n2 crashed: a b c d e f g h i j…', stayedUp([crash('a b c d e f g h i j k l')])],
-  ['n1 and n3 hold different states after the same entries', replicasAgree('differ', replicas('a', 'a', 'b'))],
-  ['Replicas hold different states after the same entries', replicasAgree('a group differs', replicas('a', 'a'))],
+  ['n1 and n3 hold different states after the same entries', replicaCheckers(replicas('a', 'a', 'b'))[0]!],
+  [
+    'Replicas hold different states after the same entries',
+    witness('replicas agree', 'a group differs', { nodes: [] }),
+  ],
   ['No progress with only n3 dead', makesProgress(noProgress)],
   ['A rejoining node deposed a healthy leader', makesProgress({ problem: 'needless election', why: 'w' })],
   ['The cluster did not recover after all faults were healed', makesProgress({ problem: 'no recovery', why: 'w' })],

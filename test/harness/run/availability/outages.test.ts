@@ -2,9 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../../../checkers/history/format.ts';
 import { Attempts } from '../../../../harness/run/availability/attempts.ts';
-import { HostTimeline } from '../../../../harness/run/availability/host-timeline.ts';
+import { missedBounds } from '../../../../harness/run/availability/missed-bounds.ts';
 import { healthyNodes } from '../../../../harness/run/availability/needs.ts';
-import { missedBounds } from '../../../../harness/run/availability/outages.ts';
 import type { Period } from '../../../../harness/run/availability/periods.ts';
 import { register } from '../../../../harness/workloads/register.ts';
 
@@ -66,7 +65,9 @@ describe('a bound of 100 ms', () => {
   const failures = (node: string, until: number) =>
     Array.from({ length: until / 10 }, (_, at) => ({ from: 5 + 10 * at, took: 1, type: 'fail', node }));
   const missed = (writes: Write[], periods = [periodOf(0, 300)]) =>
-    missedBounds(attemptsOf(writes, periods), periods, { withinMs: 100, requestTimeoutMs: 50, nodes: 3 });
+    missedBounds(attemptsOf(writes, periods), periods, { withinMs: 100, requestTimeoutMs: 50, nodes: 3 }).filter(
+      ({ doubt }) => doubt === undefined,
+    );
 
   test('is missed if healthy nodes keep failing', () => {
     expect(missed([success, ...failures('n2', 200)])).toMatchObject([{ kind: 'write', fault: 'kill', fromNs: 5 * ms }]);
@@ -78,7 +79,7 @@ describe('a bound of 100 ms', () => {
     ['no write ever succeeded', failures('n2', 200), undefined],
     ['there is no majority', [success, ...failures('n2', 200)], [periodOf(0, 300, [])]],
     ['another fault begins in time', [success, ...failures('n2', 200)], [periodOf(0, 100), periodOf(100, 200)]],
-  ])('is not missed if %s', (_, writes, periods) => {
+  ])('is not proven to be missed if %s', (_, writes, periods) => {
     expect(missed(writes, periods)).toEqual([]);
   });
 });
@@ -118,24 +119,4 @@ describe('the nodes that must serve', () => {
   ] as const)('with %j and %j down are %j', (needs, down, expected) => {
     expect(healthyNodes({ ...majority, ...needs }, impairmentOf([...down]))).toEqual(expected);
   });
-});
-
-test('an overload counts only for the outage that it overlaps', async () => {
-  const stop = new AbortController();
-  let nowMs = 0;
-  const time = {
-    nowNs: () => nowMs * ms,
-    after(delayMs: number, callback: () => void) {
-      nowMs += delayMs;
-      if (nowMs >= 10_000) stop.abort();
-      queueMicrotask(callback);
-      return { cancel: () => undefined };
-    },
-  };
-  const busyMs = () => Math.max(0, nowMs - 5000);
-  const usage = () => ({ loopBusyMs: 0, harnessCpuMs: 0, hostBusyMs: busyMs(), hostIdleMs: nowMs - busyMs() });
-  const timeline = new HostTimeline();
-  await timeline.sample(time, usage, stop.signal);
-  expect(timeline.overloadIn(periodOf(0, 5500))).toBeUndefined();
-  expect(timeline.overloadIn(periodOf(4000, 8000))).toBe('the machine was overloaded for 75% of that time');
 });

@@ -106,14 +106,6 @@ test('an unresponsive cluster is undecided, and the silent nodes are named', asy
   expect(exitCodes[verdict.verdict]).toBe(2);
 });
 
-test('a node that exits on a full disk is an infrastructure error, not a violation', async () => {
-  const logTail = 'Error: ENOSPC: no space left on device, write';
-  const full = withOverrides(() => ({ crashes: () => [{ node: 'n2', atNs: 1, how: 'exit code 70', logTail }] }));
-  const { infrastructureError, verdict } = await execute(planned('none'), full);
-  expect(infrastructureError).toContain('the disk is full');
-  expect(verdict).toMatchObject({ verdict: 'undecided', why: infrastructureError });
-});
-
 test('a node that exits before the cluster is ready is a start failure, not a violation', async () => {
   const crashes = () => [{ node: 'n2', atNs: 1, how: 'exit code 1', logTail: 'may not run as root' }];
   const { infrastructureError, verdict } = await execute(

@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../../../checkers/history/format.ts';
 import type { HistoryEvent, Value } from '../../../../checkers/history/operation.ts';
-import { conclude } from '../../../../harness/run/verdict/check-run.ts';
 import { claimsOf } from '../../../../harness/run/verdict/claimed-faults.ts';
+import { conclude } from '../../../../harness/run/verdict/conclude.ts';
 import { type CoverageInput, coverageChecks } from '../../../../harness/run/verdict/coverage.ts';
 import { faultWindows } from '../../../../harness/schedule/fault-windows.ts';
+import { condition } from '../../../../harness/store/conditions.ts';
+import { findingsBy } from '../../store/sample-run.ts';
 
 type Loose = Omit<HistoryEvent, 'index'>;
 
@@ -49,7 +51,6 @@ function checks(events: readonly Loose[], { nodes = 3, nemesis = 'kill', faults 
     operations: ['read'],
     notReady: undefined,
     notRecovered: undefined,
-    interrupted: undefined,
     ...change,
   });
 }
@@ -188,13 +189,12 @@ describe('a run is vacuous', () => {
   test('when the cluster never became ready, did not recover, or the run was interrupted', () => {
     expect(failing([...enough, ...killNotes], { notReady: 'n1 is silent' })).toEqual(['ready']);
     expect(failing([...enough, ...killNotes], { notRecovered: 'n1 is behind' })).toEqual(['recovered']);
-    expect(failing([...enough, ...killNotes], { interrupted: 'Ctrl-C' })).toEqual(['completed']);
+    expect(failing([...enough, ...killNotes], { earlyEnd: { what: 'Ctrl-C' } })).toEqual(['completed']);
   });
 });
 
 describe('the verdict', () => {
   const history = historyOf(operations(1, 0));
-  const limits = { timeMs: 1000, memoryBytes: 1e9, now: () => 0 };
   const passing = { name: 'fine', check: () => ({ checker: 'fine', verdict: { kind: 'pass' } as const }) };
   const violating = {
     name: 'not fine',
@@ -206,16 +206,19 @@ describe('the verdict', () => {
       throw new Error('oops');
     },
   };
-  const missing = { name: 'kill took hold', ok: false, what: 'it did not' };
+  const missing = { ...condition('fault-effect', 'kill'), ok: false, what: 'it did not' };
 
   test('passes only when every checker passed and nothing was missing', () => {
-    expect(conclude(history, [passing], [], limits).verdict).toBe('pass');
-    expect(conclude(history, [passing], [missing], limits)).toMatchObject({ verdict: 'undecided', why: 'it did not' });
-    expect(conclude(history, [crashing, passing], [], limits)).toMatchObject({ verdict: 'undecided' });
+    expect(conclude(findingsBy([passing], history), []).verdict).toBe('pass');
+    expect(conclude(findingsBy([passing], history), [missing])).toMatchObject({
+      verdict: 'undecided',
+      why: 'it did not',
+    });
+    expect(conclude(findingsBy([crashing, passing], history), [])).toMatchObject({ verdict: 'undecided' });
   });
 
   test('is a violation regardless of missing coverage or crashes', () => {
-    expect(conclude(history, [crashing, violating], [missing], limits)).toMatchObject({
+    expect(conclude(findingsBy([crashing, violating], history), [missing])).toMatchObject({
       verdict: 'violation',
       why: 'stale',
     });

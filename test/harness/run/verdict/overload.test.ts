@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runSummary } from '../../../../harness/report/run-text.ts';
-import { type HostLoad, HostLoadMonitor } from '../../../../harness/run/host-load.ts';
-import { overloadCheck } from '../../../../harness/run/verdict/overload.ts';
+import { HostMonitor, maxHostSamples } from '../../../../harness/run/observe/host-monitor.ts';
+import { type HostLoad, hostLoadIn, overloadCheck } from '../../../../harness/run/verdict/overload.ts';
 import type { Time } from '../../../../harness/support/time.ts';
 import { each, list } from '../../../../harness/workloads/generator/combinators.ts';
 import type { Generator } from '../../../../harness/workloads/generator/generator.ts';
@@ -37,6 +37,7 @@ test.each<[RegExp, number, Partial<HostLoad>]>([
   [/could not keep the requested rate: achieved 400 of 1,000 .* busy 98%/, 400, saturated],
   [/could not keep the requested rate: .* CPUs were 100% busy/, 200, { hostCpuShare: 1, meanDelayMs: 15 }],
   [/could not keep the requested rate/, 200, { hostCpuShare: 1, loopBusyShare: 0.6 }],
+  [/a CPU quota of 0.5 cores throttled the run/, 200, { bindingQuota: 0.5 }],
   [/stalled for 30% of the load/, 990, { stalledMs: 3000, maxDelayMs: 300 }],
   [/stalled/, 990, { durationMs: 60_000, stalledMs: 2500, maxDelayMs: 2500 }],
 ])('an overload is reported: %s', (what, opsPerSecond, host) => {
@@ -72,16 +73,24 @@ function measure(inner: Generator, delaysMs: readonly number[] = []): HostLoad {
       return { cancel: () => undefined };
     },
   };
-  const usage = () => ({ loopBusyMs: nowMs / 2, harnessCpuMs: nowMs / 4, hostBusyMs: 3 * nowMs, hostIdleMs: nowMs });
-  const monitor = new HostLoadMonitor(time, usage);
-  const stop = monitor.start();
-  let generator = monitor.observe(inner);
+  const usage = () => ({
+    loopBusyMs: nowMs / 2,
+    harnessCpuMs: nowMs / 4,
+    hostBusyMs: 3 * nowMs,
+    hostIdleMs: nowMs,
+    throttledMs: 0,
+    oomKills: 0,
+  });
+  const monitor = new HostMonitor(time, { limits: { cores: 4 }, usage, cpuWaitMeter: () => () => 0 }, 'children');
+  let generator = monitor.watchPace(inner);
   for (let step = 0; step < 3; step++) {
     const next = generator.next({ nowNs: 0, free: [0], workers: 1, processOf: () => 0, random: () => 0 });
     if (next.kind !== 'done') generator = next.rest;
   }
   for (const lateMs of delaysMs) fire(lateMs);
-  return stop();
+  monitor.stop();
+  expect(monitor.observations.samples.length).toBeLessThanOrEqual(maxHostSamples);
+  return hostLoadIn(monitor.observations, { fromNs: 0, toNs: nowMs * 1e6 });
 }
 
 test('only long delays count as stalls', () => {
@@ -92,7 +101,7 @@ test('only long delays count as stalls', () => {
     ),
   ).toEqual({
     durationMs: 460,
-    meanDelayMs: 100,
+    meanDelayMs: 400 / 3,
     maxDelayMs: 350,
     stalledMs: 350,
     loopBusyShare: 0.5,
@@ -100,6 +109,11 @@ test('only long delays count as stalls', () => {
     hostCpuShare: 0.75,
     isSelfPaced: false,
   });
+});
+
+test('the samples of many hours are merged without loss', () => {
+  const load = measure(list([]), Array(40_000).fill(480));
+  expect(load).toMatchObject({ durationMs: 40_000 * 500, stalledMs: 40_000 * 480, hostCpuShare: 0.75 });
 });
 
 test('a workload is self-paced if it has no operation when one is due', () => {

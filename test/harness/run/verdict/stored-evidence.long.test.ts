@@ -1,82 +1,82 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
-import { readHistory } from '../../../../checkers/history/format.ts';
-import type { Verdict } from '../../../../checkers/verdict.ts';
-import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
-import { storedEvidence } from '../../../../harness/run/verdict/stored-evidence.ts';
+import { afterAll, expect, test } from 'vitest';
+import type { SimulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
+import { coverageCheckSchema } from '../../../../harness/store/conditions.ts';
 import { files } from '../../../../harness/store/names.ts';
-import { type Finding, serialise, type VerdictRecord } from '../../../../harness/store/run-record.ts';
-import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
-import { faultline, temporaryStore } from '../../../support/command-line.ts';
-import { sampleVerdict } from '../../store/sample-run.ts';
+import type { Finding } from '../../../../harness/store/run-record.ts';
+import { temporaryStore } from '../../../support/command-line.ts';
+import { simulate } from '../../environments/simulation.ts';
+import { checkStored, storeRun } from './stored.ts';
 
 const store = temporaryStore();
-afterAll(() => store.remove());
+afterAll(store.remove);
 
-const request = (changes: Partial<RunRequest>): RunRequest => ({
-  ...defaults,
-  workload: 'set',
-  environment: 'simulated',
-  rate: 50,
-  seed: 1,
-  bugs: [],
-  options: {},
-  ...changes,
-});
+const sets = { workload: 'set', rate: 50, timeLimit: '20s' };
 
-type Run = Awaited<ReturnType<typeof simulatedRun>>;
-
-/** The verdicts derived from a run's stored files, by default from all of them. */
-function storedVerdicts({ record, history, verdict }: Run, kept: VerdictRecord | undefined = verdict): Verdict[] {
-  const read = readHistory(history, { format: 'jsonl' });
-  if (read.kind !== 'history') throw new Error('the history is malformed');
-  const stored = { run: record, verdict: kept, workload: workloadNamed(record.workload) };
-  const limits = { timeMs: 1000, memoryBytes: 1e9, now: () => 0 };
-  return storedEvidence(stored).map((checker) => checker.check(read.history, limits).verdict);
+async function stored(run: SimulatedRun, ...without: string[]) {
+  const directory = mkdtempSync(join(store.path, 'run-'));
+  await storeRun(directory, run);
+  for (const name of without) rmSync(join(directory, name));
+  return directory;
 }
 
-describe('a stored run gets the same coverage verdict as the original:', () => {
-  test.each([
-    ['pass', { nemesis: 'partition,kill' }],
-    ['pass', { nemesis: 'kill:all' }],
-    ['pass', { nemesis: 'pause:majority' }],
-    ['undecided', { nemesis: 'none', rate: 5, timeLimit: '1s' }],
-  ])('%s with %o', async (kind, changes) => {
-    const run = await simulatedRun(request(changes));
-    expect(run.verdict.verdict).toBe(kind);
-    expect(storedVerdicts(run)).toEqual([kind === 'pass' ? { kind } : { kind, why: run.verdict.why }]);
-  });
+/** From the observations alone, and from the files of an earlier release. */
+async function expectSameVerdict(run: SimulatedRun, kind: string) {
+  const { verdict, why, vacuity } = run.verdict;
+  expect(verdict).toBe(kind);
+  for (const missing of [files.verdict, files.observations])
+    expect(await checkStored(await stored(run, missing))).toMatchObject(kind === 'pass' ? { kind } : { kind, why });
+  const asText = vacuity.map(({ kind: _kind, subject: _subject, timedOut: _timedOut, ...released }) => released);
+  expect(asText.map((check) => coverageCheckSchema.parse(check))).toEqual(vacuity);
+}
 
-  test("the harness's stored observations of the nodes are kept", async () => {
-    const run = await simulatedRun(request({ nemesis: 'none' }));
-    const crash: Finding = { checker: 'nodes stayed up', verdict: 'violation', why: 'n1 ended', operations: [] };
-    expect(storedVerdicts(run, sampleVerdict({ findings: [crash] }))).toEqual([
-      { kind: 'violation', why: 'n1 ended', operations: [] },
-      { kind: 'pass' },
-    ]);
-  });
+test.each([
+  ['pass', { nemesis: 'partition,kill' }],
+  ['pass', { nemesis: 'kill:all' }],
+  ['pass', { nemesis: 'pause:majority' }],
+  ['undecided', { rate: 5, timeLimit: '1s' }],
+])('a stored run keeps its verdict: %s with %o', async (kind, changes) => {
+  await expectSameVerdict(await simulate({ ...sets, ...changes }), kind);
 });
 
 test('a replay has no more coverage than the original run', async () => {
-  const shown = await simulatedRun(request({ nemesis: 'kill:all' }));
-  const again = await simulatedRun(request({ nemesis: 'kill:all' }), { schedule: shown.schedule! });
-  expect(again.verdict.verdict).toBe('pass');
-  expect(storedVerdicts(again)).toEqual([{ kind: 'pass' }]);
-  const idle = { ...shown.schedule!, actions: [] };
-  const nothing = await simulatedRun(request({ nemesis: 'kill:all' }), { schedule: idle });
-  expect(nothing.verdict).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('never injected') });
-  expect(storedVerdicts(nothing)).toMatchObject([{ kind: 'undecided' }]);
+  const request = { ...sets, nemesis: 'kill:all' };
+  const schedule = (await simulate(request)).schedule!;
+  await expectSameVerdict(await simulate(request, { schedule }), 'pass');
+  const nothing = await simulate(request, { schedule: { ...schedule, actions: [] } });
+  expect(nothing.verdict.why).toContain('never injected');
+  await expectSameVerdict(nothing, 'undecided');
 });
 
-test('checking a run directory reports the missing coverage', async () => {
-  const { record, history, verdict } = await simulatedRun(request({ nemesis: 'none', rate: 5, timeLimit: '1s' }));
-  const directory = join(store.path, 'run');
-  mkdirSync(directory);
-  writeFileSync(join(directory, files.run), serialise(record));
-  writeFileSync(join(directory, files.history), history);
-  writeFileSync(join(directory, files.verdict), serialise(verdict));
-  const { code, stdout } = await faultline('check', directory, '--json');
-  expect({ code, ...JSON.parse(stdout) }).toMatchObject({ code: 2, verdict: 'undecided', why: verdict.why });
+test('a run without observations keeps its findings about the nodes', async () => {
+  const run = await simulate(sets);
+  const crash: Finding = { checker: 'nodes stayed up', verdict: 'violation', why: 'n1 ended', operations: [] };
+  const directory = await stored({ ...run, verdict: { ...run.verdict, findings: [crash] } }, files.observations);
+  expect(await checkStored(directory)).toEqual({ kind: 'violation', why: 'n1 ended', operations: [] });
+});
+
+test('a violation that the harness may have caused is excused again', async () => {
+  const run = await simulate({ nemesis: 'partition', bugs: ['stale-follower-read'], timeLimit: '5s' });
+  const observations = { ...run.observations, incidents: [{ kind: 'distortion' as const, what: 'a timer was early' }] };
+  expect(await checkStored(await stored({ ...run, observations }))).toEqual({
+    kind: 'undecided',
+    why: `a timer was early, which may explain: ${run.verdict.why}`,
+  });
+});
+
+test('a shortened history or damaged observations are no pass', async () => {
+  const run = await simulate({ rate: 50 });
+  const history = `${run.history.split('\n').slice(0, 600).join('\n')}\n`;
+  const why = expect.stringMatching(/^the history has only/);
+  for (const missing of [files.verdict, files.observations])
+    expect(await checkStored(await stored({ ...run, history }, missing))).toEqual({ kind: 'undecided', why });
+  const directory = await stored(run);
+  writeFileSync(join(directory, files.observations), '{"version":1');
+  await expect(checkStored(directory)).rejects.toThrow('observations.json cannot be read');
+});
+
+test('a run with observations in format version 1 gets its verdict from them', async () => {
+  const verdict = await checkStored(join(import.meta.dirname, '../../../testdata/runs/observations-v1'));
+  expect(verdict).toMatchObject({ kind: 'violation', why: expect.stringContaining('their states differ') });
 });

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { readHistory } from '../../../../checkers/history/format.ts';
-import { conclude } from '../../../../harness/run/verdict/check-run.ts';
+import { conclude } from '../../../../harness/run/verdict/conclude.ts';
 import { type LoadStats, weaknesses } from '../../../../harness/run/verdict/weak-evidence.ts';
 
 const load: LoadStats = {
@@ -42,10 +41,7 @@ test('a small fraction of the requested rate is weak evidence, unless it is stil
 
 test('a pass on weak evidence is reported as such and stays a pass', () => {
   const coverage = weaknesses({ ...load, indeterminateShare: 0.7 });
-  const read = readHistory('', { format: 'jsonl' });
-  if (read.kind !== 'history') throw new Error('an empty history is one');
-  const { history } = read;
-  const { verdict, why } = conclude(history, [], coverage, { timeMs: 1000, memoryBytes: 1e9, now: () => 0 });
+  const { verdict, why } = conclude([], coverage);
   expect(verdict).toBe('pass');
   expect(why).toMatch(/^no violation, but on weak evidence: clients spent 70% /);
 });

@@ -6,10 +6,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startOfContainer } from '../../../../harness/environments/compose/container-start.ts';
 import { liveDirectoryOf } from '../../../../harness/processes/live-registry.ts';
 import { readLive } from '../../../../harness/processes/read-live.ts';
+import { Redactor } from '../../../../harness/run/redactor.ts';
 import { ExchangeLog } from '../../../../harness/run/violation/exchange-log.ts';
 import { dataLimitBytes, HeldData } from '../../../../harness/run/violation/held-data.ts';
 import { loggingPowerLosses } from '../../../../harness/run/violation/power-log.ts';
-import { ReportSecrets } from '../../../../harness/run/violation/report-secrets.ts';
 import type { PowerLoss } from '../../../../harness/store/violation-record.ts';
 import type { Cluster } from '../../../../nemesis/cluster.ts';
 
@@ -105,7 +105,7 @@ test("a container's credentials are hidden by their names, and a short one hides
     Mounts: [{ Destination: '/data' }],
   } as Docker.ContainerInspectInfo;
   const files = { '/a.yaml': 'port: 1\nauth:\n  password: plain\ntoken = "quoted"\n' };
-  expect(new ReportSecrets({}).start({ ...startOfContainer('db', inspection), files })).toEqual({
+  expect(new Redactor({}).start({ ...startOfContainer('db', inspection), files })).toEqual({
     node: 'db',
     words: ['postgres', '--password', '***', '--api-key=***', '--token-file', '/run/token', '--auth', '--port', '1'],
     environment: { PG_PASSWORD: '***', URL: 'amqp://me:***@host/?a=b' },
@@ -116,7 +116,7 @@ test("a container's credentials are hidden by their names, and a short one hides
 });
 
 test('an issued credential is hidden wherever it appears later, but a fencing token is not', () => {
-  const secrets = new ReportSecrets({});
+  const secrets = new Redactor({});
   const { response } = secrets.exchange({ ...exchange, response: '{"accessToken":"abcdefghijklmnop","token":1234}' });
   expect(response).toBe('{"accessToken":"***","token":1234}');
   expect(secrets.text('got abcdefghijklmnop')).toBe('got ***');

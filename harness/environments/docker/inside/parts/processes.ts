@@ -9,7 +9,9 @@ import { tailOf } from '../../../../cluster/node-log.ts';
 import { nodeSeed } from '../../../../cluster/node-seed.ts';
 import { ConfigFiles } from '../../../../processes/config-files.ts';
 import { NodeProcess } from '../../../../processes/node-process.ts';
+import { Cgroup } from '../../../../support/cgroup.ts';
 import { defined } from '../../../../support/defined.ts';
+import { freeBytesAt } from '../../../../support/host.ts';
 import { processesOfUser } from '../../../../support/process-scan.ts';
 import {
   clientPort,
@@ -21,7 +23,6 @@ import {
   systemDirectory,
 } from '../../host.ts';
 import type { DiskCallControl } from '../disk-tracer.ts';
-import { oomKillCount } from '../memory.ts';
 import { nodeUser } from '../node-user.ts';
 import type { TracedNode } from '../traced-node.ts';
 
@@ -55,6 +56,8 @@ export class HostProcess {
   #systemOptions: NodeAssignment['options'];
   /** The start command, if the harness supplied one. */
   #command: Command | undefined;
+  /** The engine reports OOM kills only once the whole container has exited. */
+  readonly #cgroup = new Cgroup();
   #oomKillsAtStart = 0;
 
   constructor(options: HostProcessOptions) {
@@ -71,7 +74,7 @@ export class HostProcess {
       listens: program?.listens,
       spawn: (command) => {
         options.beforeSpawn();
-        this.#oomKillsAtStart = oomKillCount();
+        this.#oomKillsAtStart = this.#cgroup.oomKills;
         configFiles.write(command, nodeUser);
         return this.#spawn(command);
       },
@@ -123,9 +126,16 @@ export class HostProcess {
   #onExit(how: string, expected: boolean, excused: boolean | undefined): void {
     const { traced, onExit, mayExit, report } = this.#options;
     onExit(how);
-    const oomKilled = oomKillCount() > this.#oomKillsAtStart;
+    const oomKilled = this.#cgroup.oomKills > this.#oomKillsAtStart;
     const logTail = tailOf(this.node.log.text);
-    const exit = { how, expected: expected || mayExit(), excused, oomKilled, logTail };
+    const exit = {
+      how,
+      expected: expected || mayExit(),
+      excused,
+      oomKilled,
+      logTail,
+      freeBytes: freeBytesAt('/', dataDirectory),
+    };
     if (traced === undefined) report(exit);
     else void traced.end().then((tracerProblem) => report({ ...exit, tracerProblem }));
   }

@@ -1,13 +1,13 @@
-import { withoutPasswords } from '../../../system-under-test/contract/service.ts';
-import type { System } from '../../../system-under-test/contract/system.ts';
+import { withoutPasswords } from '../../system-under-test/contract/service.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
 import {
   isCredential,
   namedCredentialsIn,
   secretPathOf,
-} from '../../../system-under-test/define/application/secret-names.ts';
-import { masked, SecretValues } from '../../../system-under-test/define/secret-values.ts';
-import type { Exchange } from '../../client/exchange.ts';
-import type { NodeStart, StoredExchange } from '../../store/violation-record.ts';
+} from '../../system-under-test/define/application/secret-names.ts';
+import { masked, SecretValues } from '../../system-under-test/define/secret-values.ts';
+import type { Exchange } from '../client/exchange.ts';
+import type { NodeStart, StoredExchange } from '../store/violation-record.ts';
 
 /** A shorter credential may be a word such as `postgres`, so it is hidden only where its name shows what it is. */
 const minDistinctLength = 12;
@@ -21,23 +21,40 @@ const assignment = /(?<=^|\s)([\w.-]+)=(\S+)/g;
 /** Such a setting says where a credential is. */
 const locationName = /(file|path|dir|directory)$/i;
 
+/** The fields of records that may quote a node or a command. Others are names and numbers, which must stay intact. */
+const textFields = new Set(
+  'why what text line logTail lastWords error message summary details headline sentence example answer usual notes measured crashTrace'.split(
+    ' ',
+  ),
+);
+
 /**
- * Hides the declared secrets of a run, private keys, and values whose names show that they are credentials. It learns
- * the latter, to hide them in other places too.
+ * Every text that a run stores or shows passes through here. It hides the declared secrets, private keys, and values
+ * whose names show that they are credentials. `start` and `exchange` learn the latter, to hide them elsewhere too.
  */
-export class ReportSecrets {
-  readonly #system: Pick<System, 'redact' | 'application'>;
+export class Redactor {
+  /** Replaced if the run loads the system again. */
+  system: Pick<System, 'redact' | 'application'>;
   readonly #learned = new SecretValues();
 
   constructor(system: Pick<System, 'redact' | 'application'>) {
-    this.#system = system;
+    this.system = system;
   }
 
   /** For text of any length. */
   readonly text = (text: string): string =>
-    withoutPasswords(this.#learned.redact(this.#system.redact?.(text) ?? text))
+    withoutPasswords(this.#learned.redact(this.system.redact?.(text) ?? text))
       .replaceAll(privateKey, '***')
       .replaceAll(passwordInUrl, '***');
+
+  /** Redacts the text fields of a record, at any depth. */
+  record<Value>(value: Value, isText = false): Value {
+    if (typeof value === 'string') return (isText ? this.text(value) : value) as Value;
+    if (Array.isArray(value)) return value.map((item) => this.record(item, isText)) as Value;
+    if (typeof value !== 'object' || value?.constructor !== Object) return value;
+    const fields = Object.entries(value).map(([name, field]) => [name, this.record(field, textFields.has(name))]);
+    return Object.fromEntries(fields);
+  }
 
   start(start: NodeStart): NodeStart {
     const { words, environment, files } = start;
@@ -54,7 +71,7 @@ export class ReportSecrets {
   exchange(exchange: Exchange): StoredExchange {
     const { path, headers, body, location, response } = exchange;
     // An application's redactor also knows the credentials that the application has issued.
-    const hide = (text: string): string => this.#content(this.#system.application?.redactor.text(text) ?? text);
+    const hide = (text: string): string => this.#content(this.system.application?.redactor.text(text) ?? text);
     return {
       ...exchange,
       path: hide(path),
@@ -89,7 +106,7 @@ export class ReportSecrets {
   }
 
   #learn(credential: string): void {
-    if (credential.length >= minDistinctLength) this.#learned.add(credential);
+    if (credential.length >= minDistinctLength) this.#learned.addWithBase64(credential);
   }
 }
 

@@ -1,0 +1,85 @@
+/** Runs the checkers on a finished run, and adds explanations to its verdict. */
+import { judge } from '../../checkers/checker.ts';
+import { readHistory } from '../../checkers/history/format.ts';
+import { diagnose } from '../diagnosis/diagnose.ts';
+import { factsOf } from '../diagnosis/run-facts.ts';
+import type { RecordedStatement } from '../diagnosis/statements.ts';
+import { injectionsOf } from '../schedule/notes.ts';
+import type { Diagnosis } from '../store/diagnosis.ts';
+import { type Finding, findingRecord, type VerdictRecord } from '../store/run-record.ts';
+import { exceededLimit } from '../workloads/known-limits.ts';
+import { isOwnChecker } from '../workloads/own-checkers.ts';
+import { faultsIn } from './record-run.ts';
+import type { RunState } from './run-state.ts';
+import type { Evidence } from './verdict/evidence.ts';
+import { evidenceOf } from './verdict/finding-kinds.ts';
+import { latenciesOf } from './verdict/latencies.ts';
+import { verdictOf } from './verdict/verdict.ts';
+
+/** A run's history is short, so a checker that exceeds these limits is stuck. */
+const checkLimits = { timeMs: 60_000, memoryBytes: 2 * 2 ** 30 };
+const interruptedCheckMs = 2000;
+
+/** The history is read back from its file, so that `faultline check` later sees the same evidence. */
+export function checkRun(
+  state: RunState,
+  records: Omit<Evidence, 'history' | 'workload'>,
+  statements: readonly RecordedStatement[] | undefined,
+): VerdictRecord {
+  const { history: file, plan, signal, nowMs, verdictOnly } = state.options;
+  const read = readHistory(file.readBack(), { format: 'jsonl' });
+  if (read.kind !== 'history') throw new Error(`the recorded history is malformed: ${read.problems[0]?.what}`);
+  const evidence = { ...records, history: read.history, workload: plan.workload };
+  const limits = { ...checkLimits, ...(signal.aborted && { timeMs: interruptedCheckMs }), now: nowMs };
+  const startMs = nowMs();
+  const findings = plan.workload
+    .checkers()
+    .flatMap((checker) =>
+      judge([checker], read.history, limits).map(
+        (finding): Finding => ({ ...findingRecord(finding), ...(isOwnChecker(checker) && { own: true }) }),
+      ),
+    );
+  const checkMs = Math.round((nowMs() - startMs) * 1000) / 1000;
+  const { version, verdict, why, ...rest } = verdictOf(evidence, findings);
+  const analysis = verdictOnly ? {} : analysisOf(state, evidence, rest.findings, statements);
+  // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
+  return { version, verdict, why, ...analysis, ...rest, checkMs };
+}
+
+/** The diagnosis of a failure, the responses that may have been misinterpreted, and the latencies. */
+function analysisOf(
+  state: RunState,
+  evidence: Evidence,
+  findings: Finding[],
+  all: readonly RecordedStatement[] | undefined,
+): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers'> {
+  const { history } = evidence;
+  const facts = factsOf(history, evidence);
+  const redactor = state.options.plan.system.application?.redactor;
+  const statements = redactor && all && { all, redactor };
+  const found = diagnose({ history, findings, facts: { ...facts, statements } });
+  const expected = expectation(state, findings);
+  const diagnosis = found && { ...found, ...(expected && { expected }) };
+  const violated = findings.filter(({ verdict }) => verdict === 'violation').flatMap(({ operations }) => operations);
+  const unusualAnswers = state.clients?.understood.unusualAmong(new Set(violated)) ?? [];
+  const disturbed = injectionsOf(facts.notes).map(({ fromNs, toNs }) => ({ fromNs, toNs: toNs ?? facts.endNs }));
+  return {
+    ...(diagnosis && { diagnosis }),
+    ...(unusualAnswers.length > 0 && { unusualAnswers }),
+    latencies: latenciesOf(history, disturbed),
+  };
+}
+
+/**
+ * The documented limit that explains the violation, if any. No limit excuses a crash, diverged replicas or a failure to
+ * recover.
+ */
+function expectation(state: RunState, findings: VerdictRecord['findings']): Diagnosis['expected'] {
+  const violated = findings.filter(({ verdict }) => verdict === 'violation');
+  if (violated.some(({ checker }) => evidenceOf(checker) !== 'history')) return undefined;
+  const { system, workload, options, bugs } = state.options.plan;
+  const faults = faultsIn(state).flatMap(({ name, injections }) => (injections > 0 ? [name] : []));
+  const isPlanted = system.bugs.some(({ name, isDocumented }) => bugs.includes(name) && !isDocumented);
+  const limit = isPlanted ? undefined : exceededLimit(system, { workload: workload.name, options, faults });
+  return limit && { why: limit.why, source: limit.source };
+}

@@ -1,0 +1,38 @@
+import type { Crash, RunningCluster } from '../../cluster/environment.ts';
+import { exitMessage } from '../../cluster/node-log.ts';
+import { namesInterruptSignal } from '../../support/interrupt.ts';
+import { unconfirmedLoop } from '../endless-loop.ts';
+import type { RunState } from '../run-state.ts';
+
+/** The exits that neither the harness nor its environment caused. Call it before the nodes are stopped. */
+export function observeExits(state: RunState, running: RunningCluster | undefined): readonly Crash[] {
+  const { options, observer } = state;
+  const all = running === undefined || running.infrastructureError() !== undefined ? [] : running.crashes();
+  const crashes = options.signal.aborted ? withoutInterrupted(state, all) : all;
+  observer.report('failed-start', failedStart(state, crashes));
+  if (!observer.has('failed-start')) observer.report('unconfirmed-loop', unconfirmedLoop(crashes, options.earlierLoop));
+  return [...crashes];
+}
+
+/**
+ * A child leaves the harness's process group only after its fork. So a Ctrl-C in between also kills the node, tracer or
+ * supervisor that is starting, which is no failure of that process.
+ */
+function withoutInterrupted({ crash, observer }: RunState, crashes: readonly Crash[]): Crash[] {
+  if (crash?.failure !== undefined && namesInterruptSignal(crash.failure.why)) delete crash.failure;
+  observer.incidents = observer.incidents.filter(
+    ({ kind, what }) => kind !== 'infrastructure-error' || !namesInterruptSignal(what),
+  );
+  return crashes.filter(({ how }) => !namesInterruptSignal(how));
+}
+
+/** A server that exits before it ever served is more likely misconfigured than buggy. */
+function failedStart(state: RunState, [crash]: readonly Crash[]): string | undefined {
+  const { plan, runDirectory } = state.options;
+  const isReference = state.isVirtualTime && plan.system.simulation !== undefined;
+  if (!state.observer.has('not-ready') || crash === undefined || isReference || state.crash?.failure !== undefined)
+    return undefined;
+  const { node, how, logTail } = crash;
+  const log = `its log ${runDirectory && `${runDirectory}/${node}.log `}ends with: ${exitMessage(logTail)}`;
+  return `node ${node} did not start: it terminated with ${how} before the cluster was ready; ${log}`;
+}

@@ -1,0 +1,78 @@
+import type { RunningCluster } from '../../cluster/environment.ts';
+import type { Guarantees, Observations } from '../../store/observations.ts';
+import { requirementOf } from '../availability/needs.ts';
+import type { RunState } from '../run-state.ts';
+import { clockSkewNotes, tracingNotes } from '../tracing.ts';
+import { describeMiss } from '../verdict/coverage.ts';
+
+/** Completes the observations of a run whose nodes have stopped. They are not redacted yet. */
+export function observationsOf(
+  state: RunState,
+  running: RunningCluster | undefined,
+  { crashes, logs }: Pick<Observations, 'crashes' | 'logs'>,
+): Observations {
+  const { observer, clients } = state;
+  collectReports(state, running);
+  const ofNodes = running?.protocolErrors?.() ?? [];
+  return {
+    version: 1,
+    isVirtualTime: state.isVirtualTime || undefined,
+    guarantees: guaranteesOf(state),
+    incidents: observer.incidents,
+    notes: observer.notes,
+    recoveredNs: observer.recoveredNs,
+    minorityTest: observer.minorityTest,
+    crashes,
+    assertions: running?.assertions?.().results ?? [],
+    protocolErrors: [...ofNodes.map((error) => ({ error })), ...(clients?.protocolErrors ?? [])],
+    finalTargets: byNode(clients?.finalTargets),
+    redirectedBy: byNode(clients?.redirectedBy),
+    // A late response must not change them.
+    leaders: [...observer.statusLog.leaders],
+    hasLoadSamples: observer.hasLoadSamples || undefined,
+    statuses: observer.statusLog.samples.map((sample) => ({ ...sample })),
+    processes: observer.processes,
+    logs,
+    host: observer.host?.observations,
+  };
+}
+
+function collectReports(state: RunState, running: RunningCluster | undefined): void {
+  const { observer, clients, nemesis, roles } = state;
+  // A cluster that watches its connections scans them once more when it stops.
+  if (running?.outsideServers !== undefined && !observer.has('infrastructure-error', 'failed-start'))
+    observer.report('infrastructure-error', running.infrastructureError());
+  observer.report('distortion', running?.distortion?.());
+  observer.report('unrecognised-responses', clients?.unrecognisedResponses);
+  observer.report('missed-fault', nemesis?.miss && describeMiss('a replayed fault', nemesis.miss));
+  observer.report('missed-roles', roles?.notes[0]);
+  observer.note(clockSkewNotes(state), ['violation']);
+  observer.note([...shortTimeoutNotes(state), ...tracingNotes(state, running), ...changedServers(state)]);
+}
+
+/** Clients that give up early would make a correct system seem to stall. */
+function shortTimeoutNotes({ options: { plan }, isVirtualTime, progressBound }: RunState): string[] {
+  if (!plan.hasShortTimeout || !isVirtualTime || plan.system.health.progress?.withinMs === undefined) return [];
+  const subject = progressBound === undefined ? 'progress' : 'progress without a minority';
+  return [`${subject} was not checked, because --request-timeout is shorter than the workload's timeout`];
+}
+
+const changedServers = ({ options, tested }: RunState): string[] =>
+  tested
+    .filter(({ name, digest }) => options.schedule?.servers?.some((one) => one.name === name && one.digest !== digest))
+    .map(({ name }) => `${name} is another build than in the recorded run, so this replay may differ`);
+
+function guaranteesOf({ options, progressBound }: RunState): Guarantees {
+  const { system, workload, nodes } = options.plan;
+  return {
+    operations: workload.operations,
+    needs: requirementOf(system, nodes),
+    progress: progressBound,
+    logErrors: system.logErrors,
+    invariants: system.application?.invariants.map(({ name }) => name),
+    limits: system.maelstrom?.settings.limits,
+  };
+}
+
+const byNode = (nodes: ReadonlyMap<number, string> = new Map()): Record<string, number[]> =>
+  Object.fromEntries(Map.groupBy(nodes.keys(), (index) => nodes.get(index)));

@@ -1,0 +1,39 @@
+/** The phase in which a run waits for its nodes to recover from the faults. */
+import { seconds } from '../support/format.ts';
+import type { RunState } from './run-state.ts';
+import type { StartedSystem } from './started-system.ts';
+import { lostTimeIn } from './verdict/host-load.ts';
+
+export async function recover(state: RunState, started: StartedSystem): Promise<void> {
+  state.phase('recover');
+  const { stopsAtCrash, observer, progressBound, nowNs: fromNs } = state;
+  const wait = { stopsAtCrash, onRequest: state.observeStatus };
+  const first = await started.untilRecovered(wait, progressBound?.withinMs);
+  const firstEndNs = state.nowNs;
+  const extraMs = first.missing === undefined ? 0 : timeToMakeUp(state, fromNs);
+  const { missing, statuses } = extraMs > 0 ? await started.untilRecovered(wait, extraMs) : first;
+  state.statuses = statuses;
+
+  const healErrors = state.nemesis?.healing.troubles ?? [];
+  if (healErrors.length > 0) observer.report('heal-failed', `healing failed: ${healErrors.join('; ')}`);
+  else if (missing === undefined) observer.recoveredNs = state.nowNs;
+  if (first.missing !== undefined && !observer.has('heal-failed')) {
+    const toNs = missing === undefined ? firstEndNs : state.nowNs;
+    const stopped = observer.statusLog.stoppedIn(statuses, state.nowNs);
+    const since = stopped.map(({ node, atNs }) => `; ${node} has applied nothing since ${seconds(atNs)}`).join('');
+    const what = `after the faults ended, ${first.missing}${since}`;
+    observer.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped });
+  }
+  const [crash] = started.running.crashes();
+  if (stopsAtCrash && crash !== undefined) observer.report('stopped-early', `${crash.node} crashed`);
+}
+
+/** The host will take some of the extra time too. */
+const extraPerLostMs = 3;
+
+/** Nodes get back the time that the host took from them. Otherwise the slightest load would excuse a missed bound. */
+function timeToMakeUp({ observer: { host }, progressBound, options, nowNs }: RunState, fromNs: number): number {
+  if (host === undefined || progressBound === undefined) return 0;
+  host.endSample();
+  return extraPerLostMs * lostTimeIn(host.observations, { fromNs, toNs: nowNs }, options.plan.nodes).ms;
+}

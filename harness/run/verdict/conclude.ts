@@ -1,0 +1,95 @@
+/** The last step of a verdict. A violation needs no coverage; a pass needs all of it. */
+
+import type { History } from '../../../checkers/history/history.ts';
+import { type ConditionKind, type CoverageCheck, condition } from '../../store/conditions.ts';
+import type { Finding, RunRecord, VerdictRecord } from '../../store/run-record.ts';
+import { count } from '../../support/format.ts';
+import type { Evidence } from './evidence.ts';
+import { failedFinalOperations, finalChecker } from './final-operations.ts';
+import { isWitness } from './finding-kinds.ts';
+
+export function conclude(findings: readonly Finding[], coverage: readonly CoverageCheck[]): VerdictRecord {
+  const whyFirst = (kind: Finding['verdict']): string | undefined =>
+    findings.find(({ verdict }) => verdict === kind)?.why;
+  const violation = whyFirst('violation');
+  // Missing coverage comes first: it usually explains why a checker could not decide.
+  const doubt = missingCoverage(coverage) ?? whyFirst('undecided');
+  return {
+    version: 1,
+    verdict: violation !== undefined ? 'violation' : doubt !== undefined ? 'undecided' : 'pass',
+    why: violation ?? doubt ?? whyPassed(coverage),
+    findings: [...findings],
+    vacuity: [...coverage],
+    checkMs: 0,
+  };
+}
+
+/** For a run without observations: one of an earlier release keeps its conditions and its findings about the nodes. */
+export function concludeFromRecords(
+  { run, history, workload }: Pick<Evidence, 'run' | 'history' | 'workload'>,
+  verdict: VerdictRecord | undefined,
+  ofWorkload: readonly Finding[],
+): VerdictRecord {
+  const what =
+    verdict === undefined ? 'the run has no verdict: it is still running, or was killed' : lostHistory(run, history);
+  const incomplete = what === undefined ? [] : [{ ...condition('completed'), ok: false, what }];
+  const { findings = [], vacuity = [] } = verdict ?? {};
+  const ofNodes = findings.filter(({ checker, own }) => !own && isWitness(checker));
+  // The first releases did not check this.
+  const failedFinal = ofNodes.some(({ checker }) => checker === finalChecker)
+    ? undefined
+    : failedFinalOperations(history, workload);
+  if (failedFinal) ofNodes.push({ checker: finalChecker, verdict: 'undecided', why: failedFinal.what, operations: [] });
+  return conclude([...ofWorkload, ...ofNodes], [...incomplete, ...vacuity]);
+}
+
+/** Describes a history that has fewer operations than its run completed. */
+export function lostHistory({ operations }: RunRecord, { length }: History): string | undefined {
+  const counts = Object.values(operations).flatMap((kinds) => Object.values(kinds));
+  const completed = counts.reduce((sum, { ok, failed, unknown }) => sum + ok + failed + unknown, 0);
+  return length < completed
+    ? `the history has only ${count(length)} of the run's ${count(completed)} operations`
+    : undefined;
+}
+
+/** A violation is no proof if something other than the system may have caused it. */
+export const excusing = (cause: string | undefined, findings: readonly Finding[]): Finding[] =>
+  findings.map((finding) => {
+    if (cause === undefined || finding.verdict !== 'violation') return finding;
+    const { details: _, why, ...rest } = finding;
+    return { ...rest, verdict: 'undecided', why: `${cause}, which may explain: ${why}`, operations: [] };
+  });
+
+function whyPassed(coverage: readonly CoverageCheck[]): string {
+  const weak = coverage.filter((check) => check.weak);
+  if (weak.length > 0) return `no violation, but on weak evidence: ${reasons(weak)}`;
+  const skipped = coverage.find(({ kind }) => kind === 'skipped-faults');
+  if (skipped !== undefined) return `no violation, and enough operations succeeded; ${skipped.what}`;
+  return coverage.some(({ kind }) => kind === 'fault-effect')
+    ? 'no violation; every kind of fault took effect, and enough operations succeeded'
+    : 'no violation, and enough operations succeeded';
+}
+
+const explaining: readonly ConditionKind[] = ['completed', 'understood', 'progress', 'recovered'];
+
+/** Describes the coverage that is missing for a pass. Undefined if none is. */
+function missingCoverage(coverage: readonly CoverageCheck[]): string | undefined {
+  // A failed recovery usually explains why too few operations succeeded, so it is listed before those.
+  const rank = ({ kind }: CoverageCheck): number => Number(!explaining.includes(kind));
+  const missing = coverage.filter(({ ok }) => !ok).sort((a, b) => rank(a) - rank(b));
+  // A missed bound already states the outage or the failed recovery.
+  const isRepetition = ({ kind, cause }: CoverageCheck): boolean => kind === 'recovered' || cause === 'outage';
+  const hasMissedBound = missing.some(({ kind }) => kind === 'progress');
+  return missing.length === 0
+    ? undefined
+    : reasons(missing.filter((check) => !(hasMissedBound && isRepetition(check))));
+}
+
+/** Lists only the first two reasons. The coverage table shows all of them. */
+function reasons(missing: readonly CoverageCheck[]): string {
+  const text = missing
+    .slice(0, 2)
+    .map(({ what }) => what)
+    .join('; ');
+  return missing.length > 2 ? `${text}; and ${missing.length - 2} more reason${missing.length === 3 ? '' : 's'}` : text;
+}

@@ -1,0 +1,51 @@
+/** Separates the crashes of a system from the exits that a limit of the host caused. */
+import type { Crash } from '../../cluster/environment.ts';
+import { exitMessage } from '../../cluster/node-log.ts';
+import { incidentIn, type Observations } from '../../store/observations.ts';
+import { counted } from '../../support/format.ts';
+import { nsPerSecond } from '../../support/time.ts';
+import { samplesIn, sumOfSamples } from './host-load.ts';
+
+const mebibyte = 2 ** 20;
+/** A failed preallocation leaves space behind, so this much counts as full if the node says so too. */
+const lowDiskBytes = 128 * mebibyte;
+/** The victim may be a child, whose parent exits a little later. */
+const oomWindowNs = 2 * nsPerSecond;
+const noSpace = /ENOSPC|no space left on device/i;
+
+/** The exits that count against the system. */
+export const crashesIn = (observations: Observations): Crash[] =>
+  incidentIn(observations, 'failed-start') === undefined
+    ? observations.crashes.filter((crash) => limitBehind(crash, observations) === undefined)
+    : [];
+
+/** A failure of the environment or the host, not of the system under test. */
+export const infrastructureErrorIn = (observations: Observations): string | undefined =>
+  incidentIn(observations, 'infrastructure-error')?.what ??
+  observations.crashes.flatMap((crash) => limitBehind(crash, observations) ?? [])[0] ??
+  incidentIn(observations, 'failed-start')?.what;
+
+function limitBehind({ node, atNs, how, logTail, freeBytes }: Crash, observations: Observations): string | undefined {
+  const { host, isVirtualTime } = observations;
+  if (isVirtualTime) return undefined;
+  const recent = host?.nodes === 'children' ? samplesIn(host, { fromNs: atNs - oomWindowNs, toNs: atNs }) : [];
+  if (recent.some(({ oomKills }) => oomKills > 0))
+    return `${node} terminated with ${how} because ${memoryShortage(observations)}: allow more memory, or use fewer nodes`;
+  const reportsNoSpace = noSpace.test(exitMessage(logTail));
+  if (freeBytes === undefined)
+    return reportsNoSpace ? `${node} exited, and its disk may be full: ${exitMessage(logTail)}` : undefined;
+  return freeBytes < (reportsNoSpace ? lowDiskBytes : mebibyte)
+    ? `${node} exited because the disk is full: free some space, or set TMPDIR to another disk`
+    : undefined;
+}
+
+const memoryShortage = ({ host }: Observations): string =>
+  host?.memoryLimitBytes === undefined
+    ? 'the machine ran out of memory'
+    : `memory ran out (the limit of the container or cgroup is ${Math.round(host.memoryLimitBytes / mebibyte)} MiB)`;
+
+/** The victim need not be a node's main process. */
+export function oomNotes(observations: Observations): string[] {
+  const { oomKills } = sumOfSamples(observations.host?.samples ?? []);
+  return oomKills > 0 ? [`the kernel counted ${counted(oomKills, 'OOM kill')}: ${memoryShortage(observations)}`] : [];
+}

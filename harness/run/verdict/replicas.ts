@@ -1,0 +1,52 @@
+/** Replicas that have applied the same entries must have the same state, whenever each was sampled. */
+import type { Checker } from '../../../checkers/checker.ts';
+import type { StatusSample } from '../../store/observations.ts';
+import { seconds } from '../../support/format.ts';
+import { replicasChecker, witness } from './witnesses.ts';
+
+const withDigest = (samples: readonly StatusSample[]): StatusSample[] =>
+  samples.filter(({ applied, digest }) => applied !== undefined && digest !== undefined);
+
+/** The samples of each index that several nodes of a group reported. */
+const comparableIn = (samples: readonly StatusSample[]): StatusSample[][] =>
+  [...Map.groupBy(withDigest(samples), ({ group, applied }) => `${applied} ${group}`).values()].filter((same) =>
+    same.some(({ node }) => node !== same[0]?.node),
+  );
+
+/** Two samples at the first index with different digests. The second has the rarer digest. */
+export function divergenceIn(samples: readonly StatusSample[]): readonly [StatusSample, StatusSample] | undefined {
+  for (const same of comparableIn(samples)) {
+    const byName = same.toSorted((a, b) => Number(a.node > b.node) - Number(a.node < b.node));
+    const byDigest = [...Map.groupBy(byName, ({ digest }) => digest).values()].sort((a, b) => b.length - a.length);
+    if (byDigest.length === 1) continue;
+    for (const one of byDigest.flat()) {
+      const other = byName.find(({ node, digest }) => node !== one.node && digest !== one.digest);
+      if (other !== undefined) return [one, other];
+    }
+  }
+  return undefined;
+}
+
+export const inGroup = ({ group }: Pick<StatusSample, 'group'>): string => (group === undefined ? '' : `in ${group}, `);
+
+/** Empty if no two replicas could be compared. */
+export function replicaCheckers(samples: readonly StatusSample[]): Checker[] {
+  const divergence = divergenceIn(samples);
+  if (divergence === undefined)
+    return comparableIn(samples).length > 0 ? [witness(replicasChecker, undefined, {})] : [];
+  const [one, other] = divergence;
+  const atNs = Math.max(one.fromNs, other.fromNs);
+  const why = `${inGroup(one)}${one.node} and ${other.node} have both applied ${one.applied} entries but their states differ (${one.digest}, ${other.digest}), as of ${seconds(atNs)}`;
+  return [witness(replicasChecker, why, { nodes: [one.node, other.node], samples: divergence })];
+}
+
+/** Names the nodes whose last digest could not be compared, because no other node reported the same index. */
+export function uncomparedReplicas(samples: readonly StatusSample[]): string[] {
+  const compared = new Set(comparableIn(samples).flat());
+  const last = new Map(withDigest(samples).map((sample) => [`${sample.node} ${sample.group}`, sample]));
+  const alone = [...Map.groupBy(last.values(), ({ group }) => group).values()]
+    .filter((replicas) => replicas.length > 1)
+    .flatMap((replicas) => replicas.filter((sample) => !compared.has(sample)));
+  const nodes = [...new Set(alone.map(({ node }) => node))].join(', ');
+  return nodes ? [`the digest of ${nodes} was not compared, because no other node had applied the same index`] : [];
+}

@@ -1,0 +1,127 @@
+/** The verdict of a run, for every command. It is a pure function of what the run stores. */
+import { type Checker, judge } from '../../../checkers/checker.ts';
+import { factsOf } from '../../diagnosis/run-facts.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
+import { incidentIn, nodeByOperation } from '../../store/observations.ts';
+import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
+import { weakReadNotes } from '../../workloads/weak-reads.ts';
+import { assertionCheckers } from './assertions.ts';
+import { claimsOf } from './claimed-faults.ts';
+import { conclude, excusing, lostHistory } from './conclude.ts';
+import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
+import { crashesIn, infrastructureErrorIn, oomNotes } from './crashes.ts';
+import { type Evidence, phaseOf, requestTimeoutOf, whyNotRecovered } from './evidence.ts';
+import { figuresOf, withinLimits } from './figures.ts';
+import { failedFinalOperations, finalCheckers } from './final-operations.ts';
+import { frequentErrors, listedErrors } from './frequent-errors.ts';
+import { leaderCheckers } from './leaders.ts';
+import { logCheckers, logNotes } from './logs.ts';
+import { checkProgress } from './progress.ts';
+import { replicaCheckers, uncomparedReplicas } from './replicas.ts';
+import { requestCoverage } from './request-coverage.ts';
+import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
+import { loadStatsOf, weaknesses } from './weak-evidence.ts';
+import { mayHaveLooped, stayedUp, wellFormed } from './witnesses.ts';
+
+/** The checks of observations do no search. */
+const noLimits = { timeMs: Number.POSITIVE_INFINITY, memoryBytes: Number.POSITIVE_INFINITY, now: () => 0 };
+
+/** `ofWorkload` are the findings of the workload's checkers, which the caller runs within its own limits. */
+export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): VerdictRecord {
+  const { history, run, observations, workload } = evidence;
+  const { operations, limits } = observations.guarantees;
+  const findingsOf = (checkers: readonly Checker[]): Finding[] => judge(checkers, history, noLimits).map(findingRecord);
+  const loop = incidentIn(observations, 'unconfirmed-loop');
+  // The node was killed in the middle of a callback, which could explain any other violation.
+  if (loop !== undefined) return conclude(findingsOf([mayHaveLooped(loop.what)]), []);
+
+  const facts = factsOf(history, evidence);
+  const claims = claimsOf(run, history.named, facts.endNs);
+  const progress = checkProgress(evidence, facts, claims.windows);
+  const { availability } = progress;
+  const errors = frequentErrors(history);
+  const timeoutMs = requestTimeoutOf(evidence);
+  const earlyEnd = earlyEndOf(evidence);
+  const notRecovered = whyNotRecovered(observations);
+  const finalTargets = nodeByOperation(observations.finalTargets);
+  const failedFinal = earlyEnd ? undefined : failedFinalOperations(history, workload, finalTargets);
+
+  const checks = [
+    ...progress.checks,
+    ...coverageChecks({
+      ...claims,
+      availability,
+      history,
+      errors,
+      operations,
+      mayFail: mayFailIn(workload),
+      servedBy: vulnerablePartOf(run),
+      minCounts: run.minCounts,
+      missedReplay: incidentIn(observations, 'missed-fault')?.what,
+      notReady: incidentIn(observations, 'not-ready')?.what,
+      notRecovered,
+      failedFinal,
+      unrecognisedResponses: incidentIn(observations, 'unrecognised-responses')?.what,
+      earlyEnd,
+    }),
+    ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
+  ];
+  checks.push(...weaknesses(loadStatsOf(evidence, checks)));
+
+  const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
+  const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
+  const findings = excusing(incidentIn(observations, 'distortion')?.what, [
+    // This comes first, because it usually explains why a checker could not decide.
+    ...findingsOf(finalCheckers(whyFinalFailed, workload)),
+    ...excusing(incidentIn(observations, 'old-data')?.what, ofWorkload),
+    ...findingsOf(nodeCheckers(evidence, progress.checkers)),
+  ]);
+  const figures = limits && figuresOf(history, run.messages, findings);
+  if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
+
+  const verdict = conclude(findings, checksNamingTimeout(checks, errors, timeoutMs));
+  const notes = [
+    ...notesOf(evidence, verdict),
+    ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
+    ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
+  ];
+  return {
+    ...(availability && { availability }),
+    ...(figures && { figures }),
+    ...(errors.length > 0 && { errors: listedErrors(errors) }),
+    ...(notes.length > 0 && { notes }),
+    ...verdict,
+  };
+}
+
+function earlyEndOf({ run, history, observations }: Evidence): Pick<CoverageCheck, 'what' | 'cause'> | undefined {
+  const what =
+    infrastructureErrorIn(observations) ?? incidentIn(observations, 'interrupted')?.what ?? lostHistory(run, history);
+  if (what !== undefined) return { what };
+  const stop = incidentIn(observations, 'stopped-early');
+  return stop && { what: `stopped early: ${stop.what}`, ...(stop.cause && { cause: stop.cause }) };
+}
+
+function nodeCheckers({ history, run, observations }: Evidence, ofProgress: readonly Checker[]): Checker[] {
+  const { assertions, statuses, hasLoadSamples, protocolErrors, guarantees } = observations;
+  return [
+    ...assertionCheckers(assertions),
+    ...replicaCheckers(statuses),
+    ...(hasLoadSamples ? leaderCheckers(statuses, history, phaseOf(run, 'load')?.fromNs ?? 0) : []),
+    ...ofProgress,
+    stayedUp(crashesIn(observations)),
+    ...logCheckers(observations),
+    wellFormed(protocolErrors, { quotesNode: guarantees.limits !== undefined }),
+  ];
+}
+
+function notesOf({ run, observations, workload }: Evidence, { verdict }: VerdictRecord): string[] {
+  const { notes, incidents, statuses } = observations;
+  return [
+    ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
+    ...incidents.filter(({ kind }) => kind === 'missed-roles' || kind === 'old-data').map(({ what }) => what),
+    ...oomNotes(observations),
+    ...logNotes(observations),
+    ...(verdict === 'pass' ? [...uncomparedReplicas(statuses), ...weakReadNotes(workload, run.reads)] : []),
+  ];
+}

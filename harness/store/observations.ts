@@ -1,0 +1,218 @@
+/**
+ * What a run observed besides its history, as stored in `observations.json`. Times are nanoseconds on the history's
+ * clock. Every field that is added after version 1 must be optional.
+ */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { writeFileAtomic } from './atomic-file.ts';
+import { readRecord } from './layout.ts';
+import { files } from './names.ts';
+import { parseRecord, type ReadResult } from './run-record.ts';
+
+const list = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
+const names = list(z.string());
+const flag = z.literal(true).optional();
+const interval = { fromNs: z.number(), toNs: z.number() };
+const nodeAt = { node: z.string(), atNs: z.number() };
+
+/** What the run had to show. `run.json` has the isolation level and the guarantee of reads. */
+const guarantees = z.object({
+  /** The operations that must succeed. */
+  operations: names,
+  /** See `Requirement`. */
+  needs: z.object({ serving: names, required: names, quorum: z.enum(['majority', 'leader', 'any']) }),
+  /** `hasShortTimeout`: clients gave up sooner than the workload allows, so a timeout proves nothing. */
+  progress: z.object({ withinMs: z.number(), isDeclared: flag, hasShortTimeout: flag }).optional(),
+  logErrors: names.optional(),
+  invariants: names.optional(),
+  /** Only for Maelstrom nodes. */
+  limits: z
+    .object({
+      availability: z.number().optional(),
+      messagesPerOp: z.number().optional(),
+      medianStableLatencyMs: z.number().optional(),
+      maxStableLatencyMs: z.number().optional(),
+    })
+    .optional(),
+});
+
+/** `count` consecutive equal statuses of one replica, from the first request until the last response. */
+const statusSample = z.object({
+  node: z.string(),
+  ...interval,
+  count: z.number(),
+  /** The node did not respond, or was not ready. */
+  isSilent: flag,
+  group: z.string().optional(),
+  leads: flag,
+  term: z.number().optional(),
+  applied: z.number().optional(),
+  digest: z.string().optional(),
+});
+
+const processEvent = z.object({ ...nodeAt, event: z.enum(['start', 'exit']), how: z.string().optional() });
+
+/** See `Crash`. */
+const crash = z.object({ ...nodeAt, how: z.string(), logTail: z.string(), freeBytes: z.number().optional() });
+
+const logs = z.object({
+  /** For each node, its first line that matches an error pattern, and the number of all that do. */
+  matches: list(z.object({ ...nodeAt, lineNumber: z.number(), line: z.string(), count: z.number() })),
+  nodes: z.record(
+    z.string(),
+    z.object({
+      state: z.enum(['read', 'empty', 'cut', 'missing']),
+      /** Pairs of a line number and the time by which all lines up to it had arrived. */
+      arrivals: list(z.tuple([z.number(), z.number()]).readonly()),
+    }),
+  ),
+});
+
+/** The host's activity during an interval. */
+const hostSample = z.object({
+  ...interval,
+  /** How often the harness's timer fired, and how late: in total, at most, and in total of the long delays. */
+  ticks: z.number(),
+  delayMs: z.number(),
+  maxDelayMs: z.number(),
+  stalledMs: z.number(),
+  loopBusyMs: z.number(),
+  harnessCpuMs: z.number(),
+  /** Summed over all cores. */
+  hostBusyMs: z.number(),
+  hostIdleMs: z.number(),
+  /** Of the harness's cgroup. */
+  throttledMs: z.number(),
+  oomKills: z.number(),
+  /** How long each node waited for a CPU. A node is missing if that is unknown. */
+  cpuWaitMs: z.record(z.string(), z.number()),
+});
+
+const host = z.object({
+  cores: z.number(),
+  /** The limits of the harness's cgroup, if any. */
+  quotaCores: z.number().optional(),
+  memoryLimitBytes: z.number().optional(),
+  /** `children` share the harness's cgroup. */
+  nodes: z.enum(['children', 'containers', 'elsewhere']),
+  /** The workload had no operation when one was due, so `--rate` was only an upper bound. */
+  isSelfPaced: z.boolean(),
+  samples: list(hostSample),
+});
+
+const what = z.string();
+
+/** A step of the run that did not go as planned. */
+const incident = z.discriminatedUnion('kind', [
+  z.object({
+    kind: z.enum([
+      'interrupted',
+      // A failure of the environment or the host.
+      'infrastructure-error',
+      'not-ready',
+      // A node exited before the cluster was ready.
+      'failed-start',
+      'old-data',
+      'unrecognised-responses',
+      'heal-failed',
+      'stayed-down',
+      'final-timeout',
+      // See `RunningCluster.distortion`.
+      'distortion',
+      // Only in a replay.
+      'missed-fault',
+      'missed-roles',
+      // Only on virtual time.
+      'not-converged',
+      'needless-election',
+      'unconfirmed-loop',
+    ]),
+    what,
+  }),
+  z.object({ kind: z.literal('stopped-early'), what, cause: z.enum(['unused service', 'failing request']).optional() }),
+  /** The nodes had not recovered at the end of the interval. `stopped` are the replicas that stayed behind. */
+  z.object({ kind: z.literal('slow-recovery'), what, ...interval, stopped: list(z.object(nodeAt)) }),
+]);
+
+/** See `testLiveness`. */
+const minorityTest = z.object({
+  minority: z
+    .object({ outage: z.enum(['dead', 'stopped', 'cut-off', 'deaf', 'mute', 'new']), nodes: names })
+    .optional(),
+  withinMs: z.number(),
+  /** Time until every kind of operation had succeeded; absent if one never did. */
+  afterMs: z.number().optional(),
+  /** Late in the time limit, clients were still attempting a kind of operation that had never succeeded. */
+  refused: z.boolean(),
+  /** Counted after the system's response guarantee took effect. */
+  responses: z.object({ completed: z.number(), missing: z.number() }),
+});
+
+/** See `AssertionResult`. */
+const assertion = z.object({
+  kind: z.enum(['always', 'alwaysOrUnreachable', 'sometimes', 'reachable', 'unreachable']),
+  message: z.string(),
+  location: z.string(),
+  held: z.boolean(),
+  failures: list(z.object({ ...nodeAt, location: z.string(), details: z.string() })),
+});
+
+/** By node, the indexes of invocations. */
+const operationsByNode = z.record(z.string(), list(z.number()));
+
+const schema = z.object({
+  version: z.literal(1),
+  isVirtualTime: flag,
+  guarantees,
+  incidents: list(incident),
+  /** `showWith` limits a note to the verdicts that it may explain. */
+  notes: list(z.object({ text: z.string(), showWith: list(z.enum(['pass', 'violation', 'undecided'])).optional() })),
+  /** When every node had recovered from the faults. */
+  recoveredNs: z.number().optional(),
+  minorityTest: minorityTest.optional(),
+  crashes: list(crash),
+  assertions: list(assertion),
+  protocolErrors: list(z.object({ f: z.string().exactOptional(), error: z.string() })),
+  /** The node that the workload chose for a final operation, and the one that redirected an operation. */
+  finalTargets: operationsByNode,
+  redirectedBy: operationsByNode,
+  /** The first leader, and each change. A node that is elected again in a later term is a change. */
+  leaders: list(z.object(nodeAt)),
+  /** Statuses were also sampled during the load. */
+  hasLoadSamples: flag,
+  statuses: list(statusSample),
+  processes: list(processEvent),
+  logs: logs.optional(),
+  /** Only in real time. */
+  host: host.optional(),
+});
+
+export type Observations = z.infer<typeof schema>;
+export type Guarantees = z.infer<typeof guarantees>;
+export type StatusSample = z.infer<typeof statusSample>;
+export type ProcessEvent = z.infer<typeof processEvent>;
+export type LogSearch = z.infer<typeof logs>;
+export type LogMatch = LogSearch['matches'][number];
+export type HostSample = z.infer<typeof hostSample>;
+export type HostObservations = z.infer<typeof host>;
+export type Incident = z.infer<typeof incident>;
+export type MinorityTest = z.infer<typeof minorityTest>;
+export type RunNote = Observations['notes'][number];
+export type NodeSighting = Observations['leaders'][number];
+
+/** The first incident of the first of these kinds that occurred. */
+export function incidentIn<Kind extends Incident['kind']>(
+  { incidents }: Pick<Observations, 'incidents'>,
+  ...kinds: readonly Kind[]
+): (Incident & { readonly kind: Kind }) | undefined {
+  return kinds.flatMap((kind) => incidents.filter((one): one is Incident & { kind: Kind } => one.kind === kind))[0];
+}
+
+export const nodeByOperation = (byNode: z.infer<typeof operationsByNode>): Map<number, string> =>
+  new Map(Object.entries(byNode).flatMap(([node, indexes]) => indexes.map((index) => [index, node])));
+
+export const writeObservations = (directory: string, observations: Observations): Promise<void> =>
+  writeFileAtomic(join(directory, files.observations), `${JSON.stringify(observations)}\n`);
+
+export const readObservations = (directory: string): Promise<ReadResult<Observations>> =>
+  readRecord(join(directory, files.observations), (text) => parseRecord(schema, text));

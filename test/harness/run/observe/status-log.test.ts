@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { historyOf } from '../../../../checkers/history/pairing.ts';
+import { maxStatusSamples, StatusLog } from '../../../../harness/run/observe/status-log.ts';
+import { leaderCheckers } from '../../../../harness/run/verdict/leaders.ts';
+import { replicaCheckers } from '../../../../harness/run/verdict/replicas.ts';
+import { findingsBy } from '../../store/sample-run.ts';
+import { health } from '../verdict/script.ts';
+
+test('a run of hours keeps a bounded number of samples, and its early conflicts', () => {
+  const log = new StatusLog();
+  for (let second = 0; second < 5 * 3600; second++)
+    for (const id of ['n1', 'n2']) {
+      const isWrong = id === 'n2' && second >= 101 && second <= 103;
+      const role = id === 'n1' || isWrong ? 'leader' : 'follower';
+      const status = { id, role, term: 1, applied: second, digest: isWrong ? 'wrong' : `${second}` };
+      log.record(health, id, status, { fromNs: second * 1e9, toNs: second * 1e9 + 1 });
+    }
+  expect(log.samples.length).toBeLessThanOrEqual(maxStatusSamples);
+  const history = historyOf([]);
+  expect(
+    findingsBy([...replicaCheckers(log.samples), ...leaderCheckers(log.samples, history, 0)], history),
+  ).toMatchObject([
+    { verdict: 'violation', why: expect.stringContaining('applied 101 entries') },
+    { verdict: 'violation', why: expect.stringContaining('lead term 1') },
+  ]);
+});

@@ -1,0 +1,148 @@
+/**
+ * Builds the evidence of a run from a script. A line is `TIME SUBJECT WORDS`, where TIME is a second or a range, such
+ * as `2..12`. Words with `=` are fields.
+ *
+ *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings
+ *     0..5 write ok                      an operation every 0.1 s; also fail and info; took=, every=, at=, key=, result=
+ *     2..8 status n1 leads=true term=1   a sample every 0.25 s
+ *     2..8 host busy=1 wait=0.5          shares of the time; also throttled= and stalled=; oom= is a count
+ *     2..8 fault kill n1                 an action on a node
+ *     6 start n1                         a new process
+ *     6 crash n1 free=0 LAST WORDS       with the free MiB of its disk
+ *     9..12 incident slow-recovery
+ */
+import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
+import { historyOf } from '../../../../checkers/history/pairing.ts';
+import { StatusLog } from '../../../../harness/run/observe/status-log.ts';
+import type { Evidence } from '../../../../harness/run/verdict/evidence.ts';
+import { sumOfSamples } from '../../../../harness/run/verdict/host-load.ts';
+import type { Incident, Observations } from '../../../../harness/store/observations.ts';
+import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
+import type { Action } from '../../../../nemesis/actions/action.ts';
+import { replicaHealth } from '../../../../system-under-test/kit/client/consensus-health.ts';
+import { sampleRun } from '../../store/sample-run.ts';
+
+export const health = { ...replicaHealth, status: async () => undefined };
+
+const ns = (seconds: number) => Math.round(seconds * 1e9);
+
+function parse(text: string) {
+  const all = text.trim().split(/\s+/);
+  const [time, subject, ...words] = all.filter((word) => !word.includes('='));
+  const pairs = all.filter((word) => word.includes('=')).map((word) => word.split('='));
+  const fields = Object.fromEntries(
+    pairs.map(([name, value]) => [name, /^([\d.]+|true|false)$/.test(value!) ? JSON.parse(value!) : value]),
+  );
+  const [from = 0, to = from] = time === 'run' ? [] : time!.split('..').map(Number);
+  return { from, to, subject: subject ?? 'run', words, fields };
+}
+type Line = ReturnType<typeof parse>;
+
+const times = ({ from, to }: Line, step: number) =>
+  Array.from({ length: Math.max(1, Math.round((to - from) / step)) }, (_, at) => from + at * step);
+
+function eventsOf(lines: Line[]) {
+  const operations = lines.flatMap((line) =>
+    times(line, line.fields.every ?? 0.1).map((start) => ({ ...line, start })),
+  );
+  const events = operations.flatMap(({ start, subject: f, words: [type], fields }, process) => {
+    const { key = 'x', at: node = 'n1', took = 0.01, result } = fields;
+    const common = { process, f, key, value: 1, phase: 'load' };
+    const outcome =
+      type === 'ok' ? { result } : { error: fields.error ?? (type === 'info' ? 'timeout' : 'unavailable') };
+    return [
+      { ...common, type: 'invoke', time: ns(start) },
+      { ...common, type, time: ns(start + took), node, ...outcome },
+    ];
+  });
+  return events.sort((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }) as HistoryEvent);
+}
+
+function statusLogOf(lines: Line[]) {
+  const log = new StatusLog();
+  const samples = lines.flatMap((line) => times(line, 0.25).map((at) => ({ ...line, at })));
+  for (const { at, words, fields } of samples.sort((a, b) => a.at - b.at)) {
+    const status = { id: words[0]!, role: fields.leads ? 'leader' : 'follower', ...fields };
+    log.record(health, status.id, status, { fromNs: ns(at), toNs: ns(at + 0.005) });
+  }
+  return log;
+}
+
+function hostSamplesOf(line: Line, nodes: string[]) {
+  const { busy = 0, wait, throttled = 0, stalled = 0, oom = 0 } = line.fields;
+  return times(line, 1).map((at) => ({
+    ...sumOfSamples([]),
+    fromNs: ns(at),
+    toNs: ns(at + 1),
+    hostBusyMs: 1000 * busy,
+    hostIdleMs: 1000 * (1 - busy),
+    throttledMs: 1000 * throttled,
+    stalledMs: 1000 * stalled,
+    oomKills: oom,
+    cpuWaitMs: wait === undefined ? {} : Object.fromEntries(nodes.map((node) => [node, 1000 * wait])),
+  }));
+}
+
+export function evidenceOf(script: string): Evidence {
+  const lines = script.trim().split('\n').map(parse);
+  const {
+    run = [],
+    status = [],
+    host = [],
+    fault = [],
+    start = [],
+    crash = [],
+    incident = [],
+    ...operations
+  } = Object.groupBy(lines, ({ subject }) => subject);
+  const { bound, timeout = 1.5, workload = 'register', nodes: size = 1, quota } = run[0]?.fields ?? {};
+  const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
+  const events = eventsOf(Object.values(operations).flatMap((same) => same ?? []));
+  const { samples, leaders } = statusLogOf(status);
+  const observations: Observations = {
+    version: 1,
+    guarantees: {
+      operations: Object.keys(operations).slice(0, 1),
+      needs: { serving: nodes, required: [], quorum: 'majority' },
+      progress: bound && { withinMs: 1000 * bound, isDeclared: true, hasShortTimeout: timeout < 1.5 || undefined },
+    },
+    incidents: incident.map(
+      ({ from, to, words: [kind] }) => ({ kind, what: kind, fromNs: ns(from), toNs: ns(to), stopped: [] }) as Incident,
+    ),
+    notes: [],
+    crashes: crash.map(({ from, words: [node, ...log], fields: { free } }) => ({
+      node: node!,
+      atNs: ns(from),
+      how: 'SIGKILL',
+      logTail: log.join(' ').replaceAll(' | ', '\n'),
+      freeBytes: free && free * 2 ** 20,
+    })),
+    assertions: [],
+    protocolErrors: [],
+    finalTargets: {},
+    redirectedBy: {},
+    leaders,
+    hasLoadSamples: true,
+    statuses: samples,
+    processes: start.map(({ from, words }) => ({ node: words[0]!, atNs: ns(from), event: 'start' })),
+    host: {
+      cores: 1,
+      quotaCores: quota,
+      memoryLimitBytes: 2 ** 29,
+      nodes: 'children',
+      isSelfPaced: true,
+      samples: host.flatMap((line) => hostSamplesOf(line, nodes)),
+    },
+  };
+  const phases = [{ name: 'load', startNs: 0, endNs: events.at(-1)!.time }];
+  const actions = fault.map(
+    ({ from, to, words: [kind, node] }) => ({ kind, node, atMs: 1000 * from, untilMs: 1000 * to }) as Action,
+  );
+  return {
+    history: historyOf(events),
+    run: sampleRun({ nemesis: 'none', faults: [], operations: {}, nodes, phases, requestTimeoutMs: 1000 * timeout }),
+    observations,
+    schedule: { actions, leaders: [] },
+    workload: { ...workloadNamed(workload), occasional: Object.keys(operations) },
+  };
+}
