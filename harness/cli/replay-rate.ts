@@ -45,19 +45,13 @@ export interface RateComparison {
 
 export async function compareWithRate(replays: Replays): Promise<RateComparison> {
   const { directory, stored, request, runs } = replays;
-  const [record, verdict] = await Promise.all([readRunRecord(directory), readVerdictRecord(directory)]);
-  if (!record.ok || !verdict.ok || verdict.record.verdict !== 'violation' || runs.length === 0) return { lines: [] };
-  const observed = await readObservations(directory);
-  const original = {
-    record: record.record,
-    verdict: verdict.record,
-    ...(observed.ok && { observations: observed.record }),
-  };
+  const original = await failedRunIn(directory);
+  if (original === undefined || runs.length === 0) return { lines: [] };
   const rate = stored?.environment === request.environment && stored.failed > 0 ? stored : undefined;
   if (runs.some((run) => run.verdict.verdict === 'violation'))
     return { lines: rate === undefined ? await storeRate(replays, original) : [describeRate(rate)] };
-  const weaker = runs.map((run) => weakerChecks(run, original)[0]);
-  if (!weaker.includes(undefined)) return { lines: [oneLine(`This says nothing about a fix, because ${weaker[0]}.`)] };
+  const weaker = weakerCheckLines(runs, original);
+  if (weaker.length > 0) return { lines: weaker };
   if (rate !== undefined) return judgeFix(replays, rate, original);
   return {
     lines: [
@@ -65,6 +59,28 @@ export async function compareWithRate(replays: Replays): Promise<RateComparison>
       `To measure that before a fix, replay ${relative('', directory)} with --times 10.`,
     ],
   };
+}
+
+/** A simulated replay needs no rate, but it may check less too. */
+export async function compareChecks(directory: string, run: ReplayedRun): Promise<RateComparison> {
+  const original = run.verdict.verdict === 'violation' ? undefined : await failedRunIn(directory);
+  return { lines: original === undefined ? [] : weakerCheckLines([run], original) };
+}
+
+async function failedRunIn(directory: string): Promise<CheckedRun | undefined> {
+  const [record, verdict, observed] = await Promise.all([
+    readRunRecord(directory),
+    readVerdictRecord(directory),
+    readObservations(directory),
+  ]);
+  if (!record.ok || !verdict.ok || verdict.record.verdict !== 'violation') return undefined;
+  return { record: record.record, verdict: verdict.record, ...(observed.ok && { observations: observed.record }) };
+}
+
+/** Empty unless every replay checked less. */
+function weakerCheckLines(runs: readonly ReplayedRun[], original: CheckedRun): string[] {
+  const reasons = runs.map((run) => weakerChecks(run, original)[0]);
+  return reasons.includes(undefined) ? [] : [oneLine(`This says nothing about a fix, because ${reasons[0]}.`)];
 }
 
 const describeRate = ({ failed, replays }: Reproduction): string =>

@@ -20,7 +20,7 @@ import { requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { painter, printable, wantsColour } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, number, requiredText, texts, warnIgnored } from './command.ts';
-import { compareWithRate, type RateComparison, type ReplayedRun } from './replay-rate.ts';
+import { compareChecks, compareWithRate, type RateComparison, type ReplayedRun } from './replay-rate.ts';
 import { recordedFlags } from './replay-settings.ts';
 import { replayAndShrink, shrinkDefaults } from './replay-shrink.ts';
 import { resolveSchedule } from './resolve-schedule.ts';
@@ -112,7 +112,7 @@ interface Replay {
   readonly identical: boolean | undefined;
   /** In simulation, the SHA-256 of the first attempt's history. */
   readonly digest?: string;
-  /** For a stored run on real processes. */
+  /** For a stored run. */
   readonly rate?: RateComparison;
 }
 
@@ -150,7 +150,8 @@ async function replaySchedule(
     verdicts.push(next.verdict.verdict);
     identical &&= next.history === history;
   }
-  return { schedule, verdicts, shown: first, identical, digest: historyDigest(history) };
+  const rate = directory !== undefined && { rate: await compareChecks(directory, first) };
+  return { schedule, verdicts, shown: first, identical, digest: historyDigest(history), ...rate };
 }
 
 /** Without the history, which may be large. */

@@ -22,11 +22,24 @@ const assignment = /(?<=^|\s)([\w.-]+)=(\S+)/g;
 const locationName = /(file|path|dir|directory)$/i;
 
 /** The fields of records that may quote a node or a command. Others are names and numbers, which must stay intact. */
-const textFields = new Set(
-  'why what text line logTail lastWords error message summary details headline sentence example answer usual notes measured crashTrace'.split(
-    ' ',
-  ),
-);
+const textFields = new Set([
+  'why',
+  'what',
+  'text',
+  'line',
+  'logTail',
+  'error',
+  'message',
+  'details',
+  'headline',
+  'sentence',
+  'example',
+  'answer',
+  'usual',
+  'notes',
+  'measured',
+  'crashTrace',
+]);
 
 /**
  * Every text that a run stores or shows passes through here. It hides the declared secrets, private keys, and values
@@ -47,12 +60,15 @@ export class Redactor {
       .replaceAll(privateKey, '***')
       .replaceAll(passwordInUrl, '***');
 
-  /** Redacts the text fields of a record, at any depth. */
+  /** Redacts the text fields of a record, and everything inside them. */
   record<Value>(value: Value, isText = false): Value {
     if (typeof value === 'string') return (isText ? this.text(value) : value) as Value;
     if (Array.isArray(value)) return value.map((item) => this.record(item, isText)) as Value;
     if (typeof value !== 'object' || value?.constructor !== Object) return value;
-    const fields = Object.entries(value).map(([name, field]) => [name, this.record(field, textFields.has(name))]);
+    const fields = Object.entries(value).map(([name, field]) => [
+      name,
+      this.record(field, isText || textFields.has(name)),
+    ]);
     return Object.fromEntries(fields);
   }
 

@@ -197,11 +197,17 @@ async function execute(
       return environment.drive === undefined ? pendingWrite : Promise.resolve();
     },
   });
-  const unchecked = await (environment.drive?.(work) ?? work).finally(() => {
-    progress?.end();
-    ended.abort('ended');
-    return Promise.allSettled([pendingWrite]);
-  });
+  const unchecked = await (environment.drive?.(work) ?? work)
+    .catch((error: unknown) => {
+      // The error may name a log.
+      redactLogFiles(directory, violationRecorder.redactor.text);
+      throw error;
+    })
+    .finally(() => {
+      progress?.end();
+      ended.abort('ended');
+      return Promise.allSettled([pendingWrite]);
+    });
   programs.checkAtEnd();
   const { state } = unchecked;
   const notes = [...unchecked.observations.notes, ...programs.warnings.map((text) => ({ text }))];

@@ -22,7 +22,8 @@ export function weakerChecks(replay: CheckedRun, failed: CheckedRun): string[] {
   const violated = failed.verdict.findings.filter(
     ({ verdict, checker }) => verdict === 'violation' && checker !== livenessChecker,
   );
-  const [now, then] = [replay.observations, failed.observations];
+  const now = replay.observations;
+  const then = failed.observations;
   return [
     replay.record.isolation !== failed.record.isolation && 'the run that failed was checked at another level',
     strengthOf(replay.record) < strengthOf(failed.record) && `the system now has 'reads: ${replay.record.reads}'`,

@@ -109,7 +109,7 @@ function missedBound(finding: Finding, history: History): Failure {
     witnesses: cited,
   });
   const when = `From ${formatTime(Number(fromNs))} to ${formatTime(Number(toNs))}, ${fault === 'none' ? 'without a fault' : `during ${fault}`}`;
-  const attempts = `${counted(Number(unsuccessful), 'attempt')} failed or got no response`;
+  const attempts = `${counted(Number(unsuccessful), 'attempt')} failed or got no timely response`;
   return {
     ...failure,
     sentence: `${when}, ${attempts}. Healthy: ${formatList(names)}. The bound is ${Number(withinMs) / 1000} s.`,

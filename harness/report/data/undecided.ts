@@ -57,7 +57,7 @@ function adviceFor({ kind, cause, timedOut }: CoverageCheck, availability: Avail
   if (cause === 'outage') return outageAdvice(availability);
   if (cause === 'busy') return 'Repeat the run on an idle machine.';
   if (cause === 'unproven')
-    return `To decide whether the bound holds, use one long fault at a time, and more attempts: ${setting('rate')}, ${setting('concurrency')}.`;
+    return `The node logs may explain the outage. To prove a missed bound, use one long fault at a time, and more attempts: ${setting('rate')}, ${setting('concurrency')}.`;
   if (cause === 'unused service') return "Correct the role's environment.";
   if (cause === 'failing request') return "Correct the request's path, body or login; the node logs may show more.";
   if (timedOut)

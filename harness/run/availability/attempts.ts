@@ -76,6 +76,12 @@ export class Attempts {
     return new AttemptsOfKind('write', this.#writes, this, (op) => this.isServed(op) && !this.#isRefusal(op));
   }
 
+  /** Each kind of write by itself. */
+  writesByName(): AttemptsOfKind[] {
+    const byName = Map.groupBy(this.#writes, (op) => this.#nameOf(op));
+    return Array.from(byName, ([name, operations]) => new AttemptsOfKind(name, Int32Array.from(operations), this));
+  }
+
   #nameOf(op: number): string {
     return this.history.names.get(this.history.f[op]!);
   }

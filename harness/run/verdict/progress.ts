@@ -204,6 +204,7 @@ function measure(evidence: Evidence, facts: RunFacts, windows: readonly FaultWin
   const rules = {
     ...bound,
     requestTimeoutMs: requestTimeoutOf(evidence),
+    operations: guarantees.operations,
     leaseMs: workload.leaseMs,
     nodes: availability.nodes,
   };
@@ -239,6 +240,6 @@ function untestedBound(periods: readonly Period[], withinMs: number, hasFaults: 
   return [
     hasFaults
       ? `${bound} was not tested during a fault, because none spared the nodes that the system needs for that long; give such a fault a duration, as in ${setting('nemesis', `kill:one=${failoverSeconds(withinMs)}s`)}`
-      : `${bound} was not tested, because the nodes that the system needs were not known to be healthy for that long`,
+      : `${bound} was not tested, because the load did not last that long with the nodes that the system needs`,
   ];
 }

@@ -220,7 +220,11 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
       })) as Context;
       if (ready !== true) return undefined;
       if (leads === true && binding.status?.term !== undefined && typeof term !== 'number')
-        warnOnce("status.term is not a number, so the leaders' terms are not compared; $number() converts a string");
+        warnOnce(
+          `status.term ${term === undefined ? 'has no value' : 'is not a number'}, so the run cannot detect two leaders of one term`,
+        );
+      if (binding.status?.group !== undefined && group === undefined)
+        warnOnce('status.group has no value, so the node counts as part of one common group');
       return {
         id: context.node,
         ...(knowsLeaders ? { role: leads === true ? 'leader' : 'follower' } : {}),

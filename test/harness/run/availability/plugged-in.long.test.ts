@@ -103,6 +103,14 @@ test('replicas with equal indexes and different digests are a violation', async 
   expect(diagnosis.headline).toBe('n1 and n3 hold different states after the same entries');
 });
 
+test('a replay without the digests says that it checks less', async () => {
+  const path = variant();
+  const { dir } = await run(path, '--option bug=diverges --time-limit 2s');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('  digest: body.digest\n', ''));
+  const { stdout } = await faultline('replay', dir, ...store);
+  expect(stdout).toContain("This says nothing about a fix, because the status no longer has 'digest'.");
+});
+
 describe.each(['simulated', 'local'])('a panic in a log, %s', (environment) => {
   const flags = '--option bug=logs-panic --time-limit 3s';
   const line = /^n2 logged at \d+\.\d+ s \(n2\.log:\d+\): thread 'wal' panicked at wal\.rs:7:1:/;

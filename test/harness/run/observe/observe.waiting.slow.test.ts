@@ -37,6 +37,12 @@ test('a crash is not excused by its message, and no file has its password', asyn
   expect(logs.nodes.n1.arrivals.at(-1)[0]).toBe(stored('n1.log').split('\n').length - 1);
 });
 
+test('the log of a failed start has no password', async () => {
+  const { stderr } = await faultline('run', ...argumentsOf('--nodes 1 --option mode=no-start'));
+  const [path = ''] = /\S+n1\.log/.exec(stderr) ?? [];
+  for (const text of [stderr, readFileSync(path, 'utf8')]) expect(text).toContain('Error: wrong password ***');
+});
+
 test('a node that an upgrade stops need not serve, and its waits for a CPU are measured', async () => {
   const flags = '--nodes 1 --nemesis upgrade --option mode=slow-shutdown..none --progress-within 3s --time-limit 10s';
   const { verdict, why, stored } = await run(flags);

@@ -7,6 +7,7 @@ const file = mode === 'shared-file' ? 'data' : `${directory}/data`;
 const lines = existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
 const data = new Map(lines.map((line) => line.split(' ')));
 let requests = 0;
+if (mode === 'no-start') throw new Error(`wrong password ${process.env.PASSWORD}`);
 
 const server = createServer((request, response) => {
   const [, key, value] = request.url.split('/');
