@@ -30,9 +30,9 @@ export async function findOldData(plan: RunPlan, clients: Clients, node: string)
   return undefined;
 }
 
-/** Workloads write numbers. Any other response is a matter for the checkers. */
+/** Workloads write positive numbers. Any other response is a matter for the checkers. */
 const isWrittenValue = (value: Value | undefined): boolean =>
-  Array.isArray(value) ? value.some(isWrittenValue) : typeof value === 'number' && value !== 0;
+  Array.isArray(value) ? value.some(isWrittenValue) : typeof value === 'number' && value > 0;
 
 function firstReads({ workload, seed }: RunPlan, nodes: readonly string[]): ClientOperation[] {
   const random = randomFrom(seed, 'old data');
