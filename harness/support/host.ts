@@ -1,5 +1,5 @@
 /** Access to the host: random seeds, the time of day, writable directories and available memory. */
-import { accessSync, constants, existsSync, mkdirSync, statfsSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
@@ -51,12 +51,6 @@ function makeDirectory(path: string): void {
 /** The path itself if it exists, or else its nearest existing ancestor. */
 const nearestExisting = (path: string): string =>
   existsSync(path) || dirname(path) === path ? path : nearestExisting(dirname(path));
-
-/** The least space that is left on the disks of these paths; 0 if one has no free inode. */
-export function freeBytesAt(...paths: readonly string[]): number {
-  const disks = paths.map((path) => statfsSync(nearestExisting(path)));
-  return Math.min(...disks.map(({ bavail, bsize, files, ffree }) => (files > 0 && ffree === 0 ? 0 : bavail * bsize)));
-}
 
 /** Starts measuring event loop lag, which matters because this event loop orders the history. */
 export function watchLoopLag(until?: AbortSignal): () => { p50Ms: number; p99Ms: number; maxMs: number } {

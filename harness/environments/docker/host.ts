@@ -181,7 +181,7 @@ export interface NodeExit {
   /** The OOM killer killed the node or one of its processes. */
   readonly oomKilled: boolean;
   /** See `Crash`. */
-  readonly freeBytes?: number;
+  readonly freeBytes?: number | undefined;
   /** Of this process only. Not redacted, because the host does not know the secrets. */
   readonly logTail: string;
   readonly tracerProblem?: string | undefined;

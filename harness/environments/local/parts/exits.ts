@@ -2,7 +2,7 @@ import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { Crash } from '../../../cluster/environment.ts';
 import { tailOf } from '../../../cluster/node-log.ts';
 import { excusedExitNote } from '../../../processes/exit-excuse.ts';
-import { freeBytesAt } from '../../../support/host.ts';
+import { freeBytesAt } from '../../../support/free-space.ts';
 import type { Time } from '../../../support/time.ts';
 import type { LocalNodes } from './nodes.ts';
 

@@ -11,7 +11,7 @@ import { ConfigFiles } from '../../../../processes/config-files.ts';
 import { NodeProcess } from '../../../../processes/node-process.ts';
 import { Cgroup } from '../../../../support/cgroup.ts';
 import { defined } from '../../../../support/defined.ts';
-import { freeBytesAt } from '../../../../support/host.ts';
+import { freeBytesAt } from '../../../../support/free-space.ts';
 import { processesOfUser } from '../../../../support/process-scan.ts';
 import {
   clientPort,
