@@ -106,7 +106,7 @@ test('follows a run until it finishes, then applies its final checks', async () 
   expect({ code, ...JSON.parse(stdout) }).toMatchObject({
     code: 2,
     verdict: 'undecided',
-    why: expect.stringContaining('1 read operation succeeded (at least 10 needed)'),
+    why: expect.stringContaining('the run has no verdict'),
   });
 });
 
