@@ -40,6 +40,14 @@ export function replicaCheckers(samples: readonly StatusSample[]): Checker[] {
   return [witness(replicasChecker, why, { nodes: [one.node, other.node], samples: divergence })];
 }
 
+/** What a divergence assumes about the system's `status`. */
+export const divergenceNotes = (samples: readonly StatusSample[]): string[] =>
+  divergenceIn(samples) === undefined
+    ? []
+    : [
+        "this assumes that 'status' reports the digest of exactly the applied index, and that no applied entry is undone",
+      ];
+
 /** Names the nodes whose last digest could not be compared, because no other node reported the same index. */
 export function uncomparedReplicas(samples: readonly StatusSample[]): string[] {
   const compared = new Set(comparableIn(samples).flat());

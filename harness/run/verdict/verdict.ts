@@ -17,7 +17,7 @@ import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { checkProgress } from './progress.ts';
-import { replicaCheckers, uncomparedReplicas } from './replicas.ts';
+import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { loadStatsOf, weaknesses } from './weak-evidence.ts';
@@ -122,6 +122,7 @@ function notesOf({ run, observations, workload }: Evidence, { verdict }: Verdict
     ...incidents.filter(({ kind }) => kind === 'missed-roles' || kind === 'old-data').map(({ what }) => what),
     ...oomNotes(observations),
     ...logNotes(observations),
+    ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
     ...(verdict === 'pass' ? [...uncomparedReplicas(statuses), ...weakReadNotes(workload, run.reads)] : []),
   ];
 }
