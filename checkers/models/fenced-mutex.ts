@@ -1,14 +1,21 @@
 import type { Value } from '../history/operation.ts';
-import { earliestExpiry, type LockInput, type LockResponse, mayFollowExpiry, parseLockOperation } from './lease.ts';
+import {
+  earliestExpiry,
+  type LockInput,
+  type LockResponse,
+  mayFollowExpiry,
+  parseLockOperation,
+  type Token,
+} from './lease.ts';
 import { illegal, legal, type Model, refused, type Step, unreachable } from './model.ts';
 import { keyOf, same, show } from './value.ts';
 
 interface Grant {
   readonly owner: Value;
   /** `undefined` while the grant can only come from an indeterminate acquire, whose token no client observed. */
-  readonly token: number | undefined;
+  readonly token: Token | undefined;
   /** While the token is unknown: the tokens ruled out because their use was denied, ascending. */
-  readonly denied: readonly number[];
+  readonly denied: readonly Token[];
   readonly ttlNs: number;
   readonly expiresNs: number;
 }
@@ -16,7 +23,7 @@ interface Grant {
 interface FencedLockState {
   readonly grant: Grant | null;
   /** The highest token observed. It survives release and expiry. */
-  readonly last: number;
+  readonly last: Token;
   /** The earliest time at which the lock can have entered this state, because a lease had to expire first. */
   readonly sinceNs: number;
 }
@@ -119,7 +126,7 @@ function renewOrRelease(
   }
   if (mayBeToken) {
     // The token may instead have been correct and its lease expired, but this state allows every history that one does.
-    const denied = [...grant.denied, token].sort((a, b) => a - b);
+    const denied = [...grant.denied, token].sort((a, b) => (a < b ? -1 : 1));
     return legal({ grant: { ...grant, denied }, last, sinceNs });
   }
   if (!isOwner || grant.token !== token) return legal(state);

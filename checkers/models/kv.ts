@@ -19,12 +19,14 @@ import { keyOf, same, show } from './value.ts';
 type KvInput =
   | CasRegisterInput
   | { readonly kind: 'delete' }
+  | { readonly kind: 'compare-and-delete'; readonly from: Value }
   | { readonly kind: 'append'; readonly value: Value }
   | { readonly kind: 'add'; readonly delta: number };
 
 /**
  * One key of a key-value store; null means that the key is absent. Besides read, write and cas: `delete` (ok `result`
- * reports whether the key existed), `append` (to a list; to a string if both the current and the appended value are
+ * reports whether the key existed), `compare-and-delete` (of a key with the given value; ok `result` is false if it has
+ * another, and either if it is absent), `append` (to a list; to a string if both the current and the appended value are
  * strings; an absent key becomes a list) and `add` (a number to a number, an absent key counting as 0; ok `result` is
  * the new total).
  *
@@ -32,8 +34,9 @@ type KvInput =
  */
 export const kv: Model<Value, KvInput, Value> = {
   name: 'kv',
-  summary: 'read, write, cas, delete, append (lists and strings), add; one object per key, null when absent',
-  operations: ['read', 'write', 'cas', 'delete', 'append', 'add'],
+  summary:
+    'read, write, cas, delete, compare-and-delete, append (lists and strings), add; one object per key, null when absent',
+  operations: ['read', 'write', 'cas', 'delete', 'compare-and-delete', 'append', 'add'],
   partition: 'key',
   timed: false,
   initial: null,
@@ -49,12 +52,14 @@ export const kv: Model<Value, KvInput, Value> = {
         return parseCas(recorded);
       case 'delete':
         return parseDelete(recorded);
+      case 'compare-and-delete':
+        return parseCompareAndDelete(recorded);
       case 'append':
         return parseAppend(recorded);
       case 'add':
         return parseAdd(recorded);
       default:
-        return refused('the model kv supports only read, write, cas, delete, append and add');
+        return refused('the model kv supports only read, write, cas, delete, compare-and-delete, append and add');
     }
   },
   step(current, input, seen) {
@@ -66,6 +71,8 @@ export const kv: Model<Value, KvInput, Value> = {
       case 'delete':
         if (seen === undefined || seen === (current !== null)) return legal(null);
         return illegal(() => `it ${seen ? 'deleted an existing' : 'found no'} key while it held ${show(current)}`);
+      case 'compare-and-delete':
+        return compareAndDelete(current, input.from, seen);
       case 'append':
         return append(current, input.value);
       case 'add':
@@ -83,6 +90,7 @@ export const kv: Model<Value, KvInput, Value> = {
       case 'cas':
         return casRegister.observes(input, seen);
       case 'delete':
+      case 'compare-and-delete':
         return seen === false;
       case 'append':
       case 'add':
@@ -101,6 +109,7 @@ export const kv: Model<Value, KvInput, Value> = {
       case 'delete':
         if (seen === undefined) return { kind: 'writes', makes: null };
         return seen ? { kind: 'replaces', unlike: null, makes: null } : { kind: 'observes', needs: null };
+      case 'compare-and-delete':
       case 'append':
       case 'add':
         return undefined;
@@ -120,6 +129,13 @@ function isPrefix(current: Value, whole: Value): boolean {
   if (typeof current === 'string' && typeof whole === 'string') return whole.startsWith(current);
   if (!isList(current) || !isList(whole)) return same(current, whole);
   return current.length <= whole.length && current.every((element, at) => same(element, whole[at]!));
+}
+
+function compareAndDelete(current: Value, from: Value, seen: Value | undefined): Step<Value> {
+  if (current === null) return legal(null);
+  const matches = same(current, from);
+  if (seen === undefined || seen === matches) return legal(matches ? null : current);
+  return illegal(() => `it ${seen ? 'deleted' : 'did not find'} ${show(from)} while the value was ${show(current)}`);
 }
 
 function append(current: Value, value: Value): Step<Value> {
@@ -144,6 +160,13 @@ function parseDelete({ outcome, result }: Recorded): Understanding<{ readonly ki
   if (outcome !== 'ok' || result === undefined) return operation({ kind: 'delete' }, undefined);
   if (typeof result !== 'boolean') return refused(`the result of a delete must be true or false, got ${show(result)}`);
   return operation({ kind: 'delete' }, result);
+}
+
+function parseCompareAndDelete({ outcome, input, result = true }: Recorded): Understanding<KvInput, Value> {
+  if (input === undefined) return refused('a compare-and-delete must have the value that it expects');
+  if (typeof result !== 'boolean')
+    return refused(`the result of a compare-and-delete must be true or false, got ${show(result)}`);
+  return operation({ kind: 'compare-and-delete', from: input }, outcome === 'ok' ? result : undefined);
 }
 
 function parseAppend({ input }: Recorded): Understanding<KvInput, Value> {

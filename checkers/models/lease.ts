@@ -3,6 +3,15 @@ import type { Value } from '../history/operation.ts';
 import { operation, type Recorded, refused, type Understanding } from './model.ts';
 import { field, show } from './value.ts';
 
+/** A bigint only beyond 2^53, where a history has a decimal string. Equal tokens are therefore `===`. */
+export type Token = number | bigint;
+
+function parseToken(value: Value | undefined): Token | undefined {
+  if (typeof value === 'number') return value;
+  const isLarge = typeof value === 'string' && /^-?\d+$/.test(value) && !Number.isSafeInteger(Number(value));
+  return isLarge ? BigInt(value) : undefined;
+}
+
 /**
  * Operations on locks with owners, which may be leases. `acquire` (value `{"owner": "c3", "ttlMs": 1000}`), `renew`
  * and `release` (value `{"owner": "c3", "token": 7}`). Without `ttlMs` a grant lasts until its release.
@@ -18,7 +27,7 @@ export type LockInput =
   | {
       readonly kind: 'renew' | 'release';
       readonly owner: Value;
-      readonly token: number | undefined;
+      readonly token: Token | undefined;
       readonly from: number;
       readonly until: number;
     };
@@ -26,7 +35,7 @@ export type LockInput =
 /** The response to a lock operation, with the fencing token if the system issues one. */
 export interface LockResponse {
   readonly granted: boolean;
-  readonly token: number | undefined;
+  readonly token: Token | undefined;
 }
 
 /**
@@ -83,9 +92,9 @@ export function parseLockOperation(recorded: Recorded, model: string): Understan
     case 'release': {
       if (owner === undefined)
         return refused(`the model ${model} requires a ${f} to specify its owner: {"owner": ...}`);
-      const token = field(input, 'token') ?? undefined;
-      if (token !== undefined && typeof token !== 'number')
-        return refused(`a token must be a number, got ${show(token)}`);
+      const given = field(input, 'token') ?? undefined;
+      const token = parseToken(given);
+      if (given !== undefined && token === undefined) return refused(`a token must be a number, got ${show(given)}`);
       return withResponse(recorded, { kind: f, owner, token, from, until });
     }
     default:
@@ -94,9 +103,11 @@ export function parseLockOperation(recorded: Recorded, model: string): Understan
 }
 
 function withResponse({ f, outcome, result }: Recorded, input: LockInput): Understanding<LockInput, LockResponse> {
-  if (outcome !== 'ok') return operation(input, undefined);
+  // Some services do not report whether a release had an effect.
+  if (outcome !== 'ok' || (f === 'release' && result === null)) return operation(input, undefined);
   if (result === undefined || result === true) return operation(input, { granted: true, token: undefined });
   if (result === false) return operation(input, { granted: false, token: undefined });
-  if (f === 'acquire' && typeof result === 'number') return operation(input, { granted: true, token: result });
+  const token = f === 'acquire' ? parseToken(result) : undefined;
+  if (token !== undefined) return operation(input, { granted: true, token });
   return refused(`the result of ${f} must be ${f === 'acquire' ? 'a token, ' : ''}true or false, got ${show(result)}`);
 }

@@ -7,6 +7,7 @@ export type { Cluster } from '../../nemesis/cluster.ts';
 export type { ComposeProject, SshHost, SshHosts } from '../../system-under-test/contract/existing-cluster.ts';
 export type { JobGuarantees } from '../../system-under-test/contract/jobs.ts';
 export type { Json } from '../../system-under-test/contract/json.ts';
+export type { Leases } from '../../system-under-test/contract/leases.ts';
 export type {
   WatchEvent,
   WatchGuarantees,

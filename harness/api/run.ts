@@ -23,7 +23,7 @@ export interface RunOptions {
   readonly nemesis?: OneOrMore<string>;
   /** Number of nodes. Default: 5. */
   readonly nodes?: number;
-  /** Number of clients: `10`, or `'2n'` for two per node. Default: `'2n'`, or 10 for `requests`. */
+  /** Number of clients: `10`, or `'2n'` for two per node. Default: `'2n'`, 3 for locks on a single node, or 10 for `requests`. */
   readonly concurrency?: number | string;
   /** Total operations per second across all clients. Default: 500, or 100 for `requests`. */
   readonly rate?: number;

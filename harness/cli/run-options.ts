@@ -64,7 +64,7 @@ export function choiceOptions(argv: Argv): Argv {
     .option('nodes', { type: 'number', defaultDescription: String(defaults.nodes), describe: 'number of nodes' })
     .option('concurrency', {
       type: 'string',
-      defaultDescription: `${defaults.concurrency}, or 10 for the requests workload`,
+      defaultDescription: `${defaults.concurrency}, 3 for locks on a single node, or 10 for the requests workload`,
       describe: 'number of clients: 10, or 2n for two per node',
     })
     .option('rate', {

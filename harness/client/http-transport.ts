@@ -12,6 +12,7 @@ import { type AddressBook, locate } from './address-book.ts';
 import { OpenConnections, refusalDelay } from './open-connections.ts';
 import { openStream } from './open-stream.ts';
 import { type Content, decodeResponse, maxResponseBytes, tooLarge, UnreadableBody } from './response-body.ts';
+import { signRequest } from './sign-request.ts';
 import {
   type ClientError,
   failedReply,
@@ -106,12 +107,13 @@ export class HttpTransport implements Transport {
     // Undici silently drops a header without a value, which would make a conditional request unconditional.
     const lacking = Object.entries(request.headers ?? {}).find(([, value]) => value === undefined || value === null);
     if (lacking !== undefined) return failedReply('not-sent', `the header ${lacking[0]} has no value`);
-    return dispatch(
-      client,
-      { ...request, path: pathOf(address, request) },
-      this.#headersOf(request),
-      options.timeoutMs,
-    );
+    const { method, signing } = request;
+    const plain = { path: pathOf(address, request), headers: this.#headersOf(request) };
+    const { path, headers } =
+      signing === undefined
+        ? plain
+        : signRequest({ ...plain, origin, method, body: contentToSend(request) ?? '' }, signing);
+    return dispatch(client, { ...request, path }, headers, options.timeoutMs);
   }
 
   describe(node: string, request: HttpRequest): SentRequest | undefined {

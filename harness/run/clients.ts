@@ -10,6 +10,7 @@ import { aborted, sleep, type Time } from '../support/time.ts';
 import type { ClientOperation, Generator } from '../workloads/generator/generator.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
 import { isAnswered } from '../workloads/requests.ts';
+import type { Workload } from '../workloads/workload.ts';
 import { IdleGate } from './idle-gate.ts';
 import { drive } from './load.ts';
 import type { RunPlan } from './plan.ts';
@@ -43,6 +44,13 @@ export interface ResponseCounts {
 export type Watch = () => ReadonlyMap<string, number>;
 
 const increment = (counts: Counts, f: string): void => void counts.set(f, (counts.get(f) ?? 0) + 1);
+
+function asRecordedBy({ recordedResult }: Workload, f: string, given: ClientResult): ClientResult {
+  if (recordedResult === undefined || given.type !== 'ok' || given.result === undefined) return given;
+  const { result: returned, ...rest } = given;
+  const result = recordedResult(f, returned);
+  return result === undefined ? rest : { ...rest, result };
+}
 
 /** How long an interrupted run waits for pending operations. */
 const interruptGraceMs = 300;
@@ -175,7 +183,7 @@ export class Clients {
     if (phase === 'final' && operation.node !== undefined) this.finalTargets.set(index, operation.node);
     increment(watched.active, operation.f);
     const exchanges: Exchange[] | undefined = exchangeLog || !this.#learned.has(operation.f) ? [] : undefined;
-    const result = await client.perform(directed, exchanges);
+    const result = asRecordedBy(workload, operation.f, await client.perform(directed, exchanges));
     if (!this.#learned.has(operation.f)) for (const exchange of exchanges ?? []) redactor.exchange(exchange);
     this.#learned.add(operation.f);
     recorder.complete(

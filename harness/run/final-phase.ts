@@ -50,8 +50,8 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   if (lost.length > 0) clients.avoided = lost;
   await clients.work('final', forLaterPhase(plan.workload, plan.workload.final(nodes, keys)), late.signal);
   timer.cancel();
-  // The state of an application is read by its invariants.
-  if (state.invariants === undefined) observer.note(state.keys.notes());
+  // The state of an application is read by its invariants, and a lock has none that lasts.
+  if (state.invariants === undefined && !plan.workload.finalIsLoad) observer.note(state.keys.notes());
   if (lost.length > 0)
     observer.note([`the final operations omit ${lost.join(', ')}, which did not recover from damaged files`]);
   const stallMs = recorder.longestStallNs / nsPerMs;

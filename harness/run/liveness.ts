@@ -170,6 +170,8 @@ export interface LivenessFailure {
   readonly outage?: string;
   /** For `no progress`: an outage during the load that exceeded a declared bound. */
   readonly missed?: Omit<NamedOutage, 'isOpen'> & { readonly withinMs: number };
+  /** For `no progress`: a lock that did not become free. */
+  readonly lock?: string;
   /** The indexes of operations that show it. */
   readonly operations?: readonly number[];
   /** For `no recovery`: the replicas that stayed behind. */

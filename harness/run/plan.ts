@@ -49,14 +49,15 @@ export const defaults = {
   timeLimit: '20s',
 } as const;
 
-/**
- * The defaults that differ for a system with `requests`. Its requests cost more than the operations of a database, and
- * need more clients to overlap. @throws UsageError
- */
-export const defaultsFor = (system: string, workload?: string): Partial<RunRequest> =>
-  (workload ?? 'requests') === 'requests' && systemNamed(system).application !== undefined
-    ? { workload: 'requests', rate: 100, concurrency: '10' }
-    : {};
+/** The defaults that depend on the system and the workload. @throws UsageError */
+export function defaultsFor(system: string, workload = 'requests'): Partial<RunRequest> {
+  // An application's requests cost more than the operations of a database, and need more clients to overlap.
+  if (workload === 'requests' && systemNamed(system).application !== undefined)
+    return { workload, rate: 100, concurrency: '10' };
+  // A race for an abandoned lock takes its holder and two rivals.
+  const hasLeases = workloads.some(({ name, leaseMs }) => name === workload && leaseMs !== undefined);
+  return hasLeases && systemNamed(system, simulatedSecret).processes?.maxNodes === 1 ? { concurrency: '3' } : {};
+}
 
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {

@@ -16,6 +16,7 @@ const namePatterns = {
   'answered-requests': 'most requests',
   'replayed-faults': 'replayed faults',
   'skipped-faults': 'skipped faults',
+  situation: 'situation: *',
   'enough-successes': 'enough *',
   'success-share': 'most *',
   'invariant-checks': 'checks of *',
@@ -33,6 +34,8 @@ const check = z.object({
   kind: z.enum(kinds),
   subject: z.string().exactOptional(),
   ok: z.boolean(),
+  /** How often a situation occurred. */
+  count: z.number().exactOptional(),
   /** The condition was met, but the run provides less evidence than its duration suggests. */
   weak: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */
@@ -47,6 +50,7 @@ const check = z.object({
       'busy',
       'overload',
       'unproven',
+      'no bound',
       'unused service',
       'failing request',
     ])

@@ -19,6 +19,10 @@ const nodeAt = { node: z.string(), atNs: z.number() };
 const guarantees = z.object({
   /** The operations that must succeed. */
   operations: names,
+  /** The situations of the workload that the load was to bring about. */
+  situations: names.optional(),
+  /** See `Workload.leaseMs`. */
+  leaseMs: z.number().optional(),
   /** See `Requirement`. */
   needs: z.object({ serving: names, required: names, quorum: z.enum(['majority', 'leader', 'any']) }),
   /** `hasShortTimeout`: clients gave up sooner than the workload allows, so a timeout proves nothing. */

@@ -1,6 +1,7 @@
-import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
+import type { Json } from '../../system-under-test/contract/json.ts';
 import { applicationExperiments } from './applications.ts';
 import { feedExperiments } from './feeds.ts';
+import { lockExperiments } from './locks.ts';
 import { queueAndLogExperiments } from './queues-and-logs.ts';
 import { transactionExperiments } from './transactions.ts';
 import { type Expected, type Experiment, type Step, SystemFileError, type Trial } from './trial.ts';
@@ -19,9 +20,6 @@ async function writeAndRead(trial: Trial, value: Json): Promise<void> {
   const why = `another client has just written ${JSON.stringify(value).slice(0, 60)}`;
   await trial.expectElsewhere(['read', trial.key('x')], { value }, why);
 }
-
-const tokenIn = ({ result }: Expected): number => result as number;
-const isGranted = ({ result }: Expected): boolean => typeof result === 'number';
 
 export const experiments: readonly Experiment[] = [
   {
@@ -107,6 +105,20 @@ export const experiments: readonly Experiment[] = [
     },
   },
   {
+    needs: ['read', 'write', 'compare-and-delete'],
+    shows: 'a conditional delete succeeds only if the value matches',
+    async perform(trial) {
+      const key = trial.key('compared');
+      for (const value of [1, 2]) {
+        await trial.expect(['write', key, value], {}, 'a write returns nothing');
+        await trial.expectElsewhere(['read', key], { value }, `another client has just written ${value}`);
+      }
+      await trial.expect(['compare-and-delete', key, 1], { result: false }, 'the key holds 2, so it must be false');
+      await trial.expect(['compare-and-delete', key, 2], { result: true }, 'the key holds 2, so it must be true');
+      await trial.expectElsewhere(['read', key], { value: null }, 'another client has just deleted this key');
+    },
+  },
+  {
     needs: ['set-add', 'set-read'],
     shows: 'a set contains the added elements',
     async perform(trial) {
@@ -142,97 +154,5 @@ export const experiments: readonly Experiment[] = [
   ...queueAndLogExperiments,
   ...applicationExperiments,
   ...feedExperiments,
-  {
-    needs: ['acquire', 'release'],
-    shows: 'a lock has one holder, and its tokens increase',
-    async perform(trial) {
-      const lock = trial.key('lock');
-      const acquire = (owner: string, expected: Parameters<Trial['expect']>[1], why: string) =>
-        trial.expect(['acquire', lock, { owner, ttlMs: 10_000 }], expected, why);
-      const first = tokenIn(await acquire('p1', isGranted, 'the lock is free, so there must be a token'));
-      await acquire('p2', { result: false }, 'p1 holds the lock, so it must be refused: {"held": true}');
-      const mine = { owner: 'p1', token: first };
-      await trial.expect(['release', lock, mine], { result: true }, 'p1 holds the lock, so it must be true');
-      await trial.expect(['release', lock, mine], { result: false }, 'p1 has released it already, so it must be false');
-      const second = tokenIn(await acquire('p2', isGranted, 'the lock is free again, so there must be a token'));
-      if (second <= first) await acquire('p2', () => false, `the token ${second} is not greater than ${first}`);
-      await trial.expect(['release', lock, { owner: 'p2', token: second }], { result: true }, 'p2 holds the lock');
-    },
-  },
-  {
-    needs: ['acquire', 'release', 'renew'],
-    shows: 'only its holder can renew a lease',
-    async perform(trial) {
-      const lock = trial.key('lease');
-      const granted = await trial.expect(['acquire', lock, { owner: 'p1', ttlMs: 10_000 }], isGranted, 'it is free');
-      const mine = { owner: 'p1', token: tokenIn(granted) };
-      await trial.expect(['renew', lock, mine], { result: true }, 'p1 holds the lock, so it must be true');
-      await trial.expect(['release', lock, mine], { result: true }, 'p1 holds the lock');
-      await trial.expect(['renew', lock, mine], { result: false }, 'p1 has released it, so it must be false');
-    },
-  },
-  {
-    needs: ['acquire', 'release', 'fenced-read', 'fenced-write'],
-    shows: 'a resource rejects the token of an earlier grant',
-    async perform(trial) {
-      const lock = trial.key('fenced');
-      const resource = `resource-${lock}`;
-      const grant = async (owner: string) =>
-        tokenIn(await trial.expect(['acquire', lock, { owner, ttlMs: 10_000 }], isGranted, 'it is free'));
-      const token = await grant('p1');
-      const value = { n: 1, by: 'p1' };
-      const read = (given: Json | undefined, result: boolean, under: number, why: string) =>
-        trial.expect(
-          ['fenced-read', resource, { token: under }],
-          { value: { token: under, ...(given === undefined ? {} : { value: given }) }, result },
-          why,
-        );
-      await read(null, true, token, 'the resource was never written, so its value is null');
-      await trial.expect(['fenced-write', resource, { token, value }], { result: true }, 'the token is current');
-      await read(value, true, token, 'the same client has just written it');
-      await trial.expect(['release', lock, { owner: 'p1', token }], { result: true }, 'p1 holds the lock');
-      const later = await grant('p2');
-      await read(value, true, later, 'p1 has written it');
-      await trial.expect(
-        ['fenced-write', resource, { token, value }],
-        { result: false },
-        'p2 holds the lock now, so the token of p1 must be refused',
-      );
-    },
-  },
-  {
-    needs: ['lease-acquire', 'lease-renew', 'lease-release'],
-    shows: 'a lock without fencing tokens has one holder and reports how long it is valid',
-    async perform(trial) {
-      const lock = trial.key('leased');
-      const ttlMs = 10_000;
-      const inTime = ({ value }: Expected): boolean => {
-        const { validMs } = fieldsIn(value);
-        return typeof validMs === 'number' && validMs > 0 && validMs <= ttlMs;
-      };
-      const acquire: Step = ['lease-acquire', lock, { owner: 'p1', ttlMs }];
-      const why = `it is free, so there must be a token, and a validMs of at most ${ttlMs}`;
-      const { result: token } = await trial.expect(acquire, (given) => given.result !== false && inTime(given), why);
-      const mine = { owner: 'p1', token: token! };
-      await trial.expect(['lease-renew', lock, { ...mine, ttlMs }], inTime, 'p1 holds the lock, so it must be valid');
-      // A quorum client cannot always identify the holder, so any outcome but a grant is acceptable.
-      const second = await trial.perform(['lease-acquire', lock, { owner: 'p2', ttlMs }]);
-      if (second.outcome.kind === 'ok' && second.outcome.result !== false)
-        throw new SystemFileError(second.origin.rule, 'p2 acquired a lock that p1 holds');
-      await trial.expect(['lease-release', lock, mine], { result: true }, 'p1 holds the lock, so it must be true');
-      await trial.expect(['lease-release', lock, mine], { result: false }, 'p1 has released it, so it must be false');
-      await trial.expect(['lease-renew', lock, { ...mine, ttlMs }], { result: false }, 'p1 has released it');
-    },
-  },
-  {
-    needs: ['lease-read', 'lease-write'],
-    shows: 'a resource without fencing tokens returns the written value',
-    async perform(trial) {
-      const resource = `resource-${trial.key('unfenced')}`;
-      const value = { n: 1, by: 'p1' };
-      await trial.expect(['lease-read', resource], { value: null }, 'the resource was never written');
-      await trial.expect(['lease-write', resource, value], {}, 'a write returns nothing');
-      await trial.expectElsewhere(['lease-read', resource], { value }, 'another client has just written it');
-    },
-  },
+  ...lockExperiments,
 ];

@@ -23,7 +23,8 @@ const workers = 2;
 export const isOwnOperation = (system: System, name: string): boolean =>
   !Object.hasOwn(operationForms, name) || isOwnDelete(system, name);
 
-const isOwnDelete = ({ hasOwnDelete }: System, name: string): boolean => name === 'delete' && hasOwnDelete === true;
+const isOwnDelete = ({ hasOwnDelete }: System, name: string): boolean =>
+  ['delete', 'compare-and-delete'].includes(name) && hasOwnDelete === true;
 
 /** Whether the system has this operation, with the meaning that the experiments assume. */
 export const offersOperation = (system: System, name: string): boolean =>

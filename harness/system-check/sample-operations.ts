@@ -1,5 +1,7 @@
 /** One valid call of each operation that needs no earlier one. */
+
 import type { Json } from '../../system-under-test/contract/json.ts';
+import { allowedLeaseMs } from '../../system-under-test/contract/leases.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { offersOperation } from './own-operations.ts';
 import type { Step } from './trial.ts';
@@ -11,7 +13,9 @@ export interface Sample {
   readonly effect?: { readonly read: string; readonly value: Json };
 }
 
-const changes: readonly Sample[] = [
+export const sampleLeaseMs = ({ leases }: System): number => allowedLeaseMs(10_000, leases);
+
+const changes = (system: System): Sample[] => [
   { name: 'write', value: () => 1, effect: { read: 'read', value: 1 } },
   { name: 'set-add', value: () => 1, effect: { read: 'set-read', value: [1] } },
   { name: 'counter-add', value: () => 1, effect: { read: 'counter-read', value: 1 } },
@@ -21,7 +25,7 @@ const changes: readonly Sample[] = [
   { name: 'counter-txn', value: (key) => [['add', key, 1]] },
   { name: 'enqueue', value: () => 1 },
   { name: 'produce', value: () => 1 },
-  { name: 'acquire', value: () => ({ owner: 'p1', ttlMs: 10_000 }) },
+  { name: 'acquire', value: () => ({ owner: 'p1', ttlMs: sampleLeaseMs(system) }) },
   { name: 'delete', value: () => null },
   { name: 'fenced-write', value: () => ({ token: 1, value: 1 }) },
   { name: 'lease-write', value: () => 1, effect: { read: 'lease-read', value: 1 } },
@@ -32,7 +36,8 @@ const changes: readonly Sample[] = [
 
 const reads: readonly Sample[] = ['read', 'set-read', 'counter-read'].map((name) => ({ name }));
 
-export const changesOf = (system: System): Sample[] => changes.filter(({ name }) => offersOperation(system, name));
+export const changesOf = (system: System): Sample[] =>
+  changes(system).filter(({ name }) => offersOperation(system, name));
 
 export const readsOf = (system: System): Sample[] => reads.filter(({ name }) => offersOperation(system, name));
 

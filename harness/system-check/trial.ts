@@ -2,6 +2,7 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { canonical } from '../../checkers/history/tables/values.ts';
 import type { HttpResponse } from '../../system-under-test/contract/http.ts';
 import type { Json } from '../../system-under-test/contract/json.ts';
+import { fieldsIn } from '../../system-under-test/contract/json.ts';
 import type { Operation, Origin, Seen } from '../../system-under-test/contract/operation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
@@ -337,8 +338,13 @@ export class Trial {
 
 type Fits = (given: Expected) => boolean;
 
-const fits = (given: Expected, expected: Expected | Fits): boolean =>
-  typeof expected === 'function' ? expected(given) : canonical(given as Value) === canonical(expected as Value);
+function fits(given: Expected, expected: Expected | Fits): boolean {
+  if (typeof expected === 'function') return expected(given);
+  // The server chooses the versions of its keys.
+  const { result, ...withoutVersion } = given;
+  const compared = expected.result === undefined && fieldsIn(result).version !== undefined ? withoutVersion : given;
+  return canonical(compared as Value) === canonical(expected as Value);
+}
 
 /** An error status points to the request in the file. A success status points to the rule that interpreted it. */
 function placeOfRefusal({ status, path, body, rule }: Origin): string {

@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Completed } from './generator/generator.ts';
+import { isContestedLock } from './lease-contests.ts';
 import { type HeldLock, isGrant, valueReadBy } from './lock-cycle.ts';
 import type { Adapt } from './workload.ts';
 
@@ -15,12 +16,16 @@ export const resourceOf = (lock: string): string => `resource-${lock}`;
 export const adaptLock =
   (written: (held: HeldLock) => Value = () => null): Adapt =>
   (operation, process, seen) => {
-    const owner = `p${process}`;
     const value = operation.value as { readonly [name: string]: Value };
-    if (operation.f === 'acquire') return { ...operation, value: { ...value, owner } };
-    const held = heldBy(owner, operation.key as string, seen);
+    const held = heldBy(operation.key as string, seen);
+    if (operation.f === 'acquire') {
+      const owner = String(value.owner).replace(/^[^.]*/, `p${process}`);
+      // Such a lock may never be released, and a service may grant it to its holder again.
+      const isRepeated = held !== undefined && isContestedLock(operation.key);
+      return isRepeated ? undefined : { ...operation, value: { ...value, owner } };
+    }
     if (held === undefined) return undefined;
-    const { token, under } = held;
+    const { owner, token, under } = held;
     if (operation.f === 'release') return { ...operation, value: { owner, token } };
     // A renewal that definitely failed may be retried.
     const decisive = operation.f === 'renew' ? under.filter(({ type }) => type !== 'fail') : under;
@@ -38,12 +43,13 @@ export const adaptLock =
 /**
  * The lock that the client believes it holds, and its operations since the grant. `key` is the lock or its resource.
  */
-function heldBy(owner: string, key: string, seen: readonly Completed[]) {
+function heldBy(key: string, seen: readonly Completed[]) {
   const isAbout = (name: Value | undefined): boolean => name === key || resourceOf(name as string) === key;
   const granted = seen.findLastIndex(({ operation }) => operation.f === 'acquire' && isAbout(operation.key));
   const token = seen[granted]?.result;
   if (!isGrant(token)) return undefined;
   const lock = seen[granted]!.operation.key as string;
+  const { owner } = seen[granted]!.operation.value as { readonly owner: string };
   const under = seen
     .slice(granted + 1)
     .filter(({ operation }) => operation.key === lock || operation.key === resourceOf(lock));

@@ -5,6 +5,7 @@ import { finalReads } from './final-reads.ts';
 import { each, mix, perKey } from './generator/combinators.ts';
 import type { ClientOperation } from './generator/generator.ts';
 import { convergenceMs, lostKeys } from './lost-keys.ts';
+import { conflictingTransactions } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 /** Few banks are active at once, because reads are only useful while transfers are in flight. */
@@ -17,6 +18,7 @@ export const bank: Workload = {
   name: 'bank',
   summary: 'transactions that move money between accounts, and others that read them all; the total never changes',
   operations: ['txn'],
+  situations: [conflictingTransactions],
   object: 'counter',
   clients: 'in-process',
   sessions: true,

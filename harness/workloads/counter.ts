@@ -1,7 +1,9 @@
 import { counterBounds, linearizable } from '../../checkers/index.ts';
 import { integer } from '../support/random.ts';
+import { withAdditionRaces } from './addition-contests.ts';
 import { finalReads } from './final-reads.ts';
 import { each, perKey } from './generator/combinators.ts';
+import { overlapping } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 const activeCounters = 2;
@@ -21,11 +23,15 @@ export const counter: Workload = {
   attempts: 3,
   timeoutMs: 1000,
   load: (series = '') =>
-    perKey({
-      active: activeCounters,
-      operationsPerKey: operationsPerCounter,
-      start: (n) => counterKey(`c${series}${n}`),
-    }),
+    withAdditionRaces(
+      perKey({
+        active: activeCounters,
+        operationsPerKey: operationsPerCounter,
+        start: (n) => counterKey(`c${series}${n}`),
+      }),
+      `c${series}x`,
+    ),
+  situations: [{ ...overlapping('concurrent additions to one counter', ['add']), isMain: true }],
   final: finalReads,
   checkers: () => [linearizable('counter', { vacuous: 'pass' }), counterBounds()],
 };

@@ -5,14 +5,18 @@ import { eachProcess } from './generator/combinators.ts';
 import {
   everyLockOnce,
   type HeldLock,
+  type LeaseSettings,
   type LockCycleOptions,
+  leaseSettings,
+  leaseTimes,
   lockCycle,
   longPauseMs,
   shortPauseMs,
 } from './lock-cycle.ts';
+import { fencingSituations } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
-const leaseMs = 1000;
+const preferredLeaseMs = 1000;
 /** Holders of this lock pause long enough for their lease to expire. */
 const slowLock = 'slow';
 /** There are several locks because a client that loses its node keeps its lock until the lease expires. */
@@ -22,7 +26,7 @@ const locks = ['f1', 'f2', 'f3', slowLock];
  * The critical section reads the resource, pauses, and writes its successor, so overlapping holders lose an update.
  * Every value includes its writer, which makes it unique.
  */
-const options = (cycles: number, locks: readonly string[]): LockCycleOptions => ({
+const options = ({ leaseMs }: LeaseSettings, cycles: number, locks: readonly string[]): LockCycleOptions => ({
   locks,
   ttlMs: leaseMs,
   cycles,
@@ -43,6 +47,14 @@ const update = ({ read, owner, token }: HeldLock): Value => ({
   by: `${owner}/${token}`,
 });
 
+function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 'leaseMs'> {
+  return {
+    ...leaseTimes(settings),
+    load: () => eachProcess((process) => lockCycle(process, options(settings, Number.POSITIVE_INFINITY, locks))),
+    final: () => everyLockOnce(locks, (lock) => options(settings, 1, [lock])),
+  };
+}
+
 export const fencedLock: Workload = {
   name: 'fenced-lock',
   summary: 'clients that may be paused update a resource with the fencing token of its lock; no update lost',
@@ -52,9 +64,9 @@ export const fencedLock: Workload = {
   sessions: true,
   attempts: 2,
   timeoutMs: 4000,
-  leaseMs,
-  load: () => eachProcess((process) => lockCycle(process, options(Number.POSITIVE_INFINITY, locks))),
-  final: () => everyLockOnce(locks, (lock) => options(1, [lock])),
+  ...generators(leaseSettings(preferredLeaseMs)),
+  configured: (_, { leases }) => generators(leaseSettings(preferredLeaseMs, leases)),
+  situations: fencingSituations,
   finalIsLoad: true,
   adapt: adaptLock(update),
   checkers: () => [tokenOrder(), fencing()],

@@ -4,6 +4,7 @@ import { integer } from '../support/random.ts';
 import { insist } from './generator/combinators.ts';
 import { conversations, type Round } from './generator/conversations.ts';
 import type { ClientOperation, Completed } from './generator/generator.ts';
+import { overlapping } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 const keysPerSecond = 30;
@@ -14,6 +15,7 @@ export const idempotencyWorkload: Workload = {
   name: 'idempotency',
   summary: 'repeat requests with the same idempotency key; each key takes effect once and always gets the same reply',
   operations: ['idempotent-request', 'idempotent-effects'],
+  situations: [overlapping('concurrent requests with one key', ['idempotent-request'])],
   clients: 'in-process',
   roaming: true,
   sessions: false,

@@ -3,6 +3,7 @@ import { oneChain } from '../../checkers/index.ts';
 import { integer, pick, type Random } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
+import { concurrent } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 const accounts = ['a0', 'a1', 'a2', 'a3', 'a4'];
@@ -16,6 +17,7 @@ export const ledgerWorkload: Workload = {
   summary:
     'submit transactions, some repeatedly, and read blocks and balances; all reads are consistent with one chain',
   operations: ['submit', 'get-blocks', 'get-balance'],
+  situations: [concurrent('concurrent submissions', ['submit'])],
   clients: 'in-process',
   sessions: false,
   attempts: 1,

@@ -1,11 +1,38 @@
 import type { Value } from '../../checkers/history/operation.ts';
+import { allowedLeaseMs, type Leases, longLeaseMs } from '../../system-under-test/contract/leases.ts';
 import { integer, pick } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import { eachProcess, followed } from './generator/combinators.ts';
 import type { ClientOperation, Completed, Context, Generator, Next } from './generator/generator.ts';
 
+/** What a lock workload takes from its system. */
+export interface LeaseSettings {
+  readonly leaseMs: number;
+  readonly longLeaseMs: number;
+  readonly renews: boolean;
+  /** The service has no lease as short as the workload prefers, so clients cannot afford to wait for one to end. */
+  readonly isSlow: boolean;
+}
+
+export function leaseSettings(preferredMs: number, leases?: Leases, renews = true): LeaseSettings {
+  const leaseMs = allowedLeaseMs(preferredMs, leases);
+  return { leaseMs, longLeaseMs: longLeaseMs(leases), renews, isSlow: leaseMs > 2 * preferredMs };
+}
+
+/** The final operations wait for abandoned locks. Some services keep them for twice their lease. */
+export const leaseTimes = ({ leaseMs, isSlow }: LeaseSettings): { leaseMs: number; finalDeadlineMs?: number } => ({
+  leaseMs,
+  ...(isSlow && { finalDeadlineMs: 2 * leaseMs }),
+});
+
+/** Less than the clients' timeout. */
+const maxWaitMs = 1000;
+const rotationMs = 2000;
+
 export interface LockCycleOptions {
   readonly locks: readonly string[];
+  /** The locks get new names regularly, because one whose holder has been retired stays taken for too long. */
+  readonly rotates?: boolean;
   readonly ttlMs: number;
   /** The number of cycles after which the script ends; Infinity during the load phase. */
   readonly cycles: number;
@@ -66,8 +93,9 @@ function idle(owner: string, options: LockCycleOptions, cycles: number, notBefor
     next(context) {
       if (cycles <= 0) return { kind: 'done' };
       if (context.nowNs < notBeforeNs) return { kind: 'wait', untilNs: notBeforeNs, rest: this };
-      const lock = pick(context.random, options.locks);
-      const wait = context.random() < 0.5 ? { waitMs: Math.round(options.ttlMs / 2) } : {};
+      const suffix = options.rotates ? `-${Math.floor(context.nowNs / nsPerMs / rotationMs)}` : '';
+      const lock = pick(context.random, options.locks) + suffix;
+      const wait = context.random() < 0.5 ? { waitMs: Math.min(maxWaitMs, Math.round(options.ttlMs / 2)) } : {};
       const operation: ClientOperation = { f: 'acquire', key: lock, value: { owner, ttlMs: options.ttlMs, ...wait } };
       return invoke(context, operation, acquiring(owner, lock, options, cycles, context.nowNs));
     },
@@ -137,7 +165,8 @@ function acting(held: HeldLock, operation: ClientOperation, options: LockCycleOp
         context,
         operation,
         waitingFor((completed) => {
-          if (operation.f === 'release') return idle(held.owner, options, cycles - 1, 0);
+          if (operation.f === 'release')
+            return idle(completed.type === 'ok' ? held.owner : nextOwner(held.owner), options, cycles - 1, 0);
           // Real holders keep going during a leader change: the failure says nothing about the lock, and the next
           // renewal will.
           if (operation.f === 'renew' && completed.type === 'fail' && options.toleratesFailedRenewal === true)
@@ -155,6 +184,12 @@ function acting(held: HeldLock, operation: ClientOperation, options: LockCycleOp
       return this;
     },
   };
+}
+
+/** After a failed release, p3 goes on as p3.1: it may still hold the lock, which a service may grant to it again. */
+function nextOwner(owner: string): string {
+  const [client, generation = 0] = owner.split('.');
+  return `${client}.${Number(generation) + 1}`;
 }
 
 /** Waits for the in-flight operation to complete. */

@@ -1,14 +1,26 @@
 import { definiteHoldOverlap, linearizable, tokenOrder } from '../../checkers/index.ts';
 import { adaptLock } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
-import type { ClientOperation } from './generator/generator.ts';
-import { everyLockOnce, type LockCycleOptions, lockCycle, longPauseMs, shortPauseMs } from './lock-cycle.ts';
+import type { ClientOperation, Generator } from './generator/generator.ts';
+import { abandonedLocks, withLeaseContests } from './lease-contests.ts';
+import {
+  everyLockOnce,
+  type LeaseSettings,
+  type LockCycleOptions,
+  leaseSettings,
+  leaseTimes,
+  lockCycle,
+  longPauseMs,
+  shortPauseMs,
+} from './lock-cycle.ts';
+import { leaseSituations } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
-const leaseMs = 1000;
+const preferredLeaseMs = 1000;
 /** Clients renew and release this one late: just before their lease ends, or when another client holds the lock. */
 const slowLock = 'slow';
-const locks = ['l1', 'l2', 'l3', 'l4', slowLock];
+const quickLocks = ['l1', 'l2', 'l3', 'l4'];
+const locks = [...quickLocks, slowLock];
 /**
  * These locks are renewed on time repeatedly, because a system may lose a lock that is held for many lease periods. A
  * few dedicated clients hold them and the others avoid them, so that there are still enough acquires and releases.
@@ -19,7 +31,7 @@ const longHoldRenewIntervalMs = 200;
 
 const isLongHolder = (process: number): boolean => process % 4 === 3;
 
-const options = (cycles: number, locks: readonly string[]): LockCycleOptions => ({
+const options = ({ leaseMs, renews }: LeaseSettings, cycles: number, locks: readonly string[]): LockCycleOptions => ({
   locks,
   ttlMs: leaseMs,
   cycles,
@@ -35,27 +47,41 @@ const options = (cycles: number, locks: readonly string[]): LockCycleOptions => 
     }
     const slow = lock === slowLock;
     const afterMs = slow ? longPauseMs(context, leaseMs) : shortPauseMs(context, 30);
-    const renews = held.done === 0 && context.random() < (slow ? 0.7 : 0.4);
-    if (!renews) return { kind: 'release', afterMs };
+    const isRenewed = renews && held.done === 0 && context.random() < (slow ? 0.7 : 0.4);
+    if (!isRenewed) return { kind: 'release', afterMs };
     return { kind: 'operation', operation: renew, afterMs };
   },
 });
 
+function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 'leaseMs'> {
+  const { isSlow, renews } = settings;
+  const usual = isSlow ? quickLocks : locks;
+  const cycleOf = (process: number): Generator => {
+    const own = renews && isLongHolder(process) ? longHeldLocks : usual;
+    return lockCycle(process, { ...options(settings, Number.POSITIVE_INFINITY, own), rotates: isSlow });
+  };
+  return {
+    ...leaseTimes(settings),
+    load: (series = '') => withLeaseContests(eachProcess(cycleOf), { ...settings, series, renewal: {} }),
+    final: (_, keys) =>
+      everyLockOnce([...usual, ...longHeldLocks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
+  };
+}
+
 export const lock: Workload = {
   name: 'lock',
   summary:
-    'acquire (with and without waiting), renew and release leases; tokens in order, no two definite holders, linearizable',
+    'acquire, renew, release and abandon short and long leases; tokens in order, no two definite holders, linearizable',
   operations: ['acquire', 'renew', 'release'],
+  optional: ['renew'],
   clients: 'in-process',
   sessions: true,
   attempts: 2,
   timeoutMs: 1500,
-  leaseMs,
-  load: () =>
-    eachProcess((process) =>
-      lockCycle(process, options(Number.POSITIVE_INFINITY, isLongHolder(process) ? longHeldLocks : locks)),
-    ),
-  final: () => everyLockOnce([...locks, ...longHeldLocks], (lock) => options(1, [lock])),
+  ...generators(leaseSettings(preferredLeaseMs)),
+  configured: (_, { leases, operations }) =>
+    generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'renew'))),
+  situations: leaseSituations,
   finalIsLoad: true,
   adapt: adaptLock(),
   checkers: () => [tokenOrder(), definiteHoldOverlap(), linearizable('fenced-mutex', { vacuous: 'pass' })],

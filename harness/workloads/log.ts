@@ -3,6 +3,7 @@ import { isList } from '../../checkers/history/tables/values.ts';
 import { log } from '../../checkers/index.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
+import { overlapping } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 const logs = ['l1', 'l2'];
@@ -23,6 +24,7 @@ export const logWorkload: Workload = {
   summary:
     'append records to logs, fetch them by offset, and finally read all; nothing lost, moved, repeated or skipped',
   operations: ['produce', 'fetch'],
+  situations: [overlapping('concurrent appends to one log', ['produce'])],
   clients: 'in-process',
   sessions: false,
   attempts: 1,

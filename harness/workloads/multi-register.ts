@@ -4,6 +4,7 @@ import { integer, pick } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Context, Generator } from './generator/generator.ts';
+import { conflictingTransactions } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 /** A few short-lived groups at a time, so that indeterminate operations do not accumulate on one. */
@@ -18,6 +19,7 @@ export const multiRegister: Workload = {
   summary:
     'transactions of reads and writes over rotating groups of registers, retried after a lost response; strictly serializable',
   operations: ['txn'],
+  situations: [conflictingTransactions],
   clients: 'in-process',
   sessions: true,
   attempts: 2,

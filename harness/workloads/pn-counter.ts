@@ -2,6 +2,7 @@ import { pnCounter } from '../../checkers/index.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import { each, perKey } from './generator/combinators.ts';
+import { overlapping } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 /** Only the final reads are checked, and each key is read on every node, so keys are few and long-lived. */
@@ -16,6 +17,7 @@ export const pnCounterWorkload: Workload = {
   name: 'pn-counter',
   summary: 'add to and subtract from counters; every node eventually returns the sum',
   operations: ['add', 'read'],
+  situations: [overlapping('concurrent additions to one counter', ['add'])],
   object: 'counter',
   clients: 'in-process',
   sessions: false,

@@ -3,11 +3,14 @@ import { queue as judgeQueue, queueOrder } from '../../checkers/index.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { ClientOperation, Completed, Context, Generator } from './generator/generator.ts';
+import { overlapping } from './situations/overlaps.ts';
 import type { Adapt, Workload } from './workload.ts';
 
 const queues = ['q1', 'q2', 'q3'];
 /** The average queue depth. It ensures that losing a queue loses elements. */
 const targetDepth = 60;
+/** One of this many enqueues, and of this many dequeues, races with another. */
+const raceInterval = 8;
 const maxWorkMs = 20;
 /** Occasionally a client works for longer than the redelivery timeout. */
 const longWorkMs = 1500;
@@ -35,9 +38,13 @@ export const queueWorkload: Workload = {
   sessions: false,
   attempts: 1,
   timeoutMs: 1500,
-  load: (series = '') => enqueueAndDequeue({ series, next: 1, waiting: 0, pendingAcks: new Map() }),
+  load: (series = '') => enqueueAndDequeue({ series, next: 1, waiting: 0, dequeues: 0, pendingAcks: new Map() }),
   final: (_nodes, keys) => draining(new Map([...new Set(keys)].map((key) => [key, initialDrainState])), new Map()),
   adapt,
+  situations: [
+    { ...overlapping('concurrent dequeues from one queue', ['dequeue']), isMain: true },
+    overlapping('concurrent enqueues to one queue', ['enqueue']),
+  ],
   checkers: () => [judgeQueue()],
 };
 
@@ -58,20 +65,26 @@ interface LoadState {
   readonly next: number;
   /** The estimated number of elements in all queues. */
   readonly waiting: number;
+  readonly dequeues: number;
+  /** The previous operation, if another client must do the same at once. */
+  readonly rival?: ClientOperation | undefined;
   readonly pendingAcks: PendingAcks;
 }
 
 const enqueueAndDequeue = (state: LoadState): Generator => ({
   next(context) {
-    const { series, next, waiting, pendingAcks } = state;
-    const due = acknowledgement(pendingAcks, context);
+    const { series, next, waiting, dequeues, rival, pendingAcks } = state;
+    const due = rival === undefined ? acknowledgement(pendingAcks, context) : undefined;
     if (due !== undefined) return { ...due.next, rest: enqueueAndDequeue({ ...state, pendingAcks: due.loans }) };
     const { free, random } = context;
-    const key = `${series}${queues[Math.floor(random() * queues.length)]}`;
-    const isEnqueue = random() < (waiting < targetDepth * queues.length ? 0.6 : 0.4);
+    const key = rival?.key ?? `${series}${queues[Math.floor(random() * queues.length)]}`;
+    const enqueueChance = waiting < targetDepth * queues.length ? 0.6 : 0.4;
+    const isEnqueue = rival === undefined ? random() < enqueueChance : rival.f === 'enqueue';
     const operation: ClientOperation = isEnqueue ? { f: 'enqueue', key, value: next } : { f: 'dequeue', key };
-    const rest = enqueueAndDequeue({ ...state, next: isEnqueue ? next + 1 : next });
-    return { kind: 'operation', worker: free[0]!, operation, rest };
+    const races = (isEnqueue ? next : dequeues) % raceInterval === 1;
+    const counted = isEnqueue ? { next: next + 1 } : { dequeues: dequeues + 1 };
+    const rest = enqueueAndDequeue({ ...state, ...counted, rival: races ? operation : undefined });
+    return { kind: 'operation', worker: free[0]!, operation, ...(races && { isPaired: true }), rest };
   },
   update(completed) {
     const { f } = completed.operation;

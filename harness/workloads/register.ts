@@ -2,24 +2,46 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/index.ts';
 import { finalReadsOnEveryNode } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
-import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
+import { withContests } from './generator/contests.ts';
+import type { ClientOperation, Generator } from './generator/generator.ts';
+import { type RegisterFeatures, registerContests, valueAfter } from './register-contests.ts';
+import { registerSituations } from './situations/registers.ts';
+import { areWeak } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
 /** Keys are few, so that clients contend, and short-lived, so that indeterminate operations do not accumulate. */
 const activeKeys = 3;
 const operationsPerKey = 150;
 
+const withoutDeletes: RegisterFeatures = { cas: true, delete: false, compareAndDelete: false, recreate: false };
+
 export const register: Workload = {
   name: 'register',
-  summary: 'read, write and compare-and-set on rotating registers, every written value unique; linearizable per key',
+  summary:
+    'read, write, compare-and-set and delete registers, with clients that race for each condition; linearizable per key',
   operations: ['read', 'write', 'cas'],
   optional: ['cas'],
+  occasional: ['delete', 'compare-and-delete'],
   clients: 'in-process',
   sessions: false,
   attempts: 1,
   timeoutMs: 1500,
-  load: (series = '') =>
-    perKey({ active: activeKeys, operationsPerKey, start: (number) => registerKey(`r${series}${number}`, 1, null) }),
+  load: loadWith(withoutDeletes),
+  configured(_, { operations, reads, hasOwnDelete, reusesVersions }) {
+    const has = (name: string): boolean => Object.hasOwn(operations, name);
+    // The checkers for stale reads take a missing key for one that was never written.
+    const mayDelete = !areWeak(reads) && !hasOwnDelete;
+    const features = {
+      cas: has('cas'),
+      delete: mayDelete && has('delete'),
+      compareAndDelete: mayDelete && has('compare-and-delete'),
+      recreate: !reusesVersions,
+    };
+    return { load: loadWith(features), situations: registerSituations(features) };
+  },
+  situations: registerSituations({ cas: true, delete: true, compareAndDelete: true, recreate: true }),
+  // Many systems acknowledge the delete of a missing key, but to the model, true means that the key existed.
+  recordedResult: (f, result) => (f === 'delete' && result === true ? undefined : result),
   // Keys are so few that every node can read all of them.
   final: finalReadsOnEveryNode,
   finalSample: true,
@@ -31,6 +53,20 @@ export const register: Workload = {
  * keeps sending requests and detects a leader that serves stale reads.
  */
 const onlyReads = (worker: number, workers: number): boolean => worker >= workers / 2;
+
+function loadWith(features: RegisterFeatures): Workload['load'] {
+  return (series = '') => {
+    const start = (number: number): Generator => registerKey(`r${series}${number}`, 1, null);
+    const steady = perKey({ active: activeKeys, operationsPerKey, start });
+    if (!features.cas && !features.delete && !features.compareAndDelete) return steady;
+    return withContests(steady, {
+      scripts: registerContests(`r${series}x`, features),
+      backgroundRatio: 3,
+      // Consecutive workers use different nodes. A race needs a reader only if there is just one writer.
+      takesPart: (worker, workers) => worker < 2 || !onlyReads(worker, workers),
+    });
+  };
+}
 
 /** `next` is the next value to write. `seen` is the register's last known value, so that some swaps succeed. */
 function registerKey(key: string, next: number, seen: Value): Generator {
@@ -51,11 +87,4 @@ function registerKey(key: string, next: number, seen: Value): Generator {
       return now === undefined ? this : registerKey(key, next, now);
     },
   };
-}
-
-function valueAfter({ operation, type, value, result }: Completed): Value | undefined {
-  if (type !== 'ok') return undefined;
-  if (operation.f === 'read') return value ?? null;
-  if (operation.f === 'write') return operation.value;
-  return result === true ? (operation.value as readonly Value[])[1] : undefined;
 }

@@ -1,7 +1,9 @@
 import { causalReverse, setFull } from '../../checkers/index.ts';
+import { withAdditionRaces } from './addition-contests.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';
+import { overlapping } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 const activeSets = 2;
@@ -19,7 +21,11 @@ export const set: Workload = {
   attempts: 1,
   timeoutMs: 1500,
   load: (series = '') =>
-    perKey({ active: activeSets, operationsPerKey: operationsPerSet, start: (n) => setKey(`s${series}${n}`, 1) }),
+    withAdditionRaces(
+      perKey({ active: activeSets, operationsPerKey: operationsPerSet, start: (n) => setKey(`s${series}${n}`, 1) }),
+      `s${series}x`,
+    ),
+  situations: [{ ...overlapping('concurrent additions to one set', ['add']), isMain: true }],
   final: finalReads,
   checkers: () => [setFull(), causalReverse()],
 };

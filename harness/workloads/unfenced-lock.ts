@@ -4,21 +4,25 @@ import { nsPerMs } from '../support/time.ts';
 import { adaptLock, resourceOf } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
 import type { Context } from './generator/generator.ts';
+import { abandonedLocks, withLeaseContests } from './lease-contests.ts';
 import {
   type CriticalStep,
   everyLockOnce,
   type HeldLock,
+  type LeaseSettings,
   type LockCycleOptions,
+  leaseSettings,
+  leaseTimes,
   lockCycle,
   shortPauseMs,
 } from './lock-cycle.ts';
+import { leaseSituations } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
-/** Longer than most servers take to restart, so that one that forgets its locks grants them twice. */
-const leaseMs = 2000;
+const preferredLeaseMs = 2000;
 /** Holders keep this lock for almost the whole lease, and occasionally release it too late. */
 const slowLock = 'u4';
-const locks = ['u1', 'u2', 'u3', slowLock];
+const quickLocks = ['u1', 'u2', 'u3'];
 /** Clients start no update with less validity left than this: the longest think time, plus time for the write. */
 const reserveMs = 250;
 
@@ -26,7 +30,7 @@ const reserveMs = 250;
  * Renews the lock, reads the resource, pauses, and writes its successor. Unlike in `fenced-lock`, the resource does not
  * know who holds the lock, so clients must track the lease themselves.
  */
-const options = (cycles: number, locks: readonly string[]): LockCycleOptions => ({
+const options = ({ leaseMs, renews }: LeaseSettings, cycles: number, locks: readonly string[]): LockCycleOptions => ({
   locks,
   ttlMs: leaseMs,
   cycles,
@@ -35,7 +39,7 @@ const options = (cycles: number, locks: readonly string[]): LockCycleOptions => 
     const key = resourceOf(lock);
     const leftMs = (held.validUntilNs - context.nowNs) / nsPerMs;
     const end: CriticalStep = { kind: 'release', afterMs: lock === slowLock ? holdDurationMs(context, leftMs) : 1 };
-    switch (done) {
+    switch (renews ? done : done + 1) {
       case 0: {
         const operation = { f: 'renew', key: lock, value: { owner, token, ttlMs: leaseMs } };
         return { kind: 'operation', operation, afterMs: lock === slowLock ? leaseMs / 2 : 1 };
@@ -62,21 +66,34 @@ const update = ({ read, token }: HeldLock): Value => ({
   by: token,
 });
 
+function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 'leaseMs'> {
+  const { isSlow, leaseMs } = settings;
+  const locks = isSlow ? quickLocks : [...quickLocks, slowLock];
+  const cycle = { ...options(settings, Number.POSITIVE_INFINITY, locks), rotates: isSlow };
+  const cycles = eachProcess((process) => lockCycle(process, cycle));
+  return {
+    ...leaseTimes(settings),
+    load: (series = '') => withLeaseContests(cycles, { ...settings, series, renewal: { ttlMs: leaseMs } }),
+    final: (_, keys) => everyLockOnce([...locks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
+  };
+}
+
 export const unfencedLock: Workload = {
   name: 'unfenced-lock',
   summary:
     'clients that may be paused update a resource under a lock without fencing tokens; no two holders, no update lost',
   operations: ['acquire', 'renew', 'read', 'write', 'release'],
   // Mutual exclusion can be checked even without a protected resource.
-  optional: ['read', 'write'],
+  optional: ['renew', 'read', 'write'],
   object: 'lease',
   clients: 'processes',
   sessions: false,
   attempts: 1,
   timeoutMs: 1500,
-  leaseMs,
-  load: () => eachProcess((process) => lockCycle(process, options(Number.POSITIVE_INFINITY, locks))),
-  final: () => everyLockOnce(locks, (lock) => options(1, [lock])),
+  ...generators(leaseSettings(preferredLeaseMs)),
+  configured: (_, { leases, operations }) =>
+    generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'lease-renew'))),
+  situations: leaseSituations,
   finalIsLoad: true,
   adapt: adaptLock(update),
   checkers: () => [definiteHoldOverlap(), lostUpdates({ vacuous: 'pass' })],

@@ -1,11 +1,13 @@
 import { uniqueIds } from '../../checkers/index.ts';
 import { each, insist } from './generator/combinators.ts';
+import { concurrent } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 export const uniqueIdsWorkload: Workload = {
   name: 'unique-ids',
   summary: 'request ids from every node; none is issued twice',
   operations: ['generate'],
+  situations: [concurrent('concurrent requests for ids', ['generate'])],
   clients: 'in-process',
   sessions: false,
   attempts: 1,

@@ -10,7 +10,7 @@ import type { Workload } from './workload.ts';
 
 type WeakReads = Exclude<ReadGuarantee, 'linearizable'>;
 
-const areWeak = (reads: ReadGuarantee | undefined): reads is WeakReads =>
+export const areWeak = (reads: ReadGuarantee | undefined): reads is WeakReads =>
   reads !== undefined && reads !== 'linearizable';
 
 const finalOnly = (workload: Workload, reads: WeakReads): Checker[] =>

@@ -2,13 +2,12 @@ import { misspelledName } from '../../checkers/history/misspelling.ts';
 import { warnOnce } from '../../system-under-test/define/warn-once.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf } from '../support/module-file.ts';
+import { workloads } from './built-in.ts';
 import { list } from './generator/combinators.ts';
 import { validated, warnedIfEmpty } from './generator/validated.ts';
-import { jobQueueWorkload } from './job-queue.ts';
 import { multiRegister } from './multi-register.ts';
 import { describe, guardedCheckers } from './own-checkers.ts';
-import { watchWorkload } from './watch/watch.ts';
-import type { Generators, Workload } from './workload.ts';
+import type { Workload } from './workload.ts';
 
 /** A workload: what clients do, and how the history is checked. */
 export type WorkloadDefinition = Pick<Workload, 'name' | 'operations' | 'load' | 'checkers'> & Partial<Workload>;
@@ -33,10 +32,12 @@ export function parseWorkload(definition: unknown, subject: string): Workload {
   const given = Object.entries(definition as object).filter(([, value]) => value !== undefined);
   const workload: Workload = { ...defaults, ...(Object.fromEntries(given) as WorkloadDefinition) };
   const { name, checkers } = workload;
-  const original = [watchWorkload, jobQueueWorkload].find(({ configured }) => configured === workload.configured);
+  const original = workloads.find(({ configured }) => configured !== undefined && configured === workload.configured);
   return {
     ...workload,
     isOwn: true,
+    // Only the built-in load brings about its situations.
+    ...(workload.situations && !workloads.some(({ load }) => load === workload.load) && { situations: [] }),
     ...(original && { configured: keepingReplacements(workload, original) }),
     load: (series, nodes) => validated(workload.load(series, nodes), `workload '${name}': load`, nodes),
     final(nodes, keys) {
@@ -52,12 +53,16 @@ export function parseWorkload(definition: unknown, subject: string): Workload {
 /** The generators that a built-in workload configures must not override those that a copy of it has replaced. */
 const keepingReplacements =
   (copy: Workload, original: Workload): NonNullable<Workload['configured']> =>
-  (options, system) =>
-    Object.fromEntries(
-      Object.entries(original.configured!(options, system)).filter(
-        ([field]) => copy[field as keyof Generators] === original[field as keyof Generators],
+  (options, system) => {
+    const isKept = (field: keyof Workload): boolean => copy[field] === original[field];
+    // Other checkers may not know deletes.
+    const configured = original.configured!(options, isKept('checkers') ? system : { ...system, hasOwnDelete: true });
+    return Object.fromEntries(
+      Object.entries(configured).filter(
+        ([field]) => field === 'settleMs' || isKept(field === 'situations' ? 'load' : (field as keyof Workload)),
       ),
     );
+  };
 
 type Field = Exclude<keyof Workload, 'isOwn' | 'finalDeadlineMs'>;
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
@@ -83,6 +88,8 @@ const rules: Readonly<Record<Field, Rule>> = {
   checkers: callable,
   adapt: callable,
   configured: callable,
+  recordedResult: callable,
+  situations: record,
   onRequest: flag,
   roaming: flag,
   sessions: flag,

@@ -1,11 +1,11 @@
 import type { Checker } from '../../checkers/checker.ts';
 import type { Value } from '../../checkers/history/operation.ts';
-import type { JobGuarantees } from '../../system-under-test/contract/jobs.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
-import type { WatchGuarantees } from '../../system-under-test/contract/watch.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { MaelstromProtocol } from './maelstrom/rpc.ts';
+import type { Situation } from './situations/situation.ts';
 
 export interface Generators {
   load?(series?: string, nodes?: readonly string[]): Generator;
@@ -29,8 +29,12 @@ export interface Workload {
   /** Returns the members that differ for these options, and for what the system guarantees. @internal */
   configured?(
     options: Readonly<Record<string, string>>,
-    system: { readonly watch?: WatchGuarantees; readonly jobs?: JobGuarantees },
-  ): Generators & { readonly settleMs?: number };
+    system: Pick<System, 'operations' | 'watch' | 'jobs' | 'leases' | 'reads' | 'hasOwnDelete' | 'reusesVersions'>,
+  ): Generators & Pick<Workload, 'settleMs' | 'leaseMs' | 'situations'>;
+  /** What the load exists to bring about. `configured` may select among them. @internal */
+  readonly situations?: readonly Situation[];
+  /** Corrects the `result` of a successful operation before it is recorded. @internal */
+  recordedResult?(f: string, result: Value): Value | undefined;
   /**
    * Campaigns and swarms run it only on request: not every system with these operations guarantees the property, or
    * existing seeds must keep their workloads.

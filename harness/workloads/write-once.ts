@@ -2,6 +2,7 @@ import { linearizable } from '../../checkers/index.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
+import { overlapping } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
 /** A register is decided once, by its first operations, so a new one is started after this many. */
@@ -14,6 +15,7 @@ export const writeOnce: Workload = {
   summary:
     'clients race to set each new register, which keeps its first value, and read it later; linearizable per key',
   operations: ['propose', 'get'],
+  situations: [overlapping('concurrent proposals for one key', ['propose'])],
   clients: 'in-process',
   sessions: false,
   attempts: 1,

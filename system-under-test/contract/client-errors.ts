@@ -26,6 +26,10 @@ export type ErrorCode<Group extends keyof Groups = keyof Groups> = Groups[Group]
 const definiteCodes = new Set<ErrorCode>(Object.values(clientErrors.definite).flat());
 export const isDefinite = (code: ErrorCode): boolean => definiteCodes.has(code);
 
+/** Whether the error of an operation in a history says that its request never left the client. */
+export const isNotSent = (error: string): boolean =>
+  clientErrors.definite.notSent.some((code) => error === code || error.startsWith(`${code}:`));
+
 /** The `error` field of a node's response. */
 export const errorOf = (code: ErrorCode, text: string) => ({ code, definite: isDefinite(code), text });
 

@@ -1,9 +1,29 @@
 import type { Json } from './json.ts';
 
 export const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
+/** Clients can also send these, most of which are WebDAV's (RFC 4918). */
+export const requestMethods = [
+  ...methods,
+  'OPTIONS',
+  'LOCK',
+  'UNLOCK',
+  'MKCOL',
+  'COPY',
+  'MOVE',
+  'PROPFIND',
+  'PROPPATCH',
+] as const;
+
+/** For AWS Signature Version 4. */
+export interface Signing {
+  readonly accessKey: string;
+  readonly secretKey: string;
+  readonly region: string;
+  readonly service: string;
+}
 
 export interface HttpRequest {
-  readonly method: (typeof methods)[number];
+  readonly method: (typeof requestMethods)[number];
   /** Includes the query string, if any. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -19,6 +39,8 @@ export interface HttpRequest {
   readonly withoutDefaultType?: boolean;
   /** Returns an `unframed` body too. */
   readonly acceptsUnframed?: boolean;
+  /** The transport signs the request, because the signature covers the node's address. */
+  readonly signing?: Signing;
   /** The request follows a redirect. */
   readonly isRedirected?: boolean;
 }

@@ -7,6 +7,7 @@ import type { Health, NodeStatus } from './health.ts';
 import type { Tls } from './http.ts';
 import type { JobGuarantees } from './jobs.ts';
 import type { KnownLimit } from './known-limit.ts';
+import type { Leases } from './leases.ts';
 import type { MaelstromProgram } from './maelstrom.ts';
 import type { Members } from './members.ts';
 import type { NodeProcesses, ProgramCommand } from './nodes.ts';
@@ -31,7 +32,7 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly summary: string;
   /** Keyed by `operationName`. */
   readonly operations: Readonly<Record<string, Perform<Connection>>>;
-  /** Its `delete` is one of its `ownOperations`, and may mean something other than the built-in operation. */
+  /** Its `delete` or `compare-and-delete` is one of its `ownOperations`, and may mean something other than the built-in operation. */
   readonly hasOwnDelete?: true;
   readonly options: Readonly<Record<string, OptionDeclaration>>;
   readonly bugs: readonly PlantedBug[];
@@ -51,6 +52,9 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly requestTimeoutMs?: number;
   /** In races, how long work without a hook must send no statement to count as ended. */
   readonly silenceMs?: number;
+  readonly leases?: Leases;
+  /** A key that is deleted and created again may get a version that it had before. */
+  readonly reusesVersions?: true;
   readonly jobs?: JobGuarantees;
   readonly watch?: WatchGuarantees;
   /** Present if it declares `requests`. It holds the state of one run. */

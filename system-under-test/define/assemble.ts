@@ -3,6 +3,7 @@
 import { defined } from '../contract/defined.ts';
 import { parseDurationMs } from '../contract/duration.ts';
 import type { Progress } from '../contract/health.ts';
+import type { Signing } from '../contract/http.ts';
 import type { StartSteps } from '../contract/start-steps.ts';
 import type { System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
@@ -12,6 +13,7 @@ import { compileApplication } from './application/application.ts';
 import { Compiler } from './compiler.ts';
 import type { Setting } from './defined-operation.ts';
 import { compileProcesses, type Globals, withStartSettings } from './defined-processes.ts';
+import { withQuietRelease } from './quiet-release.ts';
 import { type Redact, redactOperations } from './redact-operations.ts';
 import { echoProbe, healthWithRoles } from './roles.ts';
 import { RunSecrets } from './run-secrets.ts';
@@ -25,6 +27,8 @@ export type ClientParts = Pick<System, 'operations' | 'health'> & Partial<Omit<S
 /** What a definition takes from its surroundings. */
 export interface Surroundings {
   readonly secrets: Readonly<Record<string, string>>;
+  /** Templates of the credentials that sign every request. */
+  readonly sign?: Signing | undefined;
   /** Reads a file by its path relative to the definition's directory. */
   readonly textOf: (path: string) => string;
 }
@@ -33,7 +37,7 @@ export interface Surroundings {
 export function assemble(
   given: Definition,
   source: Source,
-  { secrets: givenSecrets, textOf }: Surroundings,
+  { secrets: givenSecrets, textOf, sign }: Surroundings,
   compileClients: (compiler: Compiler) => (setting: Setting, globals: Globals, redact: Redact) => ClientParts,
 ): System {
   const definition = withStartSettings(given);
@@ -41,10 +45,11 @@ export function assemble(
   // Roles come first, so that a misspelt dependency is not reported as an unknown name in a template.
   const declared = declaredTopology(definition, source);
   const compilerWith = (secrets: readonly string[]): Compiler =>
-    new Compiler(source, [
-      ...Object.keys(options).map((option) => `options.${option}`),
-      ...secrets.map((secret) => `secrets.${secret}`),
-    ]);
+    new Compiler(
+      source,
+      [...Object.keys(options).map((option) => `options.${option}`), ...secrets.map((secret) => `secrets.${secret}`)],
+      sign,
+    );
   const beforeSteps = compilerWith(Object.keys(givenSecrets));
   const compiler = compilerWith([...Object.keys(givenSecrets), ...savedSecretNames(definition)]);
   const processesFor = compileProcesses(definition, declared, beforeSteps);
@@ -58,7 +63,7 @@ export function assemble(
   const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
   const silenceMs = parseDurationMs(definition.silence);
-  const { reads, logErrors } = definition;
+  const { reads, logErrors, leases, ownOperations = {} } = definition;
   const progress = progressOf(definition);
   const inFolder = directory === undefined ? {} : { folder: directory };
 
@@ -85,7 +90,7 @@ export function assemble(
       options,
       bugs: [],
       ...clients,
-      operations: { ...clients.operations, ...operations },
+      operations: { ...withQuietRelease(clients.operations, leases), ...operations },
       ...application,
       ...(setUp && {
         async setUp(context) {
@@ -107,7 +112,8 @@ export function assemble(
       ...(silenceMs !== undefined && { silenceMs }),
       ...(membersFor && { members: membersFor({ globals, redact }) }),
       ...(adminFor && { admin: adminFor({ globals, redact }) }),
-      ...(definition.ownOperations?.delete !== undefined && { hasOwnDelete: true }),
+      ...((ownOperations.delete ?? ownOperations['compare-and-delete']) !== undefined && { hasOwnDelete: true }),
+      ...(leases && { leases }),
       ...(jobs && { jobs }),
       ...(watch && { watch }),
       ...(compose && { compose: { ...compose, ...inFolder } }),

@@ -1,8 +1,8 @@
 /** The schemas of the fields that system files and TypeScript definitions share. */
 
 import { z } from 'zod';
-import { durationPattern, expectedDuration } from '../contract/duration.ts';
-import { methods } from '../contract/http.ts';
+import { durationPattern, expectedDuration, parseDurationMs } from '../contract/duration.ts';
+import { methods, requestMethods } from '../contract/http.ts';
 import { serviceKinds } from '../contract/service.ts';
 import { readGuarantees } from '../contract/system.ts';
 import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
@@ -19,7 +19,7 @@ export const templates = z.record(z.string(), template);
 export const duration = z.string(expectedDuration).regex(durationPattern, expectedDuration);
 
 export const requestFields = {
-  method: z.enum(methods).default('GET').describe('HTTP method'),
+  method: z.enum(requestMethods).default('GET').describe('HTTP method'),
   path: template.regex(/^\//, 'a path must start with /').describe('path of the URL, including the query'),
   headers: templates.optional().describe('HTTP headers'),
   body: z
@@ -237,6 +237,14 @@ export const commonFields = {
   })
     .optional()
     .describe('for the job-queue workload: what the queue guarantees'),
+  leases: fields({
+    min: duration.optional().describe('the shortest lease that the service grants, such as 15s; default: any'),
+    max: duration.optional().describe('the longest lease that it grants; default: at least 10s, and three times min'),
+    quietRelease: flag('a release succeeds even if the lease had ended, and then does nothing; default: false'),
+  })
+    .refine(({ min, max }) => !(Number(parseDurationMs(min)) > Number(parseDurationMs(max))), 'min must not exceed max')
+    .optional()
+    .describe('for the lock workloads: the leases that the service grants'),
   watch: watchGuarantees.optional().describe('for the watch workload: what the change feed guarantees'),
   clientsUse: z
     .string()

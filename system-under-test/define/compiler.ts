@@ -1,5 +1,5 @@
 import jsonata from 'jsonata';
-import type { HttpRequest, HttpResponse } from '../contract/http.ts';
+import type { HttpRequest, HttpResponse, Signing } from '../contract/http.ts';
 import { type Json, quoteLargeIntegers } from '../contract/json.ts';
 import type { MicroOperation } from '../kit/service/command.ts';
 import type { Expression, RequestTemplate } from './common-fields.ts';
@@ -38,8 +38,10 @@ export class Compiler {
   readonly #source: Source;
   /** The names available to every expression. A dotted name such as `options.reads` allows only that field. */
   readonly #globalNames: readonly string[];
+  readonly #sign: Signing | undefined;
 
-  constructor(source: Source, globalNames: readonly string[]) {
+  constructor(source: Source, globalNames: readonly string[], sign?: Signing) {
+    this.#sign = sign;
     this.#source = source;
     this.#globalNames = globalNames;
   }
@@ -122,16 +124,18 @@ export class Compiler {
     return program(this.source(field, given, responseNames));
   }
 
-  /** The request's own headers override the `shared` ones. */
-  request(field: Field, given: RequestTemplate, known: readonly string[], shared: Headers = {}): Program<HttpRequest> {
+  /** The request's own headers override the `shared` ones. Only a request that gets those is signed. */
+  request(field: Field, given: RequestTemplate, known: readonly string[], shared?: Headers): Program<HttpRequest> {
     const { method, ...rest } = given;
-    const headers = { ...inLowerCase(shared), ...inLowerCase(rest.headers ?? {}) };
+    const headers = { ...inLowerCase(shared ?? {}), ...inLowerCase(rest.headers ?? {}) };
     const all = { ...rest, ...(Object.keys(headers).length === 0 ? {} : { headers }) };
     const fill = this.requestFields(field, all as Json, known, optionalArguments);
+    const sign = shared && this.#sign && this.template(['sign'], { ...this.#sign }, [], []);
     return async (context) => {
       const filled = (await fill(context)) as unknown as Omit<HttpRequest, 'method'>;
+      const signed = sign && { signing: (await sign(context)) as unknown as Signing };
       // A template that is a single expression can produce a value of any type.
-      return { method, ...filled, ...(filled.text === undefined ? {} : { text: inText(filled.text) }) };
+      return { method, ...filled, ...signed, ...(filled.text === undefined ? {} : { text: inText(filled.text) }) };
     };
   }
 

@@ -2,6 +2,7 @@ import type { ComposeProject, SshHosts } from '../contract/existing-cluster.ts';
 import type { Tls } from '../contract/http.ts';
 import type { JobGuarantees } from '../contract/jobs.ts';
 import type { Json } from '../contract/json.ts';
+import type { Leases } from '../contract/leases.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
@@ -382,6 +383,8 @@ interface SystemParts<Client, Role extends string> {
   readonly logErrors?: readonly string[];
   /** Stops a role's local process before it reaches a database that is not the run's. Needs Linux. Default: false. */
   readonly guard?: boolean;
+  /** For the lock workloads: the leases that the service grants. */
+  readonly leases?: Leases;
   /** For the `job-queue` workload: what the queue guarantees. */
   readonly jobs?: JobGuarantees;
   /** For the `watch` workload: what the change feed guarantees. */

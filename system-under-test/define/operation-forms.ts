@@ -38,6 +38,11 @@ export const operationForms = {
     arguments: ['key'],
     gives: 'false if the system reports that the key did not exist, and otherwise true',
   },
+  'compare-and-delete': {
+    summary: 'deletes a key if its value is `from`',
+    arguments: ['key', 'from'],
+    gives: 'true if the key was deleted, false if it had another value, and either if it did not exist',
+  },
   'set-add': { summary: 'adds an element to a set', arguments: ['key', 'value'] },
   'set-read': {
     summary: 'reads all elements of a set',

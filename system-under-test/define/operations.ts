@@ -87,6 +87,8 @@ export interface DefinedOperations<Client> {
   readonly cas?: Call<Client, Key & { readonly from: Json; readonly to: Json }, boolean>;
   /** Deletes the key. Returns false if the system reports that it did not exist, and otherwise true. */
   readonly delete?: Call<Client, Key, boolean>;
+  /** Deletes the key if its value is `from`. Returns whether it did; for a missing key, either result is right. */
+  readonly 'compare-and-delete'?: Call<Client, Key & { readonly from: Json }, boolean>;
   /** Adds an element to a set. */
   readonly 'set-add'?: Call<Client, Key & { readonly value: Json }, unknown>;
   /** Returns the elements of a set; an empty list if there is no set. */
@@ -103,9 +105,10 @@ export interface DefinedOperations<Client> {
   readonly 'counter-txn'?: Transaction<Client, Addition>;
   /**
    * Acquires a lock and returns a fencing token that increases with every grant, or `held` if another owner holds the
-   * lock. With `waitMs`, it may wait that long for the lock.
+   * lock. With `waitMs`, it may wait that long for the lock. Return a token beyond 2^53 as a decimal string; the other
+   * operations then receive that string.
    */
-  readonly acquire?: Call<Client, LockRequest, { readonly token: number } | { readonly held: true }>;
+  readonly acquire?: Call<Client, LockRequest, { readonly token: number | string } | { readonly held: true }>;
   /** Renews a lock's lease. Returns false if the lease had already ended. */
   readonly renew?: Call<Client, Grant<number>, boolean>;
   /** Releases a lock. Returns false if the lease had already ended. */

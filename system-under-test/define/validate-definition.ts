@@ -88,6 +88,7 @@ const optionalFields = {
   ports: true,
   readyWithinMs: true,
   isolation: true,
+  leases: true,
   jobs: true,
   watch: true,
   close: true,

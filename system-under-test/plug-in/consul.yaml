@@ -67,6 +67,12 @@ operations:
         - when: status = 200 and body = false
           again: true
 
+  delete:
+    request: { method: DELETE, path: '/v1/kv/{{key}}' }
+    answers:
+      - when: status = 200 and body = true
+        ok: true
+
   # The fencing token is the index at which the key was locked. Without health checks, only its TTL ends a session.
   acquire:
     - request:

@@ -60,7 +60,8 @@ const missedRolesIn = ({ observations, verdict }: ComparedRun): string | undefin
 
 /** Whether the check only asks for more operations, or for a fault that shrinking has removed. */
 function isAboutSize({ kind, subject, cause }: CoverageCheck, failed: VerdictRecord): boolean {
-  if (kind === 'enough-successes' || kind === 'load-during-fault' || cause === 'overload') return true;
+  if (kind === 'enough-successes' || kind === 'situation' || kind === 'load-during-fault' || cause === 'overload')
+    return true;
   const isUnmet = failed.vacuity.some((check) => check.kind === kind && check.subject === subject && !check.ok);
   return kind === 'fault-effect' && cause === undefined && isUnmet;
 }

@@ -116,9 +116,24 @@ function missedBound(finding: Finding, history: History): Failure {
   };
 }
 
+function stuckLock(lock: string, finding: Finding, history: History): Failure {
+  const { cited } = new Evidence(finding, history);
+  const failure = buildFailure(history, {
+    kind: 'no progress',
+    headline: `Lock ${lock} did not become free after its lease`,
+    what: 'refusals after the bound',
+    moment: inProgress,
+    affected: cited.slice(-1),
+    culprit: cited.at(-1),
+    witnesses: cited,
+  });
+  return { ...failure, sentence: `The ${finding.why}.` };
+}
+
 function stalled(finding: Finding, history: History): Failure {
   const { why, details } = finding;
-  const { problem, outage, missed, stopped } = fieldsOf(details);
+  const { problem, outage, missed, stopped, lock } = fieldsOf(details);
+  if (lock !== undefined) return stuckLock(String(lock), finding, history);
   if (missed !== undefined) return missedBound(finding, history);
   const [behind] = recordsIn(stopped);
   if (behind !== undefined) {

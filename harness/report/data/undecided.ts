@@ -58,6 +58,9 @@ function adviceFor({ kind, cause, timedOut }: CoverageCheck, availability: Avail
   if (cause === 'busy') return 'Repeat the run on an idle machine.';
   if (cause === 'unproven')
     return `The node logs may explain the outage. To prove a missed bound, use one long fault at a time, and more attempts: ${setting('rate')}, ${setting('concurrency')}.`;
+  if (cause === 'no bound')
+    return `If the service grants longer leases than requested, declare 'leases.min'. Otherwise, ${setting('progress-within')} makes this a violation.`;
+  if (kind === 'situation') return `Run longer (${setting('time-limit')}), and check the errors of those operations.`;
   if (cause === 'unused service') return "Correct the role's environment.";
   if (cause === 'failing request') return "Correct the request's path, body or login; the node logs may show more.";
   if (timedOut)

@@ -54,7 +54,9 @@ export class HostMonitor {
     return {
       next: (context) => {
         const next = inner.next(context);
-        this.#steps[next.kind]++;
+        // A contest waits for a second client only if all others are busy.
+        const lacksClients = next.kind === 'wait' && context.free.length === 1 && context.workers > 1;
+        if (!lacksClients) this.#steps[next.kind]++;
         return next.kind === 'done' ? next : { ...next, rest: this.watchPace(next.rest) };
       },
       update: (completed) => this.watchPace(inner.update(completed)),

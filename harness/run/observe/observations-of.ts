@@ -63,9 +63,15 @@ const changedServers = ({ options, tested }: RunState): string[] =>
     .map(({ name }) => `${name} is another build than in the recorded run, so this replay may differ`);
 
 function guaranteesOf({ options, progressBound }: RunState): Guarantees {
-  const { system, workload, nodes } = options.plan;
+  const { system, workload, nodes, crash } = options.plan;
+  // A replay repeats operations, and the load of a crash point ends at that point.
+  const situations = (options.schedule ?? crash) === undefined ? workload.situations : undefined;
   return {
     operations: workload.operations,
+    situations: situations
+      ?.filter(({ needs }) => needs === undefined || workload.operations.includes(needs))
+      .map(({ name }) => name),
+    leaseMs: workload.leaseMs,
     needs: requirementOf(system, nodes),
     progress: progressBound,
     logErrors: system.logErrors,

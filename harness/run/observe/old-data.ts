@@ -39,7 +39,8 @@ function firstReads({ workload, seed }: RunPlan, nodes: readonly string[]): Clie
   const reads = new Map<string, ClientOperation>();
   let generator = workload.load(undefined, nodes);
   for (let step = 0; step < maxSteps && reads.size < maxReads; step++) {
-    const next = generator.next({ nowNs: 0, free: [step % 2], workers: 2, processOf: (worker) => worker, random });
+    const free = step % 2 === 0 ? [0, 1] : [1, 0];
+    const next = generator.next({ nowNs: 0, free, workers: 2, processOf: (worker) => worker, random });
     if (next.kind === 'done') break;
     generator = next.rest;
     if (next.kind !== 'operation' || workload.object === 'feed') continue;

@@ -20,6 +20,7 @@ import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';
 import { type Evidence, phaseOf, requestTimeoutOf } from './evidence.ts';
 import { lostTimeIn } from './host-load.ts';
+import { stuckLock } from './leases.ts';
 import { divergenceIn } from './replicas.ts';
 import { makesProgress } from './witnesses.ts';
 
@@ -38,13 +39,17 @@ export interface ProgressResult {
 /** A missed bound, and the reason that it is no violation, if any. */
 interface Suspicion {
   readonly failure: LivenessFailure;
-  readonly doubt?: { readonly cause: 'busy' | 'unproven'; readonly what: string } | undefined;
+  readonly doubt?: { readonly cause: 'busy' | 'unproven' | 'no bound'; readonly what: string } | undefined;
 }
 
 export function checkProgress(evidence: Evidence, facts: RunFacts, windows: readonly FaultWindow[]): ProgressResult {
   const { observations } = evidence;
   const { availability, missed = [], notes = [] } = measure(evidence, facts, windows) ?? {};
-  const suspicions = [...missed.map((outage) => suspicionOf(outage, evidence)), ...afterFaults(evidence)];
+  const suspicions = [
+    ...unexpiredLease(evidence, facts),
+    ...missed.map((outage) => suspicionOf(outage, evidence)),
+    ...afterFaults(evidence),
+  ];
   const failure = suspicions.find(({ doubt }) => doubt === undefined)?.failure;
   if (failure !== undefined)
     return {
@@ -106,6 +111,34 @@ function suspicionOf(outage: MissedBound, { history, observations }: Evidence): 
   return { failure, doubt: overload ?? (doubt === undefined ? undefined : { cause: 'unproven', what: doubt }) };
 }
 
+/** Without a bound, a lock is suspect only if the final operations gave up on it. */
+function unexpiredLease({ history, run, observations }: Evidence, facts: RunFacts): Suspicion[] {
+  const { guarantees, crashes, processes, recoveredNs } = observations;
+  const bound = guarantees.progress?.isDeclared ? guarantees.progress : undefined;
+  if (guarantees.leaseMs === undefined || recoveredNs === undefined) return [];
+  if (bound === undefined && incidentIn(observations, 'final-timeout') === undefined) return [];
+  const leaders = leadersOf(observations, facts);
+  const calm = ['load', 'final']
+    .flatMap((name) => phaseOf(run, name) ?? [])
+    .flatMap((phase) => periodsOf(phase, { facts, requirement: guarantees.needs, leaders, crashes, processes }))
+    .filter(({ faults, healthy }) => faults.length === 0 && healthy.length > 0)
+    .map(({ fromNs, toNs }) => ({
+      fromNs: Math.max(fromNs, leaders.findLast(({ atNs }) => atNs < toNs)?.atNs ?? 0),
+      toNs,
+    }));
+  const stuck = stuckLock(history, bound === undefined ? calm.slice(-1) : calm, bound?.withinMs ?? 0);
+  if (stuck === undefined) return [];
+  const failure: LivenessFailure = {
+    problem: 'no progress',
+    why: stuck.what,
+    lock: stuck.lock,
+    operations: stuck.operations,
+  };
+  if (bound === undefined)
+    return [{ failure, doubt: { cause: 'no bound', what: 'the system declares no progress bound' } }];
+  return [{ failure, doubt: overloadDuring(stuck, run.nodes, observations) }];
+}
+
 /** The failures to recover, and those of the test with a lost minority. The best explanation comes first. */
 function afterFaults(evidence: Evidence): Suspicion[] {
   const { run, observations } = evidence;
@@ -161,9 +194,10 @@ function failureOnVirtualTime(
     : { ...slow, problem: 'no recovery', why: last.what };
 }
 
-function assumptionsOf({ missed }: LivenessFailure, { host }: Observations): string[] {
+function assumptionsOf({ missed, lock }: LivenessFailure, { host }: Observations): string[] {
   const ownFaults = missed?.fault.split(',').filter(isOwnFault) ?? [];
   return [
+    ...(lock === undefined ? [] : ["if the service grants longer leases than requested, declare 'leases.min'"]),
     ...ownFaults.map((fault) => `a node counted as healthy unless the fault '${fault}' acted on it through 'cluster'`),
     ...(host?.nodes === 'elsewhere'
       ? ['only this machine was checked for an overload; if the nodes run on other hosts, check their load']
@@ -205,7 +239,7 @@ function measure(evidence: Evidence, facts: RunFacts, windows: readonly FaultWin
     ...bound,
     requestTimeoutMs: requestTimeoutOf(evidence),
     operations: guarantees.operations,
-    leaseMs: workload.leaseMs,
+    leaseMs: guarantees.leaseMs ?? workload.leaseMs,
     nodes: availability.nodes,
   };
   const ofFinal = new Attempts(history, workload, finalPeriods, attempts.seeksServer, redirectedBy);

@@ -1,4 +1,5 @@
 /** The verdict of a run, for every command. It is a pure function of what the run stores. */
+
 import { type Checker, judge } from '../../../checkers/checker.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
@@ -15,10 +16,12 @@ import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { leaderCheckers } from './leaders.ts';
+import { leaseNotes } from './leases.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { checkProgress } from './progress.ts';
 import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
+import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { loadStatsOf, weaknesses } from './weak-evidence.ts';
 import { mayHaveLooped, stayedUp, wellFormed } from './witnesses.ts';
@@ -65,6 +68,7 @@ export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): V
       earlyEnd,
     }),
     ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
+    ...(earlyEnd === undefined ? situationChecks(evidence) : []),
   ];
   checks.push(...weaknesses(loadStatsOf(evidence, checks)));
 
@@ -82,6 +86,7 @@ export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): V
   const verdict = conclude(findings, checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
     ...notesOf(evidence, verdict),
+    ...(verdict.verdict === 'pass' ? situationNotes(checks) : leaseNotes(evidence, findings)),
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
   ];

@@ -6,13 +6,11 @@ import type { ClientOperation, Completed, Context, Generator, Next } from './gen
 const done: Next = { kind: 'done' };
 
 /** The same step with another successor. Spreading is slow here, where steps of all shapes pass. */
-function withRest(next: Exclude<Next, { kind: 'done' }>, rest: Generator): Next {
+export function withRest(next: Exclude<Next, { kind: 'done' }>, rest: Generator): Next {
   if (next.kind === 'wait')
     return next.untilNs === undefined ? { kind: 'wait', rest } : { kind: 'wait', untilNs: next.untilNs, rest };
-  const { worker, operation, isNewClient } = next;
-  return isNewClient
-    ? { kind: 'operation', worker, operation, isNewClient, rest }
-    : { kind: 'operation', worker, operation, rest };
+  const { worker, operation, isNewClient, isPaired } = next;
+  return isNewClient || isPaired ? { ...next, rest } : { kind: 'operation', worker, operation, rest };
 }
 
 /** Calls a function for each operation, and never ends. */
@@ -137,7 +135,9 @@ export function stagger(perSecond: number, inner: Generator, dueNs?: number): Ge
 const withoutGap = (perSecond: number, inner: Generator, dueNs: number): Generator => ({
   next(context) {
     const next = inner.next(context);
-    return next.kind === 'done' ? done : withRest(next, stagger(perSecond, next.rest, dueNs + nsPerSecond / perSecond));
+    if (next.kind === 'done') return done;
+    const pace = next.kind === 'operation' && next.isPaired ? withoutGap : stagger;
+    return withRest(next, pace(perSecond, next.rest, dueNs + nsPerSecond / perSecond));
   },
   update: (completed) => withoutGap(perSecond, inner.update(completed), dueNs),
 });

@@ -38,7 +38,7 @@ export interface Completed {
 export interface Context {
   /** The time since the run started, in nanoseconds. */
   readonly nowNs: number;
-  /** Workers that are idle, ascending. Never empty when `next` is called. */
+  /** Workers that are idle, the longest idle first. Never empty when `next` is called. */
   readonly free: readonly number[];
   /** Number of workers. */
   readonly workers: number;

@@ -1,4 +1,5 @@
 /** The requests that are sent once, before the load. */
+import type { HttpRequest } from '../../contract/http.ts';
 import type { Compiler } from '../compiler.ts';
 import type { Field } from '../source.ts';
 import type { ValidApplication } from './fields.ts';
@@ -23,9 +24,10 @@ export function compileSetup(
     const { session, responses, redaction } = scope;
     for (const [at, builder] of builders.entries()) {
       const built = await builder.build(scope, randomValues({ seed: -1 - at }, scope.prefix + parent.join()));
+      const { signing } = built.request as Pick<HttpRequest, 'signing'>;
       // Like the operations of other systems, their setup always announces JSON.
       const response = await session.send(built.request, (sent) =>
-        http((requests ?? races) ? sent : { ...sent, withoutDefaultType: false }),
+        http((requests ?? races) ? sent : { ...sent, withoutDefaultType: false, ...(signing && { signing }) }),
       );
       const { status, body, request } = response;
       // With 409, the resource already exists.

@@ -17,6 +17,7 @@ import { argumentsOf, formOf, type OperationName, parseResult } from '../operati
 import { type Exchange, Redirects } from '../redirects.ts';
 import type { CompiledStep, Reading } from './compiled-binding.ts';
 import type { NumericStrings } from './numeric-strings.ts';
+import type { VersionedSeen } from './versions.ts';
 
 /** An operation's arguments and result, independent of the requests that implement it. */
 export interface OperationSignature {
@@ -61,9 +62,14 @@ export class BoundOperation {
     this.#texts = texts;
   }
 
-  /** `scoped` is the same operation with the run's key prefix applied. */
-  async perform(operation: Operation, scoped: Operation, context: OperationContext): Promise<Seen> {
-    const args = this.#signature.argumentsOf(scoped);
+  /** `scoped` is the same operation with the run's key prefix applied. `more` are further arguments. */
+  async perform(
+    operation: Operation,
+    scoped: Operation,
+    context: OperationContext,
+    more?: Context,
+  ): Promise<VersionedSeen> {
+    const args = { ...this.#signature.argumentsOf(scoped), ...more };
     this.#texts.write(operation.value ?? null);
     let names = noNames;
     /** True while no completed request has had a visible effect. */
@@ -80,8 +86,10 @@ export class BoundOperation {
       const reading = await this.#interpret(step, known, exchange);
       const origin = originOf(step, response, reading.place);
       switch (reading.outcome) {
-        case 'ok':
-          return { ...this.#resultOf(operation, response, reading, origin), origin };
+        case 'ok': {
+          const seen = { ...this.#resultOf(operation, response, reading, origin), origin };
+          return reading.version === undefined ? seen : { ...seen, version: reading.version };
+        }
         case 'failed':
         case 'unknown': {
           const text = exchange.unfollowed?.message ?? `HTTP ${response.status}: ${excerpt(reading.value)}`;

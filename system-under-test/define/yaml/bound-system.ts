@@ -23,10 +23,11 @@ import type { Definition } from '../validate-definition.ts';
 import { warnOnce } from '../warn-once.ts';
 import { BoundOperation, customSignature, signatureOf } from './bound-operation.ts';
 import { boundWatch } from './bound-watch.ts';
-import { type CompiledBinding, compileBinding } from './compiled-binding.ts';
+import { type CompiledBinding, compileBinding, readsVersions } from './compiled-binding.ts';
 import { type Binding, bindingSchema, usesRunSecret } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 import { NumericStrings } from './numeric-strings.ts';
+import { type VersionedPerform, Versions } from './versions.ts';
 
 export interface SystemFileContext {
   /** The absolute path of the file's directory. */
@@ -55,6 +56,7 @@ export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): 
   const { folder, secretOf, runSecret, textOf, clientsOf } = fileContext;
   const binding = yaml.as(bindingSchema);
   if (binding.clients !== undefined) rejectHttpFields(yaml);
+  if (binding.sign !== undefined) rejectUnsignedFields(yaml, binding);
   const secrets = Object.fromEntries(
     binding.secrets.map((name, at) => {
       const value = secretOf(name);
@@ -65,7 +67,7 @@ export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): 
   );
   if (usesRunSecret(binding)) secrets.run = runSecret;
   const file = { binding, folder, secrets, clientsOf };
-  return assemble(definitionOf(yaml, binding, folder), yaml, { secrets, textOf }, (compiler) => {
+  return assemble(definitionOf(yaml, binding, folder), yaml, { secrets, textOf, sign: binding.sign }, (compiler) => {
     const compiled = compileBinding(yaml, binding, compiler);
     return (setting, globals, redact) => partsOf({ ...file, compiled }, setting, globals, redact);
   });
@@ -96,20 +98,7 @@ interface BoundFile {
   readonly clientsOf: SystemFileContext['clientsOf'];
 }
 
-const httpOnlyFields = [
-  'status',
-  'setup',
-  'requests',
-  'races',
-  'members',
-  'clock',
-  'tls',
-  'headers',
-  'answers',
-  'serves',
-  'operations',
-  'ownOperations',
-];
+const httpOnlyFields = ['requests', 'races', 'answers', 'serves', 'operations', 'ownOperations'];
 
 /** @throws FileError */
 function rejectHttpFields(yaml: LocatedYaml): void {
@@ -117,8 +106,15 @@ function rejectHttpFields(yaml: LocatedYaml): void {
   if (given !== undefined)
     throw yaml.error(
       [given],
-      "this field applies only to HTTP and cannot be combined with 'clients'; remove one of the two",
+      "this field defines operations over HTTP and cannot be combined with 'clients'; remove one of the two",
     );
+}
+
+/** @throws FileError */
+function rejectUnsignedFields(yaml: LocatedYaml, { operations }: Binding): void {
+  const given = ['requests', 'races', 'serves'].find((name) => Object.hasOwn(yaml.content as object, name));
+  const field = given === undefined ? operations['feed-watch'] && ['operations', 'feed-watch'] : [given];
+  if (field !== undefined) throw yaml.error(field, "these requests cannot be signed; remove this field or 'sign'");
 }
 
 function partsOf(file: BoundFile, setting: Setting, globals: Context, redact: Redact): ClientParts {
@@ -128,6 +124,7 @@ function partsOf(file: BoundFile, setting: Setting, globals: Context, redact: Re
     ...clientsIn(file, setting, globals),
     ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, globals) }),
     ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals, redact) }),
+    ...(binding.reusesVersions && { reusesVersions: true }),
     linkProbe(nonce) {
       const { probe } = binding;
       if (probe !== undefined) return { request: probe.send, reply: probe.expect };
@@ -153,7 +150,7 @@ function clientsIn(
       .flat()
       .filter((word) => word !== null)
       .map(String);
-  return clientSide(
+  const ofProgram = clientSide(
     clientsOf({
       command,
       operations: defined(binding.clients, 'a system with client programs declares them').operations,
@@ -161,6 +158,7 @@ function clientsIn(
     }),
     setting,
   ) as System;
+  return binding.status === undefined ? ofProgram : { ...ofProgram, health: healthOf(file, globals) };
 }
 
 function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, globals: Context) {
@@ -169,12 +167,15 @@ function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, glob
     ...Array.from(compiled.operations, ([name, steps]) => [name, steps, signatureOf(name)] as const),
     ...Array.from(compiled.ownOperations, ([name, steps]) => [name, steps, customSignature] as const),
   ];
-  const own = all.map(([name, steps, meaning]) => {
+  const plain = all.map(([name, steps, meaning]) => {
     const bound = new BoundOperation(meaning, steps, globals, texts);
-    const perform: Perform = async (operation, context) =>
-      unscoped(await bound.perform(operation, scoped(operation, scope), context), operation, scope);
+    const perform: VersionedPerform = async (operation, context, more) =>
+      unscoped(await bound.perform(operation, scoped(operation, scope), context, more), operation, scope);
     return [name, perform] as const;
-  }) satisfies readonly (readonly [string, Perform])[];
+  });
+  const read = new Map(plain).get('read');
+  const versions = read && readsVersions(binding) ? new Versions(read) : undefined;
+  const own = plain.map(([name, perform]) => [name, versions?.wrap(name, perform) ?? perform] as const);
   const served = binding.serves.map((name) => {
     const perform: Perform = async (operation, context) => {
       const headers = await compiled.headers(globals);

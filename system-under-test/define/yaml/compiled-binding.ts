@@ -19,6 +19,7 @@ import type { Field } from '../source.ts';
 import { type CompiledWatch, compileWatch } from './compiled-watch.ts';
 import type { Binding, Rule, Step } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
+import { conditionalOperations, versionedOperations } from './versions.ts';
 
 export interface CompiledStep {
   readonly request: Program<HttpRequest>;
@@ -40,6 +41,8 @@ export type Reading =
   | {
       readonly outcome: 'ok' | 'failed' | 'unknown' | 'again';
       readonly value?: Json;
+      /** Absent if the rule has no `version`, and null if that has no value. */
+      readonly version?: Json;
       readonly place: string;
       /** True if the result reads fields of the body, which a non-JSON body does not have. */
       readonly needsFields: boolean;
@@ -69,6 +72,11 @@ export interface CompiledBinding {
   readonly operations: ReadonlyMap<OperationName, readonly CompiledStep[]>;
   readonly watch: CompiledWatch | undefined;
   readonly ownOperations: ReadonlyMap<string, readonly CompiledStep[]>;
+}
+
+export function readsVersions({ operations }: Binding): boolean {
+  const { read = [] } = operations as { readonly read?: Step | readonly Step[] };
+  return [read].flat().some(({ answers }) => answers.some(({ version }) => version !== undefined));
 }
 
 /** @throws FileError for the first invalid expression */
@@ -112,7 +120,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     operations: new Map(
       Object.entries(operations).map(([name, given]) => [
         name as OperationName,
-        stepsOf(['operations', name], formOf(name as OperationName).arguments, given as Step | readonly Step[]),
+        stepsOf(['operations', name], argumentNames(name as OperationName), given as Step | readonly Step[]),
       ]),
     ),
     watch: watch && compileWatch(yaml, compiler, requestAt, watch),
@@ -123,6 +131,20 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
       ]),
     ),
   };
+
+  function argumentNames(name: OperationName): readonly string[] {
+    const hasVersion = conditionalOperations.includes(name) && readsVersions(binding);
+    return [...formOf(name).arguments, ...(hasVersion ? ['version'] : [])];
+  }
+
+  /** Compiles the field of a `Reading`. */
+  function versionAt(field: Field, version: Expression, outcome: string, known: readonly string[]): string {
+    const at = [...field, 'version'];
+    if (outcome !== 'ok' || field[0] !== 'operations' || !versionedOperations.includes(String(field[1])))
+      throw yaml.error(at, `expected 'version' only beside 'ok', in ${versionedOperations.join(', ')}`);
+    if (!readsVersions(binding)) throw yaml.error(at, "the rule of 'read' for an existing key needs a 'version' too");
+    return `"version": ${compiler.source(at, version, known)} ?? null, `;
+  }
 
   function stepsOf(field: Field, names: readonly string[], given: Step | readonly Step[]): readonly CompiledStep[] {
     const known = [...names];
@@ -184,7 +206,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
   /** Compiles a rule to `condition ? result :`, a JSONata prefix that the next rule completes. */
   function ruleAt(
     field: Field,
-    { when = true, ...outcomes }: Rule,
+    { when = true, version, ...outcomes }: Rule,
     known: readonly string[],
     hangsOnBody: boolean,
   ): string {
@@ -201,7 +223,8 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
         : compiler.source(at, given as string, known);
     const needsFields = outcome === 'ok' && readsFieldsOf(given as Expression, 'body');
     const place = JSON.stringify(yaml.placeOf(at));
-    const reading = `{"outcome": "${outcome}", "value": ${value}, "place": ${place}, "needsFields": ${needsFields}, "hasCondition": ${when !== true}, "hangsOnBody": ${hangsOnBody}}`;
+    const versionField = version === undefined ? '' : versionAt(field, version, outcome, known);
+    const reading = `{${versionField}"outcome": "${outcome}", "value": ${value}, "place": ${place}, "needsFields": ${needsFields}, "hasCondition": ${when !== true}, "hangsOnBody": ${hangsOnBody}}`;
     return `${compiler.source([...field, 'when'], when, known)} ? ${reading} :`;
   }
 }

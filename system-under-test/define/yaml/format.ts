@@ -22,6 +22,9 @@ const rule = fields({
     .optional()
     .describe('condition on status, headers and body; without it, the rule matches every response'),
   ok: expression.optional().describe('the operation succeeded; the value is its result'),
+  version: expression
+    .optional()
+    .describe("with ok, in read, write and cas: the key's version, such as its ETag, which conditions use as version"),
   failed: expression.optional().describe('the operation did not happen and never will; the value is the reason'),
   unknown: expression
     .optional()
@@ -186,6 +189,18 @@ export const bindingSchema = fields({
       'nodes that are already running, and the shell commands that inject faults, run in the directory of this file',
     ),
   tls: tlsSchema,
+  sign: fields({
+    accessKey: template.describe('the access key id'),
+    secretKey: template.describe('the secret access key'),
+    region: template.default('us-east-1').describe('the region in the signature'),
+    service: template.default('s3').describe('the service in the signature'),
+  })
+    .optional()
+    .describe('signs requests with AWS Signature Version 4, as S3 requires'),
+  reusesVersions: z
+    .boolean()
+    .optional()
+    .describe('a recreated key may get a version that it had before, so clients recreate no key; default: false'),
   ...applicationFields,
   status: fields({
     request: request.describe('the status request, sent to each node'),

@@ -27,6 +27,10 @@ const codecs: Readonly<Record<string, Codec>> = {
     decode: decodeBoolean,
   },
   delete: { encode: (call) => ['delete', { key: keyOf(call) }], decode: decodeBoolean },
+  'compare-and-delete': {
+    encode: (call) => ['compare-and-delete', { key: keyOf(call), from: argumentOf(call) }],
+    decode: decodeBoolean,
+  },
   append: { encode: (call) => ['append', { key: keyOf(call), value: argumentOf(call) }], decode: decodeAck },
   add: {
     encode: (call) => {
@@ -47,7 +51,7 @@ const codecs: Readonly<Record<string, Codec>> = {
     encode: (call) => ['acquire', { lock: keyOf(call), ...fieldsOf(call) }],
     decode(value) {
       const { token, held } = fieldsIn(value);
-      if (typeof token === 'number') return { result: token };
+      if (typeof token === 'number' || isLargeInteger(token)) return { result: token };
       return held === true ? { result: false } : undefined;
     },
   },
@@ -87,7 +91,9 @@ const leaseNames = ['lease-acquire', 'lease-renew', 'lease-release', 'lease-read
 
 /** The operations of the key-value service, by `operationName`. */
 export const operationNames: readonly string[] = [
-  ...Object.keys(codecs).filter((name) => name !== 'add' && !leaseNames.includes(name)),
+  ...Object.keys(codecs).filter(
+    (name) => name !== 'add' && name !== 'compare-and-delete' && !leaseNames.includes(name),
+  ),
   ...['set-add', 'set-read', 'counter-add', 'counter-read', 'list-txn', 'counter-txn'],
 ];
 
@@ -108,6 +114,10 @@ export const requestOf = (operation: Operation): ReturnType<Codec['encode']> => 
 /** Decodes the value of a successful response for the history. Undefined if the value is invalid for the operation. */
 export const decodeResponse = (operation: Operation, value: Json): Seen | undefined =>
   codecOf(operation).decode(value, operation);
+
+/** An integer that a double cannot represent arrives as a string. */
+const isLargeInteger = (value: Json | undefined): value is string =>
+  typeof value === 'string' && /^-?\d+$/.test(value) && !Number.isSafeInteger(Number(value));
 
 function decodeAck(value: Json): Seen | undefined {
   return value === null ? {} : undefined;

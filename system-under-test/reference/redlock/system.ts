@@ -19,6 +19,7 @@ export const redlock: System = {
   bugs: bugs.map(({ description }) => description),
   knownLimits,
   health,
+  leases: { max: '2s' },
   ...partsOf(program, logName),
   configured: (_options, _scope, planted = []) => ({ ...redlock, operations: operationsUnder(plant(planted)) }),
 };

@@ -113,5 +113,5 @@ test('other additions keep working, with one warning each', () => {
 
 test('the options of the watch workload do not override the final operations of a copy', () => {
   const copy = parseWorkload({ ...builtInWorkload('watch'), final: () => list([]) }, 'it');
-  expect(Object.keys(copy.configured!({}, {}))).toEqual(['load']);
+  expect(Object.keys(copy.configured!({}, { operations: {} }))).toEqual(['load']);
 });

@@ -17,8 +17,10 @@ const onlyInYaml = {
   clients: 'clientProgram()',
   clock: 'nothing: clock faults need the tracer',
   readyWithin: 'readyWithinMs',
+  reusesVersions: 'the operations, which choose the versions that they compare',
   secrets: 'process.env, and saveSecrets to redact them',
   serves: 'the operations',
+  sign: 'the client library',
 };
 const onlyInTypeScript = {
   close: 'HTTP',

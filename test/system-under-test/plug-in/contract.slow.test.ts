@@ -22,6 +22,7 @@ const calls: Record<Exclude<keyof typeof operationForms, `feed-${string}`>, Oper
   write: { f: 'write', key: 'x', value: 1 },
   cas: { f: 'cas', key: 'x', value: [1, 2] },
   delete: { f: 'delete', key: 'x' },
+  'compare-and-delete': { f: 'compare-and-delete', key: 'k', value: 1 },
   'set-add': { f: 'add', object: 'set', key: 's', value: 1 },
   'set-read': { f: 'read', object: 'set', key: 's' },
   'counter-add': { f: 'add', object: 'counter', key: 'c', value: 1 },

@@ -2,8 +2,9 @@
  * Builds the evidence of a run from a script. A line is `TIME SUBJECT WORDS`, where TIME is a second or a range, such
  * as `2..12`. Words with `=` are fields.
  *
- *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings
+ *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings; also situations=true and lease=
  *     0..5 write ok                      an operation every 0.1 s; also fail and info; took=, every=, at=, key=, result=
+ *                                        from= is the condition of a cas, and owner= asks for a lease of 1 s
  *     2..8 status n1 leads=true term=1   a sample every 0.25 s
  *     2..8 host busy=1 wait=0.5          shares of the time; also throttled= and stalled=; oom= is a count
  *     2..8 fault kill n1                 an action on a node
@@ -41,13 +42,18 @@ type Line = ReturnType<typeof parse>;
 const times = ({ from, to }: Line, step: number) =>
   Array.from({ length: Math.max(1, Math.round((to - from) / step)) }, (_, at) => from + at * step);
 
+function argumentOf(f: string, { from, owner }: Line['fields'], process: number) {
+  if (owner !== undefined) return { owner, ttlMs: 1000 };
+  return f === 'cas' && from !== undefined ? [from, process] : 1;
+}
+
 function eventsOf(lines: Line[]) {
   const operations = lines.flatMap((line) =>
     times(line, line.fields.every ?? 0.1).map((start) => ({ ...line, start })),
   );
   const events = operations.flatMap(({ start, subject: f, words: [type], fields }, process) => {
     const { key = 'x', at: node = 'n1', took = 0.01, result } = fields;
-    const common = { process, f, key, value: 1, phase: 'load' };
+    const common = { process, f, key, value: argumentOf(f, fields, process), phase: 'load' };
     const outcome =
       type === 'ok' ? { result } : { error: fields.error ?? (type === 'info' ? 'timeout' : 'unavailable') };
     return [
@@ -95,7 +101,7 @@ export function evidenceOf(script: string): Evidence {
     incident = [],
     ...operations
   } = Object.groupBy(lines, ({ subject }) => subject);
-  const { bound, timeout = 1.5, workload = 'register', nodes: size = 1, quota } = run[0]?.fields ?? {};
+  const { bound, timeout = 1.5, workload = 'register', nodes: size = 1, quota, situations, lease } = run[0]?.fields ?? {};
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const events = eventsOf(Object.values(operations).flatMap((same) => same ?? []));
   const { samples, leaders } = statusLogOf(status);
@@ -103,6 +109,8 @@ export function evidenceOf(script: string): Evidence {
     version: 1,
     guarantees: {
       operations: Object.keys(operations).slice(0, 1),
+      situations: situations && workloadNamed(workload).situations?.map(({ name }) => name),
+      leaseMs: lease && 1000 * lease,
       needs: { serving: nodes, required: [], quorum: 'majority' },
       progress: bound && { withinMs: 1000 * bound, isDeclared: true, hasShortTimeout: timeout < 1.5 || undefined },
     },
@@ -110,6 +118,7 @@ export function evidenceOf(script: string): Evidence {
       ({ from, to, words: [kind] }) => ({ kind, what: kind, fromNs: ns(from), toNs: ns(to), stopped: [] }) as Incident,
     ),
     notes: [],
+    ...(lease && { recoveredNs: events.at(-1)!.time }),
     crashes: crash.map(({ from, words: [node, ...log], fields: { free } }) => ({
       node: node!,
       atNs: ns(from),

@@ -13,6 +13,17 @@ test('the published schema is the one that files are checked with', async () => 
 describe('errors in a file are reported with line, column and what was expected', () => {
   test.each([
     ['a no-break space', 'name: it\nsummary:\u00a0x\nserves: []\n', /^it\.yaml:2:9: not YAML: a no-break space/],
+    [
+      'a condition on a version that no read reports',
+      `${head}${read}  cas:\n    request: { path: '/{{version}}' }\n`,
+      /^it\.yaml:7:16: .*version/,
+    ],
+    [
+      'a version of a failure',
+      `${head}${read}    answers: [{ failed: body, version: body }]\n`,
+      /^it\.yaml:6:\d+: .*only beside 'ok'/,
+    ],
+    ['leases without a length', `${head}${read}leases: { min: 2m, max: 1m }\n`, /^it\.yaml:6:1: .*min must not exceed max/],
     ['no YAML', 'name: [it\nsummary: x\n', /^it\.yaml:\d+:\d+: not YAML: /],
     ['an unknown field', `${head}${read}extra: 1\n`, /^it\.yaml:6:1: field 'extra': .*known: .*operations/],
     [
@@ -39,7 +50,7 @@ describe('errors in a file are reported with line, column and what was expected'
     [
       'requests besides client programs',
       'name: it\nsummary: x\nclients: { command: [it], operations: [read] }\nserves: [read]\n',
-      /^it\.yaml:4:1: field 'serves': this field applies only to HTTP.*'clients'/,
+      /^it\.yaml:4:1: field 'serves': this field defines operations over HTTP.*'clients'/,
     ],
     ['an unknown method', `${head}  read:\n    request: { path: /x, method: GRAB }\n`, /^it\.yaml:5:26: .*"POST"/],
     [
@@ -101,4 +112,26 @@ describe('errors in a file are reported with line, column and what was expected'
     const rule = 'body.kvs[mod = $$.status].{"a": anything, "b": $.b}^(c) ~> $map(function($x) { $x.d })';
     expect(() => bound(`${head}${read}    answers:\n      - ok: '${rule}'\n`)).not.toThrow();
   });
+});
+
+test('a client program can be combined with a status over HTTP', async () => {
+  const { health, setUp } = bound(`name: it
+summary: x
+clients: { command: [it], operations: [read] }
+status: { request: { path: /status }, leads: body.leads }
+setup: [{ method: PUT, path: /bucket }]
+sign: { accessKey: id, secretKey: key }
+`);
+  const requests: unknown[] = [];
+  const http = async (request: unknown) => {
+    requests.push(request);
+    return { status: 200, body: { leads: true } };
+  };
+  expect(await health.status({ node: 'n1', http } as never)).toEqual({ id: 'n1', role: 'leader' });
+  await setUp!({ node: 'n1', http } as never);
+  const signing = { accessKey: 'id', secretKey: 'key', region: 'us-east-1', service: 's3' };
+  expect(requests).toMatchObject([
+    { path: '/status', signing },
+    { path: '/bucket', signing },
+  ]);
 });

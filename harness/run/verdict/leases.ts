@@ -1,0 +1,88 @@
+/** A lock whose holder neither renews nor releases it must become free. */
+import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
+import { requestField, resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
+import type { Finding } from '../../store/run-record.ts';
+import { seconds } from '../../support/format.ts';
+import { nsPerMs } from '../../support/time.ts';
+import { type Grant, grantsIn } from '../../workloads/grants.ts';
+import { minAttempts } from '../availability/outages.ts';
+import type { Interval } from '../availability/periods.ts';
+import type { Evidence } from './evidence.ts';
+
+/** Expiry is lazy in many services. Consul documents twice the requested time. */
+const leaseFactor = 2;
+
+/** The interval starts when the lock should have been free at the latest, and ends at the last refusal. */
+export interface StuckLock extends Interval {
+  readonly lock: string;
+  readonly what: string;
+  /** The indexes of the grant and of the last refusal. */
+  readonly operations: readonly number[];
+}
+
+/**
+ * Finds a lock that was refused for more than `withinMs` after its lease. A restart or a new leader may start all leases
+ * again, so that must happen within one of the `calm` intervals.
+ */
+export function stuckLock(history: History, calm: readonly Interval[], withinMs: number): StuckLock | undefined {
+  const { invokedNs } = history;
+  const givenUpNs = new Map(Array.from(history.givenUp.op, (op, row) => [op, history.givenUp.ns[row]!]));
+  const endOf = (op: number): number => givenUpNs.get(op) ?? history.completedNs[op]!;
+  const isRefused = (op: number): boolean => history.outcome[op] === OK && resultOf(history, op) === false;
+  const grants = grantsIn(history);
+  for (const ofLock of Map.groupBy(grants, ({ acquire }) => history.key[acquire]).values()) {
+    // A waiting or indeterminate acquire may have started a lease at any time until it ended.
+    let lastStartNs = 0;
+    let leaseNs = 0;
+    for (const grant of ofLock) {
+      const { acquire, renewals, rivals, successor } = grant;
+      for (const op of [acquire, ...renewals, ...rivals]) {
+        if (op === successor || isRefused(op) || history.outcome[op] === FAILED) continue;
+        lastStartNs = Math.max(lastStartNs, endOf(op));
+        leaseNs = Math.max(leaseNs, grant.leaseNs, Number(requestField(history, op, 'ttlMs') ?? 0) * nsPerMs);
+      }
+      const refusals = rivals.filter(isRefused);
+      if (refusals.length < minAttempts) continue;
+      for (const interval of calm) {
+        const fromNs = Math.max(interval.fromNs, lastStartNs) + leaseFactor * leaseNs;
+        const late = refusals.filter((op) => invokedNs[op]! > fromNs + withinMs * nsPerMs && endOf(op) < interval.toNs);
+        const last = late.at(-1);
+        if (last !== undefined && late.length >= minAttempts) return describe(history, grant, fromNs, last);
+      }
+    }
+  }
+  return undefined;
+}
+
+function describe(history: History, { acquire, renewals, leaseNs }: Grant, fromNs: number, refusal: number): StuckLock {
+  const lock = String(history.keys.get(history.key[acquire]!));
+  const holder = requestField(history, acquire, 'owner');
+  const renewal = renewals.findLast((op) => resultOf(history, op) === true);
+  const endNs = history.completedNs[renewal ?? acquire]! + leaseNs;
+  const toNs = history.invokedNs[refusal]!;
+  return {
+    lock,
+    fromNs,
+    toNs,
+    what: `lock ${lock} was still refused at ${seconds(toNs)}, although the lease of its holder ${holder} ended at ${seconds(endNs)}`,
+    operations: [acquire, refusal].map((op) => history.index(op)),
+  };
+}
+
+/** A service that silently shortens a long lease looks like one that loses it. */
+export function leaseNotes({ history, observations }: Evidence, findings: readonly Finding[]): string[] {
+  const { leaseMs } = observations.guarantees;
+  if (leaseMs === undefined) return [];
+  const cited = new Set(
+    findings.filter(({ verdict }) => verdict === 'violation').flatMap(({ operations }) => operations),
+  );
+  const longMs = [...history.f.keys()]
+    .filter((op) => cited.has(history.index(op)))
+    .map((op) => Number(requestField(history, op, 'ttlMs')))
+    .find((ttlMs) => ttlMs > leaseMs);
+  return longMs === undefined
+    ? []
+    : [
+        `the client asked for a lease of ${longMs / 1000} s; if the service grants only shorter ones, declare 'leases.max'`,
+      ];
+}

@@ -1,0 +1,50 @@
+/** The grants of the locks in a history, for counting situations and for checking that leases end. */
+import { FAILED, type History, OK } from '../../checkers/history/history.ts';
+import { leaseMargin } from '../../checkers/models/lease.ts';
+import { ownerOf, requestField, responseField, resultOf } from '../../checkers/properties/locks/lock-operations.ts';
+import { nsPerMs } from '../support/time.ts';
+import { isGrant } from './lock-cycle.ts';
+import { groupedByKey, sentOperations } from './situations/situation.ts';
+
+export interface Grant {
+  readonly acquire: number;
+  readonly leaseNs: number;
+  /** The holder's renewals and releases that may have taken effect. */
+  readonly renewals: number[];
+  readonly releases: number[];
+  /** The acquires that started after this one, up to and including the next grant. */
+  readonly rivals: number[];
+  /** The next grant of the lock. */
+  successor?: number;
+}
+
+export function grantsIn(history: History): Grant[] {
+  return groupedByKey(history, sentOperations(history, ['acquire', 'renew', 'release'])).flatMap((operations) => {
+    const grants: Grant[] = [];
+    const byOwner = new Map<string, Grant>();
+    for (const op of operations) {
+      const f = history.names.get(history.f[op]!);
+      if (f !== 'acquire') {
+        if (history.outcome[op] !== FAILED)
+          byOwner.get(ownerOf(history, op))?.[f === 'renew' ? 'renewals' : 'releases'].push(op);
+        continue;
+      }
+      const previous = grants.at(-1);
+      previous?.rivals.push(op);
+      if (history.outcome[op] !== OK || !isGrant(resultOf(history, op))) continue;
+      if (previous !== undefined) previous.successor = op;
+      const leaseNs = Number(responseField(history, op, 'validMs') ?? requestField(history, op, 'ttlMs')) * nsPerMs;
+      const grant = { acquire: op, leaseNs, renewals: [], releases: [], rivals: [] };
+      grants.push(grant);
+      byOwner.set(ownerOf(history, op), grant);
+    }
+    return grants;
+  });
+}
+
+/** Until when the holder could rely on its lock. */
+export function heldUntilNs(history: History, { acquire, leaseNs, renewals, releases: [release] }: Grant): number {
+  const renewal = renewals.findLast((op) => resultOf(history, op) === true);
+  const expiryNs = history.invokedNs[renewal ?? acquire]! + (1 - leaseMargin) * leaseNs;
+  return release === undefined ? expiryNs : Math.min(expiryNs, history.invokedNs[release]!);
+}

@@ -1,0 +1,144 @@
+/** Contests at the start and at the end of a lease, and of leases that outlast faults. Each uses a new lock. */
+import type { Value } from '../../checkers/history/operation.ts';
+import { leaseMargin } from '../../checkers/models/lease.ts';
+import { pick } from '../support/random.ts';
+import { nsPerMs } from '../support/time.ts';
+import { type Move, type Round, withContests } from './generator/contests.ts';
+import type { Completed, Context, Generator } from './generator/generator.ts';
+import { isGrant, type LeaseSettings } from './lock-cycle.ts';
+
+const shortPrefix = 'short';
+const longPrefix = 'long';
+/** For each of the two lengths. */
+const concurrentLocks = 3;
+const retryMs = 400;
+const maxFinalLocks = 20;
+
+export const isContestedLock = (key: Value | undefined): boolean =>
+  [shortPrefix, longPrefix].some((prefix) => String(key).startsWith(prefix));
+
+/** The locks that may still be abandoned, and whose leases are short enough to wait for. */
+export const abandonedLocks = (keys: readonly Value[]): string[] =>
+  keys
+    .map(String)
+    .filter((key) => key.startsWith(shortPrefix))
+    .slice(-maxFinalLocks);
+
+export interface LeaseContestOptions extends LeaseSettings {
+  readonly series: string;
+  /** The arguments of a renewal, besides the owner and the token. */
+  readonly renewal: { readonly ttlMs?: number };
+}
+
+export function withLeaseContests(background: Generator, options: LeaseContestOptions): Generator {
+  const scripts = Array.from({ length: concurrentLocks }, (_, number) => [
+    longLease(options, number, (number * options.longLeaseMs) / concurrentLocks),
+    shortLease(options, number),
+  ]);
+  return withContests(background, { scripts: scripts.flat(), backgroundRatio: 2 });
+}
+
+const acquire = (key: string, ttlMs: number): Move => ({
+  operation: (process) => ({ f: 'acquire', key, value: { owner: `p${process}`, ttlMs } }),
+});
+
+const asHolder = ({ process, operation: { key = null }, result = null }: Completed, f: string, more = {}): Move => ({
+  by: process,
+  operation: () => ({ f, key, value: { owner: `p${process}`, token: result, ...more } }),
+});
+
+const grantIn = (completed: readonly Completed[]): Completed | undefined =>
+  completed.find(({ operation, type, result }) => operation.f === 'acquire' && type === 'ok' && isGrant(result));
+
+const isIndeterminate = (completed: readonly Completed[]): boolean => completed.some(({ type }) => type === 'info');
+
+/** The holder never releases the lock, and other clients ask for it until the lease ends. */
+function longLease(options: LeaseContestOptions, number: number, afterMs: number): Round {
+  const { series, longLeaseMs: ttlMs } = options;
+  const move = acquire(`${longPrefix}${series}${number}`, ttlMs);
+  const nextLock = (delayMs: number): Round => longLease(options, number + concurrentLocks, delayMs);
+  // A service that lets these requests hang must not take up all clients.
+  const delayAfter = (completed: readonly Completed[]): number => (isIndeterminate(completed) ? 4 * retryMs : retryMs);
+  const challenge = (holder: number, endNs: number, delayMs: number): Round => ({
+    moves: [{ ...move, notBy: holder }],
+    afterMs: delayMs,
+    next: (completed, { nowNs }) =>
+      grantIn(completed) !== undefined || nowNs >= endNs
+        ? nextLock(0)
+        : challenge(holder, endNs, delayAfter(completed)),
+  });
+  return {
+    moves: [move],
+    afterMs,
+    next(completed, { nowNs }) {
+      const grant = grantIn(completed);
+      if (grant === undefined) return nextLock(delayAfter(completed));
+      return challenge(grant.process, nowNs + (1 - leaseMargin) * ttlMs * nsPerMs, retryMs);
+    },
+  };
+}
+
+const variants = ['abandon', 'release at expiry', 'renew in time', 'renew at expiry'] as const;
+
+/** How long before the end of its lease a holder acts, and how long after it a rival. */
+const offsetsMs = [1, 2, 2, 4, 10];
+/** The time to find both clients for that. */
+const preparationMs = 60;
+
+/** Clients race for a new lock. The winner lets its lease run out, and acts again when another client has the lock. */
+function shortLease(options: LeaseContestOptions, number: number, afterMs = 0): Round {
+  const { series, leaseMs, renews, renewal } = options;
+  const key = `${shortPrefix}${series}${number}`;
+  const move = acquire(key, leaseMs);
+  const variant = variants[number % (renews ? variants.length : 2)];
+  const nextLock = (delayMs = 0): Round => shortLease(options, number + concurrentLocks, delayMs);
+  const inTurn = ([first, ...later]: readonly Move[]): Round =>
+    first === undefined ? nextLock() : { moves: [first], next: () => inTurn(later) };
+
+  /** The acquire shows whether the late release has freed the successor's lock. */
+  function lateActions(former: Completed, successor: Completed): Round {
+    const late = [...(renews ? [asHolder(former, 'renew', renewal)] : []), asHolder(former, 'release')];
+    const checks = [{ ...move, notBy: successor.process }, asHolder(successor, 'release')];
+    return inTurn(variant === 'release at expiry' ? checks : [...late, ...checks]);
+  }
+
+  function takeover(holder: Completed, delayMs: number, moves?: readonly Move[]): Round {
+    const rival = { ...move, notBy: holder.process };
+    return {
+      moves: moves ?? [rival, rival],
+      afterMs: delayMs,
+      next(completed) {
+        const successor = grantIn(completed);
+        if (successor !== undefined) return lateActions(holder, successor);
+        return completed.length === 0 ? nextLock() : takeover(holder, retryMs);
+      },
+    };
+  }
+
+  /** The service may check the holder's request before the lease ends, and apply it after the next grant. */
+  function atExpiry(holder: Completed, last: Move, { random, nowNs }: Context, endNs: number): Round {
+    const offsetNs = pick(random, offsetsMs) * nsPerMs;
+    return takeover(holder, (endNs - nowNs) / nsPerMs - preparationMs, [
+      { ...last, atNs: endNs - offsetNs },
+      { ...move, notBy: holder.process, atNs: endNs + offsetNs },
+    ]);
+  }
+
+  function holding(holder: Completed, context: Context, endNs: number): Round {
+    const renew = asHolder(holder, 'renew', renewal);
+    if (variant === 'release at expiry') return atExpiry(holder, asHolder(holder, 'release'), context, endNs);
+    if (variant === 'renew in time')
+      return { moves: [renew], afterMs: leaseMs / 2, next: () => takeover(holder, 0.7 * leaseMs) };
+    if (variant === 'renew at expiry') return atExpiry(holder, renew, context, endNs);
+    return takeover(holder, 0.7 * leaseMs);
+  }
+
+  return {
+    moves: [move, move, move],
+    afterMs,
+    next(completed, context, startNs) {
+      const grant = grantIn(completed);
+      return grant === undefined ? nextLock(retryMs) : holding(grant, context, startNs + leaseMs * nsPerMs);
+    },
+  };
+}

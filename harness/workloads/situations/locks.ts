@@ -1,0 +1,93 @@
+import { type History, OK } from '../../../checkers/history/history.ts';
+import { resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
+import { type Grant, grantsIn, heldUntilNs } from '../grants.ts';
+import { overlapping } from './overlaps.ts';
+import { type Restart, type Situation, sentOperations } from './situation.ts';
+
+/** The acquires of other clients that started while the lock was certainly held. */
+function challengesOf(history: History, grant: Grant): number[] {
+  const untilNs = heldUntilNs(history, grant);
+  return grant.rivals.filter((op) => history.precedes(grant.acquire, op) && history.invokedNs[op]! < untilNs);
+}
+
+const acquiresOfHeldLocks: Situation = {
+  name: 'acquires of a held lock',
+  isMain: true,
+  needsTwoClients: true,
+  count: (history) => grantsIn(history).flatMap((grant) => challengesOf(history, grant)).length,
+};
+
+const byFormerHolder = (kind: 'renewals' | 'releases'): Situation => ({
+  name: `${kind} by a former holder`,
+  needsTwoClients: true,
+  count: (history) =>
+    grantsIn(history).flatMap(({ successor, [kind]: operations }) =>
+      operations.filter(
+        (op) => successor !== undefined && history.outcome[op] === OK && history.precedes(successor, op),
+      ),
+    ).length,
+});
+
+const expiries: Situation = {
+  name: 'grants of an abandoned lock',
+  needsTwoClients: true,
+  count: (history) =>
+    grantsIn(history).filter(
+      ({ successor, releases }) => successor !== undefined && releases.every((op) => history.precedes(successor, op)),
+    ).length,
+};
+
+/** A service that answers this many acquires after a restart has also been asked for the locks that are held. */
+const minAnswersAfterRestart = 30;
+
+function couldBeSpanned(history: History, restarts: readonly Restart[]): boolean {
+  const grants = grantsIn(history);
+  const longestNs = grants.reduce((most, { leaseNs }) => Math.max(most, leaseNs), 0);
+  const answered = sentOperations(history, ['acquire']).filter(
+    (op) => history.outcome[op] === OK && history.phase(op) === 'load',
+  );
+  const answersIn = (fromNs: number, toNs: number): number =>
+    answered.filter((op) => history.invokedNs[op]! > fromNs && history.completedNs[op]! < toNs).length;
+  return restarts.some(
+    ({ exitNs, startNs }) =>
+      answersIn(exitNs - longestNs / 3, exitNs) > 0 &&
+      answersIn(startNs, exitNs + longestNs / 2) >= minAnswersAfterRestart,
+  );
+}
+
+const leasesAcrossRestarts: Situation = {
+  name: 'leases that were contested after a restart',
+  isMain: true,
+  needsRestart: true,
+  needsTwoClients: true,
+  count: (history, restarts) =>
+    grantsIn(history).filter((grant) => {
+      const last = challengesOf(history, grant).findLast((op) => history.outcome[op] === OK);
+      if (last === undefined) return false;
+      return restarts.some(
+        ({ exitNs, startNs }) => history.completedNs[grant.acquire]! < exitNs && startNs < history.invokedNs[last]!,
+      );
+    }).length,
+  whyImpossible: (history, restarts) =>
+    couldBeSpanned(history, restarts)
+      ? undefined
+      : "too little load followed a restart within one lease; run longer, or declare a longer 'leases.max'",
+};
+
+export const leaseSituations: readonly Situation[] = [
+  acquiresOfHeldLocks,
+  overlapping('concurrent acquires of one lock', ['acquire']),
+  expiries,
+  { ...byFormerHolder('renewals'), needs: 'renew' },
+  byFormerHolder('releases'),
+  leasesAcrossRestarts,
+];
+
+export const fencingSituations: readonly Situation[] = [
+  acquiresOfHeldLocks,
+  {
+    name: 'writes that were fenced off',
+    count: (history) =>
+      sentOperations(history, ['fenced-write']).filter((op) => resultOf(history, op) === false).length,
+  },
+];
