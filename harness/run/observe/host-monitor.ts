@@ -1,3 +1,4 @@
+import { instantNs } from '../../workloads/generator/contests.ts';
 import type { HostObservations, HostSample } from '../../store/observations.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
@@ -56,7 +57,8 @@ export class HostMonitor {
         const next = inner.next(context);
         // A contest waits for a second client only if all others are busy.
         const lacksClients = next.kind === 'wait' && context.free.length === 1 && context.workers > 1;
-        if (!lacksClients) this.#steps[next.kind]++;
+        const isInstant = next.kind === 'wait' && (next.untilNs ?? Infinity) <= context.nowNs + instantNs;
+        if (!lacksClients && !isInstant) this.#steps[next.kind]++;
         return next.kind === 'done' ? next : { ...next, rest: this.watchPace(next.rest) };
       },
       update: (completed) => this.watchPace(inner.update(completed)),

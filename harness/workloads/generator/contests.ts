@@ -70,11 +70,28 @@ interface State {
 export const withContests = (background: Generator, options: ContestOptions): Generator => ({
   next(context) {
     const scripts = options.scripts.map((round) => scheduled(round, context.nowNs));
-    return generatorOf({ options, background, scripts, unsent: [], owed: 0, patienceNs: maxPatienceNs }).next(context);
+    const state = { options, background, scripts, unsent: [], owed: 0, patienceNs: maxPatienceNs };
+    return apartFromCompletions(generatorOf(state)).next(context);
   },
   update() {
     return this;
   },
+});
+
+/** Too short to count as a pause of the workload. */
+export const instantNs = 1000;
+
+/**
+ * A replay starts each operation at its recorded time. If one client's completion started another client's operation in
+ * the same nanosecond of virtual time, the replay could order the two differently.
+ */
+const apartFromCompletions = (inner: Generator, phase: 'busy' | 'waiting' | 'woken' = 'busy'): Generator => ({
+  next(context) {
+    if (phase === 'woken') return { kind: 'wait', untilNs: context.nowNs + instantNs, rest: apartFromCompletions(inner, 'waiting') };
+    const next = inner.next(context);
+    return next.kind === 'done' ? next : withRest(next, apartFromCompletions(next.rest, next.kind === 'wait' ? 'waiting' : 'busy'));
+  },
+  update: (completed) => apartFromCompletions(inner.update(completed), phase === 'busy' ? phase : 'woken'),
 });
 
 const scheduled = (round: Round, nowNs: number): Script => ({ round, dueNs: nowNs + (round.afterMs ?? 0) * nsPerMs });
