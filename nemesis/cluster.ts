@@ -331,6 +331,8 @@ export interface Roles {
   readonly names: readonly string[];
   /** The nodes that currently have the role. */
   nodesIn(role: string): Promise<readonly NodeName[]>;
+  /** The highest term that a node reports, or 0. @internal */
+  term?(): Promise<number>;
 }
 
 /** Why an injection does not count, although the fault's own measurement may have succeeded. */

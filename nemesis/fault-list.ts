@@ -29,3 +29,11 @@ export function compilePattern(pattern: string): RegExp | string {
     return `${(error as Error).message.split(': ').at(-1)!.toLowerCase()}; put a backslash before a special character to match it literally`;
   }
 }
+
+export const walkName = 'random-walk';
+
+/** The entry of a list that asks for a random walk, with its variant. */
+export const walkIn = (nemesis: string): string | undefined =>
+  splitFaults(nemesis)
+    .map((fault) => fault.trim().split(':', 2).join(':'))
+    .find((fault) => fault.split(':')[0] === walkName);

@@ -41,6 +41,8 @@ export interface Stage {
   readonly signal: AbortSignal;
   /** For a fault whose effect may outlive the harness. */
   readonly journal?: Journal | undefined;
+  /** See `NemesisOptions`. */
+  readonly watchLoad?: (() => () => boolean) | undefined;
 }
 
 /** The information available to a fault when it chooses its targets. */
@@ -85,6 +87,8 @@ export interface Fault<Target extends Json = Json> {
   readonly role?: string;
   /** The fault waits for a log line instead of following a schedule. */
   readonly trigger?: Trigger;
+  /** For a random walk: the faults that it takes over once each has been proven. */
+  readonly drives?: readonly string[];
   /** Returns `true`, or a description of what the cluster lacks. */
   possible(cluster: Cluster): true | string;
   /** Chooses the target, as JSON for the history. Returns undefined if there is currently none. */

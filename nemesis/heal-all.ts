@@ -3,7 +3,7 @@
  * a cluster in an unknown state.
  */
 import { type ActionKind, actionKinds, definitionOf } from './actions/action.ts';
-import type { Repair } from './actions/definition.ts';
+import type { CapabilityName, Repair } from './actions/definition.ts';
 import type { Cluster, Link, LinkProbe } from './cluster.ts';
 import { kindsOf } from './faults/catalogue.ts';
 import { linksIn } from './faults/link-scope.ts';
@@ -27,6 +27,23 @@ function mayTouchLinks(fault: string): boolean {
  * its node is still starting.
  */
 export async function healAll(cluster: Cluster, after?: readonly string[]): Promise<HealResult> {
+  const troubles = await repair(cluster);
+  const { partitioning } = cluster;
+  if (partitioning !== undefined && troubles.length === 0) {
+    let silent: readonly LinkProbe[] = [];
+    let suspects: readonly Link[] = linksIn(cluster);
+    for (let attempt = 1; attempt <= maxAttempts && suspects.length > 0; attempt++) {
+      silent = (await partitioning.probe(suspects)).filter(({ state }) => state === 'cut');
+      suspects = silent.map(({ link }) => link);
+    }
+    if (after?.some(mayTouchLinks) ?? true)
+      troubles.push(...silent.map(({ link, how }) => `link ${link.from}>${link.to} is still down: ${how}`));
+  }
+  return { healed: troubles.length === 0, troubles };
+}
+
+/** Undoes the actions of these capabilities, by default of all, without a measurement. Describes each failure. */
+export async function repair(cluster: Cluster, only?: readonly CapabilityName[]): Promise<string[]> {
   const troubles: string[] = [];
   const attempt = async ({ what, work }: Repair): Promise<void> => {
     for (let attempt = 1; ; attempt++) {
@@ -42,21 +59,11 @@ export async function healAll(cluster: Cluster, after?: readonly string[]): Prom
   };
   for (const kind of Object.keys(actionKinds) as ActionKind[]) {
     const { capability, heal, healsSequentially } = definitionOf(kind);
+    if (only?.includes(capability) === false) continue;
     const repairs = cluster[capability] === undefined ? undefined : heal?.(cluster[capability] as never, cluster);
     if (repairs === undefined) continue;
     if (healsSequentially) for (const repair of repairs) await attempt(repair);
     else await Promise.all(repairs.map(attempt));
   }
-  const { partitioning } = cluster;
-  if (partitioning !== undefined && troubles.length === 0) {
-    let silent: readonly LinkProbe[] = [];
-    let suspects: readonly Link[] = linksIn(cluster);
-    for (let attempt = 1; attempt <= maxAttempts && suspects.length > 0; attempt++) {
-      silent = (await partitioning.probe(suspects)).filter(({ state }) => state === 'cut');
-      suspects = silent.map(({ link }) => link);
-    }
-    if (after?.some(mayTouchLinks) ?? true)
-      troubles.push(...silent.map(({ link, how }) => `link ${link.from}>${link.to} is still down: ${how}`));
-  }
-  return { healed: troubles.length === 0, troubles };
+  return troubles;
 }

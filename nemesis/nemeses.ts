@@ -10,45 +10,15 @@ import type { CapabilityName } from './actions/definition.ts';
 import type { Cluster } from './cluster.ts';
 import type { Fault } from './fault.ts';
 import { splitDuration, withDuration } from './fault-length.ts';
-import { compilePattern, splitFaults, splitTrigger } from './fault-list.ts';
+import { compilePattern, splitFaults, splitTrigger, walkName } from './fault-list.ts';
 import { faultKindNamed, faultKinds } from './faults/catalogue.ts';
 import type { FaultFactory, FaultSettings } from './faults/kind.ts';
 import { shapeNames, shapes } from './faults/partition-shapes.ts';
 import { aimOfTrigger } from './faults/trigger-aim.ts';
 import { documentedScenarioName } from './scenario-aliases.ts';
-import { abdication } from './scenarios/abdication.ts';
-import { compactedSuccessor } from './scenarios/compacted-successor.ts';
-import { conflictingTail } from './scenarios/conflicting-tail.ts';
-import { cutOffVoter } from './scenarios/cut-off-voter.ts';
-import { deafLeader } from './scenarios/deaf-leader.ts';
-import { doubleReign } from './scenarios/double-reign.ts';
-import { doubleVote } from './scenarios/double-vote.ts';
-import { earlyReturn } from './scenarios/early-return.ts';
-import { figure8 } from './scenarios/figure-8.ts';
-import { forgetfulVoter } from './scenarios/forgetful-voter.ts';
-import { halfInformed } from './scenarios/half-informed.ts';
-import { interruptedTransfer } from './scenarios/interrupted-transfer.ts';
-import { laggingCandidate } from './scenarios/lagging-candidate.ts';
-import { lateSnapshot } from './scenarios/late-snapshot.ts';
-import { leaderOnLeave } from './scenarios/leader-on-leave.ts';
-import { lingeringLeader } from './scenarios/lingering-leader.ts';
-import { longerTail } from './scenarios/longer-tail.ts';
-import { lostWitness } from './scenarios/lost-witness.ts';
-import { missedEntry } from './scenarios/missed-entry.ts';
-import { oldMembers } from './scenarios/old-members.ts';
-import { returningLeader } from './scenarios/returning-leader.ts';
-import { rivalOrders } from './scenarios/rival-orders.ts';
-import { sameEntry } from './scenarios/same-entry.ts';
+import { scenarios } from './scenarios/catalogue.ts';
 import { faultOf, type Scenario } from './scenarios/scenario.ts';
-import { secondAcks } from './scenarios/second-acks.ts';
-import { shortReign } from './scenarios/short-reign.ts';
-import { sleepingCoordinator } from './scenarios/sleeping-coordinator.ts';
-import { sleepingLeader } from './scenarios/sleeping-leader.ts';
-import { strandedCandidate } from './scenarios/stranded-candidate.ts';
-import { twoCandidates } from './scenarios/two-candidates.ts';
-import { twoOrders } from './scenarios/two-orders.ts';
-import { uninformedSuccessor } from './scenarios/uninformed-successor.ts';
-import { unsyncedLeader } from './scenarios/unsynced-leader.ts';
+import { firstScenarioIn, randomWalk, walkFactory, walkSummary } from './walk/random-walk.ts';
 
 export type Nemesis =
   | { readonly kind: 'faults'; readonly faults: readonly Fault[] }
@@ -63,42 +33,6 @@ export type Choice =
       readonly leftOut: readonly { readonly name: string; readonly why: string }[];
     }
   | { readonly kind: 'impossible'; readonly why: string };
-
-/** Fixed sequences of faults that lead to states which random faults rarely reach. */
-const scenarios: readonly Scenario[] = [
-  abdication,
-  leaderOnLeave,
-  oldMembers,
-  rivalOrders,
-  twoOrders,
-  figure8,
-  doubleVote,
-  doubleReign,
-  laggingCandidate,
-  unsyncedLeader,
-  deafLeader,
-  sleepingLeader,
-  secondAcks,
-  forgetfulVoter,
-  uninformedSuccessor,
-  lateSnapshot,
-  conflictingTail,
-  strandedCandidate,
-  longerTail,
-  halfInformed,
-  lostWitness,
-  missedEntry,
-  returningLeader,
-  twoCandidates,
-  sameEntry,
-  shortReign,
-  cutOffVoter,
-  sleepingCoordinator,
-  earlyReturn,
-  interruptedTransfer,
-  compactedSuccessor,
-  lingeringLeader,
-];
 
 /** A fault defined in the user's config. */
 export interface OwnFault extends FaultFactory {
@@ -124,13 +58,14 @@ const factoryOf = (name: string): FaultFactory | undefined => {
   const scenario = scenarioNamed(name);
   if (scenario !== undefined)
     return { name, variants: [], hasOwnTarget: true, make: () => ({ ...faultOf(scenario), name }) };
-  return faultKindNamed(name);
+  return name === walkName ? walkFactory : faultKindNamed(name);
 };
 
 export const defaultFaultSettings: FaultSettings = { leaseMs: 1000 };
 
 type Summary = readonly [name: string, summary: string];
 const summaries = faultKinds.map(({ name, make }): Summary => [name, make(undefined, defaultFaultSettings).summary]);
+summaries.push([walkName, walkSummary]);
 
 /** The name and summary of every fault. A summary lists the variants. Faults from the config come last. */
 export const faultSummaries: readonly Summary[] = summaries;
@@ -153,6 +88,7 @@ const builtInNames: readonly string[] = [
   'none',
   'all',
   ...faultKinds.map(({ name }) => name),
+  walkName,
   ...scenarioSummaries.map(([name]) => name),
 ];
 const names = [...builtInNames];
@@ -212,7 +148,22 @@ export function parseNemesis(text: string, settings: FaultSettings = defaultFaul
         : { ...lasting, trigger: { pattern, aim: aimOfTrigger(factory, args, settings) } },
     );
   }
-  return { kind: 'faults', faults };
+  return withWalk(faults, names, settings);
+}
+
+/** The walk takes over the built-in faults that are listed without a variant, a duration or a trigger. */
+function withWalk(faults: readonly Fault[], specs: readonly string[], settings: FaultSettings): Nemesis {
+  const at = faults.findIndex(({ drives }) => drives !== undefined);
+  const spec = specs[at];
+  if (spec === undefined) return { kind: 'faults', faults };
+  if (/[=@]/.test(spec)) return { kind: 'unknown', why: `${walkName} takes no duration or trigger` };
+  const plain = faults.filter(({ name }, index) => index !== at && specs.includes(name) && !isOwnFault(name));
+  const walk = randomWalk(firstScenarioIn(spec.split(':').slice(1)), plain, settings.progressMs);
+  if (walk.drives?.length) return { kind: 'faults', faults: faults.with(at, walk) };
+  return {
+    kind: 'unknown',
+    why: `${walkName} needs the faults that it may use, as in ${walkName},partition,kill,pause`,
+  };
 }
 
 function problemOfTrigger(name: string, pattern: string): string | undefined {
@@ -243,7 +194,11 @@ function invalidArguments(
   ];
   if (atRole !== undefined) parts.push(`roles of this system: ${roles.join(', ') || 'none'}`);
   if (syntax !== undefined && groups !== undefined)
-    parts.push(`${syntax.examples}, where A and B are among ${Object.keys(groups).join(', ')}`);
+    parts.push(
+      kind === walkName
+        ? syntax.examples
+        : `${syntax.examples}, where A and B are among ${Object.keys(groups).join(', ')}`,
+    );
   else if (atRole !== undefined && nodes !== undefined) parts.push(`nodes: ${nodes.join(', ')}`);
   return parts.join('; ');
 }

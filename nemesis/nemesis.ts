@@ -289,13 +289,16 @@ async function injectAndHold(
   { untilMs, gentle, firing }: { readonly untilMs: number; readonly gentle: boolean; readonly firing?: Firing },
 ): Promise<Injection> {
   const { fault, context } = track;
-  const { cluster, time, signal, note, journal } = context;
+  const { cluster, time, signal, note, journal, watchLoad } = context;
   const startedAtMs = time.nowMs();
-  const stage: Stage = { cluster, time, signal, journal };
-  const observation = fault.observe?.(cluster, target);
+  const stage: Stage = { cluster, time, signal, journal, watchLoad };
+  // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
+  const isDuringWalk = !gentle && track.isExercised && context.faults.some(({ drives }) => drives !== undefined);
+  const observation = isDuringWalk ? undefined : fault.observe?.(cluster, target);
   const check = observation && (await startObserving(observation));
   note(`${fault.name}-start`, { target, ...(firing && { trigger: notedTrigger(firing) }) });
   let inject = await evidenceOf(() => fault.inject(stage, target));
+  if (isDuringWalk && !inject.proven) inject = { ...inject, unmeasurable: true };
   // On a busy host, verification can take most of the turn. Operations must still overlap with the verified fault.
   const minHoldMs = minHoldFraction * Math.max(0, untilMs - startedAtMs);
   const holdMs = Math.max(untilMs - time.nowMs(), minHoldMs);

@@ -6,7 +6,8 @@
  * seeded by its name, and faults overlap freely. However short the run, every fault gets at least two turns (a rigid
  * one at least one, if it fits at all). If the solo phase overruns, later turns are shifted or dropped. Exclusive
  * faults take turns in the first half of the remaining time, and the others share the second half. A fault with a
- * trigger has one turn instead, for which it is armed.
+ * trigger has one turn instead, for which it is armed. A random walk has one turn too, which replaces the later turns
+ * of the faults that it drives.
  */
 import type { Fault } from './fault.ts';
 import type { RandomSource } from './random.ts';
@@ -23,7 +24,7 @@ export interface Turn {
   readonly following?: { readonly turns: Iterable<Turn>; readonly untilMs: number };
 }
 
-export type SchedulableFault = Pick<Fault, 'name' | 'rhythm' | 'trigger'>;
+export type SchedulableFault = Pick<Fault, 'name' | 'rhythm' | 'trigger' | 'drives'>;
 
 /** The fault-free period at either end, as a fraction of the time limit and as an absolute maximum. */
 const quietShare = 0.08;
@@ -33,6 +34,8 @@ const minGapMs = 50;
 /** A solo turn is long enough to be verified and then overlap with operations. */
 const soloHoldMs = 1600;
 const soloGapMs = 300;
+/** Before a walk, the solo turns are only proofs. One that needs more time is extended or repeated. */
+const soloScaleBeforeWalk = 0.3;
 /** The maximum fraction of the time for the solo phase. */
 const soloShare = 0.65;
 
@@ -47,13 +50,18 @@ interface Window {
 export function schedule(faults: readonly SchedulableFault[], timeLimitMs: number, seed: number): Turn[] {
   const quietMs = Math.min(maxQuietMs, quietShare * timeLimitMs);
   const whole = { fromMs: quietMs, untilMs: timeLimitMs - quietMs };
-  const timed = faults.filter(({ trigger }) => trigger === undefined);
+  const walk = faults.find(({ drives }) => drives !== undefined);
+  const timed = faults.filter((fault) => fault.trigger === undefined && fault !== walk);
   const armed = faults
     .filter(({ trigger }) => trigger !== undefined)
     .map(({ name }): Turn => ({ fault: name, atMs: 0, forMs: whole.untilMs, gentle: false }));
   const exclusive = timed.filter(({ rhythm }) => rhythm.exclusive);
   const mixing = timed.filter(({ rhythm }) => !rhythm.exclusive);
-  const first = soloTurns(shuffled(stream(seed, 'overture'), mixing), whole);
+  const first = soloTurns(
+    shuffled(stream(seed, 'overture'), mixing),
+    whole,
+    walk === undefined ? 1 : soloScaleBeforeWalk,
+  );
   const soloEndMs = first.reduce((end, { atMs, forMs }) => Math.max(end, atMs + forMs), quietMs);
   const within = (fault: SchedulableFault, window: Window): Turn[] =>
     turns(fault, window, stream(seed, `rhythm of ${fault.name}`));
@@ -68,7 +76,9 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
     fromMs = window.untilMs;
     return within(fault, window);
   });
-  const free = fromMs < whole.untilMs ? mixing.flatMap((fault) => within(fault, { ...whole, fromMs })) : [];
+  const independent = mixing.filter(({ name }) => !walk?.drives?.includes(name));
+  const free = fromMs < whole.untilMs ? independent.flatMap((fault) => within(fault, { ...whole, fromMs })) : [];
+  if (walk !== undefined) free.push({ fault: walk.name, atMs: fromMs, forMs: whole.untilMs - fromMs, gentle: false });
   return [...armed, ...first, ...exclusiveTurns, ...free].sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -79,7 +89,7 @@ export function fitsTimeLimit({ rhythm }: SchedulableFault, timeLimitMs: number)
 }
 
 /** Schedules the faults one after another, scaled to fit the solo phase. A rigid fault keeps its minimum hold. */
-function soloTurns(faults: readonly SchedulableFault[], { fromMs, untilMs }: Window): Turn[] {
+function soloTurns(faults: readonly SchedulableFault[], { fromMs, untilMs }: Window, maxScale: number): Turn[] {
   const shareMs = soloShare * (untilMs - fromMs);
   const rigid = faults.filter(({ rhythm }) => rhythm.rigid);
   const rigidMs = rigid.reduce((sum, { rhythm }) => sum + rhythm.holdMs[0] + minGapMs, 0);
@@ -87,7 +97,7 @@ function soloTurns(faults: readonly SchedulableFault[], { fromMs, untilMs }: Win
   const fitting = rigidMs <= shareMs / 2 ? faults : faults.filter(({ rhythm }) => !rhythm.rigid);
   const flexibleMs = shareMs - (fitting === faults ? rigidMs : 0);
   const flexible = fitting.filter(({ rhythm }) => !rhythm.rigid).length;
-  const scale = Math.min(1, flexibleMs / Math.max(1, flexible * (soloHoldMs + soloGapMs)));
+  const scale = Math.min(maxScale, flexibleMs / Math.max(1, flexible * (soloHoldMs + soloGapMs)));
   let atMs = fromMs;
   return fitting.map(({ name, rhythm }): Turn => {
     atMs += rhythm.rigid ? minGapMs : soloGapMs * scale;

@@ -103,11 +103,18 @@ export function expandCampaign(
     overrides.isolation !== undefined || campaign.some(({ isolation }) => isolation !== undefined);
   if (requestsIsolation && cells.flat().every(({ isolation }) => isolation === undefined))
     throw new UsageError('--isolation: no workload of this campaign checks an isolation level; add append or wr');
-  return campaign.map((given, at) => {
+  return campaign.map((given) => {
     next = overrides.seed === undefined ? (given.seed ?? next) : next;
-    const requests = Array.from({ length: given.repeat ?? 1 }, () => cells[at]!).flat();
-    return requests.map((request) => plan({ ...request, seed: next++ }));
+    const plans = plansOf(given, next, overrides);
+    next += plans.length;
+    return plans;
   });
+}
+
+export function plansOf(given: Matrix, firstSeed: number, overrides: CampaignOverrides): RunPlan[] {
+  const cells = cellsOf(given, overrides);
+  const requests = Array.from({ length: given.repeat ?? 1 }, () => cells).flat();
+  return requests.map((request, at) => plan({ ...request, seed: firstSeed + at }));
 }
 
 const onlyForRuns = [
@@ -210,7 +217,7 @@ export function defaultNemeses(system: System, { workload, options, environment,
   );
 }
 
-function hasLinksToCut(system: System, { options, environment, nodes }: Omit<Setting, 'workload'>): boolean {
+export function hasLinksToCut(system: System, { options, environment, nodes }: Omit<Setting, 'workload'>): boolean {
   const { processes } = system;
   const found = findEnvironment(environment);
   if (found?.hasLinks !== undefined && system[found.field!] !== undefined) return found.hasLinks(system, options);

@@ -10,6 +10,7 @@ import { files } from '../store/names.ts';
 import { resultOfSearch } from './crash/result.ts';
 import { gapsOf } from './gaps.ts';
 import { notesInCampaign } from './notes.ts';
+import { reachedInCampaign } from './reached.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
 
@@ -37,6 +38,8 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
   const skippedFaults = skippedInCampaign(campaign.runs);
   const notes = notesInCampaign(campaign.runs);
+  const { reached, missed } = reachedInCampaign(campaign.runs);
+  const coverage = [...reached, ...missed.map((line) => `never: ${line}`)];
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
   const measured = campaign.runs.flatMap(({ availability }) => availability ?? []);
   return {
@@ -45,6 +48,7 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
     planned,
     command,
     ...(skippedFaults.length > 0 && { skippedFaults }),
+    ...(coverage.length > 0 && { reached: coverage }),
     ...(notes.length > 0 && { notes }),
     ...(measured.length > 0 && { availability: availabilityTable(measured) }),
     ...(repeatedRuns.length > 0 && { repeatedRuns }),

@@ -12,6 +12,8 @@ export interface CampaignOptions {
   readonly hasRoom?: ((active: number, plan: JobPlan) => Promise<boolean>) | undefined;
   /** The most runs at once while this one executes. The executor's capacity applies too. */
   readonly maxActive?: ((plan: JobPlan) => number) | undefined;
+  /** Asked for another run whenever none is waiting, until it returns undefined. */
+  readonly more?: (() => JobPlan | undefined) | undefined;
   readonly onStart: (plan: JobPlan) => void;
   /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
   readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
@@ -48,7 +50,13 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
     options.onEnd(run);
   };
 
-  await dispatch(jobs, options, async (job) => {
+  const nextJob = (): Job[] => {
+    const plan = options.more?.();
+    if (plan !== undefined) jobs.push({ plan, unit: unitOf(plan, jobs.length, id) });
+    return plan === undefined ? [] : jobs.slice(-1);
+  };
+
+  await dispatch(jobs, nextJob, options, async (job) => {
     const first = await execute(job);
     const summary = first.result.kind === 'summary' ? first.result.summary : undefined;
     if (onOverload === undefined || summary?.overload === undefined || signal.aborted) return end(first);
@@ -88,12 +96,15 @@ export const isExclusive = (plan: JobPlan): boolean =>
 /** Resolves when every job that was started has ended. */
 async function dispatch(
   jobs: readonly Job[],
+  nextJob: () => readonly Job[],
   { executor: { capacity }, hasRoom, maxActive = () => capacity, signal }: CampaignOptions,
   work: (job: Job) => Promise<void>,
 ): Promise<void> {
   const waiting = [...jobs];
   const active = new Map<Job, Promise<unknown>>();
-  while (waiting.length > 0 && !signal.aborted) {
+  while (!signal.aborted) {
+    if (waiting.length === 0) waiting.push(...nextJob());
+    if (waiting.length === 0) break;
     const isClusterInUse = [...active.keys()].some(({ plan }) => isExclusive(plan));
     const job = waiting.find(({ plan }) => !isClusterInUse || !isExclusive(plan));
     const isAtLimit = ({ plan }: Job): boolean => active.size >= Math.min(capacity, maxActive(plan));

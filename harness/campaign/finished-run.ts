@@ -3,6 +3,7 @@ import { notesOf } from '../report/data/warnings.ts';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
 import { detailLines } from '../report/race/text.ts';
 import { invariantDetails } from '../report/story-text.ts';
+import { situationNotes } from '../run/verdict/situations.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { endOf } from '../store/run-summary.ts';
 import { storedRuns } from '../store/stored-runs.ts';
@@ -51,7 +52,11 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ? dotOf(id, record.record, summary)
     : { ...withoutDirectory(run), ...outcomeOf(summary), id };
   const verdict = await readVerdictRecord(summary.dir);
-  const notes = verdict.ok ? notesOf(verdict.record) : [...(summary.notes ?? [])];
+  // A campaign lists the situations that none of its runs reached.
+  const ofSituations = verdict.ok ? situationNotes(verdict.record.vacuity) : [];
+  const notes = (verdict.ok ? notesOf(verdict.record) : (summary.notes ?? [])).filter(
+    (note) => !ofSituations.includes(note),
+  );
   const broken = endOf(summary) === 'error' ? error(summary.infrastructureError!) : {};
   const { diagnosis, invariants = [] } = summary;
   const ofCrash = diagnosis?.crashTrace === undefined ? [] : [diagnosis.sentence, ...diagnosis.crashTrace];
@@ -62,6 +67,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...(explanation.length > 0 && { explanation }),
     ...(notes.length > 0 && { notes }),
     ...(summary.availability && { availability: summary.availability }),
+    ...(verdict.ok && verdict.record.reached && { reached: verdict.record.reached }),
     ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),
     bugs: [...checked.bugs],
     command: [...checked.command],

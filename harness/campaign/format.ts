@@ -7,7 +7,7 @@ import { counted, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
 
 /** The default terminal width. */
-const width = 80;
+export const width = 80;
 
 /** One table of workloads by nemeses for each system. A table that is too wide continues below. */
 export function matrixLines({ cells }: Overview, paint: Paint): string[] {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { walkIn } from '../../nemesis/fault-list.ts';
 import { builtInSystems } from '../config/built-in-systems.ts';
 import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
@@ -14,14 +15,16 @@ import {
   type CampaignOverrides,
   expandCampaign,
   type Matrix,
+  plansOf,
   racesOf,
   readCampaignFile,
   withRunSettings,
 } from './campaign-file.ts';
 import { configCampaign } from './config-campaign.ts';
-import { defaultCampaign } from './default-campaign.ts';
+import { defaultMatrix } from './default-matrix.ts';
 import { commandOfJob, type JobPlan } from './races/jobs.ts';
 import type { CampaignRecord } from './record.ts';
+import { defaultSearch, isSearchable, searchRuns } from './search.ts';
 import { itemsOfShard, parseShard } from './shard.ts';
 
 export interface CampaignRequest extends CampaignOverrides {
@@ -31,6 +34,8 @@ export interface CampaignRequest extends CampaignOverrides {
   readonly shard: string | undefined;
   /** The seed of the first run, unless one is specified. */
   readonly freshSeed: number;
+  /** Without a file: the fixed matrix instead of the search. */
+  readonly matrix?: boolean | undefined;
 }
 
 /** A run and its position in the campaign: see `CampaignRun`. */
@@ -47,6 +52,8 @@ export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'plann
   readonly runs: readonly PlannedRun[];
   /** One for each system or workload that is left out. */
   readonly warnings: readonly string[];
+  /** Instead of `runs`, for `--for`: this shard's part of a search that goes on, or of a matrix that is repeated. */
+  endless(): Iterator<PlannedRun, undefined>;
 }
 
 interface Entry extends Pick<Matrix, 'jobs'> {
@@ -54,10 +61,12 @@ interface Entry extends Pick<Matrix, 'jobs'> {
 }
 
 /** @throws UsageError naming the file and the field */
-export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignRequest): PlannedCampaign {
+export function planCampaign({ file, shard, freshSeed, matrix, ...overrides }: CampaignRequest): PlannedCampaign {
   const written = file === undefined ? configCampaign() : readCampaignFile(file);
-  const listed = written?.map((matrix) => withRunSettings(matrix, overrides.settings));
-  const matrices = listed ?? defaultCampaign(overrides);
+  const listed = written?.map((entry) => withRunSettings(entry, overrides.settings));
+  const seed = overrides.seed ?? freshSeed;
+  const searches = listed === undefined && !matrix && isSearchable(overrides);
+  const matrices = listed ?? (searches ? defaultSearch(overrides, seed) : defaultMatrix(overrides));
   const ofRuns = matrices.filter(({ races }) => races === undefined);
   const entries = withFileContext(file, overrides, (): Entry[] => [
     ...expandCampaign(ofRuns, freshSeed, overrides).map((plans, at) => ({ plans, jobs: ofRuns[at]?.jobs })),
@@ -74,13 +83,21 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
   const namesNoSystem = listed === undefined || ofRuns.some(({ systems }) => systems === undefined);
   const note = overrides.system === undefined && namesNoSystem && referenceSystemNote(defaults.system);
   if (note) warnings.push(note);
+  const jobs = matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1);
+  const own = parseShard(shard ?? '1/1');
   const common = {
     warnings,
-    command: commandFor(file, ofRuns, all[0]!.seed, overrides),
+    command: [...commandFor(file, ofRuns, all[0]!.seed, overrides), ...(matrix ? ['--matrix'] : [])],
+    *endless(): Generator<PlannedRun, undefined> {
+      if (ofRuns.length < matrices.length)
+        throw new UsageError('--for: races cannot be repeated with other seeds; remove them from the file');
+      const source = searches ? searchRuns(overrides, seed) : repeated(ofRuns);
+      for (const run of withPlaces(expandEach(source, all[0]!.seed, overrides), jobs))
+        if (run.place % own.of === own.index - 1) yield run;
+    },
   };
-  const runs = withPlaces(entries, matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1));
+  const runs = [...withPlaces(entries, jobs)];
   if (shard === undefined) return { ...common, runs, planned: all.length };
-  const own = parseShard(shard);
   if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]!.seed === undefined)
     throw new UsageError('--shard: all shards need the same --seed, so that they split the same list of runs');
   const part = itemsOfShard(runs, own, expectedMs);
@@ -128,20 +145,31 @@ const runOverheadMs = 8_000;
 
 const expectedMs = ({ plan }: PlannedRun): number => ('races' in plan ? 0 : plan.timeLimitMs) + runOverheadMs;
 
-function withPlaces(entries: readonly Entry[], defaultJobs: PlannedRun['jobs']): PlannedRun[] {
+function* withPlaces(entries: Iterable<Entry>, defaultJobs: PlannedRun['jobs']): Generator<PlannedRun> {
   const counts = new Map<string, number>();
-  const runs = entries.flatMap(({ plans, jobs = defaultJobs }) => plans.map((plan) => ({ plan, jobs })));
-  return runs.map(({ plan, jobs }, place) => {
-    const cell = JSON.stringify([
-      plan.system.name,
-      plan.workload.name,
-      plan.nemesis,
-      'races' in plan && plan.request.race,
-    ]);
-    const repetition = (counts.get(cell) ?? 0) + 1;
-    counts.set(cell, repetition);
-    return { plan, place, repetition, jobs };
-  });
+  let place = 0;
+  for (const { plans, jobs = defaultJobs } of entries)
+    for (const plan of plans) {
+      const race = 'races' in plan && plan.request.race;
+      const cell = JSON.stringify([plan.system.name, plan.workload.name, walkIn(plan.nemesis) ?? plan.nemesis, race]);
+      const repetition = (counts.get(cell) ?? 0) + 1;
+      counts.set(cell, repetition);
+      yield { plan, place: place++, repetition, jobs };
+    }
+}
+
+function* repeated(matrices: readonly Matrix[]): Generator<Matrix> {
+  for (;;) yield* matrices;
+}
+
+/** Seeds count up throughout, so that no run is repeated. */
+function* expandEach(matrices: Iterable<Matrix>, firstSeed: number, overrides: CampaignOverrides): Generator<Entry> {
+  let seed = firstSeed;
+  for (const matrix of matrices) {
+    const plans = plansOf(matrix, seed, overrides);
+    seed += plans.length;
+    yield { plans, jobs: matrix.jobs };
+  }
 }
 
 /** Prefixes usage errors with the campaign file's path, and names the field instead of the flag. */

@@ -1,3 +1,4 @@
+import { walkIn } from '../../nemesis/fault-list.ts';
 import { listsPoints } from '../config/crash-point.ts';
 import { endOf } from '../store/run-summary.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
@@ -20,7 +21,8 @@ export const silentProgress: Progress = { start: () => undefined, end: () => und
 function nameOf(plan: JobPlan): string {
   if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
   const { at } = plan.request;
-  if (at === undefined) return oneLine(`${plan.system.name} ${plan.workload.name} ${plan.nemesis}`);
+  if (at === undefined)
+    return oneLine(`${plan.system.name} ${plan.workload.name} ${walkIn(plan.nemesis) ?? plan.nemesis}`);
   return listsPoints(at) ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
 }
 
@@ -35,17 +37,22 @@ export interface Tally {
   count(plan: JobPlan, isNew: boolean): string;
   /** Such as `3/10 done`. */
   status(): string;
+  /** Replaces the estimate of `timeLeft`. */
+  readonly leftMs?: (() => number) | undefined;
 }
 
-export function progressOf(plans: readonly JobPlan[]): Progress {
+/** `leftMs` is the rest of the time, for a campaign without a fixed number of runs. */
+export function progressOf(plans: readonly JobPlan[], leftMs?: () => number): Progress {
   let ended = 0;
+  const total = leftMs === undefined ? `/${plans.length}` : '';
   return showProgress({
     timeLeft: new TimeLeft(plans, (plan) => ('races' in plan ? 0 : plan.timeLimitMs)),
     count(_, isNew) {
       if (isNew) ended++;
-      return `${ended}/${plans.length}`;
+      return `${ended}${total}`;
     },
-    status: () => `${ended}/${plans.length} done`,
+    status: () => `${ended}${total} done`,
+    leftMs,
   });
 }
 
@@ -53,7 +60,7 @@ export function progressOf(plans: readonly JobPlan[]): Progress {
 export function showProgress(tally: Tally): Progress {
   const line = new StatusLine(process.stderr);
   const status = (): string => {
-    const leftMs = tally.timeLeft.estimateMs(monotonicMs());
+    const leftMs = tally.leftMs?.() ?? tally.timeLeft.estimateMs(monotonicMs());
     const left = leftMs === undefined ? '' : `, about ${roughly(leftMs)} left`;
     return `${tally.status()}${left}; running: ${tally.timeLeft.active.map(nameOf).join(' · ')}`;
   };

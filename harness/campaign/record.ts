@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { availabilitySchema } from '../store/availability.ts';
+import { reachedSchema } from '../store/reached.ts';
 import { skippedFaultSchema } from '../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from './crash/record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
@@ -29,6 +30,7 @@ const campaignRun = z.object({
   /** Those of the run's verdict. */
   notes: z.array(z.string()).exactOptional(),
   availability: availabilitySchema.exactOptional(),
+  reached: reachedSchema.exactOptional(),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),
   /** Set if the run was repeated because an overload had left it undecided. `id` is that of the earlier run. */
   firstAttempt: z.object({ id: z.string(), why: z.string(), overload: z.string() }).exactOptional(),

@@ -1,3 +1,4 @@
+import { walkIn } from '../../nemesis/fault-list.ts';
 import type { Overview } from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
@@ -65,7 +66,7 @@ function missingCases(record: CampaignRecord, planned: readonly PlannedRun[] | u
     .map(({ plan, repetition }) => ({
       ...notRun,
       group: `${plan.system.name}.${plan.workload.name}`,
-      name: `${'races' in plan ? `${plan.request.race} ` : ''}${plan.nemesis} ${repetition}`,
+      name: `${'races' in plan ? `${plan.request.race} ` : ''}${walkIn(plan.nemesis) ?? plan.nemesis} ${repetition}`,
       details: [`seed ${plan.seed}`, `repeat ${shellCommand(commandOfJob(plan))}`],
     }));
 }
@@ -74,7 +75,7 @@ function caseOf(run: CampaignRun): CiCase {
   const { system, workload, nemesis, repetition = 1, verdict, wallMs = 0, headline, id, command } = run;
   return {
     group: `${system}.${workload}`,
-    name: `${run.races ? `${seedOrRaces(run)} ` : ''}${nemesis} ${repetition}`,
+    name: `${run.races ? `${seedOrRaces(run)} ` : ''}${walkIn(nemesis) ?? nemesis} ${repetition}`,
     verdict: endedAs(verdict),
     seconds: wallMs / 1000,
     headline,

@@ -2,15 +2,17 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Overview } from '../report/overview/overview.ts';
 import { skippedFaultLines, skippedLine } from '../report/skipped-text.ts';
+import { wrapWithPrefix } from '../report/wrap.ts';
 import { files } from '../store/names.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '../support/terminal.ts';
 import { tally } from './ci/results.ts';
 import { searchSections } from './crash/output.ts';
 import { resultOfSearch } from './crash/result.ts';
-import { failureLines, matrixLines, repeatedLines, undecidedLines } from './format.ts';
+import { failureLines, matrixLines, repeatedLines, undecidedLines, width } from './format.ts';
 import { gapsOf } from './gaps.ts';
 import { notesInCampaign } from './notes.ts';
+import { reachedInCampaign } from './reached.ts';
 import type { CampaignRecord } from './record.ts';
 import { endedAs, outcomesOf } from './results.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
@@ -60,7 +62,16 @@ function matrixSections({ store, record, overview }: FinishedCampaign, paint: Pa
     undecidedLines(record.runs),
     repeatedLines(record.runs),
     gapsOf(record),
+    overview.groups.length === 0 ? reachedLines(record) : [],
     noteLines(notesInCampaign(record.runs)),
+  ];
+}
+
+function reachedLines({ runs }: CampaignRecord): string[] {
+  const { reached, missed } = reachedInCampaign(runs);
+  return [
+    ...reached.flatMap((line) => wrapWithPrefix('reached   ', oneLine(line), width)),
+    ...missed.flatMap((line) => wrapWithPrefix('never     ', oneLine(line), width)),
   ];
 }
 

@@ -31,17 +31,20 @@ export const campaignOptions = (argv: Argv): Argv =>
       rate: { type: 'number', describe: 'total operations per second in each run' },
       'time-limit': { type: 'string', describe: 'duration of the load in each run' },
       'request-timeout': requestTimeoutOption,
-      seed: { type: 'number', describe: 'seed of the first run; each later run adds 1' },
+      seed: { type: 'number', describe: 'seed of the plan and of the first run; each later run adds 1' },
       isolation: { type: 'string', describe: 'isolation level to check; see faultline models' },
       'progress-within': progressWithinOption,
       jobs: {
         type: 'number',
         describe: 'number of parallel runs, but one on an existing cluster; default: as many as the CPUs have time for',
       },
+      for: { type: 'string', describe: 'keep starting runs for this long, such as 1h' },
+      'stop-on-violation': { type: 'boolean', describe: 'stop after the first run with a violation' },
+      matrix: { type: 'boolean', describe: 'instead of the search, run each usual workload with each usual fault' },
       shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
       json: { type: 'boolean', describe: 'print one JSON object per run' },
     })
-    .group(['jobs', 'shard', 'resume', 'queue', 'job-timeout'], 'Execution:')
+    .group(['for', 'stop-on-violation', 'matrix', 'jobs', 'shard', 'resume', 'queue', 'job-timeout'], 'Execution:')
     .group(outputOptions, 'Output:');
 
 const fileArgument = (argv: Argv): Argv =>

@@ -10,6 +10,7 @@ import type { JobPlan } from '../campaign/races/jobs.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
+import { TimedRuns } from '../campaign/timed-runs.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { defined } from '../support/defined.ts';
@@ -17,6 +18,7 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
+import { durationMs } from '../support/units.ts';
 import { campaignOptions, runSettings } from './campaign-options.ts';
 import { CiReporter } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, requiredText, text, warn } from './command.ts';
@@ -24,7 +26,7 @@ import { endExecution, openCheckpoint, openResumable, queueUrl } from './executi
 import { parallelRuns } from './parallel-runs.ts';
 
 /**
- * `faultline campaign [FILE]`: executes a matrix of runs concurrently, then summarises the failures in the terminal and
+ * `faultline campaign [FILE]`: executes a search or a matrix of runs concurrently, then summarises the failures in the terminal and
  * on a page.
  */
 export const campaign: Command = {
@@ -40,17 +42,31 @@ export const campaign: Command = {
       progressWithin: text(args, 'progress-within'),
       seed: number(args, 'seed'),
       settings: runSettings(args),
+      matrix: flag(args, 'matrix') || undefined,
     };
+    const duration = text(args, 'for');
+    const forMs = duration === undefined ? undefined : durationMs(duration, '--for');
     const seed = freshSeed();
     const fresh = planCampaign({ ...request, freshSeed: seed });
     const systemsOf = (): string[] => [
       ...new Set(fresh.runs.flatMap(({ plan }) => [plan.request.system, plan.request.workload])),
     ];
-    const checkpoint = await openCheckpoint(args, ['campaign', request], systemsOf);
+    const checkpoint = await openCheckpoint(
+      args,
+      ['campaign', request, ...(duration === undefined ? [] : ['for'])],
+      systemsOf,
+    );
     const { choices, startedAt } = checkpoint;
+    // A checkpoint with a seed and no plan is from a release whose default campaign was the matrix.
+    choices.plan ??= request.matrix || choices.seed !== undefined ? 'matrix' : 'default';
     choices.seed ??= seed;
-    const { runs, warnings, ...beginning } =
-      choices.seed === seed ? fresh : planCampaign({ ...request, freshSeed: Number(choices.seed) });
+    const whole =
+      choices.seed === seed
+        ? fresh
+        : planCampaign({ ...request, freshSeed: Number(choices.seed), matrix: choices.plan === 'matrix' });
+    const { runs, warnings, endless, ...ofPlan } = whole;
+    const timed = forMs === undefined ? undefined : new TimedRuns(endless(), forMs, checkpoint);
+    const beginning = duration === undefined ? ofPlan : { command: [...ofPlan.command, '--for', duration], planned: 1 };
     for (const line of warnings) warn(line);
     const plans = runs.map(({ plan }) => plan);
     const store = resolve(requiredText(args, 'store'));
@@ -60,21 +76,33 @@ export const campaign: Command = {
     if (isLocal) await prepareEnvironments(plans);
     const json = flag(args, 'json');
     const interrupt = onInterrupt();
-    const progress = json ? silentProgress : progressOf(plans);
+    const progress = json ? silentProgress : progressOf(plans, timed?.leftMs);
     const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
     choices.id = writer.id;
     const runsByPlan = new Map(runs.map((run) => [run.plan, run]));
     const planned = (plan: JobPlan): PlannedRun => defined(runsByPlan.get(plan), 'every run was planned');
     const local = { jobs: parallelRuns(args, Math.max(1, ...new Set(runs.map(maxActive))), plans) };
     const usesPlannedJobs = isLocal && args.jobs === undefined;
-    await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
+    const found = new AbortController();
+    const signal = AbortSignal.any([interrupt.signal, found.signal]);
+    await using executor = await openResumable(args, checkpoint, local, signal);
+    const more = (): JobPlan | undefined => {
+      const run = timed?.next();
+      if (timed === undefined || run === undefined) return undefined;
+      runsByPlan.set(run.plan, run);
+      writer.update({ planned: timed.runs.length });
+      return run.plan;
+    };
+    // The runs that `--stop-on-violation` cuts short have no result.
+    const cutShort = new Set<FinishedRun>();
     // In order, because a run may replace an earlier one.
     let writing = Promise.resolve();
     let doubt: string | undefined;
-    const ended = await runCampaign(plans, {
+    const all = await runCampaign(timed === undefined ? plans : [], {
+      more,
       executor,
       id: writer.id,
-      signal: interrupt.signal,
+      signal,
       ...(usesPlannedJobs && {
         maxActive: (plan) => maxActive(planned(plan)),
         hasRoom: async (_, plan) => planned(plan).jobs !== 'auto' || hasIdleCpu(),
@@ -86,6 +114,8 @@ export const campaign: Command = {
         doubt = why;
       },
       onEnd: (run, replaces) => {
+        if (found.signal.aborted && verdictOf(run) !== 'violation') return void cutShort.add(run);
+        if (verdictOf(run) === 'violation' && flag(args, 'stop-on-violation')) found.abort();
         progress.end(run, replaces);
         const { place, repetition } = planned(run.plan);
         writing = writing.then(async () =>
@@ -95,12 +125,15 @@ export const campaign: Command = {
       },
     });
     await writing;
+    const ended = all.filter((run) => !cutShort.has(run));
+    const expected = found.signal.aborted ? ended.map(({ plan }) => planned(plan)) : (timed?.runs ?? runs);
+    writer.update({ planned: expected.length });
     const { record, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
     const done = await finishCampaign(store, record);
     endExecution(checkpoint, executor, interrupt.signal.aborted);
-    const missing: ExitOutcome[] = ended.length < plans.length ? ['undecided'] : [];
-    const results = resultsOf(done.record, done.overview, runs);
+    const missing: ExitOutcome[] = ended.length < expected.length ? ['undecided'] : [];
+    const results = resultsOf(done.record, done.overview, expected);
     // Any other outcome already shows that the campaign did not pass.
     const unproven = [...ended.map(verdictOf), ...missing].every((one) => one === 'pass') ? doubt : undefined;
     if (unproven !== undefined) logToStderr(`faultline: ${unproven}`);

@@ -39,7 +39,10 @@ export const run: Command = {
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
       // Released flags, for a program that starts runs itself. faultline's own commands use `--child`.
       .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
-      .option('drawn-faults', { type: 'boolean', hidden: true, describe: 'skip the faults that do not apply' })
+      .option('drawn-faults', {
+        type: 'boolean',
+        describe: 'skip the listed faults that do not apply, as a campaign does',
+      })
       .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' })
       .option('child', { type: 'boolean', hidden: true, describe: 'execute the runs of the parent process' }),
   async run(args) {

@@ -17,6 +17,7 @@ import { UsageError, unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { wantsColour } from '../support/terminal.ts';
+import { blindOptions, blindPlans, scoreBlind } from './blind-scorecard.ts';
 import { commandCatching } from './bugs.ts';
 import { type Args, type Command, flag, logToStderr, requiredNumber, requiredText, text, texts } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
@@ -44,6 +45,7 @@ export const scorecard: Command = {
         default: 'simulated',
         describe: 'simulated, or real processes: local or docker',
       })
+      .options(blindOptions)
       .option('request-timeout', requestTimeoutOption)
       .option('jobs', { type: 'number', describe: 'number of parallel runs; default: one per core' })
       .option('page', { type: 'string', describe: 'also write an HTML report to this file' })
@@ -56,15 +58,31 @@ export const scorecard: Command = {
     const bugs = selectBugs(system.bugs, texts(args, 'bug'));
     const environment = requiredText(args, 'environment');
     const json = flag(args, 'json');
+    const plans = blindPlans(args);
     if (queueUrl(args) === undefined) await environmentNamed(environment).prepare?.({ system }, logToStderr);
     const interrupt = onInterrupt();
     const { signal } = interrupt;
     const workload = text(args, 'workload');
     const requestTimeout = text(args, 'request-timeout');
-    const settings = ['scorecard', system.name, environment, workload, ...texts(args, 'request-timeout')];
+    const settings = [
+      'scorecard',
+      system.name,
+      environment,
+      workload,
+      ...texts(args, 'request-timeout'),
+      ...(plans ? ['blind'] : []),
+    ];
     const checkpoint = await openCheckpoint(args, settings, () => [system.name]);
     await using executor = await openResumable(args, checkpoint, { jobs: threadsOf(args), threadProgram }, signal);
     const runTrials = (isSimulated(environment) ? inSimulation : onProcesses)(executor, signal);
+    const isIncomplete = (): boolean => signal.aborted || executor.machineFailures.some(({ isFinal }) => isFinal);
+    if (plans !== undefined) {
+      const hasGap = await scoreBlind(bugs, plans, { runTrials, json, signal });
+      endExecution(checkpoint, executor, signal.aborted);
+      interrupt.done();
+      if (isIncomplete()) return exitCodes.undecided;
+      return hasGap ? exitCodes.violation : exitCodes.pass;
+    }
     const measureOptions: MeasureOptions = {
       system: system.name,
       environment,
@@ -88,7 +106,7 @@ export const scorecard: Command = {
     const commandOf = (bug: PlantedBug): string => commandCatching(system.name, bug, workload, requestTimeout);
     if (page !== undefined)
       await writeFile(page, scorecardPage({ system: system.name, environment, scores, bugs, commandOf }));
-    if (signal.aborted || executor.machineFailures.some(({ isFinal }) => isFinal)) return exitCodes.undecided;
+    if (isIncomplete()) return exitCodes.undecided;
     return scores.some(isGap) ? exitCodes.violation : exitCodes.pass;
   },
 };

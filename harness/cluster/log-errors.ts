@@ -54,6 +54,7 @@ export class LogScanner {
   readonly #node: string;
   readonly #system: System;
   readonly #patterns: readonly RegExp[];
+  readonly #events: readonly { readonly name: string; readonly pattern: RegExp; count: number }[];
   readonly #arrivals = new Growth();
   #partialLine = '';
   #lineNumber = 0;
@@ -64,6 +65,11 @@ export class LogScanner {
   constructor(node: string, system: System) {
     this.#node = node;
     this.#system = system;
+    this.#events = Object.entries(system.logEvents ?? {}).map(([name, text]) => ({
+      name,
+      pattern: new RegExp(text),
+      count: 0,
+    }));
     const isPluggedIn = (system.simulation ?? system.maelstrom) === undefined;
     this.#patterns = system.logErrors?.map((pattern) => new RegExp(pattern)) ?? (isPluggedIn ? usualErrors : []);
   }
@@ -72,7 +78,7 @@ export class LogScanner {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop()!.slice(0, maxLineLength + 1);
     this.#lastNs = atNs;
-    if (this.#patterns.length === 0) this.#lineNumber += lines.length;
+    if (this.#patterns.length + this.#events.length === 0) this.#lineNumber += lines.length;
     else for (const line of lines) this.#search(line);
     this.#arrivals.record(this.#lineNumber, atNs);
   }
@@ -81,6 +87,7 @@ export class LogScanner {
     const line = plainLine(raw);
     this.#lineNumber++;
     if (line === gapLine || raw.length > maxLineLength) this.#isCut = true;
+    for (const event of this.#events) if (event.pattern.test(line)) event.count++;
     if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) {
       const first = this.#match ?? this.#firstMatch(line);
       this.#match = { ...first, count: first.count + 1 };
@@ -96,7 +103,11 @@ export class LogScanner {
   /** Ends the output of these nodes. */
   static finish(scanners: readonly LogScanner[]): LogSearch {
     for (const scanner of scanners) if (scanner.#partialLine !== '') scanner.write('\n', scanner.#lastNs);
+    const events = new Map<string, number>();
+    for (const { name, count } of scanners.flatMap((one) => one.#events))
+      events.set(name, (events.get(name) ?? 0) + count);
     return {
+      ...(events.size > 0 && { events: Object.fromEntries(events) }),
       matches: scanners.flatMap((scanner) => scanner.#match ?? []).sort((a, b) => a.atNs - b.atNs),
       nodes: Object.fromEntries(
         scanners.map((one) => [one.#node, { state: one.#state, arrivals: one.#arrivals.points }]),

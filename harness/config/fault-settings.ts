@@ -1,7 +1,7 @@
 import { definitionOf } from '../../nemesis/actions/action.ts';
 import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
-import { splitFaults } from '../../nemesis/fault-list.ts';
+import { splitFaults, walkName } from '../../nemesis/fault-list.ts';
 import { faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
 import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/nemeses.ts';
@@ -34,7 +34,7 @@ function mayUse(capability: CapabilityName, nemesis: string, hasTopology: boolea
 /** The capabilities that these faults are limited to. Undefined if one may do anything, as `all` and scenarios may. */
 export function capabilitiesUsedBy(nemesis: string): CapabilityName[] | undefined {
   const names = splitFaults(nemesis).map(faultNameIn);
-  const actions = names.filter((name) => name !== 'none').map(kindsOf);
+  const actions = names.filter((name) => name !== 'none' && name !== walkName).map(kindsOf);
   if (actions.some((kinds) => kinds.length === 0)) return undefined;
   return actions.flat().map((action) => definitionOf(action).capability);
 }

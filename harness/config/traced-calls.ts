@@ -1,6 +1,6 @@
 import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
-import { splitFaults } from '../../nemesis/fault-list.ts';
+import { splitFaults, walkName } from '../../nemesis/fault-list.ts';
 import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
 import { maxDrift } from '../../nemesis/faults/clock.ts';
 import { scenarioNeeds } from '../../nemesis/nemeses.ts';
@@ -48,7 +48,7 @@ export const linksNeedTracer = ({ processes, linkProbe }: System): boolean =>
 
 /** Scenarios and user-defined faults may do anything. */
 export function mayUseLinks(fault: string): boolean {
-  if (faultKindNamed(fault) === undefined) return fault !== 'none' && fault !== '';
+  if (faultKindNamed(fault) === undefined) return !['none', '', walkName].includes(fault);
   return ['partition', 'link', 'stale-leader'].includes(fault);
 }
 

@@ -1,6 +1,6 @@
 import type { Isolation } from '../../checkers/transactions/isolation.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
-import { splitFaults } from '../../nemesis/fault-list.ts';
+import { splitFaults, walkIn } from '../../nemesis/fault-list.ts';
 import { nemesisNames, parseNemesis } from '../../nemesis/nemeses.ts';
 import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { fitsTimeLimit } from '../../nemesis/schedule.ts';
@@ -178,6 +178,11 @@ const changingOption = (
 
 function checkNemesis(request: RunRequest, workload: Workload, system: System, nodes: readonly string[]): void {
   const { nemesis: text, timeLimit } = request;
+  for (const { faults, source } of system.simulation === undefined ? (system.knownLimits ?? []) : []) {
+    const unknown = faults.find((fault) => !nemesisNames.includes(fault));
+    if (unknown !== undefined)
+      throw new UsageError(`${source}: ${unknownName('fault', unknown, nemesisNames).message}`);
+  }
   const nemesis = parseNemesis(text, faultSettingsFor(system, nodes));
   if (nemesis.kind === 'unknown') {
     const unknownFault = splitFaults(text)
@@ -334,6 +339,7 @@ export function argumentsOf(request: RunRequest): string[] {
   return [
     'run',
     ...['--system', request.system, '--workload', request.workload, '--nemesis', request.nemesis],
+    ...(request.hasDrawnFaults && walkIn(request.nemesis) ? ['--drawn-faults'] : []),
     ...(request.at === undefined ? [] : ['--at', request.at]),
     ...['--environment', request.environment, '--nodes', String(request.nodes), '--concurrency', request.concurrency],
     ...['--rate', String(request.rate), '--time-limit', request.timeLimit, '--seed', String(request.seed)],

@@ -33,7 +33,8 @@ type Explainer = Pick<RunningCluster, 'whySkipped'>;
 export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer = {}): FaultSelection {
   const { nemesis: text, workload, system, nodes } = plan;
   const settings = faultSettingsFor(system, nodes);
-  const nemesis = parseNemesis(text, { ...settings, leaseMs: workload.leaseMs ?? settings.leaseMs });
+  const progressMs = system.health.progress?.withinMs?.(plan.options);
+  const nemesis = parseNemesis(text, { ...settings, progressMs, leaseMs: workload.leaseMs ?? settings.leaseMs });
   if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);
   if (nemesis.kind === 'faults' && plan.request.hasDrawnFaults) {
     const skipped = nemesis.faults.flatMap((fault) => impossible(fault, plan, cluster, running) ?? []);

@@ -1,5 +1,6 @@
 import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { walkIn } from '../../nemesis/fault-list.ts';
 import { type Schedule, serialiseSchedule } from '../schedule/schedule.ts';
 import { temporaryBeside, writeFileAtomic } from './atomic-file.ts';
 import { compactTime, fileName, files, latest } from './names.ts';
@@ -66,7 +67,8 @@ export async function readRecord<T>(path: string, parse: (text: string) => ReadR
   }
 }
 
-const groupName = (run: RunName): string => [run.system, run.workload, run.nemesis].map(fileName).join('-');
+const groupName = (run: RunName): string =>
+  [run.system, run.workload, walkIn(run.nemesis) ?? run.nemesis].map(fileName).join('-');
 
 /**
  * Never throws. The link is only a convenience, so a file system without symlinks, or a user's directory with the same

@@ -60,6 +60,8 @@ const processEvent = z.object({ ...nodeAt, event: z.enum(['start', 'exit']), how
 const crash = z.object({ ...nodeAt, how: z.string(), logTail: z.string(), freeBytes: z.number().optional() });
 
 const logs = z.object({
+  /** The number of lines for each of the system's `logEvents`. */
+  events: z.record(z.string(), z.number()).optional(),
   /** For each node, its first line that matches an error pattern, and the number of all that do. */
   matches: list(z.object({ ...nodeAt, lineNumber: z.number(), line: z.string(), count: z.number() })),
   nodes: z.record(

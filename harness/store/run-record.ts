@@ -4,6 +4,7 @@ import { availabilitySchema } from './availability.ts';
 import { coverageCheckSchema } from './conditions.ts';
 import { crashRecordSchema } from './crash-record.ts';
 import { diagnosisSchema } from './diagnosis.ts';
+import { reachedSchema } from './reached.ts';
 
 /**
  * The records stored next to a run's history: `run.json` (what was done) and `verdict.json` (the result). Later
@@ -207,6 +208,7 @@ export const verdictRecordSchema = z.object({
   latencies: z.record(z.string(), latencies).exactOptional(),
   /** Absent if the load never started. */
   availability: availabilitySchema.exactOptional(),
+  reached: reachedSchema.exactOptional(),
   /** Only for Maelstrom nodes. */
   figures: figures.exactOptional(),
   /** Unusual responses among those that a violation depends on. */

@@ -1,4 +1,4 @@
-import { splitFaults } from '../../nemesis/fault-list.ts';
+import { splitFaults, walkIn } from '../../nemesis/fault-list.ts';
 
 /** Seconds with three decimals, the format of all run timestamps in the report. */
 export const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
@@ -27,8 +27,12 @@ export const shellCommand = (command: readonly string[]): string => command.map(
 const shellWord = (word: string): string =>
   /^[A-Za-z0-9_./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
-/** Sorts a list of faults, since their order is irrelevant: `partition, kill` becomes `kill,partition`. */
+/**
+ * The name under which runs are grouped. The order of faults is irrelevant, so `partition, kill` becomes `kill,partition`.
+ * Random walks form one group, because a search gives each other faults.
+ */
 export const normalizeNemesis = (nemesis: string): string =>
+  walkIn(nemesis) ??
   splitFaults(nemesis)
     .map((fault) => fault.trim())
     .sort()

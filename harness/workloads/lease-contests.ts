@@ -31,6 +31,7 @@ export interface LeaseContestOptions extends LeaseSettings {
 }
 
 export function withLeaseContests(background: Generator, options: LeaseContestOptions): Generator {
+  if (options.hasSessions) return background;
   const scripts = Array.from({ length: concurrentLocks }, (_, number) => [
     longLease(options, number, (number * options.longLeaseMs) / concurrentLocks),
     shortLease(options, number),

@@ -10,13 +10,21 @@ export interface LeaseSettings {
   readonly leaseMs: number;
   readonly longLeaseMs: number;
   readonly renews: boolean;
+  /** Any request of a client may keep all its locks, so it cannot abandon one while it uses others. */
+  readonly hasSessions: boolean;
   /** The service has no lease as short as the workload prefers, so clients cannot afford to wait for one to end. */
   readonly isSlow: boolean;
 }
 
 export function leaseSettings(preferredMs: number, leases?: Leases, renews = true): LeaseSettings {
   const leaseMs = allowedLeaseMs(preferredMs, leases);
-  return { leaseMs, longLeaseMs: longLeaseMs(leases), renews, isSlow: leaseMs > 2 * preferredMs };
+  return {
+    leaseMs,
+    longLeaseMs: longLeaseMs(leases),
+    renews,
+    hasSessions: leases?.session === true,
+    isSlow: leaseMs > 2 * preferredMs,
+  };
 }
 
 /** The final operations wait for abandoned locks. Some services keep them for twice their lease. */

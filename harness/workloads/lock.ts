@@ -13,7 +13,7 @@ import {
   longPauseMs,
   shortPauseMs,
 } from './lock-cycle.ts';
-import { leaseSituations } from './situations/locks.ts';
+import { leaseSituations, situationsWith } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
 const preferredLeaseMs = 1000;
@@ -79,8 +79,10 @@ export const lock: Workload = {
   attempts: 2,
   timeoutMs: 1500,
   ...generators(leaseSettings(preferredLeaseMs)),
-  configured: (_, { leases, operations }) =>
-    generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'renew'))),
+  configured: (_, { leases, operations }) => ({
+    ...generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'renew'))),
+    situations: situationsWith(leases),
+  }),
   situations: leaseSituations,
   finalIsLoad: true,
   adapt: adaptLock(),

@@ -61,7 +61,7 @@ function loadWith(features: RegisterFeatures): Workload['load'] {
     if (!features.cas && !features.delete && !features.compareAndDelete) return steady;
     return withContests(steady, {
       scripts: registerContests(`r${series}x`, features),
-      backgroundRatio: 3,
+      backgroundRatio: 2,
       // Consecutive workers use different nodes. A race needs a reader only if there is just one writer.
       takesPart: (worker, workers) => worker < 2 || !onlyReads(worker, workers),
     });

@@ -16,7 +16,7 @@ import {
   lockCycle,
   shortPauseMs,
 } from './lock-cycle.ts';
-import { leaseSituations } from './situations/locks.ts';
+import { leaseSituations, situationsWith } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
 const preferredLeaseMs = 2000;
@@ -91,8 +91,10 @@ export const unfencedLock: Workload = {
   attempts: 1,
   timeoutMs: 1500,
   ...generators(leaseSettings(preferredLeaseMs)),
-  configured: (_, { leases, operations }) =>
-    generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'lease-renew'))),
+  configured: (_, { leases, operations }) => ({
+    ...generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'lease-renew'))),
+    situations: situationsWith(leases),
+  }),
   situations: leaseSituations,
   finalIsLoad: true,
   adapt: adaptLock(update),

@@ -17,6 +17,8 @@ import { type TargetSet, targetSets } from './targets.ts';
 export interface FaultSettings {
   /** The lease that clients hold in this workload; `client-pause` outlasts it. */
   readonly leaseMs: number;
+  /** The system's progress bound. A random walk ends its outages well before that. */
+  readonly progressMs?: number | undefined;
   /** The roles that the nodes of this system have. */
   readonly roles?: readonly string[];
   /** The nodes that faultline starts. Each can be targeted like a role. */

@@ -1,7 +1,8 @@
 import { capabilityOf } from '../capability.ts';
 import type { Cluster, Link, LinkQuality, MemberOrder, NodeName } from '../cluster.ts';
 import type { Stage } from '../fault.ts';
-import { allLinks } from '../faults/partition-shapes.ts';
+import { untilAborted } from '../faults/admin.ts';
+import { linksIn } from '../faults/link-scope.ts';
 import type { RandomSource } from '../random.ts';
 import { between } from '../random.ts';
 
@@ -18,6 +19,14 @@ export const star = (middle: NodeName, others: readonly NodeName[]): Link[] =>
 
 const pollIntervalMs = 5;
 
+/** How a random walk adapts a scenario to its run. */
+export interface Adaptation {
+  /** Multiplies every duration. */
+  readonly timeScale: number;
+  /** A kill is a power loss. */
+  readonly cutsPower: boolean;
+}
+
 /** The operations available to a scenario's steps. Each is logged for the report. */
 export class ScenarioContext {
   /** The nodes in the order of their roles in the scenario. The first is the initial leader, if there is one. */
@@ -27,8 +36,15 @@ export class ScenarioContext {
   readonly #stage: Stage;
   readonly #random: RandomSource;
   readonly #startMs: number;
+  readonly #adaptation: Adaptation;
 
-  constructor(stage: Stage, cast: readonly NodeName[], random: RandomSource) {
+  constructor(
+    stage: Stage,
+    cast: readonly NodeName[],
+    random: RandomSource,
+    adaptation: Adaptation = { timeScale: 1, cutsPower: false },
+  ) {
+    this.#adaptation = adaptation;
     this.#stage = stage;
     this.cast = cast;
     this.#random = random;
@@ -38,7 +54,7 @@ export class ScenarioContext {
   /** Cuts all directed links except these. Messages on cut links are delayed until the heal. */
   async connectOnly(links: readonly Link[]): Promise<void> {
     const connected = new Set(links.map(nameOf));
-    await this.#cut(allLinks(this.#cluster.nodes).filter((link) => !connected.has(nameOf(link))));
+    await this.#cut(linksIn(this.#cluster).filter((link) => !connected.has(nameOf(link))));
   }
 
   connectAll = (): Promise<void> => this.#cut([]);
@@ -48,8 +64,9 @@ export class ScenarioContext {
   pause = (...nodes: readonly NodeName[]): Promise<void> => this.#each('pause', nodes);
   resume = (...nodes: readonly NodeName[]): Promise<void> => this.#each('resume', nodes);
 
-  /** Makes each sync of these nodes take at least `delayMs`; 0 heals. */
-  async slowSync(delayMs: number, ...nodes: readonly NodeName[]): Promise<void> {
+  /** Makes each sync of these nodes take at least `ms`; 0 heals. */
+  async slowSync(ms: number, ...nodes: readonly NodeName[]): Promise<void> {
+    const delayMs = Math.round(ms * this.#adaptation.timeScale);
     this.#log(`syncs of ${nodes.join(', ')} take ${delayMs} ms longer`);
     await Promise.all(nodes.map((node) => capabilityOf(this.#cluster, 'disks').slowSync(node, delayMs)));
   }
@@ -106,21 +123,24 @@ export class ScenarioContext {
     const choice = (nodes.indexOf(node) + 0.5) / nodes.length;
     for (const order of administration.orders()) {
       this.#throwIfAborted();
-      const outcome = await administration.carryOut(order, choice).catch((error: Error) => {
-        throw new ScenarioMissed(`the admin command ${order} failed: ${error.message}`);
-      });
+      const outcome = await untilAborted(administration.carryOut(order, choice), this.#stage.signal).catch(
+        (error: Error) => {
+          throw new ScenarioMissed(`the admin command ${order} failed: ${error.message}`);
+        },
+      );
       this.#log(outcome);
     }
   }
 
   /** Sleeps for `ms`, or for a random time between `ms` and `maxMs`. */
   async sleep(ms: number, maxMs = ms): Promise<void> {
-    await this.#stage.time.sleep(between(this.#random, ms, maxMs), this.#stage.signal);
+    await this.#stage.time.sleep(between(this.#random, ms, maxMs) * this.#adaptation.timeScale, this.#stage.signal);
     this.#throwIfAborted();
   }
 
   /** Waits until one of these nodes is the leader with the highest term, and returns it. */
-  async waitForLeader(nodes: readonly NodeName[], timeoutMs: number): Promise<NodeName> {
+  async waitForLeader(nodes: readonly NodeName[], withinMs: number): Promise<NodeName> {
+    const timeoutMs = Math.round(withinMs * this.#adaptation.timeScale);
     const deadlineMs = this.#stage.time.nowMs() + timeoutMs;
     for (;;) {
       const leader = await this.#cluster.leader();
@@ -149,7 +169,8 @@ export class ScenarioContext {
   async #each(what: 'kill' | 'start' | 'pause' | 'resume', nodes: readonly NodeName[]): Promise<void> {
     this.#throwIfAborted();
     this.#log(`${what} ${nodes.join(', ')}`);
-    await Promise.all(nodes.map((node) => capabilityOf(this.#cluster, 'processes')[what](node)));
+    const power = what === 'kill' && this.#adaptation.cutsPower ? this.#cluster.power : undefined;
+    await Promise.all(nodes.map((node) => power?.cut(node) ?? capabilityOf(this.#cluster, 'processes')[what](node)));
   }
 
   get #cluster(): Cluster {

@@ -13,6 +13,11 @@ export interface Leases {
   readonly min?: string;
   /** The longest lease that it grants. Default: at least `10s`, and three times `min`. */
   readonly max?: string;
+  /**
+   * A lock lasts as long as its client's session, instead of `ttlMs`. Default: false; without `leases`, true unless the
+   * definition of `acquire` or `lease-acquire` mentions `ttlMs`.
+   */
+  readonly session?: boolean;
   /** A release succeeds even if the lease had ended, and then does nothing. Default: false. */
   readonly quietRelease?: boolean;
 }
@@ -28,4 +33,15 @@ const maxLongMs = 60_000;
 export function longLeaseMs(leases: Leases = {}): number {
   const withoutMax = Math.max(defaultLongMs, 3 * allowedLeaseMs(0, leases));
   return allowedLeaseMs(leases.max === undefined ? withoutMax : maxLongMs, leases);
+}
+
+/** For a system that declares no leases. If its requests may ignore `ttlMs`, the loss of a long lease proves nothing. */
+export function assumedLeases(operations: object = {}, ofProgram: readonly string[] = []): Leases | undefined {
+  const names = ['acquire', 'lease-acquire'];
+  const sources = Object.entries(operations)
+    .filter(([name]) => names.includes(name))
+    .map(([, given]) => (typeof given === 'function' ? String(given) : JSON.stringify(given)));
+  const isUnknown =
+    sources.some((source) => !source?.includes('ttlMs')) || names.some((name) => ofProgram.includes(name));
+  return isUnknown ? { session: true } : undefined;
 }

@@ -46,6 +46,8 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly reads?: ReadGuarantee;
   /** Regular expressions for the lines of a node's log that are a violation. */
   readonly logErrors?: readonly string[];
+  /** Regular expressions for the lines that a run counts, by name. */
+  readonly logEvents?: Readonly<Record<string, string>>;
   /** Its local processes are stopped before they reach a database that is not the run's. */
   readonly isGuarded?: boolean;
   /** How long a client waits for a response. Default: the timeout of the workload. */

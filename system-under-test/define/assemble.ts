@@ -4,6 +4,7 @@ import { defined } from '../contract/defined.ts';
 import { parseDurationMs } from '../contract/duration.ts';
 import type { Progress } from '../contract/health.ts';
 import type { Signing } from '../contract/http.ts';
+import { assumedLeases } from '../contract/leases.ts';
 import type { StartSteps } from '../contract/start-steps.ts';
 import type { System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
@@ -63,7 +64,19 @@ export function assemble(
   const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
   const silenceMs = parseDurationMs(definition.silence);
-  const { reads, logErrors, leases, ownOperations = {} } = definition;
+  const {
+    reads,
+    logErrors,
+    logEvents,
+    excludeFaults = [],
+    leases = assumedLeases(definition.operations),
+    ownOperations = {},
+  } = definition;
+  const knownLimits = excludeFaults.map((fault) => ({
+    faults: [fault],
+    why: `The system does not claim to survive '${fault}'.`,
+    source: source.placeOf(['excludeFaults']),
+  }));
   const progress = progressOf(definition);
   const inFolder = directory === undefined ? {} : { folder: directory };
 
@@ -103,6 +116,8 @@ export function assemble(
       ...(topology && { topology, ...echoProbe }),
       ...(reads && { reads }),
       ...(logErrors && { logErrors }),
+      ...(logEvents && { logEvents }),
+      ...(knownLimits.length > 0 && { knownLimits }),
       ...(definition.guard && { isGuarded: true }),
       ...stepsOf(),
       ...(hasSteps && { savedSecrets: secrets }),

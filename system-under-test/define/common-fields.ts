@@ -214,6 +214,14 @@ export const commonFields = {
     .array(regularExpression)
     .optional()
     .describe("regular expressions; a line of a node's stdout or stderr that matches one is a violation"),
+  logEvents: z
+    .record(z.string(), regularExpression)
+    .optional()
+    .describe('regular expressions by name, such as installed snapshots; a campaign counts the matching log lines'),
+  excludeFaults: z
+    .array(z.string())
+    .optional()
+    .describe('faults that the system does not claim to survive, such as power; they are injected only by name'),
   guard: z
     .boolean()
     .optional()
@@ -240,6 +248,7 @@ export const commonFields = {
   leases: fields({
     min: duration.optional().describe('the shortest lease that the service grants, such as 15s; default: any'),
     max: duration.optional().describe('the longest lease that it grants; default: at least 10s, and three times min'),
+    session: flag("a lock lasts as long as its client's session, instead of ttlMs; default: false"),
     quietRelease: flag('a release succeeds even if the lease had ended, and then does nothing; default: false'),
   })
     .refine(({ min, max }) => !(Number(parseDurationMs(min)) > Number(parseDurationMs(max))), 'min must not exceed max')

@@ -381,6 +381,10 @@ interface SystemParts<Client, Role extends string> {
   };
   /** Regular expressions, as strings. A line of a node's stdout or stderr that matches one is a violation. */
   readonly logErrors?: readonly string[];
+  /** Regular expressions by name, such as `installed snapshots`. A campaign counts the matching log lines. */
+  readonly logEvents?: Readonly<Record<string, string>>;
+  /** Faults that the system does not claim to survive, such as `power`. They are injected only by name. */
+  readonly excludeFaults?: readonly string[];
   /** Stops a role's local process before it reaches a database that is not the run's. Needs Linux. Default: false. */
   readonly guard?: boolean;
   /** For the lock workloads: the leases that the service grants. */

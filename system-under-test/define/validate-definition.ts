@@ -107,6 +107,8 @@ const optionalFields = {
   reads: true,
   progress: true,
   logErrors: true,
+  logEvents: true,
+  excludeFaults: true,
   guard: true,
   members: true,
   admin: true,

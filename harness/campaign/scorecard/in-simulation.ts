@@ -5,12 +5,12 @@ import type { TrialRunner } from './measure.ts';
 /** Runs trials in simulation. */
 export const inSimulation =
   (executor: Executor, signal: AbortSignal): TrialRunner =>
-  (request, { maxSeeds, enough, caught }) =>
+  (requestOf, { firstSeed = 1, maxSeeds, enough, caught }) =>
     simulateSeeds({
       executor,
-      requestOf: (seed) => ({ ...request, seed }),
-      from: 1,
-      to: maxSeeds,
+      requestOf: (seed) => ({ ...requestOf(seed), seed }),
+      from: firstSeed,
+      to: firstSeed + maxSeeds - 1,
       stopAfter: enough,
       failed: caught,
       signal,

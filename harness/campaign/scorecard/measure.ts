@@ -7,12 +7,17 @@ import { requestForBug } from './bug-request.ts';
 import { isValidEvidence, type Score, scoreOf, type Trial } from './score.ts';
 
 /**
- * Runs a request with seeds 1, 2, ... up to `maxSeeds`, until `enough` trials are `caught`. Resolves to all trials in
+ * Runs the requests for consecutive seeds from `firstSeed` (default: 1), at most `maxSeeds`, until `enough` trials are `caught`. Resolves to all trials in
  * seed order, which may include a few more than needed.
  */
 export type TrialRunner = (
-  request: Omit<RunRequest, 'seed'>,
-  until: { readonly maxSeeds: number; readonly enough: number; readonly caught: (trial: Trial) => boolean },
+  requestOf: (seed: number) => Omit<RunRequest, 'seed'>,
+  until: {
+    readonly firstSeed?: number;
+    readonly maxSeeds: number;
+    readonly enough: number;
+    readonly caught: (trial: Trial) => boolean;
+  },
 ) => Promise<readonly Trial[]>;
 
 export interface MeasureOptions {
@@ -33,10 +38,10 @@ export async function measureBug(bug: PlantedBug, options: MeasureOptions): Prom
   const usual = requestForBug(system, bug, environment);
   const request = { ...usual, workload: workload ?? usual.workload, ...(requestTimeout && { requestTimeout }) };
   const caught = ({ catches }: Trial): boolean => catches.some(({ evidence }) => isValidEvidence(bug, evidence));
-  const trials = trimTrials(await runTrials(request, { maxSeeds, enough, caught }), enough, caught);
+  const trials = trimTrials(await runTrials(() => request, { maxSeeds, enough, caught }), enough, caught);
   const alarmed = ({ catches }: Trial): boolean => catches.length > 0;
   const correct = withinLimits(systemNamed(system), { ...request, bugs: [] });
-  const without = await runTrials(correct, {
+  const without = await runTrials(() => correct, {
     maxSeeds: trials.length,
     enough: Number.POSITIVE_INFINITY,
     caught: alarmed,

@@ -14,12 +14,12 @@ import type { Trial } from './score.ts';
 /** Runs trials on real processes, as many at a time as the executor has slots. Each run is kept in the store. */
 export const onProcesses =
   (executor: Executor, signal: AbortSignal): TrialRunner =>
-  async (request, { maxSeeds, enough, caught }) => {
+  async (requestOf, { firstSeed = 1, maxSeeds, enough, caught }) => {
     const trials: Trial[] = [];
     while (trials.length < maxSeeds && trials.filter(caught).length < enough && !signal.aborted) {
-      const from = trials.length + 1;
+      const from = firstSeed + trials.length;
       const seeds = Array.from({ length: Math.min(executor.slots, maxSeeds - trials.length) }, (_, i) => from + i);
-      const plans = seeds.map((seed) => plan({ ...request, seed }));
+      const plans = seeds.map((seed) => plan({ ...requestOf(seed), seed }));
       const ended = await runCampaign(plans, { executor, signal, onStart: () => undefined, onEnd: () => undefined });
       trials.push(...(await Promise.all(ended.map(trialOf))).sort((a, b) => a.seed - b.seed));
     }

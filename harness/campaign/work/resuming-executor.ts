@@ -19,7 +19,7 @@ export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Execu
       const earlier = checkpoint.earlier.get(id);
       if (earlier !== undefined) return earlier as RunResult;
       const done = await inner.run(unit, signal);
-      if (isFinished(done, signal)) checkpoint.add(id, done);
+      if (isFinished(done, signal)) checkpoint.add(id, { ...done, place: unit.place });
       return done;
     },
   });

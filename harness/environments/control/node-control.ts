@@ -160,7 +160,9 @@ export class NodeControl {
     const { roles } = this.#env.system.health;
     if (roles === undefined) return {};
     const nodesIn = async (role: string): Promise<readonly NodeName[]> => roles[role]?.(await this.statuses()) ?? [];
-    return { roles: { names: Object.keys(roles), nodesIn } };
+    const term = async (): Promise<number> =>
+      Math.max(...Array.from((await this.statuses()).values(), (status) => Number(status?.term ?? 0)));
+    return { roles: { names: Object.keys(roles), nodesIn, term } };
   }
 
   async #leaderStatus(): Promise<NodeStatus | undefined> {

@@ -34,6 +34,7 @@ export interface CampaignHead {
   readonly gaps?: readonly string[];
   /** For a finished `faultline crash`. */
   readonly crash?: CrashSearchResult;
+  readonly reached?: readonly string[];
   readonly notes?: readonly string[];
   readonly skippedFaults?: readonly SkippedFault[];
   readonly availability?: AvailabilityTable;

@@ -2,7 +2,7 @@ import type { RunningCluster } from '../../cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
 import type { RunState } from '../run-state.ts';
-import { clockSkewNotes, tracingNotes } from '../tracing.ts';
+import { clockSkewNotes, drawnFaultNotes, tracingNotes } from '../tracing.ts';
 import { describeMiss } from '../verdict/coverage.ts';
 
 /** Completes the observations of a run whose nodes have stopped. They are not redacted yet. */
@@ -47,6 +47,7 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   observer.report('missed-fault', nemesis?.miss && describeMiss('a replayed fault', nemesis.miss));
   observer.report('missed-roles', roles?.notes[0]);
   observer.note(clockSkewNotes(state), ['violation']);
+  observer.note(drawnFaultNotes(state), ['violation', 'undecided']);
   observer.note([...shortTimeoutNotes(state), ...tracingNotes(state, running), ...changedServers(state)]);
 }
 

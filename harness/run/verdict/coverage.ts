@@ -1,5 +1,6 @@
 import type { History } from '../../../checkers/history/history.ts';
 import { OK } from '../../../checkers/history/history.ts';
+import { walkName } from '../../../nemesis/fault-list.ts';
 import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
@@ -70,6 +71,8 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
     const effect = missedSystem(fault) ?? tookEffect(fault, input.history);
     checks.push(effect);
     if (effect.cause === 'missed' || input.minCounts?.duringFault === 0) continue;
+    // Operations have succeeded during each of its faults alone.
+    if (fault.name === walkName) continue;
     // A replay may repeat a fault so briefly that no operation fits in.
     if (fault.played === undefined || windows.length > 0) checks.push(exercised(input, fault.name, windows));
   }

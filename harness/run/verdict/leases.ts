@@ -1,10 +1,12 @@
 /** A lock whose holder neither renews nor releases it must become free. */
+
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { requestField, resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
 import type { Finding } from '../../store/run-record.ts';
 import { seconds } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { type Grant, grantsIn } from '../../workloads/grants.ts';
+import { isContestedLock } from '../../workloads/lease-contests.ts';
 import { minAttempts } from '../availability/outages.ts';
 import type { Interval } from '../availability/periods.ts';
 import type { Evidence } from './evidence.ts';
@@ -41,7 +43,9 @@ export function stuckLock(history: History, calm: readonly Interval[], withinMs:
         lastStartNs = Math.max(lastStartNs, endOf(op));
         leaseNs = Math.max(leaseNs, grant.leaseNs, Number(requestField(history, op, 'ttlMs') ?? 0) * nsPerMs);
       }
-      const refusals = rivals.filter(isRefused);
+      // A holder that failed to release may keep its lock through its session, until the final phase retires it.
+      const isAbandoned = isContestedLock(history.keys.get(history.key[acquire]!));
+      const refusals = rivals.filter((op) => isRefused(op) && (isAbandoned || history.phase(op) === 'final'));
       if (refusals.length < minAttempts) continue;
       for (const interval of calm) {
         const fromNs = Math.max(interval.fromNs, lastStartNs) + leaseFactor * leaseNs;

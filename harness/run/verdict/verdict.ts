@@ -19,6 +19,7 @@ import { leaderCheckers } from './leaders.ts';
 import { leaseNotes } from './leases.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { checkProgress } from './progress.ts';
+import { reachedIn } from './reached.ts';
 import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { situationChecks, situationNotes } from './situations.ts';
@@ -91,7 +92,7 @@ export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): V
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
   ];
   return {
-    ...(availability && { availability }),
+    ...(availability && { availability, reached: reachedIn(evidence, availability, checks) }),
     ...(figures && { figures }),
     ...(errors.length > 0 && { errors: listedErrors(errors) }),
     ...(notes.length > 0 && { notes }),

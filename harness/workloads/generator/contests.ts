@@ -26,7 +26,7 @@ export interface Round {
 export interface ContestOptions {
   /** The first round of each script. The scripts run concurrently, and never end. */
   readonly scripts: readonly Round[];
-  /** The background gets this many operations for each of the contests, if it wants them. */
+  /** The workers that take part perform this many operations of the background for each move, if it has them. */
   readonly backgroundRatio: number;
   /** Default: all workers. */
   readonly takesPart?: (worker: number, workers: number) => boolean;
@@ -87,9 +87,12 @@ export const instantNs = 1000;
  */
 const apartFromCompletions = (inner: Generator, phase: 'busy' | 'waiting' | 'woken' = 'busy'): Generator => ({
   next(context) {
-    if (phase === 'woken') return { kind: 'wait', untilNs: context.nowNs + instantNs, rest: apartFromCompletions(inner, 'waiting') };
+    if (phase === 'woken')
+      return { kind: 'wait', untilNs: context.nowNs + instantNs, rest: apartFromCompletions(inner, 'waiting') };
     const next = inner.next(context);
-    return next.kind === 'done' ? next : withRest(next, apartFromCompletions(next.rest, next.kind === 'wait' ? 'waiting' : 'busy'));
+    return next.kind === 'done'
+      ? next
+      : withRest(next, apartFromCompletions(next.rest, next.kind === 'wait' ? 'waiting' : 'busy'));
   },
   update: (completed) => apartFromCompletions(inner.update(completed), phase === 'busy' ? phase : 'woken'),
 });
@@ -105,7 +108,8 @@ const generatorOf = (state: State): Generator => ({
     const next = current.background.next(context);
     if (next.kind === 'done') return next;
     if (next.kind === 'wait') return nextRound({ ...current, background: next.rest }, context);
-    return withRest(next, generatorOf({ ...current, background: next.rest, owed: current.owed - 1 }));
+    const counts = current.options.takesPart?.(next.worker, context.workers) ?? true;
+    return withRest(next, generatorOf({ ...current, background: next.rest, owed: current.owed - Number(counts) }));
   },
   update(completed) {
     const at = state.scripts.findIndex(({ sent }) => sent?.open.includes(completed.worker));
@@ -170,9 +174,7 @@ function nextRound(state: State, context: Context): Next {
     }
     const owed = open.length * options.backgroundRatio + (script.round.isUrgent ? state.owed : 0);
     const started = scripts.with(at, { ...script, sent: { atNs: nowNs, open, completed: [] } });
-    return generatorOf({ ...state, scripts: started, unsent, owed }).next(
-      context,
-    );
+    return generatorOf({ ...state, scripts: started, unsent, owed }).next(context);
   }
   return nextInBackground(state, context, { nowNs, held: [], untilNs: Number.POSITIVE_INFINITY });
 }
@@ -210,6 +212,8 @@ function assign(
     });
     if (at === -1) return [];
     const delay = atNs !== undefined && { thinkMs: Math.max(0, atNs - context.nowNs) / nsPerMs };
-    return left.splice(at, 1).map((worker) => ({ worker, operation: { ...operation(context.processOf(worker)), ...delay } }));
+    return left
+      .splice(at, 1)
+      .map((worker) => ({ worker, operation: { ...operation(context.processOf(worker)), ...delay } }));
   });
 }

@@ -1,5 +1,6 @@
-import { type History, OK } from '../../../checkers/history/history.ts';
+import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
+import type { Leases } from '../../../system-under-test/contract/leases.ts';
 import { type Grant, grantsIn, heldUntilNs } from '../grants.ts';
 import { overlapping } from './overlaps.ts';
 import { type Restart, type Situation, sentOperations } from './situation.ts';
@@ -60,27 +61,42 @@ const leasesAcrossRestarts: Situation = {
   isMain: true,
   needsRestart: true,
   needsTwoClients: true,
-  count: (history, restarts) =>
-    grantsIn(history).filter((grant) => {
-      const last = challengesOf(history, grant).findLast((op) => history.outcome[op] === OK);
+  count(history, restarts) {
+    // Some clients report a held lock as a failure.
+    const refusal = sentOperations(history, ['acquire']).some((op) => resultOf(history, op) === false) ? OK : FAILED;
+    return grantsIn(history).filter((grant) => {
+      const last = challengesOf(history, grant).findLast((op) => history.outcome[op] === refusal);
       if (last === undefined) return false;
       return restarts.some(
         ({ exitNs, startNs }) => history.completedNs[grant.acquire]! < exitNs && startNs < history.invokedNs[last]!,
       );
-    }).length,
+    }).length;
+  },
   whyImpossible: (history, restarts) =>
     couldBeSpanned(history, restarts)
       ? undefined
       : "too little load followed a restart within one lease; run longer, or declare a longer 'leases.max'",
 };
 
-export const leaseSituations: readonly Situation[] = [
+const longLeases: Situation = {
+  name: 'long leases',
+  count: () => 0,
+  whyImpossible: () => "locks may end with their sessions; if they last for ttlMs, set 'leases.session' to false",
+};
+
+const ofAnyLeases: readonly Situation[] = [
   acquiresOfHeldLocks,
   overlapping('concurrent acquires of one lock', ['acquire']),
   expiries,
   { ...byFormerHolder('renewals'), needs: 'renew' },
   byFormerHolder('releases'),
-  leasesAcrossRestarts,
+];
+
+export const leaseSituations: readonly Situation[] = [...ofAnyLeases, leasesAcrossRestarts, longLeases];
+
+export const situationsWith = (leases: Leases | undefined): readonly Situation[] => [
+  ...ofAnyLeases,
+  leases?.session ? longLeases : leasesAcrossRestarts,
 ];
 
 export const fencingSituations: readonly Situation[] = [

@@ -4,6 +4,7 @@ import { parseDurationMs } from '../../contract/duration.ts';
 import type { External, HookName } from '../../contract/external.ts';
 import type { Health } from '../../contract/health.ts';
 import { fieldsIn, type Json } from '../../contract/json.ts';
+import { assumedLeases } from '../../contract/leases.ts';
 import { NoResponse, type OperationContext, OperationError, type Perform } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
@@ -84,6 +85,7 @@ function definitionOf(yaml: LocatedYaml, binding: Binding, directory: string): D
   const { install = '', readyWithin } = binding;
   return {
     ...binding,
+    leases: binding.leases ?? assumedLeases(binding.operations, binding.clients?.operations),
     directory,
     install,
     ...(readyWithin && { readyWithinMs: parseDurationMs(readyWithin) }),

@@ -123,6 +123,10 @@ const option = fields({
   summary: z.string().describe('one line that describes the option'),
   default: z.string().describe('the value if --option does not set it'),
   values: z.array(z.string()).min(1).optional().describe('allowed values; default: any whole number of at least 1'),
+  worthTrying: z
+    .array(z.union([z.string(), z.number()]).transform(String))
+    .optional()
+    .describe('other values that the default campaign and swarms use'),
 });
 
 export const bindingSchema = fields({

@@ -29,6 +29,8 @@ export const servicePartsOf = (program: NodeProgram) =>
       'feed-watch': watchFeed,
     },
     health: consensusHealth,
+    // A process logs each milestone once.
+    logEvents: { 'processes that installed a snapshot': 'milestone reached: .* installed a snapshot' },
     ...partsOf(program, logName),
     openSession,
   }) satisfies Partial<System>;

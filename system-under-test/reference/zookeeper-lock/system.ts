@@ -17,6 +17,7 @@ export const zookeeperLock: System = {
   options: optionDeclarations,
   bugs: bugs.map(({ description }) => description),
   ...parts,
+  leases: { session: true },
   health: {
     ...parts.health,
     // A crashed client's lock is released when its session expires.

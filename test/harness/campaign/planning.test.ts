@@ -13,7 +13,7 @@ function planned(flags: string, entries?: object[]) {
   const file = entries && join(directory.path, 'campaign.yaml');
   if (file) writeFileSync(file, JSON.stringify(entries));
   const settings = runSettings(campaignOptions(yargs()).parseSync(flags));
-  const campaign = planCampaign({ file, shard: undefined, freshSeed: 1, settings });
+  const campaign = planCampaign({ matrix: true, file, shard: undefined, freshSeed: 1, settings });
   const cells = campaign.runs.map(({ plan }) => `${plan.workload.name} ${plan.nemesis}`);
   return { ...campaign, cells, requests: campaign.runs.map(({ plan }) => plan.request) };
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCampaign } from '../../../harness/campaign/campaign.ts';
-import { defaultCampaign } from '../../../harness/campaign/default-campaign.ts';
+import { defaultMatrix } from '../../../harness/campaign/default-matrix.ts';
 import { LocalExecutor } from '../../../harness/campaign/work/local-executor.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
@@ -72,7 +72,7 @@ test('doctor reports a host that cannot be used, and a missing field', async () 
 
 test('the default campaign has no partitions for a single host', () => {
   const nemeses = (hosts: readonly string[]) =>
-    defaultCampaign({ system: writeHosts(hosts), environment: 'ssh' }).flatMap((matrix) => matrix.nemeses);
+    defaultMatrix({ system: writeHosts(hosts), environment: 'ssh' }).flatMap((matrix) => matrix.nemeses);
   expect(nemeses(['one'])).toEqual(['all', 'none', 'kill', 'pause']);
   expect(nemeses(['one', 'two'])).toContain('partition');
 });

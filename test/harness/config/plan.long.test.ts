@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { expandCampaign, parseCampaign } from '../../../harness/campaign/campaign-file.ts';
-import { defaultCampaign } from '../../../harness/campaign/default-campaign.ts';
+import { defaultMatrix } from '../../../harness/campaign/default-matrix.ts';
 import { commandOf, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { UsageError } from '../../../harness/support/errors.ts';
 import { exitCodes, mostSevere } from '../../../harness/support/exit-codes.ts';
@@ -75,7 +75,7 @@ describe('a plan', () => {
 
 describe('a campaign', () => {
   test('the default one is every workload of raft-kv with every kind of fault', () => {
-    const plans = expandCampaign(defaultCampaign(), 100).flat();
+    const plans = expandCampaign(defaultMatrix(), 100).flat();
     const cells = new Set(plans.map(({ workload, nemesis }) => `${workload.name} ${nemesis}`));
     expect(cells.size).toBe(5 * 6 + 3);
     expect(new Set(plans.map(({ seed }) => seed)).size).toBe(33);
@@ -93,7 +93,7 @@ describe('a campaign', () => {
     ],
     ['galera', 'register', ['all', 'none', 'kill', 'pause', 'clock']], // it has no leader, and its links need containers
   ])('the default one of %s has its workloads, and the faults that it should tolerate', (system, workload, nemeses) => {
-    const plans = expandCampaign(defaultCampaign({ system }), 1).flat();
+    const plans = expandCampaign(defaultMatrix({ system }), 1).flat();
     expect(new Set(plans.map((plan) => plan.system.name))).toEqual(new Set([system]));
     expect(plans.filter((plan) => plan.workload.name === workload).map(({ nemesis }) => nemesis)).toEqual(nemeses);
   });

@@ -61,7 +61,7 @@ async function stalledRun(readyWithin: string, untilMs: number, fields = '') {
     if (url !== '/up' && age > 4000 && age < ${untilMs}) return;`;
   const server = `const started = Date.now();\n${notesServer().replace('const [, key', `${silence}\n$&`)}`;
   const directory = writeProject({ ...files, 'notes.yaml': `${system}\n${fields}`, 'dist/notes.mjs': server });
-  return simulate({ system: join(directory, 'notes.yaml'), nodes: 1, rate: 50, timeLimit: '5s' });
+  return simulate({ system: join(directory, 'notes.yaml'), nodes: 1, rate: 200, timeLimit: '5s' });
 }
 
 test('final operations that stall for longer than readyWithin leave the run undecided', async () => {
@@ -106,7 +106,7 @@ test('the summary and the JSON output state the size of a sample', async () => {
 });
 
 test.each([
-  ['lock', 'acquire', 11],
+  ['lock', 'acquire', 14],
   ['fenced-lock', 'fenced-read', 4],
 ])('in %s, even a single client finally takes every lock', async (workload, f, locks) => {
   const { history } = await simulate({ workload, nodes: 1, concurrency: '1', timeLimit: '1s' });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
-import { defaultCampaign } from '../../../harness/campaign/default-campaign.ts';
+import { defaultMatrix } from '../../../harness/campaign/default-matrix.ts';
 import { runInChildProcess } from '../../../harness/campaign/work/child-run.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { summaryOfRun } from '../../support/command-line.ts';
@@ -63,7 +63,7 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
     test('passes the default campaign without the tracer, which lists clock as skipped', async () => {
       vi.stubEnv('FAULTLINE_TRACER', 'off');
       onTestFinished(() => void vi.unstubAllEnvs());
-      const planned = expandCampaign(defaultCampaign({ system }), 1)
+      const planned = expandCampaign(defaultMatrix({ system }), 1)
         .flat()
         .find(({ nemesis }) => nemesis === 'clock')!;
       const unit = { kind: 'run', request: { ...planned.request, timeLimit: '2s' }, place: 0 } as const;

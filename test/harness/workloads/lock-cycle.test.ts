@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Generator } from '../../../harness/workloads/generator/generator.ts';
 import { lockCycle } from '../../../harness/workloads/lock-cycle.ts';
+import { bound, head } from '../../system-under-test/plug-in/bound.ts';
 
 const context = { nowNs: 0, free: [0], workers: 1, processOf: () => 0, random: () => 0.9 };
 
@@ -29,4 +30,12 @@ test('a holder that tolerates failed renewals renews again after a failure, but 
   expect(after({ type: 'fail' }, true)).toBe('renew');
   expect(after({ type: 'ok', result: false }, true)).toBe('release');
   expect(after({ type: 'fail' }, false)).toBe('release');
+});
+
+test.each([
+  ['/lock?ttl={{ttlMs}}', '', undefined],
+  ['/lock', '', { session: true }],
+  ['/lock', 'leases: { min: 5s, max: 5s }', { min: '5s', max: '5s' }],
+])('the leases of an acquire at %s with "%s" are %o', (path, declared, leases) => {
+  expect(bound(`${head}  acquire:\n    request: { path: '${path}' }\n${declared}`).leases).toEqual(leases);
 });

@@ -60,16 +60,8 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
       <Undecided runs={ended} />
       <Repeated runs={repeated} />
       <Availability table={campaign?.availability} />
-      {campaign?.notes && campaign.crash === undefined && (
-        <section aria-labelledby="notes">
-          <h2 id="notes">Notes</h2>
-          <ul>
-            {campaign.notes.map((note) => (
-              <li key={note}>{note}</li>
-            ))}
-          </ul>
-        </section>
-      )}
+      {campaign?.crash === undefined && <Lines id="reached" title="What the runs reached" lines={campaign?.reached} />}
+      {campaign?.crash === undefined && <Lines id="notes" title="Notes" lines={campaign?.notes} />}
       <SkippedFaults skipped={campaign?.skippedFaults} />
       {campaign && (
         <section aria-label="Repeat the campaign">
@@ -175,6 +167,28 @@ function Repeated({ runs }: { readonly runs: readonly RunDot[] }) {
             : {run.verdict}. <RunLink run={{ ...run, id: firstAttempt?.id ?? '' }}>The first attempt</RunLink> was
             undecided: {firstAttempt?.why}; {firstAttempt?.overload}.
           </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function Lines({
+  id,
+  title,
+  lines,
+}: {
+  readonly id: string;
+  readonly title: string;
+  readonly lines: readonly string[] | undefined;
+}) {
+  if (lines === undefined) return null;
+  return (
+    <section aria-labelledby={id}>
+      <h2 id={id}>{title}</h2>
+      <ul>
+        {lines.map((line) => (
+          <li key={line}>{line}</li>
         ))}
       </ul>
     </section>

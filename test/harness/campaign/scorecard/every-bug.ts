@@ -34,7 +34,8 @@ const shortTimeLimit = '5s';
 function inThisThread(): TrialRunner {
   const met = new Set<string>();
   let last = { seed: 1, timeLimit: shortTimeLimit };
-  return async (request, { caught }) => {
+  return async (requestOf, { caught }) => {
+    const request = requestOf(1);
     const [bug] = request.bugs;
     if (bug === undefined) {
       const promise = `${request.system} ${request.workload}`;

@@ -31,7 +31,8 @@ describe('a score', () => {
 
   test('stops at the required number of catches and runs the correct build with the same seeds', async () => {
     const requests: { bugs: readonly string[]; maxSeeds: number }[] = [];
-    const runTrials: TrialRunner = async ({ bugs }, { maxSeeds }) => {
+    const runTrials: TrialRunner = async (requestOf, { maxSeeds }) => {
+      const { bugs } = requestOf(1);
       requests.push({ bugs, maxSeeds });
       return bugs.length === 0 ? [trial(1), trial(2, seen)] : [trial(1), trial(2, seen), trial(3, seen)];
     };

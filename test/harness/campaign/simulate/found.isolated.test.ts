@@ -61,7 +61,7 @@ const found: readonly Found[] = [
       nemesis: 'kill:leader,pause:majority,link:jitter',
       nodes: 4,
       concurrency: '9',
-      rate: 15,
+      rate: 40,
       timeLimit: '29s',
       seed: 1604,
     },

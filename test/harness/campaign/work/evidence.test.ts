@@ -176,6 +176,6 @@ test('the scorecard explains a violation that arrived without its history', asyn
     withdraw,
     run: async () => resultOf({ ...summary, dir }),
   } as unknown as Executor;
-  const trials = onProcesses(executor, signal)(request, { maxSeeds: 1, enough: 1, caught: () => true });
+  const trials = onProcesses(executor, signal)(() => request, { maxSeeds: 1, enough: 1, caught: () => true });
   await expect(trials).rejects.toThrow('its history was too large to send');
 });

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
-import { defaultCampaign } from '../../../harness/campaign/default-campaign.ts';
+import { defaultMatrix } from '../../../harness/campaign/default-matrix.ts';
 import { argumentsOf } from '../../../harness/run/plan.ts';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
 
@@ -10,7 +10,7 @@ test.each([
 ])('the default campaign tests the leases of raft-kv, with the bugs %j', async (bugs, verdict) => {
   const store = temporaryStore();
   onTestFinished(store.remove);
-  const plans = expandCampaign(defaultCampaign(), 1, { environment: 'simulated' }).flat();
+  const plans = expandCampaign(defaultMatrix(), 1, { environment: 'simulated' }).flat();
   const { request } = plans.find(({ nemesis }) => nemesis === 'skewed-leader')!;
   const args = argumentsOf({ ...request, bugs, options: { reads: 'lease' } });
   expect((await faultline(...args, '--store', store.path)).stdout).toMatch(verdict);

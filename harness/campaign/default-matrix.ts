@@ -1,4 +1,4 @@
-/** The campaign of `npm run campaign`: short concurrent runs, as many at once as fit the machine. */
+/** The campaign of `--matrix`: each usual workload with each usual fault. */
 import type { System } from '../../system-under-test/contract/system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { outlivesRun } from '../environments/catalogue.ts';
@@ -37,7 +37,7 @@ const staleLeaderWorkloads = ['register', 'lock'];
 /** Without a bound, a failover that takes longer than this counts as none. */
 const defaultFailoverSeconds = 30;
 
-export function defaultCampaign(overrides: CampaignOverrides = {}): readonly Matrix[] {
+export function defaultMatrix(overrides: CampaignOverrides = {}): readonly Matrix[] {
   const { system: name = defaults.system, environment, progressWithin } = overrides;
   const { workloads = defaultWorkloads(name), nemeses, ...settings } = overrides.settings ?? {};
   const system = withProgressBound(systemNamed(name), progressWithin);
@@ -111,7 +111,10 @@ function clockMatrices(target: Target): Matrix[] {
 const tolerates = ({ system, options }: Target, workload: string, fault: string): boolean =>
   exceededLimit(system, { workload, options, faults: [fault] }) === undefined;
 
-function hasLeaderAndFollowers({ system: { health, simulation, processes }, nodes }: Target): boolean {
+export function hasLeaderAndFollowers({
+  system: { health, simulation, processes },
+  nodes,
+}: Pick<Target, 'system' | 'nodes'>): boolean {
   // Every plugged-in system has the role, even if no node ever takes it.
   const hasLeader = simulation === undefined ? health.hasLeader === true : health.roles?.leader !== undefined;
   return hasLeader && processes !== undefined && nodes >= 3;

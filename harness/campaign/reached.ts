@@ -1,0 +1,53 @@
+/** What the runs of a campaign reached together, and what none of them did. */
+import type { Reached } from '../store/reached.ts';
+import { count } from '../support/format.ts';
+import type { CampaignRun } from './record.ts';
+
+export interface ReachedText {
+  readonly reached: readonly string[];
+  /** Each with the setting that would reach it. */
+  readonly missed: readonly string[];
+}
+
+export function reachedInCampaign(runs: readonly CampaignRun[]): ReachedText {
+  const all = runs.flatMap(({ reached }) => reached ?? []);
+  if (all.length === 0) return { reached: [], missed: [] };
+  const sum = (of: (one: Reached) => number | undefined): number =>
+    all.reduce((total, one) => total + (of(one) ?? 0), 0);
+  const named = (field: 'situations' | 'logEvents', advice: string) =>
+    [...new Set(all.flatMap((one) => Object.keys(one[field])))].map((name) => ({
+      name,
+      total: sum((one) => one[field][name]),
+      advice,
+    }));
+  const leaderAdvice = all.some(({ leaderChanges }) => leaderChanges !== undefined)
+    ? 'use three or more nodes, and a --time-limit of many failovers'
+    : "if the system has a leader, report it in 'status'";
+  const groups = [
+    [
+      { name: 'leader changes', total: sum((one) => one.leaderChanges), advice: leaderAdvice },
+      { name: 'restarts', total: sum((one) => one.restarts), advice: 'add kill to --nemesis' },
+      {
+        name: 'seconds with overlapping faults',
+        total: Math.ceil(sum((one) => one.overlapMs) / 1000),
+        advice: 'list several faults in one --nemesis',
+      },
+    ],
+    named('logEvents', "check the pattern in 'logEvents', or list an option's value that causes it in 'worthTrying'"),
+    named('situations', 'raise --time-limit or --concurrency'),
+  ];
+  return {
+    reached: groups
+      .map((group) =>
+        group
+          .filter(({ total }) => total > 0)
+          .map(({ name, total }) => `${name}: ${count(total)}`)
+          .join('; '),
+      )
+      .filter((line) => line !== ''),
+    missed: groups
+      .flat()
+      .filter(({ total }) => total === 0)
+      .map(({ name, advice }) => `${name} (${advice})`),
+  };
+}

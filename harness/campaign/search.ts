@@ -1,0 +1,195 @@
+/**
+ * The default campaign: a search that varies the workload, the cluster size, the options and the faults. Each is dealt
+ * from a shuffled deck, so that a few runs cover every choice, and more runs cover more combinations.
+ */
+import { walkName } from '../../nemesis/fault-list.ts';
+import { stream } from '../../nemesis/random.ts';
+import { type Draw, shuffledChoices } from '../../nemesis/shuffled-choices.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
+import { systemNamed } from '../config/systems.ts';
+import { outlivesRun } from '../environments/catalogue.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { defaults } from '../run/plan.ts';
+import { durationMs } from '../support/units.ts';
+import { workloadNamed, workloadsFor } from '../workloads/catalogue.ts';
+import { exceededLimit, withinLimits } from '../workloads/known-limits.ts';
+import {
+  type CampaignOverrides,
+  defaultWorkloads,
+  hasLinksToCut,
+  type Matrix,
+  withRunSettings,
+} from './campaign-file.ts';
+import { defaultMatrix, hasLeaderAndFollowers } from './default-matrix.ts';
+
+const runSeconds = 30;
+const scenariosPerRun = 7;
+/** To start a cluster, wait for its recovery and check the history. */
+const overheadMs = 4000;
+
+/** Otherwise the user has chosen the faults, has not lent us the cluster for new ones, or tests an application. */
+export function isSearchable({ system: name = defaults.system, environment, settings }: CampaignOverrides): boolean {
+  if (settings?.nemeses !== undefined || outlivesRun(environment)) return false;
+  const { application, maelstrom } = systemNamed(name);
+  return (application ?? maelstrom) === undefined && (settings?.workloads ?? defaultWorkloads(name)).length > 0;
+}
+
+const costMs = ({ workloads = [], nemeses = [], 'time-limit': limit = defaults.timeLimit }: Matrix): number =>
+  workloads.length * nemeses.length * (durationMs(limit, '--time-limit') + overheadMs);
+
+/** The first runs of the search, which take as long as `budget` matrices. */
+export function defaultSearch(overrides: CampaignOverrides, seed: number, budget = 1): Matrix[] {
+  let leftMs = budget * defaultMatrix(overrides).reduce((sum, matrix) => sum + costMs(matrix), 0);
+  const runs: Matrix[] = [];
+  for (const run of searchRuns(overrides, seed)) {
+    leftMs -= costMs(run);
+    if (leftMs < 0 && runs.length > 0) break;
+    runs.push(run);
+  }
+  return runs;
+}
+
+/** Never ends. Each matrix has one run. */
+export function* searchRuns(overrides: CampaignOverrides, seed: number): Generator<Matrix, never> {
+  const { system: name = defaults.system, environment } = overrides;
+  const { workloads: chosen, ...settings } = overrides.settings ?? {};
+  const system = systemNamed(name);
+  const workloads = chosen ?? searchedWorkloads(name, system);
+  const deal = decks(seed);
+  const maxNodes = Math.min(settings.nodes ?? Infinity, system.processes?.maxNodes ?? Infinity);
+  const hasScenarios = system.topology === undefined && hasLeaderAndFollowers({ system, nodes: maxNodes });
+  // Scenarios end in lost writes or stale reads, which these two show best.
+  const basic = workloads.filter((workload) => ['register', 'set'].includes(workload));
+  const fixed = leaderRuns({ ...overrides, settings: { nodes: Math.min(3, maxNodes), ...overrides.settings } });
+
+  // Each cluster size has its own scenarios, and each run continues about where the previous one will end.
+  const scenarioRuns = new Map<number, number>();
+  function nextScenario(nodes: number): number {
+    const earlier = scenarioRuns.get(nodes) ?? 0;
+    scenarioRuns.set(nodes, earlier + 1);
+    return (seed % 100) + earlier * scenariosPerRun;
+  }
+
+  function walk(workload: string, usesScenarios: boolean): Matrix {
+    const kind = usesScenarios ? `${walkName}:scenarios` : walkName;
+    const nodes = settings.nodes ?? Math.min(maxNodes, Number(deal(`nodes of ${kind}`, nodeCounts)));
+    const options = { ...drawOptions(system, deal, workload), ...settings.options };
+    const applies = (fault: string): boolean => isWorthTrying(fault, system, { workload, environment, nodes, options });
+    const faults = usesScenarios ? scenarioFaults.filter(applies) : drawFaults(deal, workload, applies);
+    const distinct = faults.filter((fault) => fault !== 'kill' || !faults.includes('power'));
+    const canWalk = faults.some((fault) => baseFaults.includes(fault));
+    const nemesis =
+      (canWalk ? [usesScenarios ? `${kind}:${nextScenario(nodes)}` : kind, ...distinct] : distinct).join() || 'none';
+    const matrix: Matrix = {
+      systems: [name],
+      workloads: [workload],
+      nemeses: [nemesis],
+      nodes,
+      options: withinLimits(system, { workload, nemesis, options }).options,
+      concurrency: workloadNamed(workload).clients === 'processes' ? '4' : '6n',
+      rate: 100,
+      'time-limit': `${runSeconds}s`,
+      jobs: 'auto',
+      hasDrawnFaults: true,
+    };
+    return withRunSettings(matrix, settings);
+  }
+
+  for (let round = 0; ; round++) {
+    yield walk(workloads[round % workloads.length]!, false);
+    if (hasScenarios) yield walk(basic[(round + 1) % basic.length] ?? workloads[round % workloads.length]!, true);
+    yield* fixed.slice(round % fixedPeriod, (round % fixedPeriod) + 1);
+  }
+}
+
+/** Three nodes are the cheapest, and each of them matters most. An even number has other majorities. */
+const nodeCounts = ['3', '3', '3', '3', '3', '4', '5', '5'];
+const fixedPeriod = 16;
+
+/** The runs of the matrix that keep a leader away for longer than a walk does. */
+function leaderRuns(overrides: CampaignOverrides): Matrix[] {
+  const shorter: Readonly<Record<string, string>> = { 'stale-leader': '1m', 'skewed-leader': '15s' };
+  return defaultMatrix(overrides).flatMap((matrix) => {
+    const [nemesis = ''] = matrix.nemeses ?? [];
+    const limit = overrides.settings?.['time-limit'] ?? shorter[nemesis];
+    if (Object.hasOwn(shorter, nemesis)) return { ...matrix, 'time-limit': limit };
+    return nemesis.startsWith('kill:leader') ? matrix : [];
+  });
+}
+
+/** The usual workloads, and one of each other family. */
+function searchedWorkloads(name: string, system: System): string[] {
+  const offered = workloadsFor(system).map((workload) => workload.name);
+  const transactions = ['multi-register', 'append', 'bank'].find((workload) => offered.includes(workload));
+  const others = ['unfenced-lock', 'queue', 'log'].filter((workload) => offered.includes(workload));
+  const hasFeed = ['feed-put', 'feed-watch'].every((operation) => Object.hasOwn(system.operations, operation));
+  return [...new Set([...defaultWorkloads(name), transactions ?? [], hasFeed ? 'watch' : [], others].flat())];
+}
+
+type Deal = (deck: string, cards: readonly string[]) => string;
+
+function decks(seed: number): Deal {
+  const draws = new Map<string, Draw>();
+  return (deck, cards) => {
+    const draw = draws.get(deck) ?? shuffledChoices(stream(seed, deck));
+    draws.set(deck, draw);
+    return draw(cards);
+  };
+}
+
+function drawOptions({ options }: System, deal: Deal, workload: string): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, { default: usual, worthTrying = [] }]) => {
+      const others = worthTrying.filter((value) => value !== usual);
+      const value = deal(`option ${name} of ${workload}`, [usual, ...others, ...others]);
+      return value === usual ? [] : [[name, value]];
+    }),
+  );
+}
+
+const baseFaults = ['partition', 'kill', 'pause'];
+const scenarioFaults = [...baseFaults, 'power', 'link', 'slow-disk', 'membership', 'admin', 'data-loss'];
+/** These follow their own rhythm beside the walk. */
+const sideFaults = ['membership', 'disk', 'lost-reply', 'connection-reset', 'stuck-disk'];
+
+function drawFaults(deal: Deal, workload: string, applies: (fault: string) => boolean): string[] {
+  const often = ['power', 'link', 'slow-disk', 'clock', 'admin'].filter(
+    (fault) => deal(fault, ['yes', 'yes', 'no']) === 'yes',
+  );
+  const side = deal('side', [...sideFaults.filter(applies), 'none']);
+  const ofClients = workloadNamed(workload).clients === 'processes' ? ['client-pause'] : [];
+  return [...baseFaults, ...often, ...(side === 'none' ? [] : [side]), ...ofClients].filter(applies);
+}
+
+interface Setting {
+  readonly workload: string;
+  readonly environment: string | undefined;
+  readonly nodes: number;
+  readonly options: Readonly<Record<string, string>>;
+}
+
+/** A run skips the faults that turn out to be impossible on its host. */
+function isWorthTrying(fault: string, system: System, setting: Setting): boolean {
+  if (exceededLimit(system, { ...setting, faults: [fault] }) !== undefined) return false;
+  const isReference = system.simulation !== undefined;
+  switch (fault) {
+    case 'partition':
+    case 'link':
+      return hasLinksToCut(system, setting);
+    // The kill of a reference system is a power loss already.
+    case 'power':
+    case 'stuck-disk':
+      return !isReference;
+    case 'lost-reply':
+    case 'connection-reset':
+      return !(isReference && isSimulated(setting.environment ?? defaults.environment));
+    case 'membership':
+      return system.members !== undefined && setting.nodes >= 3;
+    case 'admin':
+      return system.admin !== undefined;
+    case 'data-loss':
+      return system.hasRecovered !== undefined;
+    default:
+      return true;
+  }
+}
