@@ -123,3 +123,9 @@ export function observeAll(observations: readonly (Promise<HitCheck> | undefined
     return misses.find((miss) => miss?.kind === 'bypassed') ?? misses.find((miss) => miss !== undefined);
   });
 }
+
+/** A program that keeps its data in memory, or never syncs it, cannot meet a fault of its syncs. */
+export const withoutSync = (what: string, measured: Evidence['measured']): Evidence => ({
+  ...unmeasurable(what, measured),
+  miss: { kind: 'inapplicable', remedy: 'target a node that syncs its data' },
+});

@@ -87,6 +87,8 @@ export interface NemesisReport {
 
 /** The fraction of a turn for which the fault is held after its injection has been verified. */
 const minHoldFraction = 0.6;
+/** Before a walk, the short solo turn is a fault's only chance to be seen hitting the system. */
+const onlyProofTimeoutMs = 2000;
 const maxSoloAttempts = 3;
 /** Between a heal and the next injection of the solo phase, in which each fault runs alone (see schedule.ts). */
 const restMs = 50;
@@ -121,9 +123,9 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
     try {
       for (const turn of withFollowing(turns, signal)) {
         const track = tracks.get(turn.fault)!;
-        if (signal.aborted) track.skipped++;
+        if (signal.aborted || isRuledOut(track, turn)) track.skipped++;
         else if (track.fault.trigger !== undefined) await runTriggered(track, track.fault.trigger, turn);
-        else await (turn.gentle ? runSolo : takeTurn)(track, { ...turn, atMs: turn.atMs + lateMs });
+        else await (turn.gentle ? runSoloTurns : takeTurn)(track, { ...turn, atMs: turn.atMs + lateMs });
       }
     } catch (error) {
       errors.push(error);
@@ -153,6 +155,12 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   );
   return { faults: reports, faultProven: reports.every((report) => report.faultProven), endedAtMs, healing };
 }
+
+/** A fault that found nothing to act on when it was alone could not be proven during a walk either. */
+const isRuledOut = ({ context, evidence }: FaultTrack, { gentle }: Turn): boolean =>
+  !gentle &&
+  evidence[0]?.inject.miss?.kind === 'inapplicable' &&
+  context.faults.some(({ drives }) => drives !== undefined);
 
 /** The end time of the last turn. */
 const endOf = (turns: readonly Turn[]): number =>
@@ -198,6 +206,14 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, gentle }: Turn): Promi
   const target = await findTarget(track, gentle, untilMs);
   if (target === undefined) track.skipped++;
   else track.evidence.push(await injectAndHold(track, target, { untilMs, gentle }));
+}
+
+/** A walk measures nothing, so each of the user's actions needs a solo turn before it. */
+async function runSoloTurns(track: FaultTrack, turn: Turn): Promise<void> {
+  await runSolo(track, turn);
+  const required = track.evidence[0]?.inject.measured.required;
+  const isDriven = track.context.faults.some(({ drives }) => drives?.includes(turn.fault));
+  for (let done = 1; isDriven && Array.isArray(required) && done < required.length; done++) await takeTurn(track, turn);
 }
 
 /** Runs a fault alone, and repeats it if its effect was not observed or the workload did not overlap with it. */
@@ -293,7 +309,9 @@ async function injectAndHold(
   const startedAtMs = time.nowMs();
   const stage: Stage = { cluster, time, signal, journal, watchLoad };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
-  const isDuringWalk = !gentle && track.isExercised && context.faults.some(({ drives }) => drives !== undefined);
+  const hasWalk = context.faults.some(({ drives }) => drives !== undefined);
+  const isDuringWalk = hasWalk && !gentle && track.isExercised;
+  const isOnlyProof = hasWalk && gentle;
   const observation = isDuringWalk ? undefined : fault.observe?.(cluster, target);
   const check = observation && (await startObserving(observation));
   note(`${fault.name}-start`, { target, ...(firing && { trigger: notedTrigger(firing) }) });
@@ -302,8 +320,10 @@ async function injectAndHold(
   // On a busy host, verification can take most of the turn. Operations must still overlap with the verified fault.
   const minHoldMs = minHoldFraction * Math.max(0, untilMs - startedAtMs);
   const holdMs = Math.max(untilMs - time.nowMs(), minHoldMs);
-  const passed = time.sleep(holdMs, signal);
-  if (check !== undefined) inject = await confirmHit(inject, check, stage, time.nowMs() + holdMs);
+  let passed = time.sleep(holdMs, signal);
+  const confirmByMs = time.nowMs() + Math.max(holdMs, isOnlyProof ? onlyProofTimeoutMs : 0);
+  if (check !== undefined) inject = await confirmHit(inject, check, stage, confirmByMs);
+  if (check !== undefined && isOnlyProof) passed = time.sleep(holdMs, signal);
   note(`${fault.name}-start`, { target, evidence: evidenceAsJson(inject) });
   const isExercised =
     gentle && inject.proven ? waitForOverlap(context, lossOf(fault.name, target)) : Promise.resolve(false);

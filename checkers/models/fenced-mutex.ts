@@ -18,6 +18,8 @@ interface Grant {
   readonly denied: readonly Token[];
   readonly ttlNs: number;
   readonly expiresNs: number;
+  /** Its holder was told that the lease is over. Services remove such a lock lazily, so it may still block others. */
+  readonly hasLapsed?: true;
 }
 
 interface FencedLockState {
@@ -73,7 +75,7 @@ export const fencedMutex: Model<FencedLockState, LockInput, LockResponse> = {
   key: ({ grant, last, sinceNs }) =>
     grant === null
       ? `${last} ${sinceNs}`
-      : `${last} ${sinceNs} ${grant.token} ${grant.denied} ${grant.expiresNs} ${grant.ttlNs} ${JSON.stringify(keyOf(grant.owner))}`,
+      : `${last} ${sinceNs} ${grant.token} ${grant.denied} ${grant.expiresNs} ${grant.ttlNs} ${grant.hasLapsed} ${JSON.stringify(keyOf(grant.owner))}`,
   show: ({ grant, last }) =>
     grant === null
       ? `free, highest token ${last}`
@@ -116,6 +118,10 @@ function renewOrRelease(
   if (seen === undefined || seen.granted) {
     if (mayBeToken || (isOwner && grant.token === token)) {
       if (input.kind === 'release') return legal({ grant: null, last: token, sinceNs });
+      if (grant.hasLapsed)
+        return seen === undefined
+          ? legal(state)
+          : illegal(() => `${show(input.owner)} renewed it after its lease had ended`);
       const expiresNs = earliestExpiry(input.from, grant.ttlNs);
       return legal({ grant: { ...grant, token, denied: [], expiresNs }, last: token, sinceNs });
     }
@@ -131,7 +137,7 @@ function renewOrRelease(
   }
   if (!isOwner || grant.token !== token) return legal(state);
   if (mayFollowExpiry(input, grant.expiresNs)) {
-    return legal({ grant: null, last, sinceNs: Math.max(sinceNs, grant.expiresNs) });
+    return legal({ grant: { ...grant, hasLapsed: true }, last, sinceNs: Math.max(sinceNs, grant.expiresNs) });
   }
   return illegal(() => `${show(input.owner)} could not ${input.kind} it although it was ${fencedMutex.show(state)}`);
 }

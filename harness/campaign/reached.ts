@@ -26,7 +26,11 @@ export function reachedInCampaign(runs: readonly CampaignRun[]): ReachedText {
   const groups = [
     [
       { name: 'leader changes', total: sum((one) => one.leaderChanges), advice: leaderAdvice },
-      { name: 'restarts', total: sum((one) => one.restarts), advice: 'add kill to --nemesis' },
+      {
+        name: 'restarts',
+        total: sum((one) => one.restarts),
+        advice: "add kill to --nemesis, or remove it from 'excludeFaults'",
+      },
       {
         name: 'seconds with overlapping faults',
         total: Math.ceil(sum((one) => one.overlapMs) / 1000),

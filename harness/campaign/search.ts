@@ -23,6 +23,8 @@ import {
 import { defaultMatrix, hasLeaderAndFollowers } from './default-matrix.ts';
 
 const runSeconds = 30;
+/** One node has no elections to wait for. */
+const singleNodeSeconds = 16;
 const scenariosPerRun = 7;
 /** To start a cluster, wait for its recovery and check the history. */
 const overheadMs = 4000;
@@ -34,16 +36,23 @@ export function isSearchable({ system: name = defaults.system, environment, sett
   return (application ?? maelstrom) === undefined && (settings?.workloads ?? defaultWorkloads(name)).length > 0;
 }
 
-const costMs = ({ workloads = [], nemeses = [], 'time-limit': limit = defaults.timeLimit }: Matrix): number =>
-  workloads.length * nemeses.length * (durationMs(limit, '--time-limit') + overheadMs);
+/** The harness and its clients take about as much CPU time as three nodes. */
+function costOf({ workloads = [], nemeses = [], systems = [], ...matrix }: Matrix): number {
+  const { topology, processes } = systemNamed(systems[0] ?? defaults.system);
+  const nodes = topology === undefined ? Math.min(matrix.nodes ?? defaults.nodes, processes?.maxNodes ?? Infinity) : 1;
+  const runMs = durationMs(matrix['time-limit'] ?? defaults.timeLimit, '--time-limit') + overheadMs;
+  return workloads.length * nemeses.length * runMs * (nodes + 3);
+}
 
-/** The first runs of the search, which take as long as `budget` matrices. */
+/** The first runs of the search, which take as long as `budget` matrices, but at least cover every workload. */
 export function defaultSearch(overrides: CampaignOverrides, seed: number, budget = 1): Matrix[] {
-  let leftMs = budget * defaultMatrix(overrides).reduce((sum, matrix) => sum + costMs(matrix), 0);
+  let left = budget * defaultMatrix(overrides).reduce((sum, matrix) => sum + costOf(matrix), 0);
   const runs: Matrix[] = [];
+  const uncovered = new Set(searchedWorkloads(overrides));
   for (const run of searchRuns(overrides, seed)) {
-    leftMs -= costMs(run);
-    if (leftMs < 0 && runs.length > 0) break;
+    left -= costOf(run);
+    if (left < 0 && uncovered.size === 0) break;
+    uncovered.delete(String(run.workloads));
     runs.push(run);
   }
   return runs;
@@ -52,9 +61,9 @@ export function defaultSearch(overrides: CampaignOverrides, seed: number, budget
 /** Never ends. Each matrix has one run. */
 export function* searchRuns(overrides: CampaignOverrides, seed: number): Generator<Matrix, never> {
   const { system: name = defaults.system, environment } = overrides;
-  const { workloads: chosen, ...settings } = overrides.settings ?? {};
+  const { workloads: _, ...settings } = overrides.settings ?? {};
   const system = systemNamed(name);
-  const workloads = chosen ?? searchedWorkloads(name, system);
+  const workloads = searchedWorkloads(overrides);
   const deal = decks(seed);
   const maxNodes = Math.min(settings.nodes ?? Infinity, system.processes?.maxNodes ?? Infinity);
   const hasScenarios = system.topology === undefined && hasLeaderAndFollowers({ system, nodes: maxNodes });
@@ -70,10 +79,15 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
     return (seed % 100) + earlier * scenariosPerRun;
   }
 
+  function optionsFor(workload: string, nemesis = 'none'): Record<string, string> {
+    const within = withinLimits(system, { workload, nemesis, options: drawOptions(system, deal, workload) });
+    return { ...(within.nemesis === nemesis && within.options), ...settings.options };
+  }
+
   function walk(workload: string, usesScenarios: boolean): Matrix {
     const kind = usesScenarios ? `${walkName}:scenarios` : walkName;
     const nodes = settings.nodes ?? Math.min(maxNodes, Number(deal(`nodes of ${kind}`, nodeCounts)));
-    const options = { ...drawOptions(system, deal, workload), ...settings.options };
+    const options = optionsFor(workload);
     const applies = (fault: string): boolean => isWorthTrying(fault, system, { workload, environment, nodes, options });
     const faults = usesScenarios ? scenarioFaults.filter(applies) : drawFaults(deal, workload, applies);
     const distinct = faults.filter((fault) => fault !== 'kill' || !faults.includes('power'));
@@ -85,10 +99,10 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
       workloads: [workload],
       nemeses: [nemesis],
       nodes,
-      options: withinLimits(system, { workload, nemesis, options }).options,
+      options,
       concurrency: workloadNamed(workload).clients === 'processes' ? '4' : '6n',
       rate: 100,
-      'time-limit': `${runSeconds}s`,
+      'time-limit': `${maxNodes === 1 && system.topology === undefined ? singleNodeSeconds : runSeconds}s`,
       jobs: 'auto',
       hasDrawnFaults: true,
     };
@@ -98,13 +112,21 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
   for (let round = 0; ; round++) {
     yield walk(workloads[round % workloads.length]!, false);
     if (hasScenarios) yield walk(basic[(round + 1) % basic.length] ?? workloads[round % workloads.length]!, true);
-    yield* fixed.slice(round % fixedPeriod, (round % fixedPeriod) + 1);
+    const matrix = fixed[round % fixedPeriod];
+    if (matrix !== undefined)
+      yield isFailover(matrix)
+        ? matrix
+        : { ...matrix, options: optionsFor(String(matrix.workloads), String(matrix.nemeses)) };
   }
 }
 
 /** Three nodes are the cheapest, and each of them matters most. An even number has other majorities. */
 const nodeCounts = ['3', '3', '3', '3', '3', '4', '5', '5'];
+/** The runs for a leader recur after this many rounds. */
 const fixedPeriod = 16;
+
+/** Its duration follows from the options, so they must not change. */
+const isFailover = ({ nemeses }: Matrix): boolean => String(nemeses).startsWith('kill:leader');
 
 /** The runs of the matrix that keep a leader away for longer than a walk does. */
 function leaderRuns(overrides: CampaignOverrides): Matrix[] {
@@ -113,12 +135,14 @@ function leaderRuns(overrides: CampaignOverrides): Matrix[] {
     const [nemesis = ''] = matrix.nemeses ?? [];
     const limit = overrides.settings?.['time-limit'] ?? shorter[nemesis];
     if (Object.hasOwn(shorter, nemesis)) return { ...matrix, 'time-limit': limit };
-    return nemesis.startsWith('kill:leader') ? matrix : [];
+    return isFailover(matrix) ? matrix : [];
   });
 }
 
 /** The usual workloads, and one of each other family. */
-function searchedWorkloads(name: string, system: System): string[] {
+function searchedWorkloads({ system: name = defaults.system, settings }: CampaignOverrides): string[] {
+  if (settings?.workloads !== undefined) return settings.workloads;
+  const system = systemNamed(name);
   const offered = workloadsFor(system).map((workload) => workload.name);
   const transactions = ['multi-register', 'append', 'bank'].find((workload) => offered.includes(workload));
   const others = ['unfenced-lock', 'queue', 'log'].filter((workload) => offered.includes(workload));

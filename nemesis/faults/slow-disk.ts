@@ -13,6 +13,7 @@ import {
   type TargetingContext,
   unmeasurable,
   unproven,
+  withoutSync,
 } from '../fault.ts';
 import { logBetween } from '../random.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
@@ -81,6 +82,7 @@ async function verifySlow(stage: Stage, nodes: readonly NodeName[], askedMs: num
       return unmeasurable('the nodes were killed in the meantime, or were already this slow', measured);
     if (!signal.aborted && time.nowMs() < deadlineMs) continue;
     const unmoved = watched.every((node) => !after[node] || after[node] === before[node]);
+    if (watched.every((node) => after[node] === 0)) return withoutSync('no new sync was observed', measured);
     return unmoved
       ? unmeasurable('no new sync was observed', measured)
       : unproven(`recent syncs take less than ${askedMs} ms`, measured);

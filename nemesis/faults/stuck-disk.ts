@@ -5,7 +5,7 @@
 
 import { capabilityOf } from '../capability.ts';
 import type { NodeName, Stalls } from '../cluster.ts';
-import { defaultRhythm, type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
+import { defaultRhythm, type Fault, proven, type Stage, unproven, withoutSync } from '../fault.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
@@ -40,7 +40,7 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
       if (stuck.length > 0)
         return proven(`a sync has been blocked for ${stuckMs} ms or more on ${stuck.join(', ')}`, { waitingMs });
       if (signal.aborted || time.nowMs() >= deadlineMs)
-        return unmeasurable('no blocked sync was observed', { waitingMs });
+        return withoutSync('no blocked sync was observed', { waitingMs });
     }
   },
 

@@ -73,7 +73,8 @@ export function assemble(
     ownOperations = {},
   } = definition;
   const knownLimits = excludeFaults.map((fault) => ({
-    faults: [fault],
+    // The others kill nodes too.
+    faults: fault === 'kill' ? [fault, 'power', 'disk', 'data-loss'] : [fault],
     why: `The system does not claim to survive '${fault}'.`,
     source: source.placeOf(['excludeFaults']),
   }));

@@ -25,6 +25,7 @@ options:
   snapshot-count:
     summary: log entries between snapshots, or unset for etcd's default
     default: unset
+    worthTrying: [50]
 
 start:
   command:

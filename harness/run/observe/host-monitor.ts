@@ -1,6 +1,6 @@
-import { instantNs } from '../../workloads/generator/contests.ts';
 import type { HostObservations, HostSample } from '../../store/observations.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
+import { instantNs } from '../../workloads/generator/contests.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
 import { sumOfSamples } from '../verdict/host-load.ts';
 

@@ -23,7 +23,7 @@ export async function compareCampaign({ builds, scratch, small, environments, fr
     const columns = new Map<string, Record<string, number>>();
     for (const origin of from)
       for (const { name, launcher, cloneLauncher } of builds) {
-        const command = [origin === 'clone' ? cloneLauncher : launcher, 'campaign', '--seed', '1'];
+        const command = [origin === 'clone' ? cloneLauncher : launcher, 'campaign', '--matrix', '--seed', '1'];
         command.push('--environment', environment);
         const store = join(scratch, `campaign-${environment}-${origin}-${name}`);
         // Fills the caches and builds the image, with one short run.

@@ -30,7 +30,7 @@ test('the settings reach every run of the default campaign, and the command that
       bugs: ['stale-follower-read'],
       options: { 'election-ms': '400' },
     });
-  expect(command.join(' ')).toBe(`npx faultline campaign ${flags} --seed 1`);
+  expect(command.join(' ')).toBe(`npx faultline campaign ${flags} --seed 1 --matrix`);
 });
 
 test('each named workload runs once with each named nemesis', () => {

@@ -63,5 +63,7 @@ test.each([
 });
 
 test.each([5, 50_000])('a swap that is not atomic is found at %i operations per second', async (rate) => {
-  expect((await verdictOf('register', 'split-swap', { rate, timeLimit: `${rate > 5 ? 1 : 20}s` })).verdict).toBe('violation');
+  expect((await verdictOf('register', 'split-swap', { rate, timeLimit: `${rate > 5 ? 1 : 20}s` })).verdict).toBe(
+    'violation',
+  );
 });

@@ -101,7 +101,15 @@ export function evidenceOf(script: string): Evidence {
     incident = [],
     ...operations
   } = Object.groupBy(lines, ({ subject }) => subject);
-  const { bound, timeout = 1.5, workload = 'register', nodes: size = 1, quota, situations, lease } = run[0]?.fields ?? {};
+  const {
+    bound,
+    timeout = 1.5,
+    workload = 'register',
+    nodes: size = 1,
+    quota,
+    situations,
+    lease,
+  } = run[0]?.fields ?? {};
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const events = eventsOf(Object.values(operations).flatMap((same) => same ?? []));
   const { samples, leaders } = statusLogOf(status);

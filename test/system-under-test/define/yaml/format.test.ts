@@ -23,7 +23,11 @@ describe('errors in a file are reported with line, column and what was expected'
       `${head}${read}    answers: [{ failed: body, version: body }]\n`,
       /^it\.yaml:6:\d+: .*only beside 'ok'/,
     ],
-    ['leases without a length', `${head}${read}leases: { min: 2m, max: 1m }\n`, /^it\.yaml:6:1: .*min must not exceed max/],
+    [
+      'leases without a length',
+      `${head}${read}leases: { min: 2m, max: 1m }\n`,
+      /^it\.yaml:6:1: .*min must not exceed max/,
+    ],
     ['no YAML', 'name: [it\nsummary: x\n', /^it\.yaml:\d+:\d+: not YAML: /],
     ['an unknown field', `${head}${read}extra: 1\n`, /^it\.yaml:6:1: field 'extra': .*known: .*operations/],
     [
