@@ -90,10 +90,9 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
     const options = optionsFor(workload);
     const applies = (fault: string): boolean => isWorthTrying(fault, system, { workload, environment, nodes, options });
     const faults = usesScenarios ? scenarioFaults.filter(applies) : drawFaults(deal, workload, applies);
-    const distinct = faults.filter((fault) => fault !== 'kill' || !faults.includes('power'));
     const canWalk = faults.some((fault) => baseFaults.includes(fault));
     const nemesis =
-      (canWalk ? [usesScenarios ? `${kind}:${nextScenario(nodes)}` : kind, ...distinct] : distinct).join() || 'none';
+      (canWalk ? [usesScenarios ? `${kind}:${nextScenario(nodes)}` : kind, ...faults] : faults).join() || 'none';
     const matrix: Matrix = {
       systems: [name],
       workloads: [workload],

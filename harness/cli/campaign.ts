@@ -107,6 +107,8 @@ export const campaign: Command = {
         maxActive: (plan) => maxActive(planned(plan)),
         hasRoom: async (_, plan) => planned(plan).jobs !== 'auto' || hasIdleCpu(),
       }),
+      // A queue takes thousands of jobs, and all of them would have to finish.
+      ...(timed && !isLocal && { maxActive: () => executor.slots + 2 }),
       onStart: progress.start,
       // A worker executes the jobs of other commands too, so no run is alone there.
       onOverload: isLocal ? progress.overload : undefined,

@@ -58,6 +58,7 @@ export const scorecard: Command = {
     const bugs = selectBugs(system.bugs, texts(args, 'bug'));
     const environment = requiredText(args, 'environment');
     const json = flag(args, 'json');
+    const seedLimits = limits(args);
     const plans = blindPlans(args);
     if (queueUrl(args) === undefined) await environmentNamed(environment).prepare?.({ system }, logToStderr);
     const interrupt = onInterrupt();
@@ -89,7 +90,7 @@ export const scorecard: Command = {
       workload,
       requestTimeout,
       runTrials,
-      ...limits(args),
+      ...seedLimits,
     };
     const scores: Score[] = [];
     for (const bug of bugs) {

@@ -17,13 +17,12 @@ export const adaptLock =
   (written: (held: HeldLock) => Value = () => null): Adapt =>
   (operation, process, seen) => {
     const value = operation.value as { readonly [name: string]: Value };
-    const held = heldBy(operation.key as string, seen);
+    if (isContestedLock(operation.key)) return adaptContest(operation, process, seen);
     if (operation.f === 'acquire') {
       const owner = String(value.owner).replace(/^[^.]*/, `p${process}`);
-      // Such a lock may never be released, and a service may grant it to its holder again.
-      const isRepeated = held !== undefined && isContestedLock(operation.key);
-      return isRepeated ? undefined : { ...operation, value: { ...value, owner } };
+      return { ...operation, value: { ...value, owner } };
     }
+    const held = heldBy(operation.key as string, seen);
     if (held === undefined) return undefined;
     const { owner, token, under } = held;
     if (operation.f === 'release') return { ...operation, value: { owner, token } };
@@ -39,6 +38,16 @@ export const adaptLock =
     const next = written({ ...held, read });
     return { ...operation, value: operation.f === 'write' ? next : { token, value: next } };
   };
+
+/** In a contest, clients renew and release locks that they have lost, and leave others unreleased. */
+const adaptContest: Adapt = (operation, process, seen) => {
+  const value = { ...(operation.value as { readonly [name: string]: Value }), owner: `p${process}` };
+  // A service may grant a lock to its holder again.
+  if (operation.f === 'acquire')
+    return heldBy(operation.key as string, seen) === undefined ? { ...operation, value } : undefined;
+  const token = seen.findLast(({ operation: { key }, result }) => key === operation.key && isGrant(result))?.result;
+  return token === undefined ? undefined : { ...operation, value: { ...value, token } };
+};
 
 /**
  * The lock that the client believes it holds, and its operations since the grant. `key` is the lock or its resource.

@@ -98,9 +98,12 @@ function shortLease(options: LeaseContestOptions, number: number, afterMs = 0): 
 
   /** The acquire shows whether the late release has freed the successor's lock. */
   function lateActions(former: Completed, successor: Completed): Round {
-    const late = [...(renews ? [asHolder(former, 'renew', renewal)] : []), asHolder(former, 'release')];
-    const checks = [{ ...move, notBy: successor.process }, asHolder(successor, 'release')];
-    return inTurn(variant === 'release at expiry' ? checks : [...late, ...checks]);
+    return inTurn([
+      ...(renews && variant !== 'release at expiry' ? [asHolder(former, 'renew', renewal)] : []),
+      asHolder(former, 'release'),
+      { ...move, notBy: successor.process },
+      asHolder(successor, 'release'),
+    ]);
   }
 
   function takeover(holder: Completed, delayMs: number, moves?: readonly Move[]): Round {

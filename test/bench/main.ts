@@ -31,12 +31,14 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['report', 'report/main.ts'],
   ['restore', 'restore.ts'],
   ['crash-points', 'crash-points.ts'],
+  ['mutants', 'mutants.ts'],
   ['tracer', 'tracer.ts'],
 ]);
 /** Skipped by default, because each takes five minutes or more, or needs arguments. */
 const onlyWhenNamed = [
   'audits',
   'baseline',
+  'mutants',
   'compare',
   'crash-points',
   'derived-races',

@@ -69,6 +69,7 @@ export function commandsOfManual(): readonly Command[] {
 
 /** Options that end a command soon after it has validated its other arguments, and what it has printed by then. */
 export const validation: Readonly<Record<string, readonly [more: string, message: string]>> = {
+  campaign: ['--store /dev/null', '--store: cannot write'],
   crash: ['--store /dev/null', '--store: cannot write'],
   race: ['--store /dev/null', '--store: cannot write'],
   run: ['--store /dev/null', '--store: cannot write'],

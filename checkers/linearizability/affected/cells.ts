@@ -1,4 +1,5 @@
 import { NEVER, OK } from '../../history/history.ts';
+import { kv } from '../../models/kv.ts';
 import { CellView, NO_VALUE } from '../explain/cell-view.ts';
 import type { Subproblem } from '../procedure.ts';
 
@@ -61,7 +62,7 @@ class LatestObservations {
  * O(events) time, 100 bytes per value.
  */
 export function cellAnomalies(subproblem: Subproblem): CellAnomalies | undefined {
-  const view = CellView.of(subproblem);
+  const view = CellView.of(subproblem, subproblem.model.step === kv.step ? ['delete', 'compare-and-delete'] : []);
   return view && new Sweep(subproblem, view).run();
 }
 

@@ -15,24 +15,26 @@ export class CellView {
   readonly initial: number;
   private readonly history: History;
   private readonly part: Part;
-  private readonly roles: readonly ('read' | 'write' | 'cas' | undefined)[];
+  private readonly roles: readonly ('read' | 'write' | 'cas' | 'delete' | undefined)[];
   private readonly falseId: number;
   /** Maps a component of a pair, by its number in `history.values.parts`, to its value number. */
   private readonly halves = new Map<number, number>();
 
-  private constructor({ history, part, model, initial }: Subproblem) {
+  private constructor({ history, part, model, initial }: Subproblem, deletes: readonly string[]) {
     this.history = history;
     this.part = part;
-    this.roles = Array.from({ length: history.names.size }, (_, f) => model.cell?.[history.names.get(f)]);
+    this.roles = Array.from({ length: history.names.size }, (_, f) =>
+      deletes.includes(history.names.get(f)) ? 'delete' : model.cell?.[history.names.get(f)],
+    );
     this.falseId = history.values.find(false);
     this.initial = this.numberOf(initial as Value);
   }
 
-  /** Returns `undefined` if the part contains an operation that a compare-and-set register does not have. */
-  static of(subproblem: Subproblem): CellView | undefined {
+  /** Returns `undefined` if the part contains an operation that a compare-and-set register does not have, other than `deletes`. */
+  static of(subproblem: Subproblem, deletes: readonly string[] = []): CellView | undefined {
     const { model, part, history } = subproblem;
     if (model.cell === undefined) return undefined;
-    const view = new CellView(subproblem);
+    const view = new CellView(subproblem, deletes);
     return part.ops.every((op) => view.roles[history.f[op]!] !== undefined) ? view : undefined;
   }
 
@@ -48,6 +50,10 @@ export class CellView {
   makes(own: number): number {
     const op = this.part.ops[own]!;
     if (this.role(op) === 'write') return this.history.input[op]!;
+    if (this.role(op) === 'delete') {
+      const result = this.history.result[op];
+      return result !== ABSENT && result === this.falseId ? NO_VALUE : this.numberOf(null);
+    }
     if (this.role(op) !== 'cas' || (this.part.definite[own] === 1 && this.refused(op))) return NO_VALUE;
     const to = this.half(op, 1);
     return to === this.half(op, 0) ? NO_VALUE : to;

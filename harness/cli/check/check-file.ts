@@ -14,6 +14,7 @@ import { Budget, type FileLimits } from './budget.ts';
 import type { PropertyCheck } from './property-check.ts';
 import type { PropertyResult } from './property-result.ts';
 import { type ReadSettings, readWithin } from './read.ts';
+import { withRegisterDeletes } from './register-deletes.ts';
 
 export interface CheckedFile {
   readonly file: string;
@@ -60,7 +61,7 @@ export async function checkFile(
   }
   const results: PropertyResult[] = [];
   for (const property of properties.filter((one) => one.kind !== 'run')) {
-    const result = await checkProperty(property, history, budget, explain);
+    const result = await checkProperty(await withRegisterDeletes(property, history, path), history, budget, explain);
     results.push(property.kind === 'other' ? result : withFinalReadNotes(result, history));
   }
   const verdict = results.map((propertyResult) => propertyResult.verdict).reduce(graver, pass as Verdict);

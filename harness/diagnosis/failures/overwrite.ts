@@ -30,7 +30,7 @@ export function findOverwrite(history: History, read: number): Overwrite | undef
   const before = own.filter((op) => history.outcome[op] === OK && history.precedes(op, read)).slice(-maxCandidates);
   const isWrite = (op: number): boolean => valueWritten(history, op) !== undefined;
   for (const cause of [...before.filter(isWrite).reverse(), ...before.filter((op) => !isWrite(op)).reverse()]) {
-    const by = valueWritten(history, cause) ?? valueRead(history, cause);
+    const by = isWrite(cause) ? valueWritten(history, cause) : valueRead(history, cause);
     if (by === undefined || same(by, found)) continue;
     const isAfterWriters = writers.every((writer) => history.precedes(writer, cause));
     const witness = isAfterWriters ? undefined : readers.find((reader) => history.precedes(reader, cause));
@@ -87,10 +87,12 @@ const isValue = (one: Value | undefined, other: Value): boolean => one !== undef
 
 /** The value that an operation writes, if it may have taken effect. */
 function valueWritten(history: History, op: number): Value | undefined {
+  const f = history.names.get(history.f[op]!);
+  if (f === 'delete' || f === 'compare-and-delete') return isRefused(history, op) ? undefined : null;
   const input = history.input[op]!;
   if (input === ABSENT) return undefined;
   const value = history.values.get(input);
-  switch (history.names.get(history.f[op]!)) {
+  switch (f) {
     case 'write':
       return value;
     case 'cas':

@@ -24,6 +24,7 @@ import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas
 import { requestCoverage } from './request-coverage.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
+import { walkNotes } from './walk-notes.ts';
 import { loadStatsOf, weaknesses } from './weak-evidence.ts';
 import { mayHaveLooped, stayedUp, wellFormed } from './witnesses.ts';
 
@@ -87,7 +88,9 @@ export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): V
   const verdict = conclude(findings, checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
     ...notesOf(evidence, verdict),
-    ...(verdict.verdict === 'pass' ? situationNotes(checks) : leaseNotes(evidence, findings)),
+    ...(verdict.verdict === 'pass'
+      ? [...situationNotes(checks), ...walkNotes(history.named)]
+      : leaseNotes(evidence, findings)),
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
   ];

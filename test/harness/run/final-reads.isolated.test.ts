@@ -106,11 +106,11 @@ test('the summary and the JSON output state the size of a sample', async () => {
 });
 
 test.each([
-  ['lock', 'acquire', 14],
+  ['lock', 'acquire', 11],
   ['fenced-lock', 'fenced-read', 4],
 ])('in %s, even a single client finally takes every lock', async (workload, f, locks) => {
   const { history } = await simulate({ workload, nodes: 1, concurrency: '1', timeLimit: '1s' });
-  const successes = history.matchAll(new RegExp(`"ok","f":"${f}","key":"(.+?)".*"final"`, 'g'));
+  const successes = history.matchAll(new RegExp(`"ok","f":"${f}","key":"(?!short)(.+?)".*"final"`, 'g'));
   expect(new Set(Array.from(successes, ([, key]) => key)).size).toBe(locks);
 });
 

@@ -70,7 +70,7 @@ describe('a run', () => {
         expect.objectContaining({
           name: 'completed',
           ok: false,
-          what: expect.stringMatching(/^stopped early: not linearizable: .*"r\d+"/),
+          what: expect.stringMatching(/^stopped early: not linearizable: .*"rx?\d+"/),
         }),
       );
       expect(existsSync(join(dir, 'report.html'))).toBe(true);

@@ -49,7 +49,7 @@ test.each(cases)('a schedule of %s on %s shows no violation when its timing chan
         .split('\n')
         .map((line) => JSON.parse(line));
       const ofOwners = events.filter(({ type, value }) => type === 'invoke' && value?.owner !== undefined);
-      expect(ofOwners.filter(({ process, value }) => value.owner !== `p${process}`)).toEqual([]);
+      expect(ofOwners.filter(({ process, value }) => value.owner.split('.')[0] !== `p${process}`)).toEqual([]);
     }),
     { seed: 1, numRuns: workload.includes('lock') ? 6 : 2, endOnFailure: true },
   );
