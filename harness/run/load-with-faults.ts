@@ -46,7 +46,7 @@ export async function loadWithFaults(
   const clients = state.activeClients;
   const recording = state.activeRecording;
   const limits = (schedule?.majority ?? true) ? progressLimits(state) : undefined;
-  const endNs = time.nowNs() + (script === undefined ? plan.timeLimitMs : maxScriptMs) * nsPerMs;
+  const endNs = time.nowNs() + Math.round((script === undefined ? plan.timeLimitMs : maxScriptMs) * nsPerMs);
 
   const loadOver = new AbortController();
   const clientsFailed = new AbortController();

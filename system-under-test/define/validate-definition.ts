@@ -57,6 +57,7 @@ export type Definition = Omit<
   ValidActions &
   ValidStartSteps &
   ValidApplication & {
+    readonly operations?: object;
     readonly ownOperations?: Readonly<Record<string, unknown>>;
     readonly summary: string;
     readonly start?: Extract<SystemDefinition<unknown>['start'], CallableFunction> | ValidStart;
