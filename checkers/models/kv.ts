@@ -34,8 +34,7 @@ type KvInput =
  */
 export const kv: Model<Value, KvInput, Value> = {
   name: 'kv',
-  summary:
-    'read, write, cas, delete, compare-and-delete, append (lists and strings), add; one object per key, null when absent',
+  summary: 'read, write, cas, delete, compare-and-delete, append (lists and strings), add; null when absent',
   operations: ['read', 'write', 'cas', 'delete', 'compare-and-delete', 'append', 'add'],
   partition: 'key',
   timed: false,

@@ -27,6 +27,7 @@ operations:
       method: PUT
       path: '/bucket/{{key}}'
       headers:
+        connection: close # otherwise the request after a refusal may be reset
         if-match: '{{version != null and options.conditions = "etag" ? version}}'
         if-none-match: '{{version = null ? "*"}}'
       text: '{{$json(to)}}'

@@ -49,6 +49,9 @@ function runCell(state: Value, { f, input }: PerformedCall): Effect[] {
       const [from, to] = input as [Value, Value];
       return text(state) === text(from) ? [{ state: to, result: true }] : [{ state, result: false }];
     }
+    case 'compare-and-delete':
+      if (state === null) return [true, false].map((result) => ({ state, result }));
+      return [state === input ? { state: null, result: true } : { state, result: false }];
     case 'delete':
       return [{ state: null, result: state !== null }];
     case 'append':
@@ -100,6 +103,7 @@ const randomKvCalls = [
   randomWrite,
   randomCas,
   () => ({ f: 'delete' }),
+  (random: Random) => ({ f: 'compare-and-delete', input: small(random) }),
   () => ({ f: 'add', input: 1 }),
   (random: Random) => ({ f: 'append', input: random.pick(['a', 'b']) }),
   () => ({ f: 'write', input: '' }),
