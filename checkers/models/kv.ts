@@ -16,7 +16,7 @@ import {
 import { parseRead, parseWrite } from './register.ts';
 import { keyOf, same, show } from './value.ts';
 
-type KvInput =
+export type KvInput =
   | CasRegisterInput
   | { readonly kind: 'delete' }
   | { readonly kind: 'compare-and-delete'; readonly from: Value }

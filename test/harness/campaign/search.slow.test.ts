@@ -8,10 +8,10 @@ const run = (line: string) =>
   faultline(...line.split(' '), '--environment', 'simulated', '--seed', '1', '--store', store.path);
 
 test('a pass says what it reached, and what it did not', async () => {
-  const { code, stdout } = await run('campaign --for 1ms --jobs 1 --concurrency 1');
+  const { code, stdout } = await run('campaign --for 1ms --jobs 1 --nodes 1');
   expect(code, stdout).toBe(0);
-  expect(stdout).toMatch(/^reached +leader changes: \d+; restarts: \d+/m);
-  expect(stdout).toMatch(/^never +concurrent swaps from one value .*--concurrency/ms);
+  expect(stdout).toMatch(/^reached +concurrent operations on one key: \d+/m);
+  expect(stdout).toMatch(/^never +processes that installed a snapshot .*worthTrying/ms);
 });
 
 test('a long search ends at its first violation, with the command that shrinks it', async () => {

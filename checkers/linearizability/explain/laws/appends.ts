@@ -6,7 +6,7 @@ import { type Classified, operationsOf } from './laws.ts';
 
 /** The fields of the input type in `models/kv.ts` that matter here. */
 interface KvInput {
-  readonly kind: 'read' | 'write' | 'cas' | 'delete' | 'append' | 'add';
+  readonly kind: 'read' | 'write' | 'cas' | 'delete' | 'compare-and-delete' | 'append' | 'add';
   readonly value?: Value;
 }
 

@@ -1,6 +1,6 @@
 import type { Value } from '../../../history/operation.ts';
 import { isInexact, plus } from '../../../models/amounts.ts';
-import type { CasRegisterInput } from '../../../models/cas-register.ts';
+import type { KvInput } from '../../../models/kv.ts';
 import type { LockInput, LockResponse } from '../../../models/lease.ts';
 import type { AnyModel } from '../../../models/model.ts';
 import type { Subject } from './laws.ts';
@@ -12,8 +12,6 @@ function holding(model: AnyModel, value: Value): Start {
   const start = model.startingFrom(value);
   return start.kind === 'state' ? { state: start.state } : undefined;
 }
-
-type KvInput = CasRegisterInput | { readonly kind: 'delete' | 'append' | 'add'; readonly delta?: number };
 
 /** A read or successful compare-and-set reveals the previous value. For a write, the previous value is irrelevant. */
 export function cellStart(input: unknown, seen: unknown, { model, initial }: Subject): Start {
@@ -28,7 +26,8 @@ export function cellStart(input: unknown, seen: unknown, { model, initial }: Sub
     case 'delete':
       return seen === undefined ? { state: initial } : seen === false ? holding(model, null) : undefined;
     case 'add':
-      return typeof seen === 'number' ? before(model, seen, request.delta!) : undefined;
+      return typeof seen === 'number' ? before(model, seen, request.delta) : undefined;
+    case 'compare-and-delete':
     case 'append':
       return undefined;
     default:
