@@ -71,10 +71,12 @@ function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 
   const locks = isSlow ? quickLocks : [...quickLocks, slowLock];
   const cycle = { ...options(settings, Number.POSITIVE_INFINITY, locks), rotates: isSlow };
   const cycles = eachProcess((process) => lockCycle(process, cycle));
+  // A failed renewal would end the cycle before it has read the resource.
+  const finalCycle = (lock: string): LockCycleOptions => options({ ...settings, renews: false }, 1, [lock]);
   return {
     ...leaseTimes(settings),
     load: (series = '') => withLeaseContests(cycles, { ...settings, series, renewal: { ttlMs: leaseMs } }),
-    final: (_, keys) => everyLockOnce([...locks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
+    final: (_, keys) => everyLockOnce([...locks, ...abandonedLocks(keys)], finalCycle),
   };
 }
 
