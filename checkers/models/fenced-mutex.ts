@@ -18,7 +18,7 @@ interface Grant {
   readonly denied: readonly Token[];
   readonly ttlNs: number;
   readonly expiresNs: number;
-  /** Its holder was told that the lease is over. Services remove such a lock lazily, so it may still block others. */
+  /** A response showed that the lease expired. Services remove such a lock lazily, so it may still block others. */
   readonly hasLapsed?: true;
 }
 

@@ -10,7 +10,7 @@ const isGranted = ({ result }: Expected): boolean => typeof result === 'number' 
 const released = ({ system }: Trial): Expected => ({ result: system.leases?.quietRelease ? null : true });
 
 async function releaseAgain(trial: Trial, step: Step, why: string): Promise<void> {
-  const advice = "if the service does not tell, declare 'leases.quietRelease'";
+  const advice = "if the service does not report that, declare 'leases.quietRelease'";
   await trial.expect(step, ({ result }) => result !== true, `${why}; ${advice}`);
 }
 

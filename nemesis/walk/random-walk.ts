@@ -85,11 +85,11 @@ export function randomWalk(
     },
 
     async heal(stage, { seed }) {
-      const troubles = await repair(stage.cluster, capabilitiesOf(walkerOn(stage, seed), table));
+      const failures = await repair(stage.cluster, capabilitiesOf(walkerOn(stage, seed), table));
       const taken = Object.values(log.steps).reduce((sum, count) => sum + count, 0);
-      return troubles.length === 0
+      return failures.length === 0
         ? proven(`healed after ${taken} steps`, { ...log })
-        : unproven(troubles.join('; '), { ...log });
+        : unproven(failures.join('; '), { ...log });
     },
   };
 }

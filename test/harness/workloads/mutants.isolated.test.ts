@@ -9,7 +9,7 @@ const directory = mkdtempSync(join(tmpdir(), 'faultline-mutants-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 const system = installMutants(directory);
 
-/** The mutants that no client can tell from a correct server, and why. */
+/** The mutants that no client can distinguish from a correct server, and why. */
 const harmless: Record<string, string> = {
   'register drop-delete-exists': 'a delete may acknowledge a missing key',
   'register split-delete': 'the delete takes effect at its end, whatever the key holds then',
