@@ -8,10 +8,10 @@ FROM ${BASE} AS tracer
 RUN [ "$(uname -m)" != x86_64 ] || command -v cc \
   || { apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev; } || true
 COPY harness/tracer/native /native
-# Set by faultline. An image that is built by hand needs no tracer.
+# Set by faultline. An image that is built by hand needs no tracer. It is static, because it also runs in users' images.
 ARG TRACER_FLAGS=
 RUN mkdir /built && if [ -n "${TRACER_FLAGS}" ] && [ "$(uname -m)" = x86_64 ] && command -v cc; \
-  then cc -o /built/tracer /native/*.c ${TRACER_FLAGS}; fi
+  then cc -static -o /built/tracer /native/*.c ${TRACER_FLAGS}; fi
 
 FROM ${BASE}
 

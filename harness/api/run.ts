@@ -6,7 +6,7 @@ import { activateConfig, registerSystem } from '../config/in-use.ts';
 import type { LoadApi } from '../config/load.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { runSummary } from '../report/run-text.ts';
-import { defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
+import { defaultEnvironmentFor, defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
 import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
 import { summarise } from '../store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
@@ -35,7 +35,7 @@ export interface RunOptions {
   readonly progressWithin?: string;
   /** Seed for all random choices. Default: a random seed. */
   readonly seed?: number;
-  /** Where the nodes run. Default: `'local'`. */
+  /** Where the nodes run. Default: `'local'`, or `'docker'` for a system with an image. */
   readonly environment?: 'local' | 'docker' | 'compose' | 'ssh' | 'external' | 'simulated';
   /** The isolation level to check. Default: the level that the system declares, or `'strict-serializable'`. */
   readonly isolation?: IsolationName;
@@ -82,11 +82,13 @@ export interface RunResult {
  * @throws Error if the options are invalid or an infrastructure error prevents a verdict
  */
 export async function run(runOptions: RunOptions, loadApi: LoadApi): Promise<RunResult> {
-  const { system, seed = freshSeed(), environment = defaults.environment } = runOptions;
+  const { system, seed = freshSeed() } = runOptions;
   const { store = 'store', signal = new AbortController().signal } = runOptions;
-  if (isSimulated(environment)) await patchNodeFor(typeof system === 'string' ? system : undefined);
+  if (isSimulated(runOptions.environment ?? defaults.environment))
+    await patchNodeFor(typeof system === 'string' ? system : undefined);
   await activateConfig(runOptions.config, loadApi);
   const settings = settingsOf(runOptions);
+  const { environment = defaultEnvironmentFor(settings.system) } = runOptions;
   const { workload, ...chosen } = { ...defaults, ...defaultsFor(settings.system, settings.workload), ...settings };
   if (workload === undefined) throw new UsageError("missing workload: name one, or give the system 'requests'");
   const work = {

@@ -9,7 +9,15 @@ import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import { planRaces, raceDefaults } from '../race/plan.ts';
-import { defaults, defaultsFor, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../run/plan.ts';
+import {
+  defaultEnvironmentFor,
+  defaults,
+  defaultsFor,
+  isolationWhereChecked,
+  plan,
+  type RunPlan,
+  type RunRequest,
+} from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
@@ -173,6 +181,7 @@ function cellsOf(given: Matrix, overrides: CampaignOverrides): Omit<RunRequest, 
         workload,
         nemesis,
         ...common,
+        environment: environment ?? given.environment ?? defaultEnvironmentFor(system),
         ...loadOf(given, system, workload),
         ...isolationWhereChecked(workload, isolation ?? given.isolation),
       })),
@@ -222,7 +231,7 @@ export function hasLinksToCut(system: System, { options, environment, nodes }: O
   const found = findEnvironment(environment);
   if (found?.hasLinks !== undefined && system[found.field!] !== undefined) return found.hasLinks(system, options);
   const isSingle = processes?.maxNodes === 1 || (nodes === 1 && system.topology === undefined);
-  return !isSingle && (!processes?.direct || isInContainers(environment));
+  return !isSingle && (!processes?.direct || processes.image !== undefined || isInContainers(environment));
 }
 
 export const isInContainers = (environment: string | undefined): boolean =>

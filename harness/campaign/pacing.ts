@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuTimes } from '../support/host.ts';
 
 /** A run waits for much of its time. This bound also holds where the measurement misses a limit, as with a CPU quota. */
-export const maxPacedRuns = (): number => 2 * availableParallelism();
+export const maxPacedRuns = (coresOfNodes = Infinity): number => 2 * Math.min(availableParallelism(), coresOfNodes);
 
 /** Half of the CPU that one run needs. Runs need less on a busy machine, so a higher threshold would leave it partly idle. */
 const minIdleCores = 0.3;

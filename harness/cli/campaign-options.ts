@@ -18,7 +18,7 @@ export const campaignOptions = (argv: Argv): Argv =>
   executionOptions(ciOptions(storeOption(groupRunOptions(fileArgument(argv)))))
     .options({
       system: { ...systemOption, defaultDescription: 'raft-kv' },
-      environment: { ...environmentOption, defaultDescription: 'local' },
+      environment: { ...environmentOption, defaultDescription: 'local, or docker for an image' },
       nodes: { type: 'number', describe: 'number of nodes' },
       option: { type: 'string', describe: 'set an option of the system: NAME=VALUE; see faultline systems' },
       bug: { type: 'string', describe: 'plant a bug in the system; see faultline bugs' },

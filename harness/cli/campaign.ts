@@ -74,6 +74,8 @@ export const campaign: Command = {
     const ci = new CiReporter(args);
     const isLocal = queueUrl(args) === undefined;
     if (isLocal) await prepareEnvironments(plans);
+    const maxPaced = maxPacedRuns(isLocal ? await coresOfNodes(plans) : undefined);
+    const maxActive = ({ jobs }: PlannedRun): number => (jobs === 'auto' ? maxPaced : jobs);
     const json = flag(args, 'json');
     const interrupt = onInterrupt();
     const progress = json ? silentProgress : progressOf(plans, timed?.leftMs);
@@ -155,7 +157,10 @@ export const campaign: Command = {
   },
 };
 
-const maxActive = ({ jobs }: PlannedRun): number => (jobs === 'auto' ? maxPacedRuns() : jobs);
+async function coresOfNodes(plans: readonly JobPlan[]): Promise<number> {
+  const names = [...new Set(plans.map(({ environment }) => environment))];
+  return Math.min(...(await Promise.all(names.map((name) => environmentNamed(name).cores?.() ?? Infinity))));
+}
 
 async function prepareEnvironments(plans: readonly JobPlan[]): Promise<void> {
   const distinct = new Map(plans.map((plan) => [`${plan.environment} ${plan.system.name}`, plan]));

@@ -4,7 +4,7 @@ import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
-import { defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
+import { defaultEnvironmentFor, defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type Args, number, text, texts } from './command.ts';
 import { storeOption } from './store-option.ts';
@@ -42,7 +42,7 @@ export const outputOptions = ['store', 'json', 'junit', 'summary'];
 
 export function runOptions(argv: Argv): Argv {
   return choiceOptions(storeOption(argv))
-    .option('environment', { ...environmentOption, default: defaults.environment })
+    .option('environment', { ...environmentOption, defaultDescription: 'local, or docker for an image' })
     .option('seed', { type: 'number', describe: 'seed of all random choices; default: a new one' });
 }
 
@@ -118,7 +118,7 @@ export function givenSettings(args: Args): Partial<RunRequest> & Pick<RunRequest
 /** `commandDefaults` override the global defaults. @throws UsageError if neither a workload nor a bug was given. */
 export function runRequest(args: Args, seed: number, commandDefaults: Partial<RunRequest> = {}): RunRequest {
   const choices = givenSettings(args);
-  const environment = commandDefaults.environment ?? text(args, 'environment') ?? defaults.environment;
+  const environment = commandDefaults.environment ?? text(args, 'environment') ?? defaultEnvironmentFor(choices.system);
   const recipe = recipeFor(choices, environment);
   const { workload, ...chosen } = {
     ...defaults,

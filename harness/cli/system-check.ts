@@ -10,7 +10,7 @@ import { configInUse } from '../config/in-use.ts';
 import { freshScope, isConfigFile, systemNamed } from '../config/systems.ts';
 import { serviceProvider } from '../databases/services/provide.ts';
 import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
-import { missingStartMessage } from '../run/plan.ts';
+import { defaultEnvironmentFor, missingStartMessage } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -25,7 +25,7 @@ import { type CheckedSystem, findingText, gapsText, jsonOf, mistakesIn, totalTex
 export const checkable = environments.filter(({ nodes, hasOnlyOwnFaults }) => nodes !== 'virtual' && !hasOnlyOwnFaults);
 
 export interface CheckSettings {
-  readonly environment: string;
+  readonly environment: string | undefined;
   readonly workload: string | undefined;
   readonly requestTimeout: string | undefined;
   readonly json: boolean;
@@ -92,7 +92,7 @@ function subjectOf(system: System, settings: CheckSettings): Subject {
     throw new UsageError(`check takes a system file; to try ${system.name}, use faultline maelstrom test`);
   if (system.placeOf === undefined)
     throw new UsageError(`system '${system.name}' is built in; check takes a system of your own`);
-  const checked = inEnvironment(system, settings.environment);
+  const checked = inEnvironment(system, settings.environment ?? defaultEnvironmentFor(system));
   const name = settings.workload ?? (system.application && 'requests');
   return {
     ...checked,
@@ -104,20 +104,20 @@ function subjectOf(system: System, settings: CheckSettings): Subject {
 /** The system as a run in `environment` would see it. @throws UsageError if it cannot run there */
 function inEnvironment(system: System, name: string): Pick<SystemCheck, 'system' | 'compose'> {
   const environment = environmentNamed(name);
+  requireField(environment, system);
   if (environment.field === undefined) {
     if (system.processes !== undefined) return { system: serviceProvider(environment)(system) };
     const other = checkable.find(({ field }) => field !== undefined && system[field] !== undefined);
     const instead = other === undefined ? '' : `, or check it with --environment ${other.name}`;
     throw new UsageError(`${missingStartMessage(system)}, which the check requires: add a field 'start'${instead}`);
   }
-  requireField(environment, system);
   const scoped = system.configured?.({}, freshScope(), []) ?? system;
   return environment.resolve?.(scoped, {}, 'none') ?? { system: scoped };
 }
 
 async function check(
   subject: Subject,
-  { environment }: CheckSettings,
+  { environment = defaultEnvironmentFor(subject.system) }: CheckSettings,
   signal: AbortSignal,
   onFinding: SystemCheck['onFinding'],
 ): Promise<CheckedSystem> {

@@ -16,7 +16,7 @@ export const system: Command = {
       })
       .option('environment', {
         type: 'string',
-        defaultDescription: 'local',
+        defaultDescription: 'local, or docker for an image',
         choices: checkable.map(({ name }) => name),
         describe: 'check: where nodes run; it kills and pauses them',
       })
@@ -39,9 +39,9 @@ export const system: Command = {
       warnIgnored(args, ['environment', 'request-timeout', 'json'], 'it applies only to check');
       return initCluster(args, file ?? (fromCompose ? 'system.yaml' : defaultSystemFile));
     }
-    warnIgnored(args, ['command'], 'it applies only to init');
+    warnIgnored(args, ['command', 'image'], 'it applies only to init');
     return checkSystems(file, {
-      environment: text(args, 'environment') ?? 'local',
+      environment: text(args, 'environment'),
       workload,
       requestTimeout: text(args, 'request-timeout'),
       json: flag(args, 'json'),

@@ -131,6 +131,7 @@ const maySimulate = ({ processes, simulation, maelstrom }: System, group: Group)
   maelstrom !== undefined ||
   (simulation === undefined &&
     processes !== undefined &&
+    processes.image === undefined &&
     (group === 'own' || (processes.npmPackage !== undefined && !processes.install)));
 
 function formatList(all: readonly SystemDescription[]): string {

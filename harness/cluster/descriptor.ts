@@ -47,6 +47,8 @@ export interface EnvironmentDescriptor {
   addressesOf?(system: System): Promise<string[]>;
   /** Downloads or builds what several runs of a plan would otherwise do at once. */
   prepare?(plan: Pick<RunPlan, 'system' | 'upgraded'>, notify: Notify, signal?: AbortSignal): Promise<unknown>;
+  /** The number of CPUs that the nodes share, if they may run in a virtual machine. */
+  cores?(): Promise<number>;
   create(notify: Notify): Promise<Environment>;
   /** For `doctor`: the programs that the environment needs. */
   checkTools?(): Promise<readonly DoctorCheck[]>;

@@ -151,6 +151,8 @@ export interface RunningCluster {
   isBusy?(node: string): boolean | undefined;
   /** The node's processes on this machine. Empty if it is down, or if the harness cannot see them. */
   pidsOf?(node: string): readonly number[];
+  /** The recent share of busy CPU time on the machine of the nodes, if that may be another one. */
+  engineLoad?(): number | undefined;
   /** Present if the harness routes the nodes' messages. */
   messageCounts?(): MessageCounts;
   /** Describes the messages of nodes that violated their protocol. */
@@ -158,7 +160,7 @@ export interface RunningCluster {
   /** Identifies what the nodes run, such as their images, if their start commands do not show it. */
   tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** How the nodes were started, if not by the system's commands. Not redacted. */
-  starts?(): readonly NodeStart[];
+  starts?(): readonly NodeStart[] | undefined;
   /** Doubts about what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
   /** What the harness did to a node that no real machine would, and so could explain a violation. Read after `stop`. */

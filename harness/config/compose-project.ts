@@ -78,6 +78,8 @@ export function resolveCompose(
       `expected 1 to ${maxNodes} nodes in the Compose project '${project}', found ${count}: list the services to test in compose.services`,
     );
   const served = servedRole(roles, given.clientsUse, system.topology?.clientsUse);
+  const ports = typeof given.port === 'object' ? given.port : {};
+  for (const field of ['port', 'directory'] as const) requireServices(field, given[field], all);
   const nodes = roles.flatMap((role) =>
     role.nodes.map((node) => {
       const service = defined(
@@ -85,7 +87,9 @@ export function resolveCompose(
         'each node belongs to a service of its role',
       );
       const port =
-        role === served ? (given.port ?? clientPort(service)) : (only(service.published) ?? only(service.exposed));
+        role === served
+          ? (forService(given.port, service.name) ?? clientPort(service))
+          : (ports[service.name] ?? only(service.published) ?? only(service.exposed));
       const kind = ownRole(system, role.name)?.service?.kind;
       return { ...node, port: port ?? (kind && standardPorts[kind]) };
     }),
@@ -105,6 +109,18 @@ export function resolveCompose(
     clientsUse: served.name,
     nemesis,
   };
+}
+
+/** For a field that has one value for all services, or one for each. */
+export const forService = <Value extends string | number>(
+  given: Value | Readonly<Record<string, Value>> | undefined,
+  service: string,
+): Value | undefined => (typeof given === 'object' ? given[service] : given);
+
+function requireServices(field: string, given: ComposeProject['port' | 'directory'], all: readonly Service[]): void {
+  const names = all.map(({ name }) => name);
+  const unknown = Object.keys(typeof given === 'object' ? given : {}).find((name) => !names.includes(name));
+  if (unknown !== undefined) throw unknownName(`service in compose.${field}`, unknown, names);
 }
 
 /** Undefined if the containers were created from `files`. Leftovers of services that the files lack decide only if they are alone. */
@@ -210,7 +226,7 @@ function servedRole(roles: readonly ComposeRole[], given: string | undefined, of
 function clientPort({ name, published }: Service): number {
   if (published.length === 1) return published[0]!;
   throw new UsageError(
-    `expected the service '${name}' to publish one TCP port, found ${published.join(', ') || 'none'}: set compose.port to the port inside its containers that clients connect to`,
+    `expected the service '${name}' to publish one TCP port, found ${published.join(', ') || 'none'}: set compose.port to the port inside its containers that clients connect to, or to one for each service, as in { ${name}: ${published[0] ?? 8080} }`,
   );
 }
 

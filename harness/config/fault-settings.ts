@@ -36,7 +36,9 @@ export function capabilitiesUsedBy(nemesis: string): CapabilityName[] | undefine
   const names = splitFaults(nemesis).map(faultNameIn);
   const actions = names.filter((name) => name !== 'none' && name !== walkName).map(kindsOf);
   if (actions.some((kinds) => kinds.length === 0)) return undefined;
-  return actions.flat().map((action) => definitionOf(action).capability);
+  // A power loss is recorded as a kill.
+  const power: CapabilityName[] = names.includes('power') ? ['power'] : [];
+  return [...actions.flat().map((action) => definitionOf(action).capability), ...power];
 }
 
 /** Whether the run may slow down the links between its nodes. */

@@ -37,7 +37,9 @@ export const readyTimeoutMs = (system: System, name: string): number =>
   findEnvironment(name)?.readyTimeoutMs?.(system) ?? system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
 
 /** @throws UsageError if the system does not describe the environment's cluster */
-export function requireField({ name, field }: EnvironmentDescriptor, system: System): void {
+export function requireField({ name, field, nodes }: EnvironmentDescriptor, system: System): void {
+  if (system.processes?.image !== undefined && field === undefined && nodes !== 'containers')
+    throw new UsageError(`system '${system.name}' starts from an image, which needs --environment ${docker.name}`);
   if (field !== undefined && system[field] === undefined)
     throw new UsageError(`--environment ${name} needs a field '${field}' in the definition of system '${system.name}'`);
 }

@@ -10,12 +10,12 @@ import type { UserIds } from '../support/os-user.ts';
 export class ConfigFiles {
   readonly #written = new Map<string, string>();
 
-  write({ files = {} }: Pick<Command, 'files'>, owner?: UserIds): void {
+  write({ files = {} }: Pick<Command, 'files'>, owner?: UserIds, isPublic = false): void {
     for (const [path, text] of Object.entries(files)) {
       if (this.#written.get(path) === text) continue;
-      const firstCreated = mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+      const firstCreated = mkdirSync(dirname(path), { recursive: true, mode: isPublic ? 0o755 : 0o700 });
       // The files may hold secrets, and many servers refuse a key that others can read.
-      writeFileSync(path, text, { mode: 0o600 });
+      writeFileSync(path, text, { mode: isPublic ? 0o644 : 0o600 });
       this.#written.set(path, text);
       if (owner === undefined) continue;
       for (let created = path; created.startsWith(firstCreated ?? path); created = dirname(created))

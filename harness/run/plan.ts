@@ -49,6 +49,12 @@ export const defaults = {
   timeLimit: '20s',
 } as const;
 
+/** @throws UsageError for an unknown name */
+export function defaultEnvironmentFor(system: string | System): string {
+  const { processes } = typeof system === 'string' ? systemNamed(system, simulatedSecret) : system;
+  return processes?.image === undefined ? defaults.environment : 'docker';
+}
+
 /** The defaults that depend on the system and the workload. @throws UsageError */
 export function defaultsFor(system: string, workload = 'requests'): Partial<RunRequest> {
   // An application's requests cost more than the operations of a database, and need more clients to overlap.

@@ -108,6 +108,7 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
     state.options = { ...options, plan };
     redactor.system = plan.system;
     started = new StartedSystem(running, environment, plan, options.signal);
+    observer.host?.watchEngine(() => running?.engineLoad?.());
     state.tested = running.tested?.() ?? [];
     const starts = running.starts?.();
     for (const start of starts ?? []) redactor.start(start);

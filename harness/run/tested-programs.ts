@@ -57,8 +57,8 @@ export class TestedPrograms {
 
   #observed(system: System, isInContainer: boolean): System {
     const { processes } = system;
-    // The version of faultline identifies a reference system.
-    if (processes === undefined || system.simulation !== undefined) return system;
+    // The version of faultline identifies a reference system, and the environment identifies an image.
+    if (processes === undefined || (system.simulation ?? processes.image) !== undefined) return system;
     // A mock is part of faultline, so it is skipped too.
     const seen = new Set(mockRoles(system.topology).flatMap(({ nodes }) => nodes));
     const command: typeof processes.command = (launch) => {

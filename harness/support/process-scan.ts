@@ -94,10 +94,10 @@ export class ProcessScanner {
 /** Pids are reused, but a pid together with its start time is unique. */
 const processKeyOf = ({ pid, startedTicks }: ScannedProcess): string => `${pid}+${startedTicks}`;
 
-/** Returns all live processes of a user. */
-export const processesOfUser = (uid: number, name: string): readonly OwnedProcess[] =>
+/** Returns all live processes whose effective group is another one. */
+export const processesOutsideGroup = (gid: number, name: string): readonly OwnedProcess[] =>
   liveProcesses()
-    .filter(({ pid }) => statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === uid)
+    .filter(({ pid }) => (statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.gid ?? gid) !== gid)
     .map(({ pid, state }) => ({ name, pid, state }));
 
 /** Empty if the engine's processes are not visible here. */

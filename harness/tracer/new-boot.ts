@@ -16,7 +16,11 @@ export class NewBoot implements Interceptor {
     { name: 'openat2', call: 437 },
     { name: 'fstatfs', call: 138 },
   ];
-  readonly #id = randomUUID();
+  readonly #id: string;
+
+  constructor(id: string = randomUUID()) {
+    this.#id = id;
+  }
 
   onStart(tracer: Tracer): void {
     tracer.send('set-boot-id', 0, [], Buffer.from(this.#id));

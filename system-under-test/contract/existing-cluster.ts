@@ -16,8 +16,10 @@ export interface ComposeProject {
   readonly services?: readonly string[] | undefined;
   /** The service or role that clients connect to. Needed if there are several roles. */
   readonly clientsUse?: string | undefined;
-  /** The port inside its containers. Needed unless they publish exactly one. */
-  readonly port?: number | undefined;
+  /** The port inside its containers, or one for each service. Needed unless they publish exactly one. */
+  readonly port?: number | Readonly<Record<string, number>> | undefined;
+  /** For disk faults: the data directory inside the containers, or one for each service. Default: a container's only volume. */
+  readonly directory?: string | Readonly<Record<string, string>> | undefined;
   /** Gives keys a prefix of the run in a copy too. Set it if the services keep data outside the project. */
   readonly prefixKeys?: boolean | undefined;
   /** How long the project may take to become ready, in seconds. Default: 60. */

@@ -64,6 +64,19 @@ export interface Announcement {
   readonly peerPort: number;
 }
 
+/** The image that has a system's program. */
+export interface NodeImage {
+  /** Its name, or the directory to build it from, relative to `NodeProcesses.folder`. */
+  source(): Promise<string>;
+  readonly isBuilt: boolean;
+  /** Whether a `Command` starts with its own entrypoint. One without `program` stands for the image's own command. */
+  readonly replacesEntrypoint: boolean;
+  /** Where the image expects its data and its ports, if it does. */
+  readonly directory?: string | undefined;
+  readonly clientPort?: number | undefined;
+  readonly peerPort?: number | undefined;
+}
+
 /** How to run a system's nodes as processes, locally or in containers. */
 export interface NodeProcesses {
   command(launch: NodeLaunch): Command | Promise<Command>;
@@ -81,8 +94,10 @@ export interface NodeProcesses {
   readonly direct?: true;
   /** The operating-system user of local processes, if the harness runs as root. A role has its own. */
   readonly user?: string;
-  /** Absolute path of the working directory. Containers mount it read-only. */
+  /** Absolute path of the working directory. Containers get a read-only copy, unless there is an `image`. */
   readonly folder?: string;
+  /** The nodes then run only in containers. */
+  readonly image?: NodeImage;
   /** The npm package that provides the system, with its exact version. */
   npmPackage?(): Promise<string>;
   /** Memory that a node may use in a container. */

@@ -16,6 +16,12 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
+export interface NodeContainer {
+  /** The node's client port and the paths of its certificates, as seen from inside. */
+  readonly variables: Endpoint & { readonly tls: Tls };
+  run: Operator['run'];
+}
+
 /** What an operator can do on the harness's machine, besides sending requests. */
 export interface Operator {
   addressOf(node: string): (Endpoint & { readonly tls?: Tls }) | undefined;
@@ -23,6 +29,8 @@ export interface Operator {
   withTlsFiles<Result>(tls: Tls, use: (paths: Tls) => Promise<Result>): Promise<Result>;
   /** `signal` kills the command. */
   run(command: HostCommand, signal: AbortSignal): Promise<CommandResult>;
+  /** Only if the nodes run in faultline's containers. */
+  readonly containerOf?: ((node: string) => NodeContainer) | undefined;
   /** Aborted when the cluster is stopped. */
   readonly stopped: AbortSignal;
 }

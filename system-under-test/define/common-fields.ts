@@ -43,8 +43,12 @@ export const fileName = /^(?!tls\/)\w[\w.-]*(\/\w[\w.-]*)*$/;
 export const expectedFileName =
   'expected a relative path that is not under tls/, as in server.conf or conf/server.json';
 
-export const files = z
-  .record(z.string(), z.union([template, z.record(z.string(), z.json())], 'expected text or a mapping'))
+export const fileContents = z.record(
+  z.string(),
+  z.union([template, z.record(z.string(), z.json())], 'expected text or a mapping'),
+);
+
+export const files = fileContents
   .superRefine((given, context) => {
     for (const name of Object.keys(given).filter((one) => !fileName.test(one)))
       context.addIssue({ code: 'custom', path: [name], message: expectedFileName });

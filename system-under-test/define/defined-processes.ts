@@ -4,7 +4,7 @@ import { configDirectoryOf, tlsPathsIn } from '../contract/config-files.ts';
 import { defined } from '../contract/defined.ts';
 import { parseDurationMs } from '../contract/duration.ts';
 import type { Json } from '../contract/json.ts';
-import type { Command, NodeLaunch, NodeProcesses } from '../contract/nodes.ts';
+import type { Command, NodeImage, NodeLaunch, NodeProcesses } from '../contract/nodes.ts';
 import { peerPortName, type Role, roleOf, type Topology } from '../contract/topology.ts';
 import { expectedFileName, fileName } from './common-fields.ts';
 import { type Compiler, type Context, responseVariables } from './compiler.ts';
@@ -14,7 +14,7 @@ import { callsReader } from './mock/recorded-calls.ts';
 import { launchInRole, parseEndpoint } from './roles.ts';
 import { compileService, dependencyNames, dependencyVariables } from './services.ts';
 import type { Field } from './source.ts';
-import { tlsNames } from './start-fields.ts';
+import { tlsNames, type ValidStart } from './start-fields.ts';
 import { userCall } from './uncaught-errors.ts';
 import type { Definition, ValidRole } from './validate-definition.ts';
 
@@ -79,9 +79,11 @@ export function compileProcesses(
     const names = ['package', ...portNames.map((name) => `ports.${name}`), ...certificates];
     const command = starterOf(['start'], typeof start === 'function' ? { start } : start, names, compiler);
     const npmSpec = npm === undefined ? undefined : compiler.template(['start', 'npm'], npm, []);
+    const imageFor = typeof start === 'function' ? undefined : compileImage(start, compiler);
     return (globals) => ({
       processes: {
         ...common,
+        ...(imageFor && { image: imageFor(globals) }),
         command: (launch) => command(launch, globals),
         ...(npmSpec && { npmPackage: async () => String(await npmSpec(globals)) }),
       },
@@ -107,6 +109,16 @@ export function compileProcesses(
       },
     },
   });
+}
+
+function compileImage(start: ValidStart, compiler: Compiler): ((globals: Globals) => NodeImage) | undefined {
+  const { image, build, entrypoint, directory, clientPort, peerPort } = start;
+  const given = image ?? build;
+  if (given === undefined) return undefined;
+  const isBuilt = image === undefined;
+  const source = compiler.template(['start', isBuilt ? 'build' : 'image'], given, [], []);
+  const settings = { isBuilt, replacesEntrypoint: entrypoint !== undefined, directory, clientPort, peerPort };
+  return (globals) => ({ ...settings, source: async () => String(await source(globals)) });
 }
 
 function compileRole(
@@ -164,23 +176,30 @@ function readyCheckOf(
 /** Marks what `faultline init` could not determine. */
 export const placeholder = 'FILL-IN';
 
+type StartFields = Pick<ValidRole, 'start' | 'command' | 'environment' | 'files'> & Pick<ValidStart, 'entrypoint'>;
+
 function starterOf(
   field: Field,
-  { start, command = [], environment = {}, files = {} }: Pick<ValidRole, 'start' | 'command' | 'environment' | 'files'>,
+  { start, entrypoint = [], command = [], environment = {}, files = {} }: StartFields,
   names: readonly string[],
   compiler: Compiler,
 ): Starter {
   if (start !== undefined)
-    return async (launch, { options }) => commandOf(await start(launchOf(launch, options)), launch);
+    return async (launch, { options }) => commandOf(withValidFileNames(await start(launchOf(launch, options))), launch);
   const known = [...launchNames, ...names];
   const words = compiler.template([...field, 'command'], command, known);
+  const firstWords = entrypoint.length > 0 && compiler.template([...field, 'entrypoint'], entrypoint, known);
   const variables = compiler.template([...field, 'environment'], environment, known);
   // Every value is required: a server may replace an empty setting with a default that is outside the run.
   const contents = compiler.template([...field, 'files'], files, known, []);
   return async (launch, globals) => {
     const context = { ...variablesOf(launch), ...globals };
     // A template that is a single expression keeps the type of its value, which may be a list or absent.
-    const command = ((await words(context)) as readonly Json[]).flat().filter((word) => word !== null);
+    const lists = [firstWords ? await firstWords(context) : [], await words(context)] as readonly (readonly Json[])[];
+    const command = lists
+      .flat()
+      .flat()
+      .filter((word) => word !== null);
     if (command[0] === placeholder)
       throw compiler.error([...field, 'command'], `replace ${placeholder} with the program and its arguments`);
     const started = {
@@ -192,14 +211,20 @@ function starterOf(
   };
 }
 
+/** The schema checks those of templates. */
+function withValidFileNames(given: StartCommand): StartCommand {
+  const name = Object.keys(('command' in given && given.files) || {}).find((one) => !fileName.test(one));
+  if (name !== undefined) throw new TypeError(`the file '${name}' of 'start': ${expectedFileName}`);
+  return given;
+}
+
 function commandOf(given: StartCommand, { dataDirectory }: NodeLaunch): Command {
   const { command, environment = {}, files = {} } = 'command' in given ? given : { command: given };
   const [program, ...args] = command.map(String);
   const variables = Object.entries(environment).map(([name, value]) => [name, String(value)]);
   const written = Object.entries(files).map(([name, content]) => {
-    if (!fileName.test(name)) throw new TypeError(`the file '${name}' of 'start': ${expectedFileName}`);
     const text = typeof content === 'string' ? content : `${JSON.stringify(content, null, 2)}\n`;
-    return [`${configDirectoryOf(dataDirectory)}/${name}`, text];
+    return [name.startsWith('/') ? name : `${configDirectoryOf(dataDirectory)}/${name}`, text];
   });
   return {
     program: program!,

@@ -109,7 +109,14 @@ type AfterStart<Client> =
 
 /** The field `start` of a system file. */
 interface StartTemplates {
-  readonly command: readonly string[];
+  /** Needed without an image. */
+  readonly command?: readonly string[];
+  readonly image?: string;
+  readonly build?: string;
+  readonly entrypoint?: readonly string[];
+  readonly directory?: string;
+  readonly clientPort?: number;
+  readonly peerPort?: number;
   readonly environment?: Readonly<Record<string, string>>;
   readonly files?: Files;
   readonly nodes?: number;

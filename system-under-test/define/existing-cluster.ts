@@ -1,5 +1,7 @@
 /** The schemas of the fields `compose` and `ssh`, which YAML files and TypeScript definitions share. */
+
 import { z } from 'zod';
+import { containerDirectory } from './container-paths.ts';
 import { fields } from './source.ts';
 
 const port = z.int().min(1).max(65_535);
@@ -21,7 +23,19 @@ export const composeSchema = fields({
   profiles: z.array(word).optional().describe('the profiles to enable'),
   services: z.array(word).min(1).optional().describe('the services that become nodes; default: all that keep running'),
   clientsUse: word.optional().describe('the service or role that clients connect to'),
-  port: port.optional().describe('the port inside its containers; default: the only one that they publish'),
+  port: z
+    .union([port, z.record(word, port)], 'expected a port, or a mapping from services to ports')
+    .optional()
+    .describe('the port inside its containers, or one for each service; default: the only one that they publish'),
+  directory: z
+    .union(
+      [containerDirectory, z.record(word, containerDirectory)],
+      'expected an absolute path, or a mapping from services to paths',
+    )
+    .optional()
+    .describe(
+      "for disk faults: the data directory inside the containers, or one for each service; default: a container's only volume",
+    ),
   prefixKeys: z
     .boolean()
     .optional()

@@ -1,9 +1,11 @@
 /** Validates the roles of a definition, from TypeScript or YAML, and builds the parts of a `System` from them. */
+
 import { defined } from '../contract/defined.ts';
 import type { Health, Statuses } from '../contract/health.ts';
 import type { NodeLaunch } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
 import { clientNodes, type Endpoint, peerPortName, type Role, type Topology } from '../contract/topology.ts';
+import { httpProbe } from '../kit/client/http-probe.ts';
 
 interface DeclaredRoute {
   readonly webhook?: { readonly to: string; readonly path: string } | undefined;
@@ -217,6 +219,13 @@ export const echoProbe: Pick<System, 'linkProbe' | 'probesEcho'> = {
   linkProbe: (nonce) => ({ request: `${nonce}\n`, reply: '\n' }),
   probesEcho: true,
 };
+
+/** Where an echo server can stand at the end of each link. It replaces the guess that peers respond to HTTP. */
+export function declaredOrEchoProbe(system: System): typeof echoProbe {
+  const { linkProbe, probesEcho } = system;
+  if (linkProbe === undefined || linkProbe('').request === httpProbe('')) return echoProbe;
+  return { linkProbe, ...(probesEcho && { probesEcho }) };
+}
 
 /** Restricts a launch to the node's own role. If the role has a second port, its peers use that one. */
 export function launchInRole(launch: NodeLaunch, { nodes, hasPeerPort }: Role): NodeLaunch {

@@ -1,6 +1,19 @@
 /** The schemas of `start` and `tls`, which YAML and TypeScript share. */
+
 import { z } from 'zod';
-import { duration, files, install, nodeCommand, template, templates, user } from './common-fields.ts';
+import {
+  duration,
+  expectedFileName,
+  fileContents,
+  fileName,
+  files,
+  install,
+  nodeCommand,
+  template,
+  templates,
+  user,
+} from './common-fields.ts';
+import { containerDirectory, containerPath } from './container-paths.ts';
 import { fields } from './source.ts';
 
 export const readyWithin = duration
@@ -18,10 +31,18 @@ export const portNames = z
   )
   .refine((names) => new Set(names).size === names.length, 'port names must be unique');
 
-export const startSchema = fields({
-  command: nodeCommand,
+const port = z.int().min(1).max(65_535).optional();
+
+const startFields = fields({
+  command: nodeCommand.optional().describe(`${nodeCommand.description}; with an image, it replaces the image's CMD`),
+  image: template.min(1).optional().describe('the container image that has the program, such as name:1.2.3'),
+  build: template.min(1).optional().describe('instead of image: a directory with a Dockerfile, relative to this file'),
+  entrypoint: nodeCommand.optional().describe('with an image: replaces its ENTRYPOINT and CMD'),
+  directory: containerDirectory.optional().describe('with an image: where it keeps its data; default: /data'),
+  clientPort: port.describe('with an image: the port on which it serves clients; default: 8000'),
+  peerPort: port.describe('with an image: the port on which it serves its peers; default: 7000, if a template uses it'),
   environment: templates.default({}).describe('environment variables of the node'),
-  files,
+  files: fileContents.optional().describe(`${files.description}; with an image, a name may be an absolute path`),
   nodes: z
     .int()
     .min(1)
@@ -48,7 +69,23 @@ export const startSchema = fields({
     .optional()
     .describe('memory limit of a node in a container, such as 2G; default: 1G'),
   install,
-  user,
+  user: user.describe(`${user.description}; with an image, it replaces the image's USER`),
+});
+
+export const startSchema = startFields.superRefine((given, context) => {
+  const reject = (path: string[], message: string): void => context.addIssue({ code: 'custom', path, message });
+  const among = (...names: (keyof typeof given)[]) => names.filter((name) => given[name] !== undefined);
+  const [source] = among('image', 'build');
+  if (source === undefined) {
+    for (const name of among('entrypoint', 'directory', 'clientPort', 'peerPort'))
+      reject([name], "this field needs 'image' or 'build'");
+    if (given.command === undefined) reject(['command'], "expected one of 'command', 'image' and 'build'");
+  } else
+    for (const name of among('image', 'build', 'npm', 'install').slice(1))
+      reject([name], `this field cannot be combined with '${source}'; remove one of the two`);
+  for (const name of Object.keys(given.files ?? {}))
+    if (!fileName.test(name) && !(source !== undefined && containerPath.test(name)))
+      reject(['files', name], expectedFileName);
 });
 
 export type ValidStart = z.output<typeof startSchema>;

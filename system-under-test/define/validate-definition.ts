@@ -139,7 +139,12 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
   for (const field of Object.keys(fields) as (keyof typeof fields)[]) {
     if (field === 'start' && given?.start === undefined && withoutStart.some((other) => given?.[other] !== undefined))
       continue;
-    if (field === 'start' && typeof given?.start === 'object' && 'command' in (given.start ?? {})) continue;
+    if (
+      field === 'start' &&
+      typeof given?.start === 'object' &&
+      ['command', 'image', 'build'].some((name) => name in Object(given.start))
+    )
+      continue;
     // An application needs no client of its own.
     if (
       (field === 'connect' || field === 'operations') &&

@@ -62,7 +62,7 @@ async function nodePrograms(
   options: Setup['options'],
   isInContainer: boolean,
 ): Promise<StartedProgram[]> {
-  if (processes === undefined) return [];
+  if (processes === undefined || processes.image !== undefined) return [];
   const length = Math.min(size, processes.maxNodes ?? size);
   const members = topology
     ? [...managedNodes(topology), ...onceNodes(topology)]

@@ -13,6 +13,7 @@ import { printable } from '../../support/terminal.ts';
 import { operationNames, workloadNamed } from '../../workloads/catalogue.ts';
 import { type Args, text } from '../command.ts';
 import { naming, writeDraft } from './draft.ts';
+import { draftImage } from './image.ts';
 
 const defaultCommand = './server --port {{clientPort}} --data {{directory}}';
 
@@ -23,19 +24,23 @@ export const clusterOptions = (argv: Argv): Argv =>
       defaultDescription: JSON.stringify(defaultCommand),
       describe: 'draft a cluster whose nodes start with this command',
     })
+    .option('image', { type: 'string', describe: 'draft a cluster whose nodes are containers of this image' })
     .option('compose', { type: 'string', describe: 'draft a cluster with the roles and ports of this Compose file' })
     .option('workload', { type: 'string', describe: 'draft a cluster for this workload; default: register' });
 
 type Proposal = ReturnType<typeof proposeCompose>;
 
 /** Writes a starter file for a cluster, unless the path exists. */
-export function initCluster(args: Args, path: string): number {
+export async function initCluster(args: Args, path: string): Promise<number> {
   const workload = text(args, 'workload') ?? 'register';
   const command = text(args, 'command');
   const composeFile = text(args, 'compose');
   if (composeFile === '') throw new UsageError('--compose: expected the path of a Compose file, such as compose.yaml');
   if (composeFile !== undefined && command !== undefined)
     throw new UsageError('--command does not apply with --compose: the Compose file starts the nodes');
+  const imageName = text(args, 'image');
+  if (composeFile !== undefined && imageName !== undefined)
+    throw new UsageError('--image does not apply with --compose: the Compose file names the images');
   const chosen = workloadNamed(workload);
   const used = [...chosen.operations, ...(chosen.occasional ?? [])];
   const operations = operationNames({ ...chosen, operations: used }) as readonly OperationName[];
@@ -46,9 +51,14 @@ export function initCluster(args: Args, path: string): number {
   const compose = proposal && composeFields(proposal, relative(dirname(path), composeFile!), isConfig);
   const isNamed = (args.file ?? args.path) !== undefined && basename(path) !== defaultSystemFile;
   const stem = basename(isNamed ? path : dirname(resolve(composeFile ?? path)));
-  const start = compose ? { compose } : { command: (command ?? defaultCommand).split(/\s+(?![^{]*\}\})/) };
+  const words = (command ?? defaultCommand).split(/\s+(?![^{]*\}\})/);
+  const image =
+    imageName === undefined
+      ? undefined
+      : await draftImage(imageName, command === undefined ? undefined : words, isConfig);
+  const start = (compose && { compose }) ?? (image && { image }) ?? { command: words };
   const content = isConfig
-    ? withCompose(startingConfig(operations, workload), compose)
+    ? withCompose(withField(startingConfig(operations, workload), 'start', image), compose)
     : startingFile({ name: nameOf(stem), operations, ...start });
   writeDraft(path, content);
   const check = isConfig ? ['my-store', ...(isConfigName(path) ? [] : ['--config', path])] : naming(path);
@@ -102,9 +112,12 @@ function composeFields({ roles, clientsUse, port }: Proposal, file: string, isCo
 }
 
 /** Replaces the field `start` of a starter config, and the comments before it. */
+const withField = (config: string, name: string, lines: readonly string[] | undefined): string =>
+  lines === undefined
+    ? config
+    : config.replace(/^( {2}\/\/.*\n)* {2}start: .*\n/m, () => `  ${name}: {\n    ${lines.join('\n    ')}\n  },\n`);
+
 const withCompose = (config: string, compose: readonly string[] | undefined): string =>
   compose === undefined
     ? config
-    : config
-        .replace(/^( {2}\/\/.*\n)* {2}start: .*\n/m, () => `  compose: {\n    ${compose.join('\n    ')}\n  },\n`)
-        .replace('campaign: { ', "campaign: { environment: 'compose', ");
+    : withField(config, 'compose', compose).replace('campaign: { ', "campaign: { environment: 'compose', ");

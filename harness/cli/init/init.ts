@@ -33,7 +33,7 @@ export const init: Command = {
       }),
   async run(args) {
     const path = outputPath(text(args, 'path') ?? '.');
-    if (isModulePath(path) || (args.command ?? args.compose ?? args.workload) !== undefined) {
+    if (isModulePath(path) || (args.command ?? args.image ?? args.compose ?? args.workload) !== undefined) {
       warnIgnored(args, ['openapi', 'trial'], 'it applies only to a web application');
       return initCluster(args, path);
     }

@@ -1,10 +1,12 @@
 /** How the harness reaches a port of a container: at the container's address if possible, else at a published port. */
 
-import { BlockList, connect } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import { connect } from 'node:net';
+import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { combinations } from '../../client/address-book.ts';
+import { configuredDockerHost, isRemoteHost, publishesHere } from '../engine/context.ts';
+import { isAttachedTo } from '../engine/own-network.ts';
 
 /** Addresses and ephemeral ports change when a container restarts, so a route is applied to each inspection. */
 export type Route = (container: ContainerInspectInfo) => Endpoint | undefined;
@@ -12,17 +14,24 @@ export type Route = (container: ContainerInspectInfo) => Endpoint | undefined;
 const loopback = '127.0.0.1';
 const probeTimeoutMs = 2000;
 
-/** Undefined if there is no route. */
-export async function routeTo(container: ContainerInspectInfo, port: number): Promise<Route | undefined> {
-  if (container.HostConfig.NetworkMode === 'host') return () => ({ host: loopback, port });
+/** Undefined if only a tunnel reaches the container. */
+export async function routeTo(
+  engine: Docker,
+  container: ContainerInspectInfo,
+  port: number,
+): Promise<Route | undefined> {
+  if (container.HostConfig.NetworkMode === 'host')
+    return isRemoteHost(configuredDockerHost() ?? '/') ? undefined : () => ({ host: loopback, port });
   for (const network of Object.keys(container.NetworkSettings.Networks)) {
     const direct: Route = ({ NetworkSettings }) => {
       const host = NetworkSettings.Networks[network]?.IPAddress;
       return host ? { host, port } : undefined;
     };
     const endpoint = direct(container);
-    if (endpoint !== undefined && isOnLocalNetwork(endpoint.host) && (await responds(endpoint))) return direct;
+    if (endpoint === undefined || !isAttachedTo(await engine.getNetwork(network).inspect())) continue;
+    if (await responds(endpoint)) return direct;
   }
+  if (!publishesHere()) return undefined;
   // The second choice, because a published port adds a hop and turns a refused connection into a reset.
   const published: Route = ({ NetworkSettings }) => {
     const binding = NetworkSettings.Ports?.[`${port}/tcp`]?.find(({ HostIp }) => !HostIp.includes(':'));
@@ -42,14 +51,6 @@ export function addressesOfContainer({ Name, Config, NetworkSettings }: Containe
     combinations([HostIp || loopback], [Number(HostPort)]),
   );
   return [...combinations(hosts, [port]), ...published];
-}
-
-/** If the engine runs in a VM, a container's address may belong to an unrelated host, which must not be contacted. */
-function isOnLocalNetwork(host: string): boolean {
-  const local = new BlockList();
-  for (const { family, address, cidr } of Object.values(networkInterfaces()).flatMap((all) => all ?? []))
-    if (family === 'IPv4' && cidr !== null) local.addSubnet(address, Number(cidr.split('/')[1]));
-  return local.check(host);
 }
 
 /** A refusal counts, since the server may not be listening yet. */

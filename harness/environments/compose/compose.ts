@@ -19,6 +19,7 @@ import type { NodeLog } from '../../cluster/node-log.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
+import type { OptionalTracer, SkipReason } from '../../cluster/tracing.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
@@ -26,13 +27,14 @@ import { connectionCapability } from '../../network/proxy-control.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
 import { defined } from '../../support/defined.ts';
-import { UsageError } from '../../support/errors.ts';
+import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { pidsInContainer } from '../../support/process-scan.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { imageExists } from '../engine/base-image.ts';
 import { buildImage, ensureImage, engine as reachEngine } from '../engine/image.ts';
+import { ClientTunnels } from './client-tunnels.ts';
 import { startOfContainer } from './container-start.ts';
 import { connectToContainer } from './databases.ts';
 import { Interception } from './interception.ts';
@@ -41,6 +43,7 @@ import { outOfDate } from './out-of-date.ts';
 import { Project } from './project.ts';
 import { ProjectNodes } from './project-nodes.ts';
 import { readyTimeoutMs } from './ready-timeout.ts';
+import { TracedServices } from './traced-services.ts';
 import { volumeArchives } from './volume-archives.ts';
 
 const readyCheckTimeoutMs = 2000;
@@ -79,6 +82,8 @@ class ComposeCluster implements RunningCluster {
   readonly #clusterId = `run-${randomUUID()}`;
   readonly #stopping = new AbortController();
   readonly #nodes: ProjectNodes;
+  readonly #traced: TracedServices;
+  readonly #tunnels: ClientTunnels;
   readonly #clients: SupervisedClients;
   readonly #control: NodeControl;
   #project: Project | undefined;
@@ -95,7 +100,10 @@ class ComposeCluster implements RunningCluster {
     this.#time = time;
     this.#engine = engine;
     this.#notify = notify;
+    this.#traced = new TracedServices({ plan, compose, time, engine, notify, nodeOf: (node) => this.#nodes.get(node) });
+    this.#tunnels = new ClientTunnels({ engine, cluster: this.#clusterId }, notify);
     this.#nodes = new ProjectNodes({
+      tunnels: this.#tunnels,
       plan,
       compose,
       time,
@@ -105,7 +113,7 @@ class ComposeCluster implements RunningCluster {
       signal: this.#stopping.signal,
       restarted: async (node, ...rest) => {
         this.#control.steps.started(node);
-        await this.#network?.reattach(node, ...rest);
+        await Promise.all([this.#traced.onStart(node), this.#network?.reattach(node, ...rest)]);
       },
     });
     const addressOf = (node: NodeName) => this.#addressOf(node);
@@ -130,13 +138,19 @@ class ComposeCluster implements RunningCluster {
   }
 
   start(): Promise<void> {
-    this.#starting ??= this.#startOrJoin();
+    this.#starting ??= this.#startOrJoin().catch((error: unknown) => {
+      // Compose reports only that a service has failed, so the tracer is always a suspect.
+      if (this.#traced.originals.size > 0 && error instanceof EnvironmentError && !this.#stopping.signal.aborted)
+        this.#traced.tracers.failure ??= error.message;
+      throw error;
+    });
     return this.#starting;
   }
 
   async #startOrJoin(): Promise<void> {
     const { call, nemesis, definition, otherFiles, olderData } = this.#compose;
     const { runDirectory, options, intercept } = this.#plan;
+    const isTraced = await this.#traced.prepare();
     mkdirSync(runDirectory, { recursive: true });
     const { SystemTime: since } = (await this.#engine.info()) as { readonly SystemTime: string };
     const project = new Project(this.#engine, this.#clusterId, this.#compose);
@@ -152,12 +166,18 @@ class ComposeCluster implements RunningCluster {
       this.#notify(`starting the Compose project '${this.#compose.project}' as '${project.name}'`);
       const { builds } = defined(definition, 'a project that the run starts has a definition');
       if (builds.length > 0) this.#notify(`building ${builds.map(({ service }) => service).join(', ')}`);
-      await project.up(call, builds, this.#stopping.signal);
+      await project.up(
+        call,
+        builds,
+        this.#stopping.signal,
+        isTraced ? () => this.#traced.overrides(project.name) : undefined,
+      );
     }
     if (olderData !== undefined)
       this.#notify(`keys are sent as text with a prefix of this run, to avoid older data: ${olderData}`);
     await this.#identify(project);
     await this.#nodes.attach(project, since);
+    await Promise.all(this.#plan.nodes.map((node) => this.#traced.onStart(node)));
     await this.#clients.start();
     if (call !== undefined) await this.#startInOrder(this.#plan.system, []);
     await this.#nodes.settle(project);
@@ -213,6 +233,8 @@ class ComposeCluster implements RunningCluster {
   notes(): readonly string[] {
     return [
       ...this.#notes,
+      ...this.#nodes.notes,
+      ...this.#traced.tracers.notes,
       ...this.#control.steps.notes,
       ...unwatchedNotes(this.#plan.system.topology, 'in containers'),
     ];
@@ -223,7 +245,9 @@ class ComposeCluster implements RunningCluster {
   }
 
   starts(): readonly NodeStart[] {
-    return this.#compose.nodes.map(({ name }) => startOfContainer(name, this.#nodes.get(name).inspection));
+    return this.#compose.nodes.map(({ name }) =>
+      startOfContainer(name, this.#traced.originals.get(name) ?? this.#nodes.get(name).inspection),
+    );
   }
 
   /** Without the services that have turned out to run only once. */
@@ -288,6 +312,8 @@ class ComposeCluster implements RunningCluster {
         state: (node) => this.#nodes.get(node).refresh(),
       },
       ...capabilities,
+      ...this.#traced.tracers.capabilities,
+      hits: { ...capabilities?.hits, ...this.#traced.tracers.hits },
       ...(obstacle === undefined ? {} : { networkObstacle: obstacle }),
       ...connectionCapability(
         () => [...(this.#network?.routes ?? []), ...proxies.routes],
@@ -304,6 +330,24 @@ class ComposeCluster implements RunningCluster {
     const endNs = this.#time.nowNs() + startTimeoutMs * nsPerMs;
     const isStarting = (): boolean => container.state === 'running' && this.#time.nowNs() < endNs;
     while (isStarting() && (await this.status(node, readyCheckTimeoutMs)) === undefined) await sleep(this.#time, 50);
+  }
+
+  beginLoad(): Promise<void> {
+    return this.#traced.tracers.beginLoad();
+  }
+
+  distortion(): string | undefined {
+    return this.#traced.tracers.distortion;
+  }
+
+  optionalTracer(): OptionalTracer | undefined {
+    const { optional } = this.#traced.tracers;
+    // The tracer's memory counts towards the limit of the service.
+    return optional && this.#nodes.lackedMemory ? { obstacle: this.#nodes.error } : optional;
+  }
+
+  whySkipped(fault: string): SkipReason | undefined {
+    return this.#traced.whySkipped(fault);
   }
 
   client(worker: number): Performer {
@@ -338,7 +382,13 @@ class ComposeCluster implements RunningCluster {
     const unwatched = this.#project?.isWatched
       ? undefined
       : 'the watchdog of the Compose project exited during the run';
-    return this.#nodes.error ?? (this.#network ?? this.#interception)?.infrastructureError() ?? unwatched;
+    return (
+      this.#nodes.error ??
+      this.#traced.tracers.failure ??
+      this.#tunnels.failure ??
+      (this.#network ?? this.#interception)?.infrastructureError() ??
+      unwatched
+    );
   }
 
   stop(): Promise<void> {
@@ -349,7 +399,7 @@ class ComposeCluster implements RunningCluster {
   async #tearDown(): Promise<void> {
     this.#stopping.abort(new Error('interrupted while the nodes were starting'));
     const hasStarted = await this.#starting?.then(() => true).catch(() => false);
-    await Promise.allSettled([this.#control.close(), this.#clients.end(), this.#nodes.close()]);
+    await Promise.allSettled([this.#control.close(), this.#clients.end(), this.#nodes.close(), this.#tunnels.close()]);
     try {
       await (this.#network ?? this.#interception)?.close();
       // A joined project keeps running, and keeps its volumes.

@@ -1,9 +1,11 @@
 /** Copies a container's output to a node log. The engine ends a log stream whenever the container exits. */
+
 import { type Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { limitedLogStream } from '../../cluster/log-limit.ts';
+import { messagePrefix } from '../engine/serve.ts';
 
 const timestamp = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) /gm;
 /** Time for the last lines to arrive from a container that keeps running. */
@@ -58,7 +60,7 @@ export class ContainerLog {
           this.#last = time;
           return '';
         });
-        this.#file.write(Buffer.from(text, 'latin1'));
+        if (!text.startsWith(messagePrefix)) this.#file.write(Buffer.from(text, 'latin1'));
         done();
       },
     });

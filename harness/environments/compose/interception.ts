@@ -8,11 +8,11 @@ import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { type TunnelMessage, tunnelExit } from '../engine/tunnel.ts';
 import type { Attachment } from './inside/rules.ts';
 import { type HelperOptions, NetworkHelper } from './network-helper.ts';
 import { inspectNetwork, type NodeNetwork } from './node-network.ts';
 import type { ProjectNodes } from './project-nodes.ts';
-import { acceptTunnelled } from './tunnelled-connections.ts';
 
 interface Options extends HelperOptions, Required<Pick<ClusterPlan, 'intercept'>> {
   readonly nodes: ProjectNodes;
@@ -44,7 +44,10 @@ export class Interception {
       const helper = await NetworkHelper.start(this.#options, network);
       if (helper === undefined) throw new Error("it shares the network of another database; remove 'network_mode'");
       this.#helpers.set(database, helper);
-      acceptTunnelled(helper, (client, from) =>
+      const send = (message: TunnelMessage): void => {
+        helper.rpc.tunnel(message).catch(() => helper.onTunnel?.({ kind: 'close', connection: message.connection }));
+      };
+      helper.onTunnel = tunnelExit(send, (client, { from }) =>
         this.#accept(client, from, database).catch((error: Error) => {
           this.#error ??= explain(error);
           client.destroy();

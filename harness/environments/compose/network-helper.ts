@@ -1,15 +1,17 @@
 /** A container of faultline's in the network namespace of one of the user's, in which nothing is executed. */
+
 import { randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { ContainerRpc } from '../engine/container-rpc.ts';
 import { ensureImage } from '../engine/image.ts';
 import { networkHelperProgram } from '../engine/image-files.ts';
+import { helperGid } from '../engine/inside/helper-group.ts';
 import { labelsOf } from '../engine/labels.ts';
+import { removeContainer } from '../engine/remove-resources.ts';
 import type { RpcResponse } from '../engine/serve.ts';
+import type { TunnelMessage } from '../engine/tunnel.ts';
 import type { Namespace } from './inside/namespace.ts';
-import { helperGid } from './inside/rules.ts';
-import type { TunnelMessage } from './inside/tunnel.ts';
 import { inspectNetwork, type NodeNetwork } from './node-network.ts';
 
 const heartbeatIntervalMs = 2000;
@@ -32,8 +34,19 @@ export class NetworkHelper extends ContainerRpc<Namespace, TunnelMessage | RpcRe
 
   /** Also removes the rules of a helper that was killed. Undefined if another helper is running in the namespace. */
   static async start(options: HelperOptions, node: NodeNetwork): Promise<NetworkHelper | undefined> {
-    const { engine, cluster, image, linuxCapabilities = ['NET_ADMIN'] } = options;
     if (node.isHost) throw new Error("the container uses the host's network");
+    const helper = await NetworkHelper.startOn(
+      { linuxCapabilities: ['NET_ADMIN'], ...options },
+      `container:${node.container}`,
+    );
+    if (await helper.#orRemove(helper.rpc.claim())) return helper;
+    await helper.#remove();
+    return undefined;
+  }
+
+  /** `network` is a value of `docker run --network`. */
+  static async startOn(options: HelperOptions, network: string): Promise<NetworkHelper> {
+    const { engine, cluster, image, linuxCapabilities = [] } = options;
     const container = await engine.createContainer({
       name: `faultline-network-${randomUUID()}`,
       Image: image,
@@ -44,7 +57,7 @@ export class NetworkHelper extends ContainerRpc<Namespace, TunnelMessage | RpcRe
       StdinOnce: true,
       HostConfig: {
         AutoRemove: true,
-        NetworkMode: `container:${node.container}`,
+        NetworkMode: network,
         CapDrop: ['ALL'],
         CapAdd: [...linuxCapabilities],
         // Its output may carry the traffic of a database.
@@ -55,17 +68,19 @@ export class NetworkHelper extends ContainerRpc<Namespace, TunnelMessage | RpcRe
     const stderr = new PassThrough().on('data', (bytes) => {
       helper.output = `${helper.output}${bytes}`.slice(-maxOutputLength);
     });
+    await helper.#orRemove(helper.start(stderr, (message) => 'connection' in message && helper.onTunnel?.(message)));
+    helper.#heartbeat = setInterval(() => helper.rpc.heartbeat().catch(() => undefined), heartbeatIntervalMs).unref();
+    return helper;
+  }
+
+  async #orRemove<T>(work: Promise<T>): Promise<T> {
     try {
-      await helper.start(stderr, (message) => 'connection' in message && helper.onTunnel?.(message));
-      helper.#heartbeat = setInterval(() => helper.rpc.heartbeat().catch(() => undefined), heartbeatIntervalMs).unref();
-      if (await helper.rpc.claim()) return helper;
+      return await work;
     } catch (error) {
-      const output = helper.gone ? `: ${helper.output.trim()}` : '';
-      await helper.#remove();
+      const output = this.gone ? `: ${this.output.trim()}` : '';
+      await this.#remove();
       throw new Error(`${(error as Error).message.trim()}${output}`, { cause: error });
     }
-    await helper.#remove();
-    return undefined;
   }
 
   /** Resolves once the container is removed: to true if the helper confirmed that it removed its rules. */
@@ -83,11 +98,7 @@ export class NetworkHelper extends ContainerRpc<Namespace, TunnelMessage | RpcRe
 
   async #remove(): Promise<void> {
     clearInterval(this.#heartbeat);
-    // Fails if the container is already removing itself.
-    await this.container
-      .remove({ force: true })
-      .catch(() => this.container.wait({ condition: 'removed', abortSignal: AbortSignal.timeout(exitTimeoutMs) }))
-      .catch(() => undefined);
+    await removeContainer(this.container).catch(() => undefined);
     this.closeStdin();
   }
 }

@@ -1,8 +1,10 @@
 /** One node of a Compose project, controlled only through the engine. */
+
 import type Docker from 'dockerode';
 import type { ProcessState } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { logTail } from '../../cluster/node-log.ts';
+import { ExitExcuse } from '../../processes/exit-excuse.ts';
 import type { Route } from './client-route.ts';
 import { ContainerLog } from './container-log.ts';
 import type { StateFile } from './project-state.ts';
@@ -15,7 +17,7 @@ export interface NodeContainerOptions {
   /** The start of the run, by the engine's clock. */
   readonly since: string;
   /** Called for an exit that the harness did not cause. */
-  exited(exitCode: number, logTail: () => string): void;
+  exited(exitCode: number, logTail: () => string, isExcused: boolean): void;
   restarted(): Promise<void>;
 }
 
@@ -31,6 +33,8 @@ export class NodeContainer {
   #queue: Promise<unknown> = Promise.resolve();
   #onExpectedExit: (() => void) | undefined;
   #isClosed = false;
+  /** For disk faults. Belongs to the latest start. */
+  exitExcuse = new ExitExcuse();
   route: Route | undefined;
   /** The last inspection that had the container's addresses. */
   lastRunning: Docker.ContainerInspectInfo;
@@ -63,10 +67,15 @@ export class NodeContainer {
     return this.#log.follow(this.#inspection.Config.Tty);
   }
 
-  /** The engine does not apply a restart policy after its own kill (moby, daemon/kill.go), so the policy can stay. */
-  kill(): Promise<ProcessState> {
+  /**
+   * The engine does not apply a restart policy after its own kill (moby, daemon/kill.go), so the policy can stay. `prepare`
+   * acts inside the container first, so a frozen one is resumed for it.
+   */
+  kill(prepare?: () => Promise<void>): Promise<ProcessState> {
     return this.#act(async (container) => {
       if (!this.#inspection.State.Running) return;
+      if (prepare !== undefined && this.state === 'stopped') await container.unpause().then(() => this.#inspect());
+      const [prepared] = await Promise.allSettled([this.state === 'gone' ? undefined : prepare?.()]);
       this.#options.file.setStopped(container.id, true);
       let timer: NodeJS.Timeout | undefined;
       const exited = new Promise<void>((resolve) => {
@@ -80,6 +89,7 @@ export class NodeContainer {
         clearTimeout(timer);
         this.#onExpectedExit = undefined;
       }
+      if (prepared.status === 'rejected') throw prepared.reason;
     });
   }
 
@@ -95,6 +105,7 @@ export class NodeContainer {
     return this.#act(async (container) => {
       if (this.state !== 'running') return;
       this.#options.file.setStopped(container.id, true);
+      this.exitExcuse.pause();
       await container.pause().catch(ignoreStatus(409));
     });
   }
@@ -103,6 +114,7 @@ export class NodeContainer {
     return this.#act(async (container) => {
       if (this.state !== 'stopped') return;
       await container.unpause();
+      this.exitExcuse.resume();
       this.#options.file.setStopped(container.id, false);
     });
   }
@@ -114,6 +126,8 @@ export class NodeContainer {
 
   /** For the engine's `die` event. */
   onExit(exitCode: number): void {
+    const isExcused = this.exitExcuse.applies;
+    this.exitExcuse = new ExitExcuse();
     this.#hasExited = true;
     this.#onExpectedExit?.();
     if (this.#onExpectedExit !== undefined) return;
@@ -123,7 +137,7 @@ export class NodeContainer {
     void this.#log.copied.then(() => {
       tail = logTail(logPath);
     });
-    exited(exitCode, () => tail ?? logTail(logPath));
+    exited(exitCode, () => tail ?? logTail(logPath), isExcused);
   }
 
   async close(): Promise<void> {

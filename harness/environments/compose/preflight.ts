@@ -56,14 +56,18 @@ export async function checkCompose(
       const { name, service, port } = node;
       if (call === undefined) {
         const container = await engine.getContainer(await containerOf(engine, project, node)).inspect();
-        const endpoint = (await routeTo(container, port!))?.(container);
+        const endpoint = (await routeTo(engine, container, port!))?.(container);
         if (endpoint) found(`${name}: ${endpoint.host}:${endpoint.port}`, true);
-        else found(`${name}: its address is unreachable, and '${service}' does not publish port ${port}`, false);
+        else found(`${name}: through the engine, because there is no route to its port ${port}`, undefined);
       } else if (
         roles.some((role) => role.services.some((one) => one.name === service && one.published.includes(port!)))
       )
         found(`${name}: port ${port} is published`, true);
-      else found(`${name}: port ${port} is not published, so container addresses must be reachable`, undefined);
+      else
+        found(
+          `${name}: port ${port} is not published, so clients use its address, or go through the engine`,
+          undefined,
+        );
     }
     what = 'network faults';
     for (const node of call === undefined ? nodes : []) {

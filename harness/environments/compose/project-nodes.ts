@@ -1,4 +1,5 @@
 /** The nodes of a Compose project. The engine's events report their exits and restarts. */
+
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
@@ -10,12 +11,14 @@ import type { ClusterPlan, Crash } from '../../cluster/environment.ts';
 import { describeExitLog, type NodeLog, readLog } from '../../cluster/node-log.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels, tcpPorts } from '../../config/compose-services.ts';
+import { excusedExitNote } from '../../processes/exit-excuse.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { files } from '../../store/names.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
 import { addressesOfContainer, routeTo } from './client-route.ts';
+import type { ClientTunnels } from './client-tunnels.ts';
 import { NodeContainer } from './node-container.ts';
 import { containerOf, type Project } from './project.ts';
 import { jobWaitMs, requiredUptimeMs } from './settling.ts';
@@ -25,6 +28,7 @@ interface ProjectNodesOptions {
   readonly compose: ResolvedCompose;
   readonly time: Time;
   readonly engine: Docker;
+  readonly tunnels: ClientTunnels;
   /** The time allowed for a node to start. */
   readonly limitMs: number;
   readonly signal: AbortSignal;
@@ -56,6 +60,8 @@ export class ProjectNodes {
   #isClosed = false;
   /** A failure of the engine, or an exit that is no evidence against the system. */
   error: string | undefined;
+  lackedMemory = false;
+  readonly notes = new Set<string>();
 
   constructor(options: ProjectNodesOptions) {
     this.#options = options;
@@ -94,7 +100,10 @@ export class ProjectNodes {
         file: project.file,
         logPath: this.#logOf(node.name),
         since,
-        exited: (exitCode: number, tail: () => string) => this.#onExit(node, exitCode, tail),
+        exited: (exitCode: number, tail: () => string, isExcused: boolean) => {
+          if (isExcused) this.notes.add(excusedExitNote(node.name, `exit code ${exitCode}`));
+          else this.#onExit(node, exitCode, tail);
+        },
         restarted: () => restarted(node.name, container.id),
       };
       this.#containers.set(node.name, new NodeContainer(options, await container.inspect()));
@@ -224,25 +233,31 @@ export class ProjectNodes {
   async #chooseRoute(node: PlannedNode, endMs = Date.now() + this.#options.limitMs): Promise<void> {
     await this.#untilStarted(node, endMs);
     if (this.#completed.has(node.name)) return;
-    const { compose } = this.#options;
+    const { compose, engine, tunnels } = this.#options;
     const { listens, isReady, bootstrap } = this.#roleOf(node.name);
+    const isUsed = listens || isReady || (bootstrap && compose.call);
     const container = this.get(node.name);
     const exposed = tcpPorts(Object.keys(container.inspection.Config.ExposedPorts ?? {}));
     const port = node.port ?? (exposed.length === 1 ? exposed[0] : undefined);
     if (port !== undefined) {
       this.#ports.set(node.name, port);
+      if (listens && exposed.length > 0 && !exposed.includes(port))
+        this.#options.notify(
+          `warning: clients use port ${port} of the service '${node.service}', which exposes only ${exposed.join(', ')}; compose.port can name a port for each service, as in { ${node.service}: ${exposed[0]} }`,
+        );
       const { inspection } = container;
-      container.route = await routeTo(inspection, port);
+      container.route = await routeTo(engine, inspection, port);
+      if (isUsed) container.route ??= await tunnels.routeTo(() => container.inspection, port);
       // A container that exits during the probe loses its address.
       const hasExited = (await container.refresh()) === 'gone';
       if (hasExited || container.inspection.State.StartedAt !== inspection.State.StartedAt)
         return this.#chooseRoute(node, endMs);
     }
-    if (container.route !== undefined || !(listens || isReady || (bootstrap && compose.call))) return;
+    if (container.route !== undefined || !isUsed) return;
     throw new UsageError(
       port === undefined
         ? `expected the service '${node.service}' to publish or expose one TCP port for its 'ready' or 'bootstrap', found ${exposed.join(', ') || 'none'}`
-        : `cannot reach ${node.name}: its container has no address that is reachable from this host, and the service '${node.service}' does not publish port ${port}; add ports: ['127.0.0.1::${port}'] to it`,
+        : `cannot reach ${node.name}: its container has no address; connect the service '${node.service}' to a network`,
     );
   }
 
@@ -268,6 +283,7 @@ export class ProjectNodes {
       if (node === undefined) return;
       const removed = `the container of ${node} was removed during the run`;
       if (Action === 'destroy') return fail(removed);
+      this.lackedMemory ||= Action === 'oom';
       if (Action === 'oom') return fail(`the container of ${node} ran out of memory: raise the limit of its service`);
       const { onProcess } = this.#options.plan;
       if (Action === 'start') onProcess?.(node, 'start');

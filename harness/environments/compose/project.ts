@@ -17,7 +17,7 @@ import { isOwnerAlive } from '../engine/labels.ts';
 import { buildImages, imageOverrides } from './copy-images.ts';
 import {
   currentEngine,
-  overridesPath,
+  overridesPaths,
   projectStateFiles,
   readState,
   StateFile,
@@ -54,14 +54,31 @@ export class Project {
     return pid !== undefined && exitCode === null && signalCode === null;
   }
 
-  async up(call: ComposeCall, builds: readonly Build[], signal: AbortSignal): Promise<void> {
-    if (builds.length === 0) return this.#compose(call, ['up', '--detach'], signal);
-    const path = overridesPath(this.file.path);
-    writeFileSync(path, imageOverrides(this.name, builds), { mode: 0o600 });
+  /** `overridesOf` sees the created containers, and returns a further Compose file. */
+  async up(
+    call: ComposeCall,
+    builds: readonly Build[],
+    signal: AbortSignal,
+    overridesOf?: () => Promise<string>,
+  ): Promise<void> {
+    const files: string[] = [];
     const compose = (args: readonly string[], onLine?: (line: string) => void) =>
-      this.#compose(call, [`--file=${path}`, ...args], signal, onLine);
-    await buildImages({ engine: this.#engine, file: this.file, builds, compose });
-    await compose(['up', '--detach', '--no-build']);
+      this.#compose(call, [...files, ...args], signal, onLine);
+    const addFile = (path: string, text: string): void => {
+      writeFileSync(path, text, { mode: 0o600 });
+      files.push(`--file=${path}`);
+    };
+    const paths = overridesPaths(this.file.path);
+    const up = builds.length === 0 ? ['up'] : ['up', '--no-build'];
+    if (builds.length > 0) {
+      addFile(paths.images, imageOverrides(this.name, builds));
+      await buildImages({ engine: this.#engine, file: this.file, builds, compose });
+    }
+    if (overridesOf !== undefined) {
+      await compose([...up, '--no-start']);
+      addFile(paths.tracing, await overridesOf());
+    }
+    await compose([...up, '--detach']);
   }
 
   /** Compose gets its own process group, so that an abort also ends the plugins that it has started. */

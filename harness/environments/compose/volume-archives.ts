@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import type { DataArchive } from '../../cluster/environment.ts';
 import { bytesIn, volumeArchive } from '../engine/data-archives.ts';
+import { stateDirectory } from '../engine/inside/toolbox-paths.ts';
 import { ignoreStatus } from './release.ts';
 
 /** Kills the containers, so that their writable volumes do not change while they are read. */
@@ -11,7 +12,7 @@ export async function volumeArchives(
 ): Promise<DataArchive[]> {
   const mounts = [...inspections].flatMap(([node, { Id, Mounts }]) =>
     (Mounts ?? [])
-      .filter(({ Type, RW }) => Type === 'volume' && RW)
+      .filter(({ Type, RW, Destination }) => Type === 'volume' && RW && Destination !== stateDirectory)
       .map(({ Name, Destination }) => ({ node, container: engine.getContainer(Id), volume: Name, path: Destination })),
   );
   const distinct = mounts.filter(({ volume }, at) => mounts.findIndex((other) => other.volume === volume) === at);

@@ -35,6 +35,7 @@ const leaderTimeoutMs = 400;
 
 export interface NodeControlContext {
   readonly system: System;
+  readonly containerOf?: Operator['containerOf'];
   readonly cluster: string;
   readonly nodes: readonly NodeName[];
   readonly time: Time;
@@ -104,6 +105,7 @@ export class NodeControl {
         addressOf: (node: NodeName) => this.#env.addressOf?.(node),
         run: this.#env.runCommand ?? runHostCommand,
         withTlsFiles,
+        containerOf: this.#env.containerOf,
         stopped: this.#closed.signal,
       },
     };

@@ -2,8 +2,11 @@ import type Docker from 'dockerode';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { hostProgram } from '../engine/image-files.ts';
+import { helperGid } from '../engine/inside/helper-group.ts';
+import { toolboxDirectory, toolboxProgram } from '../engine/inside/toolbox-paths.ts';
 import { labelsOf } from '../engine/labels.ts';
-import { clientPort } from './host.ts';
+import type { Privileges } from './host.ts';
+import type { Images } from './images.ts';
 
 const loopControl = '/dev/loop-control';
 /** The limit applies to tasks, so threads count too (Linux, admin-guide/cgroup-v1/pids.rst). */
@@ -28,48 +31,49 @@ export async function createNetwork(engine: Docker, cluster: string): Promise<st
 export interface ContainerSpec {
   readonly cluster: string;
   readonly node: NodeName;
-  readonly image: string;
+  readonly images: Images;
   readonly network: string;
-  /** Host directories to mount read-only, keyed by their path in the container. */
-  readonly mounts: Readonly<Record<string, string | undefined>>;
-  /** The client port to publish, on the loopback interface only. Defaults to any free port. */
-  readonly port: number | undefined;
+  readonly mounts: readonly Docker.MountSettings[];
+  /** The client port, and its number on the loopback interface of the engine's host. */
+  readonly published: { readonly port: number; readonly as: number } | undefined;
   readonly memoryBytes: number;
-  /** Whether the Docker host has loop devices, which power loss requires. */
-  readonly hasLoopDevices: boolean;
+  readonly privileges: Privileges;
 }
 
 /** Creates the container without starting it. It exits when its stdin closes, and is then removed with its data. */
 export function createHost(
   engine: Docker,
-  { cluster, node, image, network, mounts, port, memoryBytes, hasLoopDevices }: ContainerSpec,
+  { cluster, node, images, network, mounts, published, memoryBytes, privileges }: ContainerSpec,
 ): Promise<Docker.Container> {
-  const clients = `${clientPort}/tcp`;
+  const { own } = images;
+  const clients = `${published?.port}/tcp`;
+  const program = own && {
+    Image: own.id,
+    Entrypoint: toolboxProgram(hostProgram),
+    // The node still gets the image's value.
+    Env: ['LD_PRELOAD='],
+    Healthcheck: { Test: ['NONE'] },
+  };
   return engine.createContainer({
     name: `faultline-${cluster}-${node}`,
     Hostname: node,
-    Image: image,
-    User: 'root',
-    Cmd: [hostProgram],
+    ...(program ?? { Image: images.node, Cmd: [hostProgram] }),
+    User: `0:${helperGid}`,
     Labels: labelsOf(cluster),
     OpenStdin: true,
     StdinOnce: true,
-    ExposedPorts: { [clients]: {} },
+    ...(published && { ExposedPorts: { [clients]: {} } }),
+    NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [node] } } },
     HostConfig: {
       AutoRemove: true,
       NetworkMode: network,
-      Binds: Object.entries(mounts).flatMap(([inside, outside]) => (outside ? [`${outside}:${inside}:ro`] : [])),
-      PortBindings: { [clients]: [{ HostIp: '127.0.0.1', HostPort: port === undefined ? '' : String(port) }] },
+      Mounts: own ? [{ Type: 'volume', Source: own.toolbox, Target: toolboxDirectory, ReadOnly: true }] : [...mounts],
+      ...(published && { PortBindings: { [clients]: [{ HostIp: '127.0.0.1', HostPort: String(published.as) }] } }),
       // Reaps what start scripts leave behind.
       Init: true,
-      // Needed for the firewall, slow syncs, and the file system that simulates power loss (loop devices, major number
-      // 7). Only the container's first process has these privileges: the node runs as an unprivileged user.
-      CapAdd: ['NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE'],
-      SecurityOpt: ['apparmor=unconfined'],
-      DeviceCgroupRules: ['b 7:* rwm'],
-      Devices: hasLoopDevices
-        ? [{ PathOnHost: loopControl, PathInContainer: loopControl, CgroupPermissions: 'rwm' }]
-        : [],
+      // The harness stores the output.
+      LogConfig: { Type: 'none', Config: {} },
+      ...settingsFor(privileges),
       Memory: memoryBytes,
       // The usual size on a server (tmpfs(5), size). Docker's default of 64 MB is too small for PostgreSQL.
       ShmSize: memoryBytes / 2,
@@ -78,8 +82,17 @@ export function createHost(
   });
 }
 
-/** Whether the container failed to start because the Docker host has no loop devices. */
-export const isMissingLoopDevices = (error: unknown): boolean => String((error as Error).message).includes(loopControl);
+/** Only the container's first process has these privileges, and not the node. Loop devices have the major number 7. */
+function settingsFor({ firewall, ptrace, loopDisk }: Privileges): Docker.HostConfig {
+  return {
+    CapAdd: [firewall && 'NET_ADMIN', ptrace && 'SYS_PTRACE', loopDisk && 'SYS_ADMIN'].filter((name) => name !== false),
+    ...(loopDisk && {
+      SecurityOpt: ['apparmor=unconfined'],
+      DeviceCgroupRules: ['b 7:* rwm'],
+      Devices: [{ PathOnHost: loopControl, PathInContainer: loopControl, CgroupPermissions: 'rwm' }],
+    }),
+  };
+}
 
 const periodUs = 100_000;
 

@@ -17,8 +17,9 @@ export const docker: EnvironmentDescriptor = {
   },
   nodes: 'containers',
   offers: ({ processes }) => processes !== undefined,
-  prepare: async ({ system }, notify) =>
-    (await import('../engine/image.ts')).ensureImage(await reachEngine(), notify, system.processes?.install),
+  prepare: async ({ system }, notify, signal) =>
+    (await import('./images.ts')).prepareImages(await reachEngine(), system, notify, signal),
+  cores: async () => ((await (await reachEngine()).info()) as { readonly NCPU: number }).NCPU,
   create: async (notify) => (await import('./docker.ts')).dockerEnvironment(notify),
   async checkTools() {
     const { engineCapabilities } = await import('./engine-capabilities.ts');

@@ -4,7 +4,9 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
+import { configDirectoryOf, tlsPathsIn } from '../../../system-under-test/contract/config-files.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import type { NodeContainer } from '../../../system-under-test/contract/operator.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
@@ -13,25 +15,30 @@ import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import type { SkipReason } from '../../cluster/tracing.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
+import type { Tested } from '../../store/run-record.ts';
+import type { NodeStart } from '../../store/violation-record.ts';
 import { pidsInContainer } from '../../support/process-scan.ts';
 import type { Time } from '../../support/time.ts';
 import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { removeRunResources } from '../engine/remove-resources.ts';
+import { ContainerTracers } from '../engine/tracers.ts';
 import type { EngineCapabilities } from './engine-capabilities.ts';
-import type { HostCapabilities } from './host.ts';
+import { dataDirectoryOf, type HostCapabilities, systemDirectory } from './host.ts';
+import type { Images } from './images.ts';
 import { NodeAddresses } from './parts/addresses.ts';
 import { NodeClients } from './parts/clients.ts';
 import { EngineClock, fakedClocks } from './parts/clocks.ts';
 import { NodeCommands } from './parts/commands.ts';
 import { diskCapabilities } from './parts/disks.ts';
+import { EngineLoad } from './parts/engine-load.ts';
 import { NodeExits } from './parts/exits.ts';
 import { ContainerHits } from './parts/hits.ts';
 import { Hosts } from './parts/hosts.ts';
 import { networkCapabilities, usesProxies } from './parts/links.ts';
-import { mayUse } from './parts/may-use.ts';
+import { mayUse, privilegesFor } from './parts/may-use.ts';
 import { NodeProcesses } from './parts/processes.ts';
-import { ContainerTracers } from './parts/tracers.ts';
+import { runInContainer } from './run-in-container.ts';
 
 const readyCheckTimeoutMs = 2000;
 
@@ -40,7 +47,7 @@ export interface DockerClusterOptions {
   readonly time: Time;
   readonly engine: Docker;
   readonly capabilities: EngineCapabilities;
-  readonly image: string;
+  readonly images: Images;
   readonly notify: (line: string) => void;
 }
 
@@ -52,6 +59,7 @@ export class DockerCluster implements RunningCluster {
   readonly #commands: NodeCommands;
   readonly #processes: NodeProcesses;
   readonly #exits: NodeExits;
+  readonly #load = new EngineLoad();
   readonly #clock = new EngineClock();
   readonly #tracers: ContainerTracers;
   readonly #hits: ContainerHits;
@@ -64,7 +72,7 @@ export class DockerCluster implements RunningCluster {
   #stopped: Promise<void> | undefined;
 
   constructor(options: DockerClusterOptions) {
-    const { plan, time, engine, image } = options;
+    const { plan, time, engine, images, notify } = options;
     const clusterId = this.#clusterId;
     this.#options = options;
     this.#exits = new NodeExits({
@@ -76,18 +84,26 @@ export class DockerCluster implements RunningCluster {
     this.#hosts = new Hosts({
       plan,
       engine,
-      image,
+      images,
+      notify,
       clusterId,
       onNodeExit: (node, exit) => {
         plan.onProcess?.(node, 'exit', exit.how);
-        this.#tracers.recordExit(node, exit);
+        if (exit.tracerReport !== undefined) this.#tracers.record(node, exit.tracerReport);
         this.#exits.record(node, exit);
       },
     });
     const { hostOf, containerOf, stateOf, isListening } = this.#hosts;
     this.#addresses = new NodeAddresses(plan, isListening);
-    this.#commands = new NodeCommands(plan, clusterId, this.#addresses);
-    this.#tracers = new ContainerTracers(plan, time, hostOf);
+    this.#commands = new NodeCommands(plan, clusterId, this.#addresses, images.own);
+    this.#tracers = new ContainerTracers({
+      plan,
+      time,
+      tracerOf: hostOf,
+      directoryField: images.own && 'start.directory',
+      hasFakedClocks: images.own === undefined && plan.system.clocks !== undefined,
+      remedy: images.own ? 'choose other faults' : "set the field 'clock', so that libfaketime shifts the wall clock",
+    });
     this.#hits = new ContainerHits(hostOf);
     this.#processes = new NodeProcesses({
       plan,
@@ -122,6 +138,7 @@ export class DockerCluster implements RunningCluster {
       transport: () => this.#clients.transport(),
       addressOf: this.#addresses.addressOf,
       hookTransport: () => this.#clients.hookTransport(),
+      containerOf: (node) => this.#forCommands(node),
       state: stateOf,
       restartWithoutData: (node) => this.#processes.restartWithoutData(node),
       wipe: (node) => hostOf(node).wipe(),
@@ -132,8 +149,26 @@ export class DockerCluster implements RunningCluster {
     });
   }
 
+  #forCommands(node: NodeName): NodeContainer {
+    const { plan, images } = this.#options;
+    const tls = tlsPathsIn(configDirectoryOf(dataDirectoryOf(plan.system)));
+    return {
+      variables: { host: String(this.#addresses.hosts[node]), port: this.#addresses.ports.clientPort, tls },
+      run: ({ words, environment, directory }, signal) => {
+        const command = {
+          words,
+          environment: { ...this.#commands.latestOf(node)?.environment, ...environment },
+          directory: images.own === undefined && directory !== undefined ? systemDirectory : undefined,
+        };
+        return runInContainer(this.#hosts.containerOf(node), images.own?.user ?? 'node', command, signal);
+      },
+    };
+  }
+
   start(): Promise<void> {
-    this.#starting ??= this.#startUp();
+    this.#starting ??= this.#startUp().catch(async (error: Error) => {
+      throw this.#stopped === undefined ? await this.#hosts.explain(error) : error;
+    });
     return this.#starting;
   }
 
@@ -143,7 +178,8 @@ export class DockerCluster implements RunningCluster {
     const isReady = async (node: NodeName) => (await this.status(node, readyCheckTimeoutMs)) !== undefined;
     mkdirSync(plan.runDirectory, { recursive: true });
     await this.#clients.workload.start();
-    this.#addresses.assign(await this.#hosts.start());
+    this.#addresses.assign(await this.#hosts.start(this.#addresses.ports.clientPort));
+    if (!this.#hosts.hasRoute) void this.#load.follow(hostOf(plan.nodes[0]!));
     this.#supported = await this.#configureHosts();
     if (plan.damagesFiles)
       this.#damaged = new DamagedNodes({
@@ -154,7 +190,8 @@ export class DockerCluster implements RunningCluster {
         state: stateOf,
         isReady,
       });
-    if (!this.#supported.hasDisk) notify(`power loss and full disks cannot be tested here: ${this.#hosts.whyNoDisks}`);
+    if (privilegesFor(plan).loopDisk && !this.#supported.hasDisk)
+      notify(`power loss and full disks cannot be tested here: ${this.#hosts.whyNoDisks}`);
     await this.#clock.measure(hostOf(plan.nodes[0]!));
     await startInOrder({
       steps: this.#control.steps,
@@ -162,8 +199,7 @@ export class DockerCluster implements RunningCluster {
       time,
       start: async (group) => {
         for (const node of group) plan.onProcess?.(node, 'start');
-        await Promise.all(group.map((node) => hostOf(node).start()));
-        await this.#addresses.chooseRoute();
+        await Promise.all(group.map((node) => this.#hosts.startNode(node)));
       },
       state: stateOf,
       isReady,
@@ -174,7 +210,9 @@ export class DockerCluster implements RunningCluster {
 
   /** Assigns each host its node, and returns what all of them support. */
   async #configureHosts(): Promise<HostCapabilities> {
-    const { plan } = this.#options;
+    const { plan, images } = this.#options;
+    const { hostOf, privileges } = this.#hosts;
+    const isTraced = await this.#tracers.prepare(() => hostOf(plan.nodes[0]!).tracerObstacle());
     const shared = {
       system: plan.system.name,
       cluster: this.#clusterId,
@@ -184,11 +222,19 @@ export class DockerCluster implements RunningCluster {
       addresses: this.#addresses.hosts,
       usesProxies: usesProxies(plan),
       mayShiftClock: mayUse(plan, 'clocks'),
-      ...(await this.#tracers.prepare()),
+      privileges,
+      image: images.own && { user: images.own.user },
+      dataDirectory: dataDirectoryOf(plan.system),
     };
     const hosts = await Promise.all(
       plan.nodes.map(async (name, index) =>
-        this.#hosts.hostOf(name).configure({ ...shared, ...(await this.#commands.programOf(name)), name, index }),
+        hostOf(name).configure({
+          ...shared,
+          ...(await this.#commands.programOf(name)),
+          name,
+          index,
+          tracing: isTraced ? this.#tracers.settingsOf(name, shared.dataDirectory) : undefined,
+        }),
       ),
     );
     return { hasDisk: hosts.every((host) => host.hasDisk), canSlowSyncs: hosts.every((host) => host.canSlowSyncs) };
@@ -213,7 +259,7 @@ export class DockerCluster implements RunningCluster {
     // Also remove whatever a concurrent start has created in the meantime.
     await this.#starting?.catch(() => undefined);
     await removeRunResources(engine, this.#clusterId);
-    await this.#hosts.untilLogsClosed();
+    await this.#hosts.close();
     redactLogs(plan);
   }
 
@@ -222,7 +268,7 @@ export class DockerCluster implements RunningCluster {
     const { system, nodes } = plan;
     const { hostOf, stateOf } = this.#hosts;
     const { membership, dataLoss } = this.#control;
-    const clocks = this.#tracers.clocks ?? fakedClocks(system, hostOf, this.#control);
+    const clocks = this.#options.images.own === undefined && fakedClocks(system, hostOf, this.#control);
     const hits = { ...this.#hits.observer, ...this.#tracers.hits, ...this.#processes.hits };
     return {
       nodes,
@@ -235,6 +281,7 @@ export class DockerCluster implements RunningCluster {
       ...networkCapabilities({ plan, clientProxies: this.#clients.workload.proxies, hostOf, stateOf }),
       ...diskCapabilities({ log: system.log, supported: this.#supported, hookedDisks: this.#control.disks, hostOf }),
       ...(clocks && { clocks }),
+      ...this.#tracers.capabilities,
       ...(membership && { membership }),
       ...(dataLoss && { dataLoss }),
       ...(this.#damaged && { fileDamage: this.#damaged }),
@@ -245,6 +292,7 @@ export class DockerCluster implements RunningCluster {
 
   async beginLoad(signal?: AbortSignal): Promise<void> {
     await this.#damaged?.beginLoad(signal);
+    await this.#tracers.beginLoad();
   }
 
   client(worker: number): Performer {
@@ -283,6 +331,19 @@ export class DockerCluster implements RunningCluster {
     return pidsInContainer(this.#hosts.containerOf(node).id);
   }
 
+  engineLoad(): number | undefined {
+    return this.#load.share;
+  }
+
+  tested(): readonly Tested[] {
+    const { own } = this.#options.images;
+    return own === undefined ? [] : [{ name: `image ${own.name}`, digest: own.id }];
+  }
+
+  starts(): readonly NodeStart[] | undefined {
+    return this.#commands.starts;
+  }
+
   crashes(): readonly Crash[] {
     return this.#exits.crashes;
   }
@@ -302,6 +363,6 @@ export class DockerCluster implements RunningCluster {
   }
 
   whySkipped(fault: string): SkipReason | undefined {
-    return fault === 'clock' ? this.#tracers.whySkipped : whyDamageSkipped(fault, this.#options.plan);
+    return this.#tracers.whySkipped(fault) ?? whyDamageSkipped(fault, this.#options.plan);
   }
 }

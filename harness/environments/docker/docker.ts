@@ -5,16 +5,19 @@
  */
 
 import { mockRoles, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
-import type { Environment } from '../../cluster/environment.ts';
+import { declaredOrEchoProbe } from '../../../system-under-test/define/roles.ts';
+import type { ClusterPlan, Environment } from '../../cluster/environment.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { withCertificates } from '../../cluster/with-certificates.ts';
 import { assertPortsAvailable } from '../../network/free-ports.ts';
 import { withPackage } from '../../processes/npm-package.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
-import { ensureImage, engine as reachEngine } from '../engine/image.ts';
+import { engine as reachEngine } from '../engine/image.ts';
+import { cleanDocker } from '../engine/remove-resources.ts';
 import { DockerCluster } from './docker-cluster.ts';
 import { engineCapabilities } from './engine-capabilities.ts';
+import { prepareImages } from './images.ts';
 
 export function dockerEnvironment(notify: (line: string) => void): Environment {
   const time = realTime();
@@ -35,11 +38,30 @@ export function dockerEnvironment(notify: (line: string) => void): Environment {
           `role '${once.name}' has 'once', which needs --environment local; in containers, use a Compose project`,
         );
       await assertPortsAvailable(requested);
-      const plan = await withPackage(await withCertificates(requested), notify, signal);
+      const plan = withProbe(await withPackage(await withCertificates(requested), notify, signal));
+      await requireOneImage(plan);
       const engine = await reachEngine();
+      // What a killed harness has left. Another run may be removing it too.
+      await cleanDocker(engine).catch(() => undefined);
       const capabilities = await engineCapabilities(engine);
-      const image = await ensureImage(engine, notify, plan.system.processes?.install);
-      return startOrStop(new DockerCluster({ plan, time, engine, capabilities, image, notify }), signal);
+      const images = await prepareImages(engine, plan.system, notify, signal);
+      return startOrStop(new DockerCluster({ plan, time, engine, capabilities, images, notify }), signal);
     },
   };
+}
+
+function withProbe(plan: ClusterPlan): ClusterPlan {
+  const { system } = plan;
+  return system.processes?.fixedPorts !== undefined
+    ? { ...plan, system: { ...system, ...declaredOrEchoProbe(system) } }
+    : plan;
+}
+
+async function requireOneImage({ system, upgraded }: ClusterPlan): Promise<void> {
+  if (upgraded === undefined) return;
+  const [before, after] = await Promise.all([system, upgraded.system].map((one) => one.processes?.image?.source()));
+  if (before !== after)
+    throw new UsageError(
+      `a container lasts for the whole run, so an upgrade cannot change its image from ${before} to ${after}: build one image with both versions, and choose the program in start.command`,
+    );
 }

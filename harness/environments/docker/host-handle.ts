@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { limitedLogStream } from '../../cluster/log-limit.ts';
 import { ContainerRpc } from '../engine/container-rpc.ts';
+import { entranceThrough } from '../engine/tunnel.ts';
 import type { Host, HostMessage, HostNodeState, NodeExit } from './host.ts';
 
 export interface HostEvents {
@@ -12,6 +13,7 @@ const noNode: HostNodeState = { state: 'gone', isListening: false };
 /** The harness's handle on one container, with the RPC channel to the process inside. */
 export class HostHandle extends ContainerRpc<Host, HostMessage> {
   #nodeState = noNode;
+  readonly tunnel = entranceThrough((message) => this.rpc.forward(message));
   /** Resolves once the container has exited and the node's log is fully written. */
   logClosed = Promise.resolve();
 
@@ -23,6 +25,7 @@ export class HostHandle extends ContainerRpc<Host, HostMessage> {
     await handle.start(log, (message) => {
       handle.#nodeState = { state: message.state, isListening: message.isListening };
       if (message.kind === 'ended') events.ended(message);
+      else if ('connection' in message) handle.tunnel.receive(message);
     });
     return handle;
   }

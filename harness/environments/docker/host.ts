@@ -4,16 +4,20 @@
  * and host: one line of JSON per message, over the container's stdin and stdout.
  */
 
-import type { ClockReading, Link, LinkQuality, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
+import type { Link, LinkQuality, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
 import type { Reply } from '../../client/transport.ts';
 import type { Ports } from '../../cluster/ports.ts';
 import type { DirectTraffic } from '../../network/direct-traffic.ts';
 import type { ProbeRequest, ProbeResult } from '../../network/link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../../network/proxy-control.ts';
 import type { NodeFiles } from '../../processes/data-files/data-files.ts';
+import { stateDirectory } from '../engine/inside/toolbox-paths.ts';
 import type { RpcResponse } from '../engine/serve.ts';
+import type { TracerCalls, TracerReport, TracerSettings } from '../engine/tracer-calls.ts';
+import type { TunnelMessage } from '../engine/tunnel.ts';
 
 /** Every node has its own host, so all use the same ports. */
 export const clientPort = 8000;
@@ -22,8 +26,12 @@ export const peerPort = 7000;
 export const echoPort = 6999;
 
 export const dataDirectory = '/data';
+export const dataDirectoryOf = ({ processes }: Pick<System, 'processes'>): string =>
+  processes?.image?.directory ?? dataDirectory;
+
 /** Holds a copy of the data from before it was damaged. */
-export const backupDirectory = '/var/lib/node-backup';
+export const backupDirectory = `${stateDirectory}/backup`;
+export const hostLogPath = `${stateDirectory}/node.log`;
 /** Mount point of the system's directory. */
 export const systemDirectory = '/system';
 /** Mount point of `System.npmPackage` and its dependencies. */
@@ -54,9 +62,20 @@ export interface NodeAssignment {
   /** libfaketime reads a file whenever the node reads its clock, so it is loaded only for clock faults. */
   readonly mayShiftClock: boolean;
   /** Present if the node runs under the tracer. */
-  readonly tracing?: { readonly watchesWrites: boolean; readonly slowestRate?: number | undefined };
+  readonly tracing?: TracerSettings | undefined;
+  readonly privileges: Privileges;
+  /** Present in a container of the user's image. `user` has the format of USER in a Dockerfile. */
+  readonly image?: { readonly user: string } | undefined;
+  readonly dataDirectory: string;
   /** The address of every host, including this one, by node. */
   readonly addresses: Readonly<Record<NodeName, string>>;
+}
+
+/** What a container may do beyond the engine's defaults. */
+export interface Privileges {
+  readonly firewall: boolean;
+  readonly ptrace: boolean;
+  readonly loopDisk: boolean;
 }
 
 /** Features that not every engine allows in a container. */
@@ -67,7 +86,7 @@ export interface HostCapabilities {
   readonly canSlowSyncs: boolean;
 }
 
-export interface Host extends SetupCalls, NodeCalls {}
+export interface Host extends SetupCalls, NodeCalls, TracerCalls {}
 
 /** The calls of a configured host, by capability. They share one namespace. */
 export interface NodeCalls
@@ -80,6 +99,10 @@ export interface NodeCalls
     ClientCalls {}
 
 export interface SetupCalls {
+  /** Carries the connections of a harness that has no route to the container. */
+  forward(message: TunnelMessage): Promise<void>;
+  /** Of the engine's machine, since its start. */
+  cpuTimes(): Promise<{ readonly busyMs: number; readonly idleMs: number }>;
   /** The reason that the tracer cannot run here, if it cannot. */
   tracerObstacle(): Promise<string | undefined>;
   /** Must be called exactly once, before any of the `NodeCalls`. */
@@ -119,20 +142,16 @@ export interface LinkCalls {
   probe(receiver: NodeName, request: Omit<ProbeRequest, 'address'>): Promise<ProbeResult>;
 }
 
+/** For a node that is not traced. */
 export interface ClockCalls {
   /** The host's real time in milliseconds since the epoch, unaffected by clock faults. */
   wallMs(): Promise<number>;
   /** Moves every non-monotonic clock on this host forward or back. */
   jumpClock(byMs: number): Promise<void>;
-  /** Sets the rate of the same clocks, and for a traced node of the monotonic ones. 1 is real time. */
+  /** Sets the rate of the same clocks. 1 is real time. */
   setClockRate(rate: number): Promise<void>;
   /** Resets those clocks to real time. */
   resetClock(): Promise<void>;
-  /** Only for a traced node, as is `wasClockRead`. `atMs` has the host's own origin. */
-  readClock(): Promise<ClockReading>;
-  wasClockRead(): Promise<boolean>;
-  /** See `TracedClock.distortion`. */
-  clockDistortion(): Promise<string | undefined>;
 }
 
 export interface DiskCalls {
@@ -184,7 +203,7 @@ export interface NodeExit {
   readonly freeBytes?: number | undefined;
   /** Of this process only. Not redacted, because the host does not know the secrets. */
   readonly logTail: string;
-  readonly tracerProblem?: string | undefined;
+  readonly tracerReport?: TracerReport | undefined;
 }
 
 /** Included in every message from the host. */
@@ -195,4 +214,4 @@ export interface HostNodeState {
 }
 
 /** A message from the host: an RPC response or an event. */
-export type HostMessage = HostNodeState & (RpcResponse | ({ readonly kind: 'ended' } & NodeExit));
+export type HostMessage = HostNodeState & (RpcResponse | TunnelMessage | ({ readonly kind: 'ended' } & NodeExit));

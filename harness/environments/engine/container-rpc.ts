@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import { PassThrough, type Writable } from 'node:stream';
 import type Docker from 'dockerode';
 import { defined } from '../../support/defined.ts';
-import type { RpcCall, RpcResponse } from './serve.ts';
+import { messagePrefix, type RpcCall, type RpcResponse } from './serve.ts';
 
 interface PendingCall {
   resolve(value: unknown): void;
@@ -32,13 +32,22 @@ export class ContainerRpc<Api extends object, Message extends { readonly kind: s
    * when the container exits.
    */
   async start(stderr: Writable, onMessage?: (message: Message) => void): Promise<void> {
+    await this.attach(stderr, onMessage);
+    await this.container.start();
+  }
+
+  /** Connects to a container that something else starts. */
+  async attach(stderr: Writable, onMessage?: (message: Message) => void): Promise<void> {
     const { container } = this;
-    const stream = await container.attach({ stream: true, stdin: true, stdout: true, stderr: true, hijack: true });
+    const stream = await attachTo(container);
     this.#stream = stream;
     const stdout = new PassThrough();
     container.modem.demuxStream(stream, stdout, stderr);
     createInterface({ input: stdout }).on('line', (text) => {
-      const message = JSON.parse(text);
+      // Programs in images also log to /proc/1/fd/1.
+      const start = text.indexOf(messagePrefix);
+      if (start < 0) return void stderr.write(`${text}\n`);
+      const message = JSON.parse(text.slice(start + messagePrefix.length));
       onMessage?.(message);
       this.#settle(message);
     });
@@ -49,7 +58,6 @@ export class ContainerRpc<Api extends object, Message extends { readonly kind: s
         this.#pending.clear();
         stderr.end();
       });
-    await container.start();
   }
 
   /** True once the container or the engine has exited. */
@@ -77,4 +85,26 @@ export class ContainerRpc<Api extends object, Message extends { readonly kind: s
     if (message.kind === 'answer') pending?.resolve(message.value);
     else pending?.reject(new Error(message.why));
   }
+}
+
+/**
+ * `Container.attach` also sends its options as a body. Podman, and an engine behind a proxy, pass that to the container's
+ * stdin (dockerode issue 742). An empty `file` takes the body's place.
+ */
+function attachTo({ id, modem }: Docker.Container): Promise<NodeJS.ReadWriteStream> {
+  const request = {
+    path: `/containers/${id}/attach?`,
+    method: 'POST',
+    options: { stream: true, stdin: true, stdout: true, stderr: true },
+    file: Buffer.alloc(0),
+    isStream: true,
+    hijack: true,
+    openStdin: true,
+    statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
+  };
+  return new Promise((resolve, reject) => {
+    modem.dial(request, (error: Error | null, stream: NodeJS.ReadWriteStream) =>
+      error ? reject(error) : resolve(stream),
+    );
+  });
 }

@@ -1,6 +1,6 @@
 /** Resolves the Docker engine as the Docker CLI does: from an environment variable or a context. */
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
@@ -26,10 +26,28 @@ export function configuredDockerHost(
   return meta.Endpoints?.docker?.Host;
 }
 
-/**
- * A remote engine is unusable: container ports are published on the engine's host, where local clients cannot reach
- * them.
- */
+/** The proxy settings of the Docker CLI, which it passes to builds itself (docker/docs, engine/cli/proxy.md). */
+export function proxyBuildArguments(
+  environment: NodeJS.ProcessEnv = process.env,
+  home = homedir(),
+): Record<string, string> {
+  const path = join(environment.DOCKER_CONFIG ?? join(home, '.docker'), 'config.json');
+  const { proxies = {} } = readJsonOrEmpty<{ proxies: Record<string, Record<string, string>> }>(path);
+  const settings = proxies[configuredDockerHost(environment, home) ?? 'unix:///var/run/docker.sock'] ?? proxies.default;
+  return Object.fromEntries(
+    ['http', 'https', 'ftp', 'no', 'all'].flatMap((kind) => {
+      const value = settings?.[`${kind}Proxy`];
+      return value ? [`${kind}_proxy`, `${kind.toUpperCase()}_PROXY`].map((name) => [name, value]) : [];
+    }),
+  );
+}
+
+/** Whether a port that the engine publishes is on this process's loopback interface. */
+export function publishesHere(): boolean {
+  const isInContainer = ['/.dockerenv', '/run/.containerenv'].some(existsSync);
+  return !isInContainer && !isRemoteHost(configuredDockerHost() ?? '/');
+}
+
 export const isRemoteHost = (host: string): boolean =>
   !/^(unix|npipe):|^\/|^(\w+:\/\/)?([^@/]*@)?(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(host);
 

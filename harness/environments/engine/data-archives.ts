@@ -7,9 +7,10 @@ export async function bytesIn(
   container: Docker.Container,
   path: string,
   signal: AbortSignal,
+  launcher: readonly string[] = [],
 ): Promise<number | undefined> {
   try {
-    for await (const chunk of outputOf(container, ['du', '-sk', path], signal)) {
+    for await (const chunk of outputOf(container, [...launcher, 'du', '-sk', path], signal)) {
       const kilobytes = /^(\d{1,12})\s/.exec(String(chunk))?.[1];
       return kilobytes === undefined ? undefined : Number(kilobytes) * 1024;
     }
@@ -29,8 +30,12 @@ export async function* volumeArchive(
 }
 
 /** For a file system that the container has mounted itself, which the engine does not see. */
-export const mountArchive = (container: Docker.Container, path: string, signal: AbortSignal): AsyncGenerator<Buffer> =>
-  outputOf(container, ['tar', '-cf', '-', '-C', '/', path.slice(1)], signal);
+export const mountArchive = (
+  container: Docker.Container,
+  path: string,
+  signal: AbortSignal,
+  launcher: readonly string[] = [],
+): AsyncGenerator<Buffer> => outputOf(container, [...launcher, 'tar', '-cf', '-', '-C', '/', path.slice(1)], signal);
 
 async function* outputOf(
   container: Docker.Container,

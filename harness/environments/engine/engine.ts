@@ -7,9 +7,10 @@ import { configuredDockerHost, isRemoteHost } from './context.ts';
 /** Connects to the configured Docker engine, or the default one. Throws an EnvironmentError if it is unreachable. */
 export async function engine(): Promise<Docker> {
   const host = configuredDockerHost();
-  if (host !== undefined && isRemoteHost(host))
+  // Dockerode does not read the certificates of a context, or the user's SSH configuration.
+  if (host !== undefined && isRemoteHost(host) && !/^(tcp|https?):/.test(process.env.DOCKER_HOST ?? ''))
     throw new EnvironmentError(
-      `the Docker engine at ${host} is remote, so local clients cannot reach its containers: run faultline on that host`,
+      `the Docker engine at ${host} is remote: set DOCKER_HOST to its tcp:// address, or run faultline on that host`,
     );
   try {
     const { default: Engine } = await import('dockerode'); // loaded lazily: takes 250 ms

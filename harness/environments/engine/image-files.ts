@@ -12,6 +12,9 @@ const pathInImage = (path: string): string =>
 /** Each container's first process, relative to its working directory. */
 export const hostProgram = pathInImage(fileURLToPath(new URL('../docker/inside/main.ts', import.meta.url)));
 export const networkHelperProgram = pathInImage(fileURLToPath(new URL('../compose/inside/main.ts', import.meta.url)));
+export const entrypointProgram = pathInImage(
+  fileURLToPath(new URL('../compose/inside/entrypoint.ts', import.meta.url)),
+);
 export const nodePrograms = Object.values(systems).flatMap(({ processes }) =>
   processes?.main === undefined ? [] : [pathInImage(processes.main)],
 );
@@ -22,7 +25,7 @@ const sourceDirectories = ['checkers', 'harness', 'nemesis', 'system-under-test'
 /** The contents of the build context, by path. */
 export function imageFiles(): Map<string, Buffer> {
   const directories = runningBundle === undefined ? sourceDirectories : ['harness/tracer/native'];
-  const paths = ['package.json', 'docker/Dockerfile', ...directories.flatMap(filesUnder)];
+  const paths = ['package.json', 'docker/Dockerfile', 'docker/toolbox.sh', ...directories.flatMap(filesUnder)];
   const files = new Map(paths.map((path) => [path, readFileSync(join(root, path))]));
   return runningBundle === undefined ? files : new Map([...files, ...chunksOfPrograms(runningBundle)]);
 }
@@ -35,7 +38,9 @@ const filesUnder = (directory: string): string[] =>
 /** A tenth of the bundle. Every run hashes these files, and an edit elsewhere needs no new image. */
 function chunksOfPrograms(bundle: string): Map<string, Buffer> {
   const available = new Set(readdirSync(bundle));
-  const names = new Set([hostProgram, networkHelperProgram, ...nodePrograms].map((path) => basename(path)));
+  const names = new Set(
+    [hostProgram, networkHelperProgram, entrypointProgram, ...nodePrograms].map((path) => basename(path)),
+  );
   const chunks = new Map<string, Buffer>();
   // The loop also visits the names that it adds.
   for (const name of names) {

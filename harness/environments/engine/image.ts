@@ -7,6 +7,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { commonFlags } from '../../support/native-build.ts';
 import { tracerFlags } from '../../tracer/build.ts';
 import { baseImage, imageExists } from './base-image.ts';
+import { proxyBuildArguments } from './context.ts';
 import { hostProgram, imageFiles, networkHelperProgram, nodePrograms } from './image-files.ts';
 import { followProgress, withProgress } from './progress.ts';
 
@@ -49,6 +50,7 @@ export async function buildImage(
         t: tag,
         dockerfile: 'docker/Dockerfile',
         buildargs: {
+          ...proxyBuildArguments(),
           BASE: from,
           SOURCES: hash,
           INSTALL: install,

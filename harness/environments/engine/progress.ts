@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import type Docker from 'dockerode';
 
 /**
@@ -5,13 +6,32 @@ import type Docker from 'dockerode';
  */
 export function followProgress(docker: Docker, stream: NodeJS.ReadableStream): Promise<void> {
   return new Promise((resolve, reject) => {
-    docker.modem.followProgress(stream, (streamError, lines: readonly { readonly error?: string }[]) => {
-      const failure = lines.find(({ error }) => error !== undefined)?.error;
+    docker.modem.followProgress(stream, (streamError, lines: readonly ProgressLine[]) => {
+      const failure = failureIn(lines);
       if (streamError) reject(streamError);
-      else if (failure !== undefined) reject(new Error(failure.replaceAll(/\s+/g, ' ').trim()));
+      else if (failure !== undefined) reject(new Error(failure));
       else resolve();
     });
   });
+}
+
+interface ProgressLine {
+  readonly stream?: string;
+  readonly errorDetail?: { readonly message?: string };
+  /** Deprecated since version 1.48 of the Engine API. */
+  readonly error?: string;
+}
+
+const quotedLines = 6;
+
+export function failureIn(lines: readonly ProgressLine[]): string | undefined {
+  const failure = lines.map(({ errorDetail, error }) => errorDetail?.message ?? error).find(Boolean);
+  return failure && withOutput(failure, lines.map(({ stream = '' }) => stream).join(''));
+}
+
+export function withOutput(failure: string, output: string): string {
+  const tail = stripVTControlCharacters(output).trim().split(/\n+/).slice(-quotedLines).join(' | ');
+  return `${failure}${tail && `; its output ends with: ${tail}`}`.replaceAll(/\s+/g, ' ').trim();
 }
 
 const progressIntervalMs = 10_000;

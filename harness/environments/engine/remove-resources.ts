@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { anyRunFilter, isOwnerAlive, runFilter, runOf } from './labels.ts';
 
-/** Removes this run's containers and network. */
+/** Removes this run's containers, network and volumes. */
 export const removeRunResources = (engine: Docker, cluster: string): Promise<void> =>
   remove(engine, runFilter(cluster), () => true);
 
@@ -23,9 +23,7 @@ async function remove(
 ): Promise<void> {
   const containers = await engine.listContainers({ all: true, filters });
   await Promise.all(
-    containers
-      .filter(({ Labels }) => shouldRemove(Labels))
-      .map(({ Id }) => engine.getContainer(Id).remove({ force: true, v: true }).catch(ignoreIfRemoved)),
+    containers.filter(({ Labels }) => shouldRemove(Labels)).map(({ Id }) => removeContainer(engine.getContainer(Id))),
   );
   const networks = await engine.listNetworks({ filters });
   await Promise.all(
@@ -33,6 +31,26 @@ async function remove(
       .filter(({ Labels }) => shouldRemove(Labels ?? {}))
       .map(({ Id }) => engine.getNetwork(Id).remove().catch(ignoreIfRemoved)),
   );
+  const { Volumes } = await engine.listVolumes({ filters });
+  await Promise.all(
+    (Volumes ?? [])
+      .filter(({ Labels }) => shouldRemove(Labels))
+      .map(({ Name }) => engine.getVolume(Name).remove().catch(ignoreIfRemoved)),
+  );
+}
+
+const removalTimeoutMs = 15_000;
+
+/** Waits for a container that is removing itself, because its volumes are in use until then. */
+export async function removeContainer(container: Docker.Container): Promise<void> {
+  try {
+    await container.remove({ force: true, v: true });
+  } catch (error) {
+    ignoreIfRemoved(error as { readonly statusCode?: number });
+    await container
+      .wait({ condition: 'removed', abortSignal: AbortSignal.timeout(removalTimeoutMs) })
+      .catch(() => undefined);
+  }
 }
 
 /** Containers also remove themselves, so ignore one that is already removed or being removed. */

@@ -11,7 +11,10 @@ export type RpcResponse =
   | { readonly kind: 'answer'; readonly id: number; readonly value?: unknown }
   | { readonly kind: 'refusal'; readonly id: number; readonly why: string };
 
-export const writeMessage = (message: object): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
+export const messagePrefix = 'faultline-message ';
+
+export const writeMessage = (message: object): void =>
+  void process.stdout.write(`${messagePrefix}${JSON.stringify(message)}\n`);
 
 /** Serves the calls on stdin with the methods of `api`. */
 export function serve(

@@ -3,6 +3,7 @@
  * signalled inside it, so the data and the published port survive a kill. The container exits when its stdin closes,
  * even because the harness was killed, and is then removed.
  */
+
 import { type Duplex, PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -17,6 +18,7 @@ import type { LocalNode, NodeProcessOptions } from '../../processes/node-process
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { imageExists, tryPull } from './base-image.ts';
+import { configuredDockerHost, isRemoteHost } from './context.ts';
 import { engine } from './engine.ts';
 import { labelsOf } from './labels.ts';
 
@@ -161,6 +163,8 @@ export class ServiceContainer implements LocalNode {
           ? `${this.name} needs ${title}, which is not installed: ${installHint(servers[service.kind])}. It could also run in a container, but ${reason}`
           : `${this.name} has an 'image', but ${reason}`,
       );
+    if (isRemoteHost(configuredDockerHost() ?? '/'))
+      throw cannot('the Docker engine is remote, so local processes cannot reach its containers');
     const docker = await engine().catch(({ message }: Error) => Promise.reject(cannot(message)));
     if (service.image === undefined)
       notify(`${title} is not installed, so ${this.name} runs in a container of ${image}`);

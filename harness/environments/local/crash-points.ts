@@ -15,7 +15,7 @@ import { defined } from '../../support/defined.ts';
 import { count } from '../../support/format.ts';
 import { sleep, type Time } from '../../support/time.ts';
 import { maxLoggedSteps, type PointGate } from '../../tracer/disk/point-gate.ts';
-import type { TracedDisks } from './traced-disks.ts';
+import type { TracedDisks } from '../../tracer/traced-disks.ts';
 
 const tickMs = 20;
 /** A node that ignores an error needs time to act on its wrong assumption. */

@@ -6,7 +6,7 @@ export const local: EnvironmentDescriptor = {
   intercepts: true,
   nodes: 'processes',
   runsMaelstromNodes: true,
-  offers: ({ processes, maelstrom }) => (processes ?? maelstrom) !== undefined,
+  offers: ({ processes, maelstrom }) => (processes ?? maelstrom) !== undefined && processes?.image === undefined,
   create: async (notify) => (await import('./local.ts')).localEnvironment({ notify }),
   checkTools: async () => [await (await import('./tracer-choice.ts')).checkTracer()],
   async clean(store) {

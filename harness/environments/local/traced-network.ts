@@ -2,8 +2,7 @@
 import type { Link, NodeName } from '../../../nemesis/cluster.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { echoProbe } from '../../../system-under-test/define/roles.ts';
-import { httpProbe } from '../../../system-under-test/kit/client/http-probe.ts';
+import { declaredOrEchoProbe } from '../../../system-under-test/define/roles.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { joinsSameNodes } from '../../cluster/misses.ts';
 import { allPortsOf, type Ports } from '../../cluster/ports.ts';
@@ -51,8 +50,7 @@ export class TracedNetwork implements Links {
         drops: (to) => this.#drops(from, to),
         onUdpConnect: (to) => this.#onUdpConnect(from, to),
       });
-    const request = system.linkProbe?.('').request;
-    this.probe = request === undefined || request === httpProbe('') ? echoProbe : system;
+    this.probe = declaredOrEchoProbe(system);
     this.#options = options;
     this.#routes = routesBetween(system, nodes, true);
     this.#sockets = new Map(traced.map((node) => [node, socketsOf(node)]));

@@ -3,17 +3,19 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HitObserver, NodeName } from '../../../nemesis/cluster.ts';
+import { mockRoles } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { compileCache } from '../../support/installation.ts';
 import type { UserIds } from '../../support/os-user.ts';
 import { setting } from '../../support/settings.ts';
 import type { Time } from '../../support/time.ts';
+import { TracedDisks } from '../../tracer/traced-disks.ts';
 import { type Interceptor, type Screen, Tracer } from '../../tracer/tracer.ts';
 import { CrashPoints } from './crash-points.ts';
 import { TracedClocks } from './parts/clocks.ts';
-import { TracedDisks } from './traced-disks.ts';
 import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
 import { traceableNodes } from './tracer-choice.ts';
 
@@ -46,7 +48,18 @@ export class TracedNodes {
     this.#directoryOf = (node) => join(root, node);
     this.clocks = new TracedClocks(plan, time);
     this.network = traced.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
-    this.disks = traced.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
+    // The journal of a mock is the record of what an outside service has done.
+    const mocks = mockRoles(plan.system.topology).flatMap(({ nodes }) => nodes);
+    if (traced.storage)
+      this.disks = new TracedDisks({
+        nodes: plan.nodes.filter((node) => !mocks.includes(node)),
+        seed: plan.seed,
+        tracesReads: traced.reads,
+        hasCrashPoints: plan.crash !== undefined,
+        ownPaths: [realpathSync(plan.runDirectory), compileCache, this.#directoryOf('.assertions')],
+        directoryOf: this.#directoryOf,
+        processOf,
+      });
     this.crashPoints =
       plan.crash &&
       new CrashPoints({

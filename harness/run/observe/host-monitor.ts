@@ -33,6 +33,7 @@ export class HostMonitor {
   readonly #cpuWaits = new Map<string, () => number | undefined>();
   #samples: HostSample[] = [];
   #sampleMs = 500;
+  #engineLoad: () => number | undefined = () => undefined;
   #timer: { cancel(): void };
   #open: { readonly fromNs: number; readonly usage: HostUsage; readonly delaysMs: number[] };
 
@@ -48,6 +49,11 @@ export class HostMonitor {
     const meter = this.#gauges.cpuWaitMeter();
     meter(pids());
     this.#cpuWaits.set(node, () => meter(pids()));
+  }
+
+  /** The samples then show the busier of the two machines. See `RunningCluster.engineLoad`. */
+  watchEngine(load: () => number | undefined): void {
+    this.#engineLoad = load;
   }
 
   /** Wraps the workload's own generator, below the rate limit. */
@@ -89,6 +95,8 @@ export class HostMonitor {
     });
     // After the slow readings, because a phase of the run starts at this time.
     this.#open = this.#begin();
+    const hostMs = used('hostBusyMs') + used('hostIdleMs');
+    const hostBusyMs = Math.max(used('hostBusyMs'), Math.round((this.#engineLoad() ?? 0) * hostMs));
     this.#samples.push({
       fromNs,
       toNs: this.#open.fromNs,
@@ -98,8 +106,8 @@ export class HostMonitor {
       stalledMs: total(delaysMs.filter((ms) => ms > stallMs)),
       loopBusyMs: used('loopBusyMs'),
       harnessCpuMs: used('harnessCpuMs'),
-      hostBusyMs: used('hostBusyMs'),
-      hostIdleMs: used('hostIdleMs'),
+      hostBusyMs,
+      hostIdleMs: hostMs - hostBusyMs,
       throttledMs: used('throttledMs'),
       oomKills: used('oomKills'),
       cpuWaitMs: Object.fromEntries(waits),

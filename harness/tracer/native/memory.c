@@ -26,8 +26,21 @@ void create_shared(const char *path) {
 // Only clocks need the file, which is out of reach after a chroot. Otherwise a program gets private pages.
 bool shares_memory(void) { return rules[SYS_clock_gettime].action == READ_CLOCK; }
 
+// The default seccomp profile of Docker 20.10 allows ptrace, but denies process_vm_readv.
+static bool read_through_proc(pid_t id, long from, void *to, size_t size) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/mem", id);
+  errno = 0;
+  if (read_file(path, to, size, from) == (long)size) return true;
+  // The files of a thread that is exiting belong to root.
+  if (errno == EACCES && !ptrace(PTRACE_GETEVENTMSG, id, 0, &(unsigned long){0})) errno = EPERM;
+  return false;
+}
+
 bool read_memory(pid_t id, long from, void *to, size_t size) {
-  return process_vm_readv(id, &(struct iovec){to, size}, 1, &(struct iovec){(void *)from, size}, 1, 0) == (long)size;
+  long count = process_vm_readv(id, &(struct iovec){to, size}, 1, &(struct iovec){(void *)from, size}, 1, 0);
+  if (count < 0 && (errno == EPERM || errno == ENOSYS)) return read_through_proc(id, from, to, size);
+  return count == (long)size;
 }
 
 // Unlike process_vm_writev, this also writes to read-only pages. `size` is rounded up to whole words.

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/limits.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -25,7 +26,12 @@ enum { SLOT_WORDS = SLOT_BYTES / sizeof(long), MILLION = 1000000, MAX_SECONDS = 
 // From the kernel's linux/errno.h. A tracer sees them at the exit of an interrupted call.
 enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
 
-// Older headers lack these.
+// Older headers lack these, and so do those of musl.
+#ifndef RWF_APPEND
+#define RWF_DSYNC 0x02
+#define RWF_SYNC 0x04
+#define RWF_APPEND 0x10
+#endif
 #ifndef SYS_epoll_pwait2
 #define SYS_epoll_pwait2 441
 #endif

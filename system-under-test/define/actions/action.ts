@@ -2,7 +2,7 @@
 
 import type { HttpResponse } from '../../contract/http.ts';
 import { type Json, quoteLargeIntegers } from '../../contract/json.ts';
-import type { OperatorContext } from '../../contract/operator.ts';
+import type { NodeContainer, OperatorContext } from '../../contract/operator.ts';
 import { StepMistake } from '../../contract/start-steps.ts';
 import { type ClientSlot, messageOf, withTimeout } from '../client-slot.ts';
 import {
@@ -125,7 +125,9 @@ function checkedStep(field: Field, { succeeds, ...step }: Step, scope: ActionSco
     const result = await send(call, variables);
     if ((await isSuccess({ ...variables, ...responseVariables(result.response) })) === true) return result;
     const Failure = step.command && result.response.status === programNotFound ? StepMistake : Error;
-    throw new Failure(`expected ${succeeds ?? expected}, got ${result.description}`);
+    const mayBeInImage = Failure === StepMistake && !step.inContainer && call.context.operator?.containerOf;
+    const hint = mayBeInImage ? "; to run a program of the node's image, set 'inContainer: true'" : '';
+    throw new Failure(`expected ${succeeds ?? expected}, got ${result.description}${hint}`);
   };
 }
 
@@ -158,16 +160,24 @@ function commandStep(field: Field, step: Step, scope: ActionScope): Send {
       .map(String);
     if (words.length === 0) throw new Error('the command is empty');
     const environment = (await buildEnvironment(variables)) as Record<string, string>;
-    const { exitCode, stdout, stderr } = await context.operator!.run({ words, environment, directory }, signal);
+    const place = step.inContainer ? containerOf(context) : context.operator!;
+    const { exitCode, stdout, stderr } = await place.run({ words, environment, directory }, signal);
     const output = excerpt(redact(`${stderr} ${stdout}`).replaceAll(/\s+/g, ' ').trim());
     return {
       response: { status: exitCode, body: jsonOrText(stdout) },
       description: `exit code ${exitCode}${output && `: ${output}`}`,
     };
   };
+  if (step.inContainer)
+    return (call, variables) => send(call, { ...variables, ...containerOf(call.context).variables });
   if (!namesInTemplates([step.command, step.environment]).some((name) => name.startsWith('tls'))) return send;
   return (call, variables) =>
     call.context.operator!.withTlsFiles(variables.tls ?? {}, (paths) => send(call, { ...variables, tls: paths }));
+}
+
+function containerOf({ operator, node }: OperatorContext): NodeContainer {
+  if (operator?.containerOf === undefined) throw new StepMistake("'inContainer' needs the environment docker");
+  return operator.containerOf(node);
 }
 
 /** Integers that a number would round become text, because member ids often have 64 bits. */

@@ -40,6 +40,7 @@ interface RequestStep {
 interface CommandStep {
   readonly command: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
+  readonly inContainer?: boolean;
   readonly succeeds?: string;
 }
 

@@ -14,6 +14,7 @@ export const stepFields = {
     .optional()
     .describe('instead of a request: a program and its arguments, which can use host and port'),
   environment: templates.optional().describe('with command: its environment variables'),
+  inContainer: z.boolean().optional().describe("with command: runs it in the node's container, as docker exec does"),
   succeeds: expression.optional().describe('condition on status, headers and body; default: HTTP 2xx, or exit code 0'),
 };
 
@@ -27,6 +28,7 @@ export function requireRequestOrCommand(
     if (ofRequest !== undefined) reject(ofRequest, "this field cannot be combined with 'command'");
   } else if (given.path === undefined) reject('path', "expected either 'path' or 'command'");
   else if (given.environment !== undefined) reject('environment', "this field needs 'command'");
+  else if (given.inContainer !== undefined) reject('inContainer', "this field needs 'command'");
   else if (given.body !== undefined && given.text !== undefined)
     reject('text', 'expected either body or text, not both');
 }

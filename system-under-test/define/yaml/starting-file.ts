@@ -4,6 +4,7 @@ export type StartingFile = { readonly name: string; readonly operations: readonl
   | /** The program and arguments that start a node. May contain `{{templates}}`. */ {
       readonly command: readonly string[];
     }
+  | /** The lines inside the field `start`. */ { readonly image: readonly string[] }
   | /** The lines inside the field `compose`. */ { readonly compose: readonly string[] }
 );
 
@@ -14,7 +15,7 @@ export function startingFile({ name, operations, ...nodes }: StartingFile): stri
 name: ${/^\d|^(true|false|null)$/.test(name) ? `'${name}'` : name}
 summary: a one-line description
 
-${'compose' in nodes ? ['compose:', ...nodes.compose].join('\n  ') : startSection(nodes.command)}
+${'command' in nodes ? startSection(nodes.command) : draftedSection(nodes)}
 
 # Checks whether a node is ready for clients. Optional: \`leads\`, whether it considers itself the leader.
 status:
@@ -39,6 +40,9 @@ answers:
     failed: body
 `;
 }
+
+const draftedSection = (nodes: Record<'compose', readonly string[]> | Record<'image', readonly string[]>): string =>
+  ('compose' in nodes ? ['compose:', ...nodes.compose] : ['start:', ...nodes.image]).join('\n  ');
 
 const startSection = (command: readonly string[]): string => `start:
   # Starts one node, in this file's directory. It can use node, peer, nodes (each with name and peer, its address for the

@@ -1,18 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { TracedDisks } from '../../../harness/environments/local/traced-disks.ts';
+import { TracedDisks } from '../../../harness/tracer/traced-disks.ts';
 import { scratchDirectory } from '../tracer/traced.ts';
 
 function oneNode() {
   const runDirectory = scratchDirectory();
-  const plan = { system: {}, nodes: ['n1'], seed: 1, runDirectory, traced: { reads: false } };
   const process = { killAnd: (act: () => unknown) => act() };
-  const disks = new TracedDisks(
-    plan as never,
-    () => runDirectory,
-    () => process as never,
-  );
+  const disks = new TracedDisks({
+    nodes: ['n1'],
+    seed: 1,
+    tracesReads: false,
+    ownPaths: [runDirectory],
+    directoryOf: () => runDirectory,
+    processOf: () => process as never,
+  });
   return { disks, disk: disks.of('n1')! };
 }
 

@@ -18,10 +18,10 @@ import {
 } from '../../../network/proxy-control.ts';
 import { defined } from '../../../support/defined.ts';
 import { writeMessage } from '../../engine/serve.ts';
+import { TunnelEntrance, type TunnelMessage, tunnelExit } from '../../engine/tunnel.ts';
 import { Datagrams } from './datagrams.ts';
 import { type AddressRules, type Attachment, Chains, type Family, inboundRedirects, removeRules } from './rules.ts';
 import { readSockets, type Sockets } from './sockets.ts';
-import { Tunnel, type TunnelMessage } from './tunnel.ts';
 
 export interface Assignment {
   readonly node: NodeName;
@@ -52,7 +52,8 @@ export class Namespace {
   readonly #outbound: ProxiedLink[] = [];
   readonly #gates = new Map<string, Gate>();
   readonly #datagrams = new Datagrams();
-  readonly #tunnel = new Tunnel(writeMessage);
+  readonly #tunnel = new TunnelEntrance(writeMessage);
+  readonly #forward = tunnelExit(writeMessage);
   /** The peer that has, or last had, each address. */
   readonly #peers = new Map<string, NodeName>();
   #node = '';
@@ -130,6 +131,11 @@ export class Namespace {
 
   async tunnel(message: TunnelMessage): Promise<void> {
     this.#tunnel.receive(message);
+  }
+
+  /** Carries the connections of the harness to other containers. */
+  async forward(message: TunnelMessage): Promise<void> {
+    this.#forward(message);
   }
 
   async shape(links: readonly Link[], quality: LinkQuality): Promise<void> {

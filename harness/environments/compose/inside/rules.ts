@@ -2,13 +2,12 @@
  * The firewall rules of faultline in a namespace that belongs to the user. They are always nftables rules, because a
  * legacy table could not be removed again.
  */
+
 import { isIP } from 'node:net';
 import { acknowledgements, type Family, Chains as FamilyChains, prefix } from '../../../network/chains.ts';
+import { ofNode } from '../../engine/inside/helper-group.ts';
 
 export type { Family };
-
-/** Distinguishes the helper's connections from those of the node, which may have any uid. */
-export const helperGid = 64917;
 
 export interface AddressRules {
   readonly address: string;
@@ -67,9 +66,6 @@ function drops({ address, isCutFrom, isCutTo }: AddressRules): string[] {
     ...(isCutTo ? cut(`-A ${prefix}OUTPUT -d ${address}`, '-p tcp -j DROP') : []),
   ];
 }
-
-/** --socket-exists exempts the last packets of the helper's closed sockets, which have no owner any more. */
-const ofNode = `-m owner --socket-exists ! --gid-owner ${helperGid}`;
 
 const fromNode = (address: string, port: number): string =>
   `-A ${prefix}OUTPUT -d ${address} -p tcp --dport ${port} ${ofNode}`;

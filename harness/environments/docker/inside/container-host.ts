@@ -1,11 +1,17 @@
 /** Assembles a host from `parts/`, inside its container. */
+import { mkdirSync } from 'node:fs';
 import { loadReferenceSystem } from '../../../../system-under-test/load-one.ts';
 import type { NodeProcess } from '../../../processes/node-process.ts';
-import { processesOfUser } from '../../../support/process-scan.ts';
+import { cpuTimes } from '../../../support/host.ts';
+import { processesOutsideGroup } from '../../../support/process-scan.ts';
+import { helperGid } from '../../engine/inside/helper-group.ts';
+import { stateDirectory } from '../../engine/inside/toolbox-paths.ts';
+import { TracedNode, tracerObstacle } from '../../engine/inside/traced-node.ts';
+import { type TunnelMessage, tunnelExit } from '../../engine/tunnel.ts';
 import {
-  dataDirectory,
   type HostCapabilities,
   type HostNodeState,
+  hostLogPath,
   type NodeAssignment,
   type NodeCalls,
   type NodeExit,
@@ -13,29 +19,34 @@ import {
 } from '../host.ts';
 import { type DiskCallControl, DiskTracer } from './disk-tracer.ts';
 import { FakedClock } from './faked-clock.ts';
+import { ImageNode } from './image-node.ts';
 import { LogRelay } from './log-relay.ts';
 import { LoopDisk } from './loop-disk.ts';
 import { requestToNode } from './node-request.ts';
-import { nodeUser } from './node-user.ts';
 import { clockCalls, usesFakedClock } from './parts/clocks.ts';
 import { fileDamageCalls, LogDamage } from './parts/damage.ts';
 import { HostDisk } from './parts/disks.ts';
 import { HostLinks } from './parts/links.ts';
 import { HostProcess } from './parts/processes.ts';
-import { TracedNode, tracerObstacle } from './traced-node.ts';
+import { TracedSyncs } from './traced-syncs.ts';
 
-const logPath = '/var/log/node.log';
+type HostEvent = TunnelMessage | ({ readonly kind: 'ended' } & NodeExit);
 
 export class ContainerHost {
   /** What the harness can call. `configure` adds the calls of the parts. */
-  readonly calls: SetupCalls = { tracerObstacle, configure: (role) => this.#configure(role) };
-  readonly #ended: (exit: NodeExit) => void;
-  readonly #fakedClock = new FakedClock();
-  readonly #log = new LogRelay(logPath, process.stderr);
+  readonly calls: SetupCalls;
+  readonly #send: (event: HostEvent) => void;
   #node: NodeProcess | undefined;
 
-  constructor(ended: (exit: NodeExit) => void) {
-    this.#ended = ended;
+  constructor(send: (event: HostEvent) => void) {
+    const forward = tunnelExit(send);
+    this.#send = send;
+    this.calls = {
+      tracerObstacle,
+      configure: (role) => this.#configure(role),
+      forward: async (message) => forward(message),
+      cpuTimes: async () => cpuTimes(),
+    };
   }
 
   get nodeState(): HostNodeState {
@@ -43,21 +54,29 @@ export class ContainerHost {
   }
 
   async #configure(role: NodeAssignment): Promise<HostCapabilities> {
+    const { dataDirectory, privileges } = role;
+    mkdirSync(stateDirectory, { recursive: true });
+    const log = new LogRelay(hostLogPath, process.stderr);
     const system = await loadReferenceSystem(role.system);
-    const traced = role.tracing && new TracedNode(role.tracing.watchesWrites, role.tracing.slowestRate);
+    const image = role.image && new ImageNode(role.image.user, dataDirectory);
+    const fakedClock = usesFakedClock(role) ? new FakedClock() : undefined;
+    // In a user's image, the tracer models the whole disk.
+    const syncs = role.tracing && image === undefined ? [new TracedSyncs(privileges.loopDisk)] : [];
+    const traced = role.tracing && new TracedNode(role.tracing, (): NodeProcess => node, syncs);
     const diskTracer: DiskCallControl =
-      traced?.syncs ?? new DiskTracer(() => processesOfUser(nodeUser.uid, '').map(({ pid }) => pid));
+      syncs[0] ?? new DiskTracer(() => processesOutsideGroup(helperGid, '').map(({ pid }) => pid));
     const links = new HostLinks(role);
     await links.open();
-    const loop = await LoopDisk.mount(dataDirectory);
+    const loop = privileges.loopDisk ? await LoopDisk.mount(dataDirectory) : undefined;
     const disk = new HostDisk({ loop, tracer: diskTracer, watchesWrites: role.program !== undefined });
-    disk.resetDataDirectory();
+    if (image === undefined) disk.resetDataDirectory();
     const logDamage = new LogDamage(role.system, system?.log);
     const hostProcess = new HostProcess({
       role,
       system,
-      logPath,
-      environment: usesFakedClock(role) ? this.#fakedClock.environment : {},
+      logPath: hostLogPath,
+      image,
+      environment: fakedClock?.environment ?? {},
       traced,
       diskTracer,
       peerAddressOf: (peer) => links.peerAddressOf(peer),
@@ -65,32 +84,34 @@ export class ContainerHost {
         loop?.free();
         // The clock offset is kept in a file that outlives the process. Reset it: in every environment, a new process
         // starts with correct clocks.
-        this.#fakedClock.reset();
+        fakedClock?.reset();
         void diskTracer.reset();
       },
       wipe: () => {
         logDamage.forget();
-        disk.resetDataDirectory();
+        traced?.forgetChanges();
+        (image ?? disk).resetDataDirectory();
       },
       onExit: (how) => {
-        this.#log.relay();
+        log.relay();
         disk.recordExit(how);
       },
       mayExit: () => logDamage.allowsExit,
-      report: this.#ended,
+      report: (exit) => this.#send({ kind: 'ended', ...exit }),
     });
     const { node } = hostProcess;
     this.#node = node;
     const calls: NodeCalls = {
       ...hostProcess.calls,
       ...links.calls,
-      ...clockCalls(this.#fakedClock, traced?.clock),
+      ...clockCalls(fakedClock),
       ...disk.calls(node, () => hostProcess.startedAtMs),
       ...logDamage.calls(node),
-      ...fileDamageCalls(node, loop),
+      ...fileDamageCalls(node, dataDirectory, () => (loop === undefined ? traced?.forgetChanges() : loop.sync())),
       request: (request, timeoutMs) => requestToNode(request, role.cluster, timeoutMs),
     };
-    Object.assign(this.calls, calls);
-    return { hasDisk: loop !== undefined, canSlowSyncs: await DiskTracer.isSupported() };
+    Object.assign(this.calls, calls, traced?.calls);
+    const canSlowSyncs = image === undefined && privileges.ptrace && (await DiskTracer.isSupported());
+    return { hasDisk: loop !== undefined, canSlowSyncs };
   }
 }

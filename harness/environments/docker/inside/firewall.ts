@@ -1,5 +1,6 @@
 import type { Address } from '../../../client/http-transport.ts';
 import { acknowledgements, Chains, type PacketCount, prefix } from '../../../network/chains.ts';
+import { ofNode } from '../../engine/inside/helper-group.ts';
 
 /** The firewall rules of a container that faultline owns. They end with it, so legacy tables are acceptable. */
 export class Firewall {
@@ -17,19 +18,19 @@ export class Firewall {
     });
   }
 
-  /** Transparently redirects this user's outbound connections to each address through a local port. */
-  redirect(uid: number, routes: readonly { readonly to: Address; readonly through: number }[]): Promise<void> {
+  /** Transparently redirects the node's outbound connections to each address through a local port. */
+  redirect(routes: readonly { readonly to: Address; readonly through: number }[]): Promise<void> {
     const rules = routes.map(
       ({ to, through }) =>
-        `-A ${prefix}OUTPUT -p tcp -d ${to.host} --dport ${to.port} -m owner --uid-owner ${uid} -j REDIRECT --to-ports ${through}`,
+        `-A ${prefix}OUTPUT -p tcp -d ${to.host} --dport ${to.port} ${ofNode} -j REDIRECT --to-ports ${through}`,
     );
     return this.#chains.replace('nat', rules);
   }
 
-  /** Counts this user's packets to these addresses, apart from those of connections to the proxied ports. */
-  countDirectPackets(uid: number, addresses: readonly string[], proxiedPorts: readonly number[]): Promise<void> {
+  /** Counts the node's packets to these addresses, apart from those of connections to the proxied ports. */
+  countDirectPackets(addresses: readonly string[], proxiedPorts: readonly number[]): Promise<void> {
     this.#proxied = proxiedPorts.flatMap((port) => [`-p tcp --sport ${port}`, `-p tcp --dport ${port}`]);
-    return this.#chains.count(addresses, `-m owner --uid-owner ${uid}`, this.#proxied);
+    return this.#chains.count(addresses, ofNode, this.#proxied);
   }
 
   directPackets(): Promise<PacketCount[]> {
@@ -49,6 +50,6 @@ export class Firewall {
       const passed = [...this.#proxied, ...acknowledgements];
       rules.push(...passed.map((one) => `${start} ${one} -j RETURN`), `${start} -j DROP`);
     }
-    return this.#chains.replace('filter', rules, true);
+    return this.#chains.replace('filter', rules);
   }
 }

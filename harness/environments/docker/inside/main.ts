@@ -7,5 +7,5 @@ import { serve, writeMessage } from '../../engine/serve.ts';
 import { ContainerHost } from './container-host.ts';
 
 const send = (message: object): void => writeMessage({ ...message, ...host.nodeState });
-const host = new ContainerHost((end) => send({ kind: 'ended', ...end }));
+const host = new ContainerHost(send);
 serve(host.calls, () => process.exit(), send);

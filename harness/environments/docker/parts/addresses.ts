@@ -7,13 +7,9 @@ import type { Address } from '../../../client/http-transport.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { allPortsOf, assignPorts, type Ports } from '../../../cluster/ports.ts';
 import { peerAddressOf } from '../../../cluster/topology-links.ts';
-import { acceptsConnections } from '../../../processes/node-process.ts';
 import { defined } from '../../../support/defined.ts';
-import { clientPort, echoPort, peerPort } from '../host.ts';
+import { clientPort, peerPort } from '../host.ts';
 import type { HostEndpoint } from './hosts.ts';
-
-const loopback = '127.0.0.1';
-const routeProbeTimeoutMs = 300;
 
 export class NodeAddresses {
   readonly #plan: ClusterPlan;
@@ -28,13 +24,17 @@ export class NodeAddresses {
 
   assign(endpoints: readonly HostEndpoint[]): void {
     this.#endpoints = endpoints;
+    for (const { node, forClients } of endpoints) this.#forClients.set(node, forClients);
   }
 
   /** The same for every node. */
   get ports(): Ports {
     const processes = defined(this.#plan.system.processes, 'a system in containers has processes');
-    const extraPorts = Array.from(processes.furtherPorts ?? [], (_, at) => peerPort + 1 + at);
-    return assignPorts(processes, [clientPort, peerPort, ...extraPorts]);
+    const { image, furtherPorts = [] } = processes;
+    const forClients = image?.clientPort ?? (image?.peerPort === clientPort ? clientPort + 1 : clientPort);
+    const candidates = Array.from({ length: furtherPorts.length + 3 }, (_, at) => peerPort + at);
+    const free = candidates.filter((port) => port !== forClients && port !== image?.peerPort);
+    return assignPorts(processes, [forClients, ...(image?.peerPort === undefined ? [] : [image.peerPort]), ...free]);
   }
 
   /** The IP address of each node's container. */
@@ -52,19 +52,6 @@ export class NodeAddresses {
     return this.#byNode((address) =>
       Object.fromEntries(Object.entries(this.ports.ports).map(([name, port]) => [name, `${address}:${port}`])),
     );
-  }
-
-  /**
-   * Decides once how clients reach the nodes, after the first ones have started. It prefers container addresses: a
-   * published port adds a hop, and turns a dead node's ECONNREFUSED into a reset.
-   */
-  async chooseRoute(): Promise<void> {
-    if (this.#forClients.size > 0) return;
-    const port = this.#plan.system.probesEcho ? echoPort : this.ports.peerPort;
-    const first = defined(this.#endpoints[0], 'the containers start before their nodes');
-    const direct = await acceptsConnections({ host: first.address, port }, routeProbeTimeoutMs);
-    for (const { node, address, published } of this.#endpoints)
-      this.#forClients.set(node, direct ? { host: address, port: clientPort } : { host: loopback, port: published });
   }
 
   hasRouteTo(node: NodeName): boolean {

@@ -1,4 +1,4 @@
-/** The engine's clock, and the clock faults of nodes that are not traced. For the others, see `tracers.ts`. */
+/** The engine's clock, and the clock faults of nodes that are not traced. For the others, see `ContainerTracers`. */
 import type { Clocks, NodeName } from '../../../../nemesis/cluster.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import type { NodeControl } from '../../control/node-control.ts';

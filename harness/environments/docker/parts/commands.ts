@@ -1,10 +1,14 @@
 /** The start commands of a user's program, which change when a node is upgraded or rejoins the cluster. */
+
 import type { NodeName } from '../../../../nemesis/cluster.ts';
+import { configDirectoryOf, tlsPathsIn } from '../../../../system-under-test/contract/config-files.ts';
 import type { Command, NodeLaunch } from '../../../../system-under-test/contract/nodes.ts';
 import { dependencyAddresses, roleOf } from '../../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, UpgradePlan } from '../../../cluster/environment.ts';
+import type { NodeStart } from '../../../store/violation-record.ts';
 import { defined } from '../../../support/defined.ts';
-import { dataDirectory, type NodeAssignment, packageHome, upgradeHome } from '../host.ts';
+import { dataDirectoryOf, type NodeAssignment, packageHome, upgradeHome } from '../host.ts';
+import { commandIn, type UserImage } from '../user-image.ts';
 import type { NodeAddresses } from './addresses.ts';
 
 type Addresses = Pick<NodeAddresses, 'ports' | 'peers' | 'named'>;
@@ -15,12 +19,14 @@ export class NodeCommands {
   readonly upgraded = new Set<NodeName>();
   readonly #plan: ClusterPlan;
   readonly #clusterId: string;
+  readonly #image: UserImage | undefined;
   readonly #addresses: Addresses;
   /** Generation and member list of each node that has rejoined the cluster. */
   readonly #joinStates = new Map<NodeName, JoinState>();
   readonly #latest = new Map<NodeName, Command>();
 
-  constructor(plan: ClusterPlan, clusterId: string, addresses: Addresses) {
+  constructor(plan: ClusterPlan, clusterId: string, addresses: Addresses, image?: UserImage) {
+    this.#image = image;
     this.#plan = plan;
     this.#clusterId = clusterId;
     this.#addresses = addresses;
@@ -36,7 +42,7 @@ export class NodeCommands {
       program: {
         command,
         ports: this.#addresses.ports,
-        supportsFakedClock: system.clocks !== undefined,
+        supportsFakedClock: system.clocks !== undefined && this.#image === undefined,
         listens: roleOf(system.topology, node)?.listens ?? true,
         probesEcho: system.probesEcho === true,
       },
@@ -46,6 +52,20 @@ export class NodeCommands {
   /** The command that `programOf` returned last. */
   latestOf(node: NodeName): Command | undefined {
     return this.#latest.get(node);
+  }
+
+  /** With the entrypoint and the variables of the user's image, which the system does not know. Undefined without one. */
+  get starts(): NodeStart[] | undefined {
+    const image = this.#image?.name;
+    if (image === undefined) return undefined;
+    const generated = Object.values(tlsPathsIn(configDirectoryOf(dataDirectoryOf(this.#plan.system))));
+    return Array.from(this.#latest, ([node, { program = '', arguments: args, environment = {}, files = {} }]) => ({
+      node,
+      image,
+      words: [program, ...args],
+      environment,
+      files: Object.fromEntries(Object.entries(files).filter(([path]) => !generated.includes(path))),
+    }));
   }
 
   /** Records that the node rejoins these members, and returns its new command. */
@@ -66,14 +86,15 @@ export class NodeCommands {
     const { ports, peers, named } = this.#addresses;
     const home = this.upgraded.has(id) ? upgradeHome : packageHome;
     const joinState = this.#joinStates.get(id) ?? { generation: 1, members: nodes };
-    return defined(system.processes, 'a system in containers has processes').command({
+    const processes = defined(system.processes, 'a system in containers has processes');
+    const command = await processes.command({
       ...(npmPackage === undefined ? {} : { packageFolder: `${home}/${npmPackage.path}` }),
       id,
       ...joinState,
       peers,
       host: '0.0.0.0',
       ...ports,
-      dataDirectory,
+      dataDirectory: dataDirectoryOf(system),
       addresses: named,
       dependencies: dependencyAddresses(system.topology, id, (to) => peers[to]!),
       cluster: this.#clusterId,
@@ -82,5 +103,6 @@ export class NodeCommands {
       bugs,
       testHooks: false,
     });
+    return this.#image && processes.image ? commandIn(this.#image, processes.image, command) : command;
   }
 }

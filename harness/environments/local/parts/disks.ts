@@ -6,9 +6,9 @@ import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { DataFiles } from '../../../processes/data-files/data-files.ts';
 import { localDiskDamage } from '../../../processes/disk-damage.ts';
 import type { Time } from '../../../support/time.ts';
+import type { TracedDisks } from '../../../tracer/traced-disks.ts';
 import { DamagedNodes } from '../../control/damaged-nodes.ts';
 import type { NodeControl } from '../../control/node-control.ts';
-import type { TracedDisks } from '../traced-disks.ts';
 import type { DataDirectories } from './data-directories.ts';
 import type { LocalNodes } from './nodes.ts';
 

@@ -6,7 +6,6 @@ import { localDiskDamage } from '../../../../processes/disk-damage.ts';
 import type { NodeProcess } from '../../../../processes/node-process.ts';
 import { defined } from '../../../../support/defined.ts';
 import { backupDirectory, dataDirectory, type LogDamageCalls } from '../../host.ts';
-import type { LoopDisk } from '../loop-disk.ts';
 
 export class LogDamage {
   readonly #systemName: string;
@@ -53,12 +52,14 @@ export class LogDamage {
 
 export function fileDamageCalls(
   node: Pick<NodeProcess, 'killAnd' | 'exclusively'>,
-  loop: Pick<LoopDisk, 'sync'> | undefined,
+  directory: string,
+  /** A later power loss must not undo the damage. */
+  makeDurable: () => unknown,
 ): NodeFiles {
   const files = new DataFiles({
-    directory: dataDirectory,
+    directory,
     backupDirectory,
-    whileDown: (act) => node.killAnd(() => act().finally(() => loop?.sync())),
+    whileDown: (act) => node.killAnd(() => act().finally(makeDurable)),
   });
   return {
     markBaseline: () => files.markBaseline(),

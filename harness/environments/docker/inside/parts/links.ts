@@ -11,11 +11,10 @@ import { controlProxies, type ProxiedLink } from '../../../../network/proxy-cont
 import { defined } from '../../../../support/defined.ts';
 import { echoPort, type LinkCalls, type NodeAssignment, peerPort } from '../../host.ts';
 import { Firewall } from '../firewall.ts';
-import { nodeUser } from '../node-user.ts';
 
 const loopback = '127.0.0.1';
 
-type Assignment = Pick<NodeAssignment, 'name' | 'seed' | 'addresses' | 'program' | 'usesProxies'>;
+type Assignment = Pick<NodeAssignment, 'name' | 'seed' | 'addresses' | 'program' | 'usesProxies' | 'privileges'>;
 
 export class HostLinks {
   readonly #role: Assignment;
@@ -29,8 +28,8 @@ export class HostLinks {
   }
 
   async open(): Promise<void> {
-    const { name, addresses, program, usesProxies } = this.#role;
-    await this.#firewall.open();
+    const { name, addresses, program, usesProxies, privileges } = this.#role;
+    if (privileges.firewall) await this.#firewall.open();
     if (program?.probesEcho) await startEchoServer('0.0.0.0', echoPort);
     const redirects = [];
     for (const [peer, host] of Object.entries(addresses)) {
@@ -48,10 +47,10 @@ export class HostLinks {
         redirects.push({ to, through: gate.port });
       }
     }
-    if (program === undefined) return;
+    if (program === undefined || !privileges.firewall) return;
     const peers = Object.values(addresses).filter((address) => address !== addresses[name]);
-    await this.#firewall.redirect(nodeUser.uid, redirects);
-    await this.#firewall.countDirectPackets(nodeUser.uid, peers, [echoPort, ...peerPortsOf(program.ports)]);
+    await this.#firewall.redirect(redirects);
+    await this.#firewall.countDirectPackets(peers, [echoPort, ...peerPortsOf(program.ports)]);
   }
 
   /** The address at which a node of a reference system dials this peer. */

@@ -1,5 +1,6 @@
 /** The process of one host's node: its command, its starts and its exits. */
 // Not execa: this runs in a container without node_modules.
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import type { NodeName } from '../../../../../nemesis/cluster.ts';
@@ -12,7 +13,9 @@ import { NodeProcess } from '../../../../processes/node-process.ts';
 import { Cgroup } from '../../../../support/cgroup.ts';
 import { defined } from '../../../../support/defined.ts';
 import { freeBytesAt } from '../../../../support/free-space.ts';
-import { processesOfUser } from '../../../../support/process-scan.ts';
+import { processesOutsideGroup } from '../../../../support/process-scan.ts';
+import { helperGid } from '../../../engine/inside/helper-group.ts';
+import type { TracedNode } from '../../../engine/inside/traced-node.ts';
 import {
   clientPort,
   dataDirectory,
@@ -23,8 +26,8 @@ import {
   systemDirectory,
 } from '../../host.ts';
 import type { DiskCallControl } from '../disk-tracer.ts';
+import type { ImageNode } from '../image-node.ts';
 import { nodeUser } from '../node-user.ts';
-import type { TracedNode } from '../traced-node.ts';
 
 export interface HostProcessOptions {
   readonly role: NodeAssignment;
@@ -34,6 +37,7 @@ export interface HostProcessOptions {
   /** Added to the environment of every process. The variables of its command take precedence. */
   readonly environment: Readonly<Record<string, string>>;
   readonly traced: TracedNode | undefined;
+  readonly image: ImageNode | undefined;
   readonly diskTracer: Pick<DiskCallControl, 'reset' | 'suspend' | 'resume'>;
   peerAddressOf(peer: NodeName): string;
   beforeSpawn(): void;
@@ -61,7 +65,7 @@ export class HostProcess {
   #oomKillsAtStart = 0;
 
   constructor(options: HostProcessOptions) {
-    const { role, logPath, traced } = options;
+    const { role, logPath, traced, image } = options;
     const { name, program } = role;
     const configFiles = new ConfigFiles();
     this.#options = options;
@@ -75,7 +79,8 @@ export class HostProcess {
       spawn: (command) => {
         options.beforeSpawn();
         this.#oomKillsAtStart = this.#cgroup.oomKills;
-        configFiles.write(command, nodeUser);
+        // An entrypoint that starts as root may change to any user.
+        configFiles.write(command, image?.user ?? nodeUser, image?.user.uid === 0);
         return this.#spawn(command);
       },
       wipe: () => {
@@ -84,10 +89,10 @@ export class HostProcess {
       },
       ...(program === undefined
         ? {}
-        : { ports: () => program.ports, descendants: () => processesOfUser(nodeUser.uid, name) }),
+        : { ports: () => program.ports, descendants: () => processesOutsideGroup(helperGid, name) }),
       command: (incarnation, generation) => this.#command ?? this.#referenceCommand(incarnation, generation),
-      onStarting: async () => traced?.start(nodeUser),
-      afterExit: async () => void (await traced?.end()),
+      onStarting: async () => traced?.start(image === undefined ? nodeUser : undefined),
+      afterExit: () => traced?.end(),
       onSpawn: async () => undefined,
       onAddressChange: async (address) => {
         if (address !== undefined) this.startedAtMs = Date.now();
@@ -134,10 +139,14 @@ export class HostProcess {
       excused,
       oomKilled,
       logTail,
-      freeBytes: freeBytesAt('/', dataDirectory),
+      freeBytes: freeBytesAt('/', this.#options.role.dataDirectory),
     };
     if (traced === undefined) report(exit);
-    else void traced.end().then((tracerProblem) => report({ ...exit, tracerProblem }));
+    else
+      void traced
+        .end()
+        .then(traced.calls.tracerReport)
+        .then((tracerReport) => report({ ...exit, tracerReport }));
   }
 
   #referenceCommand(incarnation: number, generation: number): Command | Promise<Command> {
@@ -165,7 +174,8 @@ export class HostProcess {
   }
 
   #spawn({ program, arguments: args, environment }: Command): ChildProcess {
-    const { logPath, traced } = this.#options;
+    const { logPath, traced, image } = this.#options;
+    if (image !== undefined) return image.spawn(traced?.launcher ?? [], [String(program), ...args], environment);
     const log = openSync(logPath, 'a');
     try {
       const [file, ...words] = [...(traced?.launcher ?? []), program ?? process.execPath, ...args];

@@ -1,29 +1,48 @@
 /** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
 
-import { realpathSync } from 'node:fs';
-import type { Cluster, HitCheck, HitObserver, Miss, NodeName, TracedRemains } from '../../../nemesis/cluster.ts';
-import { mockRoles } from '../../../system-under-test/contract/topology.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../../cluster/misses.ts';
-import type { Loss } from '../../config/crash-point.ts';
-import { isDataFile } from '../../processes/data-files/live-data.ts';
-import type { NodeProcess } from '../../processes/node-process.ts';
-import { defined } from '../../support/defined.ts';
-import { compileCache } from '../../support/installation.ts';
-import { type Random, randomFrom } from '../../support/random.ts';
-import type { PageCache } from '../../tracer/disk/page-cache.ts';
-import { TracedDisk } from '../../tracer/disk/traced-disk.ts';
-import { NewBoot } from '../../tracer/new-boot.ts';
+import type { Cluster, HitCheck, HitObserver, Miss, NodeName, TracedRemains } from '../../nemesis/cluster.ts';
+import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../cluster/misses.ts';
+import type { Loss } from '../config/crash-point.ts';
+import { isDataFile } from '../processes/data-files/live-data.ts';
+import type { NodeProcess } from '../processes/node-process.ts';
+import { defined } from '../support/defined.ts';
+import { type Random, randomFrom } from '../support/random.ts';
+import type { PageCache } from './disk/page-cache.ts';
+import { TracedDisk } from './disk/traced-disk.ts';
+import { NewBoot } from './new-boot.ts';
 
 /** What runtimes and package managers write when a node restarts. */
 const toolCache = /\/(__pycache__|node-compile-cache|\.cache|\.npm|go-build\d*)\/|\.so$/;
 
 const cutWithinPageNote = 'a full disk cut an append short, as ext4 does when such a record crosses the end of a page';
 
+const powerModel = 'power loss was modeled on ext4 and XFS, and kept everything that was written before the load began';
+const noLoss = 'no node had unsynced changes when it lost power';
+
+/** For the notes of several `TracedDisks`, each of which knows only its own losses. */
+export function mergeDiskNotes(notes: readonly string[]): string[] {
+  const ofPower = notes.filter((note) => note.startsWith(powerModel));
+  const kept = ofPower.find((note) => !note.endsWith(noLoss)) ?? ofPower[0];
+  return [...new Set(notes)].filter((note) => note === kept || !ofPower.includes(note));
+}
+
 /** Draws the first fate of the model for every change. */
 const loseEverything: Random = () => 0;
 
-const tracesReads = ({ traced }: ClusterPlan) => defined(traced, 'disks are traced only if the plan says so').reads;
+/** What disk faults need of a node's process. */
+export type DiskUser = Pick<NodeProcess, 'state' | 'kill' | 'killAnd' | 'exclusively' | 'exitExcuse'>;
+
+export interface TracedDisksOptions {
+  /** The nodes whose disks get faults. */
+  readonly nodes: readonly NodeName[];
+  readonly seed: number;
+  readonly tracesReads: boolean;
+  readonly hasCrashPoints?: boolean;
+  /** The starts of the paths that the harness has made the nodes write. */
+  readonly ownPaths: readonly string[];
+  directoryOf(node: NodeName): string;
+  processOf(node: NodeName): DiskUser;
+}
 
 async function mayHoldData(path: string): Promise<boolean> {
   if (toolCache.test(path)) return false;
@@ -34,11 +53,10 @@ async function mayHoldData(path: string): Promise<boolean> {
 export class TracedDisks {
   /** A power loss that was applied only in part leaves a state that no machine would. */
   failure: string | undefined;
-  readonly #plan: ClusterPlan;
+  readonly #tracesReads: boolean;
   readonly #disks: ReadonlyMap<NodeName, TracedDisk>;
-  readonly #processOf: (node: NodeName) => NodeProcess;
+  readonly #processOf: (node: NodeName) => DiskUser;
   readonly #random: ReadonlyMap<NodeName, Random>;
-  /** The starts of the paths that the harness has made the nodes write. */
   readonly #ownPaths: readonly string[];
   readonly #boots = new Map<NodeName, NewBoot>();
   #hasLostPower = false;
@@ -48,17 +66,12 @@ export class TracedDisks {
   /** For the nodes whose power loss has met changes that it cannot discard. */
   readonly #unmodeled = new Map<NodeName, Miss>();
 
-  constructor(plan: ClusterPlan, directoryOf: (node: NodeName) => string, processOf: (node: NodeName) => NodeProcess) {
-    // The journal of a mock is the record of what an outside service has done.
-    const mocks = mockRoles(plan.system.topology).flatMap(({ nodes }) => nodes);
-    const nodes = plan.nodes.filter((node) => !mocks.includes(node));
-    this.#plan = plan;
+  constructor({ nodes, seed, tracesReads, hasCrashPoints, ownPaths, directoryOf, processOf }: TracedDisksOptions) {
+    this.#tracesReads = tracesReads;
     this.#processOf = processOf;
-    this.#disks = new Map(
-      nodes.map((node) => [node, new TracedDisk(directoryOf(node), tracesReads(plan), plan.crash !== undefined)]),
-    );
-    this.#random = new Map(nodes.map((node) => [node, randomFrom(plan.seed, `power ${node}`)]));
-    this.#ownPaths = [realpathSync(plan.runDirectory), compileCache, directoryOf('.assertions')];
+    this.#disks = new Map(nodes.map((node) => [node, new TracedDisk(directoryOf(node), tracesReads, hasCrashPoints)]));
+    this.#random = new Map(nodes.map((node) => [node, randomFrom(seed, `power ${node}`)]));
+    this.#ownPaths = ownPaths;
   }
 
   of(node: NodeName): TracedDisk | undefined {
@@ -106,7 +119,7 @@ export class TracedDisks {
         free: (node) => this.#free(node),
         failedCalls,
       },
-      ...(tracesReads(this.#plan) && { diskErrors }),
+      ...(this.#tracesReads && { diskErrors }),
     };
   }
 
@@ -142,13 +155,12 @@ export class TracedDisks {
     const outside = disks.flatMap(([node]) => this.#outsideFilesOf(node).map(([path]) => outsideFileNote(node, path)));
     const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.unmodeled, ...disk.cache.storedEarly]));
     const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failures.failedCalls.size > 0);
-    const model = 'power loss was modeled on ext4 and XFS, and kept everything that was written before the load began';
-    const [loss = 'no node had unsynced changes when it lost power'] = Array.from(
+    const [loss = noLoss] = Array.from(
       this.#losses,
       ([node, what]) => `${node} lost unsynced changes, such as: ${what}`,
     );
     return [
-      ...(this.#hasLostPower ? [`${model}; ${loss}`] : []),
+      ...(this.#hasLostPower ? [`${powerModel}; ${loss}`] : []),
       ...(this.#hasKilledAfterError ? ['nodes were killed and restarted at the end of each disk error'] : []),
       ...(disks.some(([, disk]) => disk.failures.shortWrites.hasCutWithinPage) ? [cutWithinPageNote] : []),
       ...this.denied.map(
