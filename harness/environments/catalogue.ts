@@ -2,6 +2,7 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { defaultReadyTimeoutMs, type Environment } from '../cluster/environment.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
+import { setting } from '../support/settings.ts';
 import { printable } from '../support/terminal.ts';
 import { compose } from './compose/descriptor.ts';
 import { docker } from './docker/descriptor.ts';
@@ -39,7 +40,9 @@ export const readyTimeoutMs = (system: System, name: string): number =>
 /** @throws UsageError if the system does not describe the environment's cluster */
 export function requireField({ name, field, nodes }: EnvironmentDescriptor, system: System): void {
   if (system.processes?.image !== undefined && field === undefined && nodes !== 'containers')
-    throw new UsageError(`system '${system.name}' starts from an image, which needs --environment ${docker.name}`);
+    throw new UsageError(
+      `system '${system.name}' starts from an image, which needs ${setting('environment', docker.name)}`,
+    );
   if (field !== undefined && system[field] === undefined)
     throw new UsageError(`--environment ${name} needs a field '${field}' in the definition of system '${system.name}'`);
 }

@@ -22,7 +22,8 @@ export async function runInContainer(
     abortSignal,
   });
   const frames = await exec.start({ abortSignal });
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const stdout = new PassThrough();
+  const stderr = new PassThrough();
   container.modem.demuxStream(frames, stdout, stderr);
   await finished(frames, { writable: false });
   const { ExitCode } = await exec.inspect({ abortSignal });

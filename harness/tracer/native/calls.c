@@ -9,8 +9,8 @@ static struct thread *lock_holder;
 static long contended_since_ns;
 static bool is_stall_reported;
 
-unsigned long long *argument(struct user_regs_struct *r, long index) {
-  unsigned long long *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
+register_value *argument(struct user_regs_struct *r, long index) {
+  register_value *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
   return all[index];
 }
 

@@ -23,6 +23,9 @@
 enum { MAX_THREADS = 16384, MAX_CALLS = 512, SLOT_BYTES = 32, CLOCKS = CLOCK_TAI + 1, NS = 1000000000 };
 enum { SLOT_WORDS = SLOT_BYTES / sizeof(long), MILLION = 1000000, MAX_SECONDS = NS };
 
+// glibc and musl declare different types.
+typedef __typeof__((struct user_regs_struct){0}.rax) register_value;
+
 // From the kernel's linux/errno.h. A tracer sees them at the exit of an interrupted call.
 enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
 
@@ -219,7 +222,7 @@ int restore_xattrs(void);
 int print_descriptions(int count, char **words);
 
 // calls.c
-unsigned long long *argument(struct user_regs_struct *registers, long index);
+register_value *argument(struct user_regs_struct *registers, long index);
 void on_entry(struct thread *thread);
 void on_exit_of_call(struct thread *thread);
 void on_reply(struct thread *thread, const struct command *reply);
