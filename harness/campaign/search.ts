@@ -67,8 +67,7 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
   const deal = decks(seed);
   const maxNodes = Math.min(settings.nodes ?? Infinity, system.processes?.maxNodes ?? Infinity);
   const hasScenarios = system.topology === undefined && hasLeaderAndFollowers({ system, nodes: maxNodes });
-  // Scenarios end in lost writes or stale reads, which these two show best.
-  const basic = workloads.filter((workload) => ['register', 'set'].includes(workload));
+  const basic = workloads.filter((workload) => basicWorkloads.includes(workload));
   const fixed = leaderRuns({ ...overrides, settings: { nodes: Math.min(3, maxNodes), ...overrides.settings } });
 
   // Each cluster size has its own scenarios, and each run continues about where the previous one will end.
@@ -99,8 +98,7 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
       nemeses: [nemesis],
       nodes,
       options,
-      concurrency: workloadNamed(workload).clients === 'processes' ? '4' : '6n',
-      rate: 100,
+      ...loadOf(workload, nodes),
       'time-limit': `${maxNodes === 1 && system.topology === undefined ? singleNodeSeconds : runSeconds}s`,
       jobs: 'auto',
       hasDrawnFaults: true,
@@ -117,6 +115,18 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
         ? matrix
         : { ...matrix, options: optionsFor(String(matrix.workloads), String(matrix.nemeses)) };
   }
+}
+
+/** Scenarios end in lost writes or stale reads, which these two show best. */
+const basicWorkloads = ['register', 'set'];
+
+/**
+ * Requests hang during a failover, and a new leader gets none unless clients are still idle by then. So the basic workloads
+ * have enough clients for one second without any response.
+ */
+function loadOf(workload: string, nodes: number): Pick<Matrix, 'concurrency' | 'rate'> {
+  if (basicWorkloads.includes(workload) && nodes >= 3) return { concurrency: '75', rate: 75 };
+  return { concurrency: workloadNamed(workload).clients === 'processes' ? '4' : '6n', rate: 100 };
 }
 
 /** Three nodes are the cheapest, and each of them matters most. An even number has other majorities. */

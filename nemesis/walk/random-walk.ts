@@ -140,7 +140,7 @@ async function recover(walker: Walker, used: readonly CapabilityName[]): Promise
 async function takeSteps(walker: Walker, maxOutageMs: number, log: WalkLog): Promise<void> {
   const { time, signal, watchLoad } = walker.stage;
   const possible = shuffled(walker.random, steps).filter(({ needs }) => walker.has(needs));
-  const chosen = possible.filter(({ needs }, at) => at === 0 || walker.chance(needs === 'kill' ? 0.8 : 0.45));
+  const chosen = possible.filter(({ isFrequent }, at) => at === 0 || walker.chance(isFrequent ? 0.8 : 0.45));
   await attempt({ ...log, steps: {} }, 'slow down', () => slowDown(walker));
   if (chosen.length === 0) return walker.sleep(2, 5);
   let isServed = watchLoad?.();

@@ -7,6 +7,8 @@ export interface Step {
   readonly name: string;
   /** The fault that it cannot do without. */
   readonly needs: string;
+  /** It is part of most episodes. */
+  readonly isFrequent?: true;
   take(walker: Walker): Promise<void>;
 }
 
@@ -17,6 +19,23 @@ async function isolateLeader(walker: Walker): Promise<void> {
   const companions = walker.followers().slice(0, intBetween(walker.random, 0, largestMinority(walker) - 1));
   await walker.split([walker.leader, ...companions]);
   await walker.react();
+}
+
+/** Each leader is cut off soon after its election, and its predecessor takes part in the next one with its log as it was. */
+async function deposeLeaders(walker: Walker): Promise<void> {
+  const lagging = walker.chance(0.6) ? walker.followers().slice(0, largestMinority(walker)) : [];
+  await walker.split(lagging);
+  await walker.sleep(0.1, 0.5);
+  // The leader receives the responses late, and so commits entries that no other node knows to be committed.
+  await walker.connect(({ from, to }) => to !== walker.leader && lagging.includes(from) === lagging.includes(to));
+  await walker.sleep(0.05, 0.15);
+  await walker.connect(({ from }) => from !== walker.leader);
+  await walker.sleep(0.2, 0.5);
+  for (let terms = intBetween(walker.random, 2, 3); terms > 0; terms--) {
+    await walker.split([walker.leader]);
+    if (!(await walker.untilNewLeader())) return;
+    await walker.sleep(0.01, 0.3);
+  }
 }
 
 /** Only one follower reaches a majority, however old its log is. */
@@ -101,11 +120,12 @@ async function administer(walker: Walker): Promise<void> {
 
 export const steps: readonly Step[] = [
   { name: 'isolate the leader', needs: 'partition', take: isolateLeader },
+  { name: 'depose leaders', needs: 'partition', isFrequent: true, take: deposeLeaders },
   { name: 'favor a follower', needs: 'partition', take: favorFollower },
   { name: 'cut random links', needs: 'partition', take: cutRandomLinks },
   { name: 'hold messages', needs: 'partition', take: holdMessages },
   { name: 'leave a node behind', needs: 'partition', take: leaveBehind },
-  { name: 'restart', needs: 'kill', take: restart },
+  { name: 'restart', needs: 'kill', isFrequent: true, take: restart },
   { name: 'pause the leader', needs: 'pause', take: pauseLeader },
   { name: 'administer', needs: 'admin', take: administer },
 ];

@@ -23,11 +23,11 @@ export async function compareCampaign({ builds, scratch, small, environments, fr
     const columns = new Map<string, Record<string, number>>();
     for (const origin of from)
       for (const { name, launcher, cloneLauncher } of builds) {
-        const command = [origin === 'clone' ? cloneLauncher : launcher, 'campaign', '--matrix', '--seed', '1'];
+        const command = [origin === 'clone' ? cloneLauncher : launcher, 'campaign', '--seed', '1'];
         command.push('--environment', environment);
         const store = join(scratch, `campaign-${environment}-${origin}-${name}`);
         // Fills the caches and builds the image, with one short run.
-        await execa(process.execPath, [...command, '--shard', '32/32', '--store', `${store}-first`], { reject: false });
+        await execa(process.execPath, [...command, '--shard', '3/32', '--store', `${store}-first`], { reject: false });
         columns.set(`${name}, ${origin}`, await profile([...command, ...(small ? ['--shard', '1/10'] : [])], store));
       }
     const [first = {}] = columns.values();
