@@ -33,6 +33,7 @@ const withoutExeca = [
   'harness/simulator/runtime/threads/fork.ts',
   'harness/support/process-table.ts',
   'harness/support/version.ts',
+  'harness/tracer/disk/tracer-commands.ts',
   'harness/tracer/tracer.ts',
   'harness/tracer/trial.ts',
   'system-under-test/plug-in/gateway/gateway.mjs',

@@ -1,7 +1,7 @@
 /** Fits the number of concurrent runs to the machine, whatever else it is doing. */
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuTimes } from '../support/host.ts';
+import { cpuTimes } from '../support/cpu-times.ts';
 
 /** A run waits for much of its time. This bound also holds where the measurement misses a limit, as with a CPU quota. */
 export const maxPacedRuns = (coresOfNodes = Infinity): number => 2 * Math.min(availableParallelism(), coresOfNodes);

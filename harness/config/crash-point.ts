@@ -1,9 +1,7 @@
 /** The syntax of `--at`, which names the file operation at which a node crashes. */
-import { UsageError, unknownName } from '../support/errors.ts';
 
-/** What a power loss does to the unsynced changes. See docs/reference/crash-points.md. */
-export const losses = ['lose-all', 'reorder', 'tear', 'zero-tail', 'empty-rename'] as const;
-export type Loss = (typeof losses)[number];
+import { UsageError, unknownName } from '../support/errors.ts';
+import { losses } from './losses.ts';
 
 const effects = ['kill', 'error', ...losses] as const;
 export type Effect = (typeof effects)[number];
@@ -12,8 +10,6 @@ export const crashFaults = ['kill', 'power', 'disk:error'] as const;
 export type CrashFault = (typeof crashFaults)[number];
 
 const defaultEffects: Readonly<Record<CrashFault, Effect>> = { kill: 'kill', power: 'lose-all', 'disk:error': 'error' };
-
-export const isLoss = (effect: string): effect is Loss => losses.includes(effect as Loss);
 
 export const faultOfEffect = (effect: Effect): CrashFault =>
   crashFaults.find((fault) => defaultEffects[fault] === effect) ?? 'power';

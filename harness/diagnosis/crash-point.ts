@@ -1,7 +1,8 @@
 /** Explains a violation after a crash point. Its cause is known, so it need not be correlated with faults. */
 
 import type { History } from '../../checkers/history/history.ts';
-import { type CrashTarget, faultOfEffect, formatPoint, isLoss, parseCrashPlan } from '../config/crash-point.ts';
+import { type CrashTarget, faultOfEffect, formatPoint, parseCrashPlan } from '../config/crash-point.ts';
+import { isLoss } from '../config/losses.ts';
 import type { CrashEvent, CrashRecord } from '../store/crash-record.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
 import { defined } from '../support/defined.ts';

@@ -1,6 +1,6 @@
 /** The part of `run.json` that only a run with `--at` has. */
 import { z } from 'zod';
-import { losses } from '../config/crash-point.ts';
+import { losses } from '../config/losses.ts';
 
 /** See `CrashPoint`. */
 const observedPoint = z.object({

@@ -1,6 +1,5 @@
 /** Access to the host: random seeds, the time of day, writable directories and available memory. */
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
-import { cpus } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { crypto } from './builtins.ts';
@@ -65,16 +64,6 @@ export function watchLoopLag(until?: AbortSignal): () => { p50Ms: number; p99Ms:
     p99Ms: lagMs(histogram.percentile(99)),
     maxMs: lagMs(histogram.max),
   });
-}
-
-/** The time that all cores of the machine together have spent since it started. */
-export function cpuTimes(): { readonly cores: number; readonly busyMs: number; readonly idleMs: number } {
-  const cores = cpus().map(({ times }) => times);
-  return {
-    cores: cores.length,
-    busyMs: cores.reduce((sum, times) => sum + times.user + times.nice + times.sys + times.irq, 0),
-    idleMs: cores.reduce((sum, { idle }) => sum + idle, 0),
-  };
 }
 
 /** Estimated memory of one node, including container overhead. */

@@ -2,7 +2,7 @@
 
 import type { Cluster, HitCheck, HitObserver, Miss, NodeName, TracedRemains } from '../../nemesis/cluster.ts';
 import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../cluster/misses.ts';
-import type { Loss } from '../config/crash-point.ts';
+import type { Loss } from '../config/losses.ts';
 import { isDataFile } from '../processes/data-files/live-data.ts';
 import type { NodeProcess } from '../processes/node-process.ts';
 import { defined } from '../support/defined.ts';

@@ -19,7 +19,7 @@ import type { NodeLog } from '../../cluster/node-log.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
-import type { OptionalTracer, SkipReason } from '../../cluster/tracing.ts';
+import { notInAll, type OptionalTracer, type SkipReason } from '../../cluster/tracing.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
@@ -347,6 +347,8 @@ class ComposeCluster implements RunningCluster {
   }
 
   whySkipped(fault: string): SkipReason | undefined {
+    // Only a run with faults starts the network helpers.
+    if (this.#network === undefined && ['partition', 'link'].includes(fault)) return notInAll();
     return this.#traced.whySkipped(fault);
   }
 

@@ -39,6 +39,7 @@ import { networkCapabilities, usesProxies } from './parts/links.ts';
 import { mayUse, privilegesFor } from './parts/may-use.ts';
 import { NodeProcesses } from './parts/processes.ts';
 import { runInContainer } from './run-in-container.ts';
+import { portWarning } from './user-image.ts';
 
 const readyCheckTimeoutMs = 2000;
 
@@ -173,7 +174,7 @@ export class DockerCluster implements RunningCluster {
   }
 
   async #startUp(): Promise<void> {
-    const { plan, time, notify } = this.#options;
+    const { plan, time, images, notify } = this.#options;
     const { hostOf, stateOf } = this.#hosts;
     const isReady = async (node: NodeName) => (await this.status(node, readyCheckTimeoutMs)) !== undefined;
     mkdirSync(plan.runDirectory, { recursive: true });
@@ -181,6 +182,9 @@ export class DockerCluster implements RunningCluster {
     this.#addresses.assign(await this.#hosts.start(this.#addresses.ports.clientPort));
     if (!this.#hosts.hasRoute) void this.#load.follow(hostOf(plan.nodes[0]!));
     this.#supported = await this.#configureHosts();
+    const warning =
+      images.own && portWarning(images.own, this.#addresses.ports.clientPort, this.#commands.latestOf(plan.nodes[0]!));
+    if (warning !== undefined) notify(warning);
     if (plan.damagesFiles)
       this.#damaged = new DamagedNodes({
         plan,

@@ -1,4 +1,5 @@
 /** Finds, pulls or builds the image that `start` names. The Docker CLI knows the user's credentials, proxies and builder. */
+
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -7,6 +8,7 @@ import { execa } from 'execa';
 import type { Command, NodeImage } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { Notify } from '../../cluster/descriptor.ts';
+import { tcpPorts } from '../../config/compose-services.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { withOutput, withProgress } from '../engine/progress.ts';
 import { variablesIn } from '../engine/variables.ts';
@@ -84,4 +86,17 @@ export function commandIn(
   if (program === undefined || program.startsWith('-'))
     throw new UsageError(`the image ${name} has no ENTRYPOINT: begin start.command with the program`);
   return { ...given, program, arguments: args, environment: { ...variablesIn(config.Env), ...given.environment } };
+}
+
+/** Defined if nothing suggests that the node listens on the port that clients use. */
+export function portWarning(
+  { name, config }: Pick<UserImage, 'name' | 'config'>,
+  port: number,
+  command: Command | undefined,
+): string | undefined {
+  const exposed = tcpPorts(Object.keys(config.ExposedPorts ?? {}));
+  if (exposed.length === 0 || exposed.includes(port)) return undefined;
+  // The addresses of peers may have the same port.
+  if (new RegExp(`(?<![1-9]:|\\d)${port}\\b`).test(JSON.stringify(command))) return undefined;
+  return `warning: clients use port ${port}, but the image ${name} exposes ${exposed.join(', ')}; if no node responds, set start.clientPort`;
 }

@@ -1,6 +1,6 @@
 /** Derives crash points from the file operations of one node in one phase. */
 import type { LoggedStep } from '../../cluster/crash-control.ts';
-import { losses } from '../../config/crash-point.ts';
+import { losses } from '../../config/losses.ts';
 import type { ObservedPoint } from '../../store/crash-record.ts';
 
 /** Operations that are further apart belong to different sequences. */

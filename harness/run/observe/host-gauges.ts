@@ -1,7 +1,7 @@
 /** Reads the counters of this machine. */
 import { performance } from 'node:perf_hooks';
 import { Cgroup } from '../../support/cgroup.ts';
-import { cpuTimes } from '../../support/host.ts';
+import { cpuTimes } from '../../support/cpu-times.ts';
 import { namesIn, textOf } from '../../support/process-scan.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { HostGauges } from './host-monitor.ts';

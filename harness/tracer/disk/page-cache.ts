@@ -4,7 +4,7 @@
  */
 
 import type { Discarded } from '../../../nemesis/cluster.ts';
-import type { Loss } from '../../config/crash-point.ts';
+import type { Loss } from '../../config/losses.ts';
 import { defined } from '../../support/defined.ts';
 import type { Random } from '../../support/random.ts';
 import { discard, discardData } from './discard.ts';

@@ -1,6 +1,6 @@
 /** The power losses of crash points. Unlike a random one, each has one outcome, which ext4 also allows unless stated. */
 import { sectorBytes } from '../../cluster/durability.ts';
-import { type Loss, losses } from '../../config/crash-point.ts';
+import { type Loss, losses } from '../../config/losses.ts';
 import { defined } from '../../support/defined.ts';
 import {
   contains,

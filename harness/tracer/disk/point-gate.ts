@@ -1,7 +1,8 @@
 /** Logs the file operations of one node, and holds or fails the one at a crash point. */
 import type { LoggedStep } from '../../cluster/crash-control.ts';
-import { type CrashTarget, isLoss, type Loss } from '../../config/crash-point.ts';
+import type { CrashTarget } from '../../config/crash-point.ts';
 import type { FileNames } from '../../config/file-names.ts';
+import { isLoss, type Loss } from '../../config/losses.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { defined } from '../../support/defined.ts';
 import { counted } from '../../support/format.ts';

@@ -1,4 +1,5 @@
-import { execaSync } from 'execa';
+// Not execa: this also runs in a container without node_modules.
+import { spawnSync } from 'node:child_process';
 import { defined } from '../../support/defined.ts';
 import type { Inodes } from './inodes.ts';
 
@@ -9,9 +10,12 @@ export function runTracerCommand(
   input: string | Uint8Array = '',
 ): string {
   const program = defined(tracerProgram, 'the tracer has started before a command needs its program');
-  const { failed, stdout, stderr, shortMessage } = execaSync(program, words, { input, reject: false });
-  if (failed) throw new Error(`the tracer's command ${words[0]} failed: ${stderr || shortMessage}`);
-  return stdout;
+  const { status, signal, stdout, stderr, error } = spawnSync(program, words, { input, encoding: 'utf8' });
+  if (status !== 0)
+    throw new Error(
+      `the tracer's command ${words[0]} failed: ${stderr?.trim() || (error?.message ?? signal ?? status)}`,
+    );
+  return stdout.replace(/\n$/, '');
 }
 
 /** Leads another process to a file that this one has open. */

@@ -1,5 +1,5 @@
 /** Attributes the CPU time of the whole machine to kinds of process. Containers are no descendants of the command. */
-import { cpuTimes } from '../../../harness/support/host.ts';
+import { cpuTimes } from '../../../harness/support/cpu-times.ts';
 import { allPids, textOf } from '../../../harness/support/process-scan.ts';
 
 /** The first pattern that matches a command line applies. Bundled programs have dashes in the place of slashes. */

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { Loss } from '../../../harness/config/crash-point.ts';
+import type { Loss } from '../../../harness/config/losses.ts';
 import { TracedDisk } from '../../../harness/tracer/disk/traced-disk.ts';
 import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
 

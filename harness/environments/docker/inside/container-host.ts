@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { loadReferenceSystem } from '../../../../system-under-test/load-one.ts';
 import type { NodeProcess } from '../../../processes/node-process.ts';
-import { cpuTimes } from '../../../support/host.ts';
+import { cpuTimes } from '../../../support/cpu-times.ts';
 import { processesOutsideGroup } from '../../../support/process-scan.ts';
 import { helperGid } from '../../engine/inside/helper-group.ts';
 import { stateDirectory } from '../../engine/inside/toolbox-paths.ts';

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { formatCrashPlan, losses, parseCrashPlan } from '../../../../harness/config/crash-point.ts';
+import { formatCrashPlan, parseCrashPlan } from '../../../../harness/config/crash-point.ts';
 import { patternOf } from '../../../../harness/config/file-names.ts';
+import { losses } from '../../../../harness/config/losses.ts';
 import { pointsIn, pointsOfAdmin, pointsOfLoad } from '../../../../harness/run/crash/points.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
 import { StepNames } from '../../../../harness/tracer/disk/step-names.ts';

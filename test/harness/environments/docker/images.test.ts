@@ -8,7 +8,7 @@ import { dataDirectoryOf } from '../../../../harness/environments/compose/tracin
 import { listDirectory } from '../../../../harness/environments/docker/copied-directory.ts';
 import { resolveUser } from '../../../../harness/environments/docker/inside/image-user.ts';
 import { privilegesFor } from '../../../../harness/environments/docker/parts/may-use.ts';
-import { commandIn } from '../../../../harness/environments/docker/user-image.ts';
+import { commandIn, portWarning } from '../../../../harness/environments/docker/user-image.ts';
 import { proxyBuildArguments } from '../../../../harness/environments/engine/context.ts';
 import { isAttachedTo } from '../../../../harness/environments/engine/own-network.ts';
 import { failureIn } from '../../../../harness/environments/engine/progress.ts';
@@ -109,4 +109,13 @@ test("a build gets the CLI's proxies, and its failure quotes its output", () => 
   expect(proxyBuildArguments({ DOCKER_CONFIG })).toEqual({ http_proxy: httpProxy, HTTP_PROXY: httpProxy });
   const lines = [{ stream: 'E: no mirror\n' }, { errorDetail: { message: 'code 100' } }];
   expect(failureIn(lines)).toBe('code 100; its output ends with: E: no mirror');
+});
+
+test.each([
+  [4000, 'serve', false],
+  [8000, '--listen=0.0.0.0:8000', false],
+  [8000, '--peer=172.18.0.2:8000', true],
+])('the client port %i with the argument %s gets a warning: %s', (port, word, warns) => {
+  const image = { name: 'x', config: { ExposedPorts: { '4000/tcp': {} } } as never };
+  expect(portWarning(image, port, { arguments: [word] }) !== undefined).toBe(warns);
 });
