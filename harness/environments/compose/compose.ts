@@ -234,7 +234,7 @@ class ComposeCluster implements RunningCluster {
     return [
       ...this.#notes,
       ...this.#nodes.notes,
-      ...this.#traced.tracers.notes,
+      ...this.#traced.notes,
       ...this.#control.steps.notes,
       ...unwatchedNotes(this.#plan.system.topology, 'in containers'),
     ];

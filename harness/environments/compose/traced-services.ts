@@ -60,6 +60,12 @@ export class TracedServices {
     });
   }
 
+  get notes(): string[] {
+    const { capabilities, notes } = this.tracers;
+    if (capabilities.power === undefined) return notes;
+    return [...notes, 'disk faults could not discard what a container had written before its last start'];
+  }
+
   whySkipped(fault: string): SkipReason | undefined {
     const reason = this.tracers.whySkipped(fault);
     return reason && this.#options.compose.call === undefined ? whenJoined : reason;
