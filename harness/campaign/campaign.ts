@@ -9,7 +9,7 @@ export interface CampaignOptions {
   readonly id?: string;
   readonly signal: AbortSignal;
   /** Asked before a run joins `active` others, until it resolves to true. See `hasIdleCpu`. */
-  readonly hasRoom?: ((active: number, plan: JobPlan) => Promise<boolean>) | undefined;
+  readonly hasRoom?: ((active: number, plan: JobPlan, totalRunMs: number) => Promise<boolean>) | undefined;
   /** The most runs at once while this one executes. The executor's capacity applies too. */
   readonly maxActive?: ((plan: JobPlan) => number) | undefined;
   /** Asked for another run whenever none is waiting, until it returns undefined. */
@@ -102,6 +102,15 @@ async function dispatch(
 ): Promise<void> {
   const waiting = [...jobs];
   const active = new Map<Job, Promise<unknown>>();
+  let totalRunMs = 0;
+  let updatedMs = performance.now();
+  /** Must be called before each change of `active`. */
+  const updateRunTime = (): number => {
+    const nowMs = performance.now();
+    totalRunMs += active.size * (nowMs - updatedMs);
+    updatedMs = nowMs;
+    return totalRunMs;
+  };
   while (!signal.aborted) {
     if (waiting.length === 0) waiting.push(...nextJob());
     if (waiting.length === 0) break;
@@ -116,12 +125,16 @@ async function dispatch(
     const mayStart =
       hasRoom === undefined ||
       active.size === 0 ||
-      (await Promise.race([hasRoom(active.size, job.plan), ...active.values()]));
+      (await Promise.race([hasRoom(active.size, job.plan, updateRunTime()), ...active.values()]));
     if (mayStart !== true || signal.aborted) continue;
     waiting.splice(waiting.indexOf(job), 1);
+    updateRunTime();
     active.set(
       job,
-      work(job).then(() => void active.delete(job)),
+      work(job).then(() => {
+        updateRunTime();
+        active.delete(job);
+      }),
     );
   }
   await Promise.all(active.values());

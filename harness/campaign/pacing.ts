@@ -16,7 +16,44 @@ const minWindowMs = 100;
  * Measures whether the CPUs have time for another run. It takes about as long as the start of a run, which staggers the
  * starts, and makes each measurement include the run that started last.
  */
-export const hasIdleCpu = (): Promise<boolean> => isIdleFor(Math.max(minWindowMs, startCpuMs / availableParallelism()));
+const hasIdleCpu = (): Promise<boolean> => isIdleFor(Math.max(minWindowMs, startCpuMs / availableParallelism()));
+
+/** A run is nearly idle until its cluster has a leader, so a shorter measurement would underestimate it. */
+const warmUpMs = 15_000;
+/** The share of a run that may exceed the machine. Runs rarely peak together. */
+const overcommit = 0.35;
+
+export interface Usage {
+  readonly cores: number;
+  readonly elapsedMs: number;
+  /** The CPU time of the whole machine. */
+  readonly busyMs: number;
+  /** The sum of the runs' durations so far. */
+  readonly runMs: number;
+}
+
+/** The number of runs that the machine can carry, at the average CPU usage of a run. */
+export function sustainableRuns({ cores, elapsedMs, busyMs, runMs }: Usage): number {
+  if (elapsedMs < warmUpMs) return cores;
+  return Math.max(1, Math.floor((cores * runMs) / Math.max(1, busyMs) + overcommit));
+}
+
+/** Admits the runs of one campaign. An idle moment is not enough, since a cluster is also idle during each failover. */
+export class Pacer {
+  readonly #startedMs = performance.now();
+  readonly #busyBeforeMs = cpuTimes().busyMs;
+
+  async hasRoom(active: number, runMs: number): Promise<boolean> {
+    const { cores, busyMs } = cpuTimes();
+    const limit = sustainableRuns({
+      cores: cores || availableParallelism(),
+      elapsedMs: performance.now() - this.#startedMs,
+      busyMs: busyMs - this.#busyBeforeMs,
+      runMs,
+    });
+    return (await hasIdleCpu()) && active < limit;
+  }
+}
 
 /** The runs of a crash search are short and start several times a second, so they cannot wait for a long measurement. */
 const searchWindowMs = 150;

@@ -3,7 +3,7 @@ import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
-import { hasIdleCpu, maxPacedRuns } from '../campaign/pacing.ts';
+import { maxPacedRuns, Pacer } from '../campaign/pacing.ts';
 import { type PlannedRun, planCampaign } from '../campaign/planning.ts';
 import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
@@ -75,6 +75,7 @@ export const campaign: Command = {
     const isLocal = queueUrl(args) === undefined;
     if (isLocal) await prepareEnvironments(plans);
     const maxPaced = maxPacedRuns(isLocal ? await coresOfNodes(plans) : undefined);
+    const pacer = new Pacer();
     const maxActive = ({ jobs }: PlannedRun): number => (jobs === 'auto' ? maxPaced : jobs);
     const json = flag(args, 'json');
     const interrupt = onInterrupt();
@@ -107,7 +108,7 @@ export const campaign: Command = {
       signal,
       ...(usesPlannedJobs && {
         maxActive: (plan) => maxActive(planned(plan)),
-        hasRoom: async (_, plan) => planned(plan).jobs !== 'auto' || hasIdleCpu(),
+        hasRoom: async (active, plan, runMs) => planned(plan).jobs !== 'auto' || pacer.hasRoom(active, runMs),
       }),
       // A queue takes thousands of jobs, and all of them would have to finish.
       ...(timed && !isLocal && { maxActive: () => executor.slots + 2 }),

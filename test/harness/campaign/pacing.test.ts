@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { sustainableRuns } from '../../../harness/campaign/pacing.ts';
+
+test('one run per core starts before the usage is known, however idle the machine is', () => {
+  expect(sustainableRuns({ cores: 2, elapsedMs: 3000, busyMs: 100, runMs: 5000 })).toBe(2);
+});
+
+test.each([
+  { coresPerRun: 0.5, runs: 4 },
+  { coresPerRun: 0.9, runs: 2 },
+  { coresPerRun: 5, runs: 1 },
+])('two cores carry $runs runs of $coresPerRun cores each', ({ coresPerRun, runs }) => {
+  expect(sustainableRuns({ cores: 2, elapsedMs: 60_000, busyMs: coresPerRun * 20_000, runMs: 20_000 })).toBe(runs);
+});
+
+test.each([2, 3, 4])('a machine that %i runs saturate gets no further run', (runs) => {
+  expect(sustainableRuns({ cores: 2, elapsedMs: 60_000, busyMs: 120_000, runMs: runs * 60_000 })).toBe(runs);
+});
