@@ -87,19 +87,24 @@ export class MemberListManager {
     // A removal that seemed to fail may still be in flight, so only a new member is certain to stay.
     await this.#replace(node);
     let addRequested = false;
-    const join = retryOnLeader(this.#context, `add ${node}`, async (leader, to) => {
-      const members = [...(await this.#voterIds(leader, to(leader.id))).keys()];
-      if (!members.includes(node)) {
-        addRequested = true;
-        await this.#context.members.add(to(leader.id), this.#candidate(node));
-        return `${leader.id} does not list ${node} yet`;
-      }
-      // Joining from a stale list would reuse the old member id, and the node would vote without its earlier promises.
-      if (!addRequested) return `${leader.id} has not seen the removal of ${node}`;
-      await this.#context.hosts.join(node, members);
-      return (await this.#context.status(node)) === undefined ? `${node} is not ready` : undefined;
-    });
-    await join.catch((error: unknown) => {
+    let hasStarted = false;
+    const join = (): Promise<void> =>
+      retryOnLeader(this.#context, `add ${node}`, async (leader, to) => {
+        const members = [...(await this.#voterIds(leader, to(leader.id))).keys()];
+        if (!members.includes(node)) {
+          addRequested = true;
+          await this.#context.members.add(to(leader.id), this.#candidate(node));
+          return `${leader.id} does not list ${node} yet`;
+        }
+        // Joining from a stale list would reuse the old member id, and the node would vote without its earlier promises.
+        if (!addRequested) return `${leader.id} has not seen the removal of ${node}`;
+        await this.#context.hosts.join(node, members);
+        hasStarted = true;
+        return (await this.#context.status(node)) === undefined ? `${node} is not ready` : undefined;
+      });
+    // A new server gets a time limit of its own to catch up.
+    const joined = join().catch((error: unknown) => (hasStarted ? join() : Promise.reject(error)));
+    await joined.catch((error: unknown) => {
       this.#removed.set(node, 'leaving'); // state unknown: rejoin as a new member next time
       throw error;
     });
