@@ -35,7 +35,7 @@ export interface ViolationKind {
   readonly many?: string;
   /** A plural label for the affected operations: `lost writes`. */
   readonly what: string;
-  /** The participle for what happened to them. Default: `answered`. */
+  /** For requests and jobs: `acknowledged` if the acknowledged request dates the violation, and not the first. */
   readonly moment?: string;
   /** Replaces the raw response of the offending operation in the story. */
   readonly culprit?: string;

@@ -14,6 +14,7 @@ export function parseShard(given: string): Shard {
   const index = Number(match?.[1]);
   const of = Number(match?.[2]);
   if (index >= 1 && index <= of && of <= maxShards) return { index, of };
+  if (of > maxShards) throw new UsageError(`--shard: expected a COUNT of at most ${maxShards}, got '${given}'`);
   throw new UsageError(`--shard: expected INDEX/COUNT with INDEX from 1 to COUNT, such as 2/5, got '${given}'`);
 }
 

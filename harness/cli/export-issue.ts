@@ -1,4 +1,5 @@
 /** `faultline export RUN --format issue`: a bug report as Markdown, or as an archive with the run's files. */
+
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream';
@@ -26,6 +27,7 @@ const records = [
   files.schedule,
   files.observations,
   files.violation,
+  files.requests,
   files.reproduction,
 ];
 
@@ -50,6 +52,10 @@ export async function issueArchive(given: string): Promise<AsyncIterable<Buffer>
   const entries: TarEntry[] = [
     { name: `${top}/issue.md`, text: issueMarkdown({ ...report, ...replay }, diagnosis) },
     ...names.map((name) => ({ name: `${top}/${name}`, path: join(directory, name) })),
+    ...Object.entries(report.issue?.record?.definitions ?? {}).map(([name, text]) => ({
+      name: `${top}/${files.system}/${basename(name)}`,
+      text,
+    })),
     // The name stays hidden, so that the data does not travel on if the run is unpacked into a store.
     ...(hasData ? [{ name: `${top}/${keptDataDirectory}`, path: data }] : []),
   ];

@@ -11,6 +11,7 @@ import { jepsenLines } from '../report/export/jepsen.ts';
 import { traceText } from '../report/export/trace.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
+import { observationsIn } from '../store/observations.ts';
 import { readActions } from '../store/read-actions.ts';
 import { readHistoryStream } from '../store/read-history-file.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
@@ -39,7 +40,8 @@ export const exportRun: Command = {
       })
       .option('with-data', {
         type: 'boolean',
-        describe: "issue: a .tar.gz that adds the schedule, the logs and the nodes' data, which is not redacted",
+        describe:
+          "issue: a .tar.gz that adds the system file, the schedule, the logs and the nodes' data, which is not redacted",
       })
       .option('key', { type: 'string', describe: 'jepsen: only the operations on this key, as Knossos requires' }),
   async run(args) {
@@ -91,7 +93,11 @@ async function traceOf(history: History, directory: string): Promise<Iterable<st
   const run = await readRunRecord(directory);
   const verdict = await readVerdictRecord(directory);
   const schedule = await readActions(directory);
-  const facts = factsOf(history, { run: run.ok ? run.record : undefined, schedule });
+  const facts = factsOf(history, {
+    run: run.ok ? run.record : undefined,
+    schedule,
+    observations: await observationsIn(directory),
+  });
   return traceText({ history, facts, diagnosis: verdict.ok ? verdict.record.diagnosis : undefined });
 }
 

@@ -1,8 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import { withObservedLeaders } from '../campaign/simulate/observed-leaders.ts';
 import { simulatedRun } from '../campaign/simulate/one-run.ts';
+import { systemFileOf } from '../config/systems.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { plan } from '../run/plan.ts';
 import { endingWithRun } from '../schedule/early-stop.ts';
@@ -10,6 +11,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { readSchedule } from '../schedule/schedule-file.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
+import { readViolationRecord } from '../store/violation-record.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
 import { type Args, requiredText, text, warn } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
@@ -33,7 +35,7 @@ export async function resolveSchedule(given: string, args: Args): Promise<Schedu
   if (path === undefined) throw new UsageError(`'${given}' is not a run, a schedule or a seed`);
   const file = statSync(path).isDirectory() ? join(path, files.schedule) : path;
   if (!existsSync(file)) throw new UsageError(`the run at '${given}' cannot be replayed: it has no ${files.schedule}`);
-  const stored = readSchedule(file);
+  const stored = await withExportedSystem(readSchedule(file), dirname(file));
   const schedule = { ...stored, request: replayRequest(stored.request, given, args) };
   requireKnownOperations(schedule, file);
   // A simulated replay must keep its history.
@@ -41,6 +43,19 @@ export async function resolveSchedule(given: string, args: Args): Promise<Schedu
   const withLeaders = { ...schedule, actions: await actionsWithLeaders(stored, given) };
   const run = basename(file) === files.schedule ? await readRunRecord(dirname(file)) : undefined;
   return run?.ok ? endingWithRun(withLeaders, run.record) : withLeaders;
+}
+
+/** An exported run has a copy of its system file, for a machine that lacks the original. */
+async function withExportedSystem(schedule: Schedule, directory: string): Promise<Schedule> {
+  const { request } = schedule;
+  const folder = join(directory, files.system);
+  if (!existsSync(folder) || systemFileOf(request.system) !== undefined) return schedule;
+  const read = await readViolationRecord(directory);
+  const [name] = Object.keys((read.ok && read.record.definitions) || {});
+  if (name === undefined) return schedule;
+  const system = relative('', join(folder, basename(name)));
+  warn(`'${request.system}' is not here, so the commands of ${system} run; issue.md lists what they need`);
+  return { ...schedule, request: { ...request, system } };
 }
 
 /** The replay does not depend on a simulation, which may need programs that this host lacks. */

@@ -23,7 +23,7 @@ export const run: Command = {
       .group(['base-port'], 'System:')
       .group(['at'], 'Load and faults:')
       .group(['stop-on-violation'], 'Checks:')
-      .group(outputOptions, 'Output:')
+      .group([...outputOptions, 'details'], 'Output:')
       .option('at', {
         type: 'string',
         describe: 'inject kill, power or disk:error at this crash point; see faultline crash --list',
@@ -35,6 +35,10 @@ export const run: Command = {
       .option('stop-on-violation', {
         type: 'boolean',
         describe: 'stop soon after the first violation',
+      })
+      .option('details', {
+        type: 'boolean',
+        describe: 'print the tables of operations and faults after a violation too',
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
       // Released flags, for a program that starts runs itself. faultline's own commands use `--child`.
@@ -84,7 +88,7 @@ async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
     const campaign = text(args, 'campaign');
     const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, campaign, quiet: json });
     const { record, verdict, reportPath } = done;
-    const parts = { run: record, verdict, reportPath, shrink: shrinkCommand(done) };
+    const parts = { run: record, verdict, reportPath, shrink: shrinkCommand(done), isBrief: !flag(args, 'details') };
     const summary = summarise(done);
     process.stdout.write(
       json

@@ -6,6 +6,7 @@ export interface Exchange extends SentRequest {
   readonly isShortened?: true;
   readonly status?: number;
   readonly location?: string;
+  readonly responseHeaders?: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly response: string;
 }
 
@@ -30,6 +31,7 @@ export function exchangeOf(node: string, sent: SentRequest, reply: Reply): Excha
     ...request,
     status: reply.status,
     ...(location !== undefined && { location: String(location) }),
+    ...(reply.headers && { responseHeaders: reply.headers }),
     response: shortened(contentOf(reply), maxResponseLength),
   };
 }

@@ -131,6 +131,8 @@ export interface RunningCluster {
   beginLoad?(signal?: AbortSignal): Promise<void>;
   /** Creates a transport for the harness's own requests. */
   transport(): Transport;
+  /** Like `status`, without a request, which would change what a seed does. */
+  inspect?(node: string): NodeStatus | undefined;
   /** Resolves to undefined if the node does not respond within `timeoutMs`. */
   status(node: string, timeoutMs: number): Promise<NodeStatus | undefined>;
   /** Replaces `Role.connect` where the harness has not chosen the credentials of the services. */

@@ -27,7 +27,7 @@ const usualErrors = [
 /** Only the start of a longer line is searched. */
 export const maxLineLength = 10_000;
 export const maxQuotedLength = 300;
-const gapLine = gapMarker(logLimit.maxBytes).trim();
+export const gapLine = gapMarker(logLimit.maxBytes).trim();
 
 /** The searched part of a line, without colors. */
 export const plainLine = (raw: string): string =>
@@ -121,7 +121,7 @@ export class LogScanner {
   }
 }
 
-const sampleEveryMs = 100;
+const sampleEveryMs = 20;
 
 /**
  * Records how the logs grow, and searches them when the returned function is called, after the nodes have stopped. A search

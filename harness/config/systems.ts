@@ -33,10 +33,19 @@ export function systemNamed(name: string, runSecret?: string): System {
   if (file !== undefined) return systemIn(relative('', file), runSecret);
   if (name.startsWith(maelstromPrefix)) return maelstromSystem(name);
   if (isModulePath(name)) return systemOfModule(name);
-  if (/[/\\]|\.(ya?ml|json)$/.test(name)) return systemIn(currentPath(name), runSecret);
+  if (isSystemPath(name)) return systemIn(currentPath(name), runSecret);
   if (existsSync(`${name}.yaml`)) throw new UsageError(`unknown system '${name}': did you mean the file ${name}.yaml?`);
   throw unknownName('system', name, systemNames());
 }
+
+/** The user's file that `systemNamed` loads, if it exists. A system that is built in, or defined in a config, has none. */
+export function systemFileOf(name: string): string | undefined {
+  if (builtInSystems.includes(name) || name.startsWith(maelstromPrefix)) return undefined;
+  const path = configInUse().systemFiles?.get(name) ?? (isModulePath(name) || isSystemPath(name) ? name : '');
+  return existsSync(path) ? path : undefined;
+}
+
+const isSystemPath = (name: string): boolean => /[/\\]|\.(ya?ml|json)$/.test(name);
 
 /** Lets another process load the same system. */
 export interface SystemReference {

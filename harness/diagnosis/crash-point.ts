@@ -1,4 +1,4 @@
-/** Explains a violation after a crash point. Its cause is known, so it need not be correlated with faults. */
+/** Explains a violation after a crash point. */
 
 import type { History } from '../../checkers/history/history.ts';
 import { type CrashTarget, faultOfEffect, formatPoint, parseCrashPlan } from '../config/crash-point.ts';

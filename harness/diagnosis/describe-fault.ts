@@ -6,13 +6,7 @@ import {
   disruptionLabel,
   isOnConnections,
 } from './describe-connections.ts';
-import {
-  describeIsolation,
-  describePartition,
-  describePartitionStart,
-  describeRestoredLinks,
-  isolationLabel,
-} from './describe-partition.ts';
+import { describeIsolation, describePartition, describeRestoredLinks, isolationLabel } from './describe-partition.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { formatList, type Tense, toBe } from './grammar.ts';
 
@@ -30,23 +24,12 @@ export function describeFault(episode: FaultEpisode, nodes: readonly string[], t
   return `${subject} ${sentenceOf(episode).started(be, episode.actions, episode.fault)}`.trimStart();
 }
 
-/** Describes the start of a fault as an event: `the links of n1 became bad`. */
-export function describeFaultStart(episode: FaultEpisode, nodes: readonly string[]): string {
-  const [first] = episode.actions;
-  if (first?.kind === 'cut') return describePartitionStart(first.links);
-  if (isOnConnections(first)) return `${describeConnections(episode.actions)} started ${describeDisruption(first)}`;
-  const turned = phrasesOf(episode).one?.onsetVerb;
-  if (turned === undefined) return describeFault(episode, nodes, 'then');
-  const [subject] = subjectOf(episode, nodes, 'then');
-  return `${subject} ${sentenceOf(episode).started(turned, episode.actions, episode.fault)}`;
-}
-
 /** `n1, n2 and n3 were down`. */
 export function describeActiveFault(episode: FaultEpisode, nodes: readonly string[]): string {
   const { kind } = episode.actions[0]!;
   if (kind !== 'kill' && kind !== 'take-out') return describeFault(episode, nodes, 'then');
   const [subject, be] = subjectOf(episode, nodes, 'then');
-  return `${subject} ${be} ${phrasesOf(episode).several.active}`;
+  return `${subject} ${be} ${kind === 'kill' ? 'down' : 'out of the cluster'}`;
 }
 
 /** `n1, n2 and n3 are restarted`; undefined if nothing was healed. */
@@ -73,11 +56,6 @@ export function describeFaultEnd(
 export function labelOf({ actions: [first] }: FaultEpisode, node: string): string | undefined {
   if (isOnConnections(first)) return disruptionLabel(first);
   return first?.kind === 'cut' ? isolationLabel(node, first.links) : undefined;
-}
-
-/** The phrases for several faults of one kind. */
-export function pluralPhrasesOf(episodes: readonly FaultEpisode[]): ReturnType<typeof phrasesOf>['several'] {
-  return phrasesOf(episodes[0]!).several;
 }
 
 /** Describes the fault's effect on one of its nodes: `partitioned from n1 and n2`. */

@@ -11,24 +11,13 @@ interface Sides {
 
 const maxLinksListed = 4;
 
-/** Describes the start of a partition: `n5 was no longer able to send to n1 and n2`. */
-export const describePartitionStart = (links: readonly DirectedLink[]): string =>
-  describePartition(links, 'then', startPhrases);
-
-const startPhrases: Readonly<Record<string, string>> = {
-  'unable to send to': 'no longer able to send to',
-  'unable to receive from': 'no longer able to receive from',
-};
-
 /** `n5 is partitioned from n1 and n2`, `the links n1→n2 and n2→n3 are cut`. */
-export function describePartition(links: readonly DirectedLink[], tense: Tense, replacements = noReplacements): string {
+export function describePartition(links: readonly DirectedLink[], tense: Tense): string {
   const sides = sidesOf(links);
   if (sides === undefined) return `${describeLinks(links)} ${toBe(links.length > 1, tense)} cut`;
   const { side, rest, how } = sides;
-  return `${formatList(side)} ${toBe(side.length > 1, tense)} ${replacements[how] ?? how} ${formatList(rest)}`;
+  return `${formatList(side)} ${toBe(side.length > 1, tense)} ${how} ${formatList(rest)}`;
 }
-
-const noReplacements: Readonly<Record<string, string>> = {};
 
 /** A side is "reconnected" only if none of its links is still cut. Undefined if no link was restored. */
 export function describeRestoredLinks(

@@ -1,17 +1,20 @@
 import type { History } from '../../checkers/history/history.ts';
 import { invariantsChecker } from '../../checkers/properties/applications/invariants.ts';
+import type { Association } from '../store/diagnosis.ts';
 import { type Diagnosis, diagnosisRevision } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
-import { anchorOf, type Correlation, correlateWithFaults } from './correlate.ts';
 import { afterCrashPoint } from './crash-point.ts';
-import { differingReplicaOf } from './differing-replica.ts';
-import type { Failure } from './failure.ts';
+import { describeDifferingReplica } from './differing-replica.ts';
+import type { Failure, Proof } from './failure.ts';
 import { failureOf } from './failures/failure-of.ts';
+import { firstFailure } from './failures/first-failure.ts';
+import type { FaultEpisode } from './fault-episodes.ts';
 import { faultEpisodesOf } from './fault-episodes.ts';
 import { diagnoseInvariant } from './invariant.ts';
+import { nearbyFaults } from './nearby-faults.ts';
 import { opAt } from './operation-index.ts';
-import { type FaultContext, precedingFaultsOf } from './preceding-faults.ts';
 import type { RunFacts } from './run-facts.ts';
+import { livenessSentence, sentenceOf } from './sentence.ts';
 import { withStoredStatements } from './statements.ts';
 import { storyOf } from './story.ts';
 import { histogramOf, windowOf } from './window.ts';
@@ -23,44 +26,61 @@ export interface FailedRun {
   readonly facts: RunFacts;
 }
 
-/** Diagnoses a run's most severe failure (see `Failure.rank`). Undefined if there is no violation. */
+/** Diagnoses a run's first failure (see `firstFailure`). Undefined if there is no violation. */
 export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | undefined {
-  const mostSevere = mostSevereOf(findings, history);
-  if (mostSevere === undefined) return undefined;
-  const { failure, finding } = mostSevere;
+  const first = firstFailureOf(findings, history);
+  if (first === undefined) return undefined;
+  const { failure, finding } = first;
   const ofInvariant = finding.checker === invariantsChecker && !finding.own && diagnoseInvariant(history, facts);
-  const diagnosis = ofInvariant || diagnoseFailure(mostSevere, history, facts);
+  const diagnosis = ofInvariant || diagnoseFailure(first, history, facts);
   return facts.crashed === undefined ? diagnosis : afterCrashPoint(diagnosis, failure, facts.crashed, history);
 }
 
-function diagnoseFailure({ failure, finding }: RankedFailure, history: History, facts: RunFacts): Diagnosis {
-  const { kind, headline, what, affected } = failure;
-  const episodes = faultEpisodesOf(facts);
-  const context: FaultContext & Partial<Correlation> =
-    affected.length === 0
-      ? precedingFaultsOf({ failure, why: finding.why, episodes, ...facts })
-      : (differingReplicaOf(failure, episodes, history, facts) ??
-        correlateWithFaults(episodes, failure, { history, facts }));
-  const { sentence, association, operations = failure.operations } = context;
-  const reported = { ...failure, operations };
-  const story = storyOf({ failure: reported, episodes: context.episodes, all: episodes }, history, facts);
-  const moments = [
-    anchorOf(reported, history) ?? context.episodes[0]?.fromNs ?? facts.endNs,
-    ...context.episodes.flatMap(({ fromNs, toNs }) => [fromNs, toNs]),
-    ...story.slice(1).map(({ atNs }) => atNs),
-  ];
-  const window = windowOf(moments, facts.endNs);
+function diagnoseFailure({ failure, finding }: FoundFailure, history: History, facts: RunFacts): Diagnosis {
+  const { kind, headline, what, affected, operations, proof, remarks = [] } = failure;
+  const all = faultEpisodesOf(facts);
+  const outages = all.filter(({ isLivenessTest }) => isLivenessTest);
+  const ofLiveness = proof === undefined ? livenessSentence(kind, outages, facts) : undefined;
+  const episodes =
+    ofLiveness === undefined ? nearbyFaults(proof ?? endOfRun(finding, facts), all, facts.nodes.length) : outages;
+  const story = storyOf({ failure, episodes, all }, history, facts);
+  const when = proof ? sentenceOf(proof, all, story.faults, facts) : 'The failure was detected at the end of the run.';
+  const anchorNs = proof?.toNs ?? story.faults[0]?.fromNs ?? facts.endNs;
+  const window = windowOf([anchorNs, ...story.lines.slice(1).map(({ atNs }) => atNs)], facts.endNs);
   const times = affected.map(({ atNs }) => atNs);
+  const association = associationOf(failure, all);
   return {
     revision: diagnosisRevision,
+    checker: finding.checker,
     kind,
     headline,
-    sentence: failure.sentence ?? sentence,
+    sentence: [failure.sentence ?? ofLiveness ?? when, describeDifferingReplica(failure, history) ?? [], remarks]
+      .flat()
+      .join(' '),
     ...(association && { association }),
-    story: [...story],
+    story: story.lines,
     operations: operations.map(({ operation, role }) => ({ operation, role })),
     affected: { what, count: affected.length, histogram: histogramOf(times, window) },
     window,
+  };
+}
+
+/** A failure without a time concerns the nodes that its message names, or else all. */
+function endOfRun({ why }: Finding, { nodes, endNs }: RunFacts): Proof {
+  const words = new Set(why.split(/[^\w-]+/));
+  const named = nodes.filter((node) => words.has(node));
+  return { fromNs: endNs, toNs: endNs, nodes: named.length > 0 ? named : nodes };
+}
+
+function associationOf({ proof, affected }: Failure, episodes: readonly FaultEpisode[]): Association | undefined {
+  if (proof === undefined || proof.nodes.length === 0 || affected.length === 0) return undefined;
+  const requested = episodes.filter(({ isLivenessTest }) => !isLivenessTest);
+  const fault = requested.find(({ firstNs }) => firstNs <= proof.toNs)?.fault;
+  return {
+    ...(fault !== undefined && requested.every((episode) => episode.fault === fault) && { fault }),
+    nodes: proof.nodes.toSorted(),
+    fitting: affected.filter(({ node }) => node !== undefined && proof.nodes.includes(node)).length,
+    affected: affected.length,
   };
 }
 
@@ -75,18 +95,13 @@ export function currentDiagnosis(stored: Diagnosis | undefined, failed: FailedRu
     : { ...withStoredStatements(derived, stored), ...(stored.expected && { expected: stored.expected }) };
 }
 
-interface RankedFailure {
+interface FoundFailure {
   readonly failure: Failure;
   readonly finding: Finding;
 }
 
-function mostSevereOf(findings: readonly Finding[], history: History): RankedFailure | undefined {
-  const failures = findings.flatMap((finding) => {
-    const failure = failureOf(finding, history);
-    return failure === undefined ? [] : [{ failure, finding }];
-  });
-  return failures.reduce<RankedFailure | undefined>(
-    (mostSevere, one) => (mostSevere === undefined || one.failure.rank < mostSevere.failure.rank ? one : mostSevere),
-    undefined,
-  );
+export function firstFailureOf(findings: readonly Finding[], history: History): FoundFailure | undefined {
+  const failures = findings.map((finding) => failureOf(finding, history));
+  const failure = firstFailure(failures);
+  return failure && { failure, finding: findings[failures.findIndex((one) => one?.affected === failure.affected)]! };
 }

@@ -1,24 +1,12 @@
-/** Attributes a difference in the final reads to its node, and to the faults that hit that node. */
+/** Names the node whose final reads differ. */
 import { ABSENT, type History, OK } from '../../checkers/history/history.ts';
 import { canonical } from '../../checkers/history/tables/values.ts';
 import { count, counted } from '../support/format.ts';
-import type { Correlation } from './correlate.ts';
-import { describeFault, scenarioSuffix } from './describe-fault.ts';
 import type { Failure } from './failure.ts';
-import type { FaultEpisode } from './fault-episodes.ts';
-import { formatList, formatTime } from './grammar.ts';
 import { opAt } from './operation-index.ts';
-import type { RunFacts } from './run-facts.ts';
-
-const maxFaultsListed = 2;
 
 /** Undefined unless the counterexample has a final read that differs from those of most other nodes. */
-export function differingReplicaOf(
-  { operations }: Failure,
-  episodes: readonly FaultEpisode[],
-  history: History,
-  { nodes }: RunFacts,
-): Omit<Correlation, 'operations'> | undefined {
+export function describeDifferingReplica({ operations }: Failure, history: History): string | undefined {
   const cited = operations.map(({ operation }) => opAt(history, operation)).filter((op) => op >= 0);
   if (!cited.some((op) => isFinalRead(history, op))) return undefined;
   const outliers = outliersByKey(history);
@@ -27,23 +15,7 @@ export function differingReplicaOf(
   const node = history.node(read)!;
   const fitting = outliers.filter((reads) => reads.some((op) => history.node(op) === node)).length;
   const share = fitting < outliers.length ? `, ${count(fitting)} of them` : fitting > 1 ? ', all of them' : '';
-  const lead = `The final reads differ on ${counted(outliers.length, 'key')}${share} at ${node}.`;
-  const association = { nodes: [node], fitting, affected: outliers.length };
-  const own = episodes.filter((episode) => !episode.isLivenessTest && episode.nodes.includes(node));
-  if (own.length === 0) return { sentence: `${lead} No recorded fault hit that node.`, association, episodes: [] };
-  // The node missed the first operation of the counterexample, so the faults up to then matter most.
-  const earlier = own.filter(({ firstNs }) => firstNs <= history.invokedNs[cited.at(-2) ?? read]!);
-  const listed = earlier.length > 0 ? earlier.slice(-maxFaultsListed) : own.slice(0, maxFaultsListed);
-  const descriptions = listed.map(
-    (episode) => `${describeFault(episode, nodes, 'then')} at ${formatTime(episode.fromNs)}${scenarioSuffix(episode)}`,
-  );
-  const which = own.length > listed.length ? `Among its ${count(own.length)} faults` : 'Its faults';
-  const isOneFault = own.every(({ fault }) => fault === own[0]!.fault);
-  return {
-    sentence: `${lead} ${which}: ${formatList(descriptions)}.`,
-    association: { ...(isOneFault && { fault: own[0]!.fault }), ...association },
-    episodes: listed,
-  };
+  return `The final reads differ on ${counted(outliers.length, 'key')}${share} at ${node}.`;
 }
 
 const isFinalRead = (history: History, op: number): boolean =>

@@ -10,21 +10,31 @@ export interface Affected {
   readonly node?: string;
 }
 
+/** When and where the counterexample happened. */
+export interface Proof {
+  /** The last correct observation. */
+  readonly fromNs: number;
+  /** The first wrong one. */
+  readonly toNs: number;
+  /** The nodes that took part. */
+  readonly nodes: readonly string[];
+  /** The node that showed the violation. */
+  readonly node?: string | undefined;
+  /** No other affected operation showed it earlier. */
+  readonly isFirst?: boolean;
+}
+
 /** A finding interpreted against the history, before it is related to any faults. */
 export interface Failure {
   /** See `Diagnosis.kind`. */
   readonly kind: string;
-  /** Lower is more severe. The most severe failure of a run is reported; the first one wins a tie. */
+  /** Lower is more severe. */
   readonly rank: number;
   readonly headline: string;
   /** Replaces the sentence about faults, for a failure that is explained by something else. */
   readonly sentence?: string;
   /** A plural label for the affected operations: `lost writes`. */
   readonly what: string;
-  /** The noun that the sentence uses for them if the headline has another subject: `transactions`. */
-  readonly noun?: string;
-  /** The participle for what happened to them at `atNs`: `acknowledged`, `answered`. */
-  readonly moment: string;
   /** The complete list, in time order. */
   readonly affected: readonly Affected[];
   /** The counterexample and its causes, in history order. */
@@ -36,15 +46,8 @@ export interface Failure {
   }[];
   /** Events other than operations and faults that belong in the story, such as lost replies. */
   readonly events?: readonly StoryLine[];
-  /** For a failure that the statuses of these nodes showed, and no operation. */
-  readonly seen?: { readonly nodes: readonly string[]; readonly atNs: number };
-  /** When the counterexample was processed in the background, and by which workers, if known. */
-  readonly background?: { readonly workers: readonly string[]; readonly fromNs: number; readonly toNs: number };
-  /**
-   * Builds the counterexample for another affected operation, given its invocation index. Undefined if there is none.
-   */
-  readonly counterexampleFor?: (operation: number) => Failure['operations'] | undefined;
+  /** Absent if the failure has no time, like a cluster that did not recover. */
+  readonly proof?: Proof | undefined;
+  /** Sentences with further facts. */
+  readonly remarks?: readonly string[];
 }
-
-/** The `moment` to use instead of `answered` if some of the operations never got a response. */
-export const inProgress = 'in progress';

@@ -59,8 +59,12 @@ const isSimple = (fault: string): boolean => kindsOf(fault).length > 0;
 const performs = (fault: string, kind: ActionKind): boolean =>
   kindsOf(fault).includes(kind) || faultKindNamed(fault)?.steps?.includes(kind) === true;
 /** The first fault that consists of this kind of action. */
-const usualFaultOf = (kind: ActionKind): string =>
+export const usualFaultOf = (kind: ActionKind): string =>
   faultKinds.find(({ actions }) => actions.includes(kind))?.name ?? kind;
+
+/** `kill` or `partition`, also for a step of a scenario. */
+export const faultKindOf = ({ isScenario, fault, actions }: FaultEpisode): string =>
+  isScenario ? usualFaultOf(actions[0]!.kind) : fault;
 
 /** All fault episodes of a run, in order of their start. */
 export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunFacts): FaultEpisode[] {

@@ -8,14 +8,14 @@ import { fieldsIn, requestOf } from '../../checkers/properties/applications/inva
 import { describeViolated, firstViolation } from '../../checkers/properties/applications/invariants.ts';
 import { type Diagnosis, diagnosisRevision, type StoryLine, type ViolatedInvariant } from '../store/diagnosis.ts';
 import { duration } from '../support/format.ts';
-import { describeActiveFault, describeFault, describeFaultEnd } from './describe-fault.ts';
+import { describeActiveFault } from './describe-fault.ts';
 import { describeContents, requestLabel, valueText } from './describe-request.ts';
-import { triggerSuffix } from './describe-trigger.ts';
 import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from './fault-episodes.ts';
 import { formatList, formatTime } from './grammar.ts';
 import { LostReplies } from './lost-replies.ts';
 import type { RunFacts } from './run-facts.ts';
 import { describeStatements } from './statements.ts';
+import { faultLines } from './story.ts';
 import { histogramOf, windowOf } from './window.ts';
 
 const maxFaults = 3;
@@ -130,13 +130,6 @@ function requestLine({ op, rows }: RelatedRequest, namesRows: boolean, run: Run)
       ...(statements ? describeStatements(op, run.history, statements, (other) => intervalOf(other, run)) : []),
     ],
   };
-}
-
-function faultLines(episode: FaultEpisode, facts: RunFacts): StoryLine[] {
-  const { nodes, endNs } = facts;
-  const begun = { atNs: episode.fromNs, text: describeFault(episode, nodes) + triggerSuffix(episode, facts) };
-  const ended = episode.lastNs < endNs ? describeFaultEnd(episode, nodes) : undefined;
-  return ended === undefined ? [begun] : [begun, { atNs: episode.lastNs, text: ended }];
 }
 
 function sentenceOf({ ns, phase, withinMs, afterMs }: Evaluation, held: Evaluation | undefined, run: Run): string {

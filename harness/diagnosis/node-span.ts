@@ -16,3 +16,6 @@ export interface NodeSpan {
   /** The fault's name in the history: `partition`, `figure-8`. Absent for a leader. */
   readonly fault?: string;
 }
+
+/** Statuses are sampled at least once a second. Nothing is known about a longer gap. */
+export const maxSampleGapNs = 1.2e9;

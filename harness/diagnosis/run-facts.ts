@@ -2,6 +2,7 @@ import type { History } from '../../checkers/history/history.ts';
 import { faultEvents } from '../../checkers/history/named-events.ts';
 import { injectionsOf, type Note } from '../schedule/notes.ts';
 import type { FaultSchedule } from '../schedule/schedule.ts';
+import type { Observations, StatusSample } from '../store/observations.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
 import type { CrashedRun } from './crash-point.ts';
@@ -21,6 +22,7 @@ export interface RunFacts {
   readonly concurrency: number | undefined;
   /** The actions that were performed and the observed leaders. Without it, faults are derived from the notes. */
   readonly schedule: FaultSchedule | undefined;
+  readonly statuses?: readonly StatusSample[] | undefined;
   /** Only for a run with `--at`. */
   readonly crashed?: CrashedRun;
   /** Known only to the process that performed the run. */
@@ -31,9 +33,10 @@ export interface RunFacts {
 export interface StoredRunInfo {
   readonly run: (Pick<RunRecord, 'nodes' | 'phases' | 'concurrency'> & Partial<CrashedRun>) | undefined;
   readonly schedule: FaultSchedule | undefined;
+  readonly observations?: Pick<Observations, 'statuses' | 'inspected'> | undefined;
 }
 
-export function factsOf(history: History, { run, schedule }: StoredRunInfo): RunFacts {
+export function factsOf(history: History, { run, schedule, observations }: StoredRunInfo): RunFacts {
   const phases = run?.phases ?? [];
   const ended = phases.map(({ startNs, endNs }) => endNs ?? startNs);
   const span = {
@@ -48,6 +51,7 @@ export function factsOf(history: History, { run, schedule }: StoredRunInfo): Run
     ...span,
     concurrency: run?.concurrency,
     schedule,
+    statuses: observations?.inspected ?? observations?.statuses,
     ...(run?.crash && { crashed: { nemesis: run.nemesis!, crash: run.crash } }),
   };
 }

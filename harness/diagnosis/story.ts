@@ -1,17 +1,16 @@
 import type { History } from '../../checkers/history/history.ts';
-import type { Leadership } from '../schedule/schedule.ts';
 import type { StoryLine } from '../store/diagnosis.ts';
-import { nsPerMs } from '../support/time.ts';
 import { describeFault, describeFaultEnd } from './describe-fault.ts';
 import { describeOperation } from './describe-operation.ts';
 import { triggerSuffix } from './describe-trigger.ts';
 import type { Failure } from './failure.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
+import { leaderSpans } from './node-spans.ts';
 import { momentOf, opAt } from './operation-index.ts';
 import type { RunFacts } from './run-facts.ts';
 
-const maxLines = 10;
+const maxLines = 12;
 const maxOperations = 6;
 
 /** `4.870 s  all 5 nodes are killed` */
@@ -19,43 +18,35 @@ export const formatStory = (story: readonly StoryLine[]): string[] =>
   story.map(({ atNs, text }) => `${formatTime(atNs)}  ${text}`);
 
 export interface StoryInput {
-  readonly failure: Pick<Failure, 'operations' | 'affected' | 'events' | 'background'>;
-  /** The faults that the failure is associated with. */
+  readonly failure: Pick<Failure, 'operations' | 'events' | 'proof'>;
+  /** The faults to show, as far as they fit. */
   readonly episodes: readonly FaultEpisode[];
   /** All faults of the cluster. */
   readonly all: readonly FaultEpisode[];
 }
 
-/** Builds the story in time order: the counterexample and its faults, or everything if the run is small enough. */
-export function storyOf(
-  { failure, episodes, all }: StoryInput,
-  history: History,
-  facts: RunFacts,
-): readonly StoryLine[] {
-  const shown = [...operationLines(failure, history), ...(failure.events ?? [])];
-  const others = othersOf(failure, history, maxLines - 1 - shown.length - 2 * all.length);
-  const clientLines = [...shown, ...(others ?? [])];
-  const related = [...new Set([...backgroundFaults(failure, all), ...episodes])];
-  const faultLines = faultLinesOf(others === undefined ? related : all, facts, maxLines - 1 - clientLines.length);
-  const lines = [...clientLines, ...faultLines].sort((a, b) => a.atNs - b.atNs);
-  const leader = leaderAt(lines[0]?.atNs ?? failure.affected[0]?.atNs ?? 0, facts);
-  // An assertion can fail before the cluster is ready.
-  return leader === undefined ? lines : [leader, ...lines].sort((a, b) => a.atNs - b.atNs);
+export interface Story {
+  readonly lines: StoryLine[];
+  readonly faults: readonly FaultEpisode[];
 }
 
-/**
- * Up to two faults that hit the workers while they may have been processing the counterexample. A worker that is killed
- * may leave no execution, so the kills and pauses of other nodes follow.
- */
-function backgroundFaults({ background }: StoryInput['failure'], all: readonly FaultEpisode[]): FaultEpisode[] {
-  if (background === undefined) return [];
-  const { workers, fromNs, toNs } = background;
-  const stops = ({ actions: [first] }: FaultEpisode): boolean => first?.kind === 'kill' || first?.kind === 'pause';
-  const hitsWorker = ({ nodes }: FaultEpisode): boolean => nodes.some((node) => workers.includes(node));
-  const active = all.filter(({ firstNs, lastNs }) => firstNs <= toNs && lastNs >= fromNs);
-  const interruptions = active.filter((episode) => stops(episode) && episode.fromNs >= fromNs);
-  const ranked = [...interruptions.filter(hitsWorker), ...active.filter(hitsWorker), ...interruptions];
-  return [...new Set(ranked)].slice(0, 2);
+/** Builds the story in time order: the counterexample and its faults, or everything if the run is small enough. */
+export function storyOf({ failure, episodes, all }: StoryInput, history: History, facts: RunFacts): Story {
+  const cited = [...operationLines(failure, history), ...(failure.events ?? [])];
+  const others = othersOf(failure, history, maxLines - 1 - cited.length - 2 * all.length);
+  const lines = [...cited, ...(others ?? [])];
+  const untilNs = (others === undefined ? failure.proof?.toNs : undefined) ?? facts.endNs;
+  const faults: FaultEpisode[] = [];
+  for (const episode of others === undefined ? episodes : all) {
+    const more = faultLines(episode, facts, untilNs);
+    if (lines.length + more.length >= maxLines && faults.length > 0) continue;
+    lines.push(...more);
+    faults.push(episode);
+  }
+  const byTime = (a: StoryLine, b: StoryLine): number => a.atNs - b.atNs;
+  const leader = leaderAt(lines.sort(byTime)[0]?.atNs ?? 0, facts);
+  // An assertion can fail before the cluster is ready.
+  return { lines: leader === undefined ? lines : [leader, ...lines].sort(byTime), faults };
 }
 
 /** The remaining client operations of the load phase; undefined if there are more than `maxCount`. */
@@ -85,26 +76,23 @@ function operationLines({ operations }: StoryInput['failure'], history: History)
   });
 }
 
-function faultLinesOf(episodes: readonly FaultEpisode[], facts: RunFacts, maxCount: number): StoryLine[] {
-  const { nodes, endNs } = facts;
-  return episodes
-    .flatMap((episode): StoryLine[] => {
-      const ended = episode.lastNs < endNs ? describeFaultEnd(episode, nodes) : undefined;
-      const begun = { atNs: episode.fromNs, text: describeFault(episode, nodes) + triggerSuffix(episode, facts) };
-      return ended === undefined ? [begun] : [begun, { atNs: episode.lastNs, text: ended }];
-    })
-    .slice(0, Math.max(0, maxCount));
+/** The start of a fault, and its end if that was before `untilNs`. */
+export function faultLines(episode: FaultEpisode, facts: RunFacts, untilNs = facts.endNs): StoryLine[] {
+  const begun = { atNs: episode.fromNs, text: describeFault(episode, facts.nodes) + triggerSuffix(episode, facts) };
+  const ended = episode.lastNs < untilNs ? describeFaultEnd(episode, facts.nodes) : undefined;
+  return ended === undefined ? [begun] : [begun, { atNs: episode.lastNs, text: ended }];
 }
 
 /** The opening line: the last observed leader or, in a leaderless system, the number of nodes. */
-function leaderAt(atNs: number, { schedule, beganNs, nodes }: RunFacts): StoryLine | undefined {
-  const since = ({ atMs }: Leadership): number => Math.round(beganNs + atMs * nsPerMs);
-  const leadership = schedule?.leaders.findLast((leadership) => since(leadership) <= atNs);
-  if (schedule !== undefined && schedule.leaders.length === 0)
+function leaderAt(atNs: number, facts: RunFacts): StoryLine | undefined {
+  const { schedule, beganNs, nodes } = facts;
+  if (schedule?.leaders.length === 0)
     return { atNs: beganNs, text: nodes.length === 1 ? 'one node is ready' : `${nodes.length} nodes are ready` };
-  if (leadership === undefined) return undefined;
-  return {
-    atNs: since(leadership),
-    text: `${leadership.node} leads ${nodes.length === 1 ? 'alone' : `${nodes.length} nodes`}`,
-  };
+  const leader = leaderSpans(facts).findLast(({ fromNs }) => fromNs <= atNs);
+  return (
+    leader && {
+      atNs: leader.fromNs,
+      text: `${leader.node} leads ${nodes.length === 1 ? 'alone' : `${nodes.length} nodes`}`,
+    }
+  );
 }

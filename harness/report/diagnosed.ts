@@ -1,5 +1,6 @@
 import type { History } from '../../checkers/history/history.ts';
 import { currentDiagnosis } from '../diagnosis/diagnose.ts';
+import { Evidence } from '../diagnosis/failures/evidence.ts';
 import { findIsolationAnomaly } from '../diagnosis/failures/transactions.ts';
 import { nodeSpans } from '../diagnosis/node-spans.ts';
 import { factsOf, type StoredRunInfo } from '../diagnosis/run-facts.ts';
@@ -29,10 +30,10 @@ export function withDiagnosis(
  * operations.
  */
 function isolationIn(history: History, { findings, diagnosis }: VerdictRecord): Finding | undefined {
-  const isBroken = findings.some(
+  const broken = findings.find(
     ({ checker, verdict }) => checker === 'linearizable multi-register' && verdict === 'violation',
   );
-  const finding = isBroken ? findIsolationAnomaly(history) : undefined;
+  const finding = broken && findIsolationAnomaly(new Evidence(broken, history));
   const cited = new Set(diagnosis?.operations.map(({ operation }) => operation));
   return finding?.operations.every((operation) => cited.has(operation)) ? finding : undefined;
 }

@@ -1,6 +1,7 @@
 import { deflateRawSync } from 'node:zlib';
 import { verdictLine } from '../store/run-summary.ts';
 import type { Bundle } from './bundle.ts';
+import { packInspection } from './data/inspection.ts';
 import { type Messages, packMessages } from './data/messages.ts';
 import { packOperations, packReport, type Report } from './data/report.ts';
 import { type Content, h, renderToString } from './preact.js';
@@ -11,7 +12,10 @@ export function html(report: Report, bundle: Bundle, messages?: Messages): strin
   const title = `${report.verdict?.verdict ?? 'interrupted'} · ${report.title}`;
   const noscript = 'The rest of this report needs JavaScript; verdict.json and history.jsonl beside it do not.';
   const parts = { title, headline, noscript, data: packReport(report), later: packOperations(report.operations) };
-  return pageDocument({ ...parts, journal: messages && packMessages(messages) }, bundle);
+  return pageDocument(
+    { ...parts, inspection: packInspection(report.inspection), journal: messages && packMessages(messages) },
+    bundle,
+  );
 }
 
 export interface PageParts {
@@ -24,6 +28,7 @@ export interface PageParts {
   readonly data: Uint8Array;
   /** Data that the first screen does not wait for; it follows the script in the document. */
   readonly later?: Uint8Array;
+  readonly inspection?: Uint8Array;
   /** The messages of a run with Maelstrom nodes. */
   readonly journal?: Uint8Array | undefined;
 }
@@ -35,13 +40,17 @@ export const pagePolicy = "default-src 'none'; script-src 'unsafe-inline'; style
  * Renders a self-contained HTML file: code, styles, and data as compressed base64. Data enters the document only as
  * base64 or escaped text, so no value from a history can become markup.
  */
-export function pageDocument({ title, headline, noscript, data, later, journal }: PageParts, bundle: Bundle): string {
+export function pageDocument(
+  { title, headline, noscript, data, later, inspection, journal }: PageParts,
+  bundle: Bundle,
+): string {
   return htmlDocument(title, selfContained(bundle.css), [
     h('noscript', null, h('h1', null, headline), h('p', null, noscript)),
     h('main', { id: 'page' }),
     dataElement('data', data),
     h('script', unescaped(inlineScript(bundle.js))),
     later && dataElement('later', later),
+    inspection && dataElement('inspection', inspection),
     journal && dataElement('journal', journal),
   ]);
 }

@@ -1,5 +1,6 @@
 import { inflateRawSync } from 'node:zlib';
 import type { RunRecord } from '../store/run-record.ts';
+import { unpackInspection } from './data/inspection.ts';
 import { unpackOperations, unpackReport } from './data/report.ts';
 import { html } from './html.ts';
 import { shippedBundle } from './shipped-bundle.ts';
@@ -27,6 +28,7 @@ export async function relocatedReport(page: string, { directory, run, replay, pr
     run,
     ...(replay && { replay }),
     operations: unpackOperations(dataIn(page, 'later')),
+    inspection: unpackInspection(dataIn(page, 'inspection')),
     problems: [...report.problems, ...problems],
     similar: kind === undefined ? [] : await similarFailures(directory, kind),
   };

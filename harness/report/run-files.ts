@@ -1,23 +1,22 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
-import type { Diagnosis } from '../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
+import { readObservations } from '../store/observations.ts';
 import { readActions } from '../store/read-actions.ts';
 import type { ReadResult, RunRecord, VerdictRecord } from '../store/run-record.ts';
+import { readRequests } from '../store/violation-record.ts';
 import { type CollectOptions, collectHistoryData, type HistoryData } from './collect.ts';
 import { bandsOf } from './data/bands.ts';
 import { type FeedView, linkedOperations } from './data/feed.ts';
-import { none, type Operations, rowOf, rowOfIndex } from './data/operations.ts';
 import type { Report } from './data/report.ts';
 import { withDiagnosis } from './diagnosed.ts';
 import { feedViewsOf } from './feed/views.ts';
 import { readIssueFacts } from './issue/read-facts.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { linearizationsOf } from './linearizations.ts';
-import { logExcerpts } from './log-excerpts.ts';
+import { inspectionOfHistory, readInspection } from './read-inspection.ts';
 import { readRunHistory } from './read-run-history.ts';
 import { similarFailures } from './similar-failures.ts';
 
@@ -26,10 +25,13 @@ export async function readRunFiles(directory: string): Promise<Report> {
   const problems: string[] = [];
   const run = recordOf(files.run, await readRunRecord(directory), problems);
   const storedVerdict = recordOf(files.verdict, await readVerdictRecord(directory), problems);
+  const observations = recordOf(files.observations, await readObservations(directory), problems);
+  const requests = recordOf(files.requests, await readRequests(directory), problems);
   const read = await readRunHistory(join(directory, files.history));
   problems.push(...read.problems);
   const { verdict, ...more } = withDiagnosis(read.history, storedVerdict, {
     run,
+    observations,
     schedule: await readActions(directory),
   });
   const feeds = feedViewsOf(read.history, verdict?.findings ?? [], verdict?.diagnosis?.operations);
@@ -48,12 +50,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
     verdict,
     problems,
     collected,
-    logs: await logExcerpts(directory, {
-      startedAt: run?.startedAt,
-      isSimulated: isSimulated(run?.environment),
-      window: diagnosis?.window,
-      nodes: nodesOf(collected.operations, diagnosis),
-    }),
+    ...(await readInspection(directory, { run, verdict, history: read.history, observations, requests })),
   });
 }
 
@@ -73,6 +70,7 @@ export function reportOfHistory(history: History, title: string, storedVerdict: 
     feeds,
     orders: linearizationsOf(history, verdict, collected.operations),
     logs: [],
+    inspection: inspectionOfHistory(history, verdict),
     similar: [],
   });
 }
@@ -82,7 +80,18 @@ const untimed = 'this history has missing or non-monotonic times: its events are
 interface Parts
   extends Pick<
     Report,
-    'title' | 'run' | 'verdict' | 'isolation' | 'spans' | 'feeds' | 'orders' | 'logs' | 'similar' | 'replay' | 'issue'
+    | 'title'
+    | 'run'
+    | 'verdict'
+    | 'isolation'
+    | 'spans'
+    | 'feeds'
+    | 'orders'
+    | 'logs'
+    | 'inspection'
+    | 'similar'
+    | 'replay'
+    | 'issue'
   > {
   readonly problems: string[];
   readonly collected: HistoryData;
@@ -122,12 +131,5 @@ function recordOf<T>(name: string, read: ReadResult<T>, problems: string[]): T |
   if (!read.missing) problems.push(`${name} cannot be read: ${read.problem}`);
   return undefined;
 }
-
-/** The nodes that served the operations of the counterexample. */
-const nodesOf = (operations: Operations, diagnosis: Diagnosis | undefined): string[] =>
-  (diagnosis?.operations ?? []).flatMap(({ operation }) => {
-    const row = rowOfIndex(operations, operation);
-    return row === none ? [] : (rowOf(operations, row).node ?? []);
-  });
 
 const replayCommand = (directory: string): string[] => ['npx', 'faultline', 'replay', relative('', directory)];

@@ -1,5 +1,6 @@
 import { formatPoint, listsPoints } from '../config/crash-point.ts';
 import { describeExpected } from '../diagnosis/expected-violation.ts';
+import { runCheckExplainers } from '../diagnosis/failures/run-checks.ts';
 import { invariantsIn } from '../store/invariants.ts';
 import type {
   FaultRecord,
@@ -36,26 +37,19 @@ export interface SummaryParts {
   readonly reportPath?: string | undefined;
   /** The command that shrinks the run, if it has a violation. */
   readonly shrink?: readonly string[] | undefined;
+  /** Leaves the tables of a violation to the report, so that the summary fits a screen. */
+  readonly isBrief?: boolean;
 }
 
 /** The terminal summary of a run: the verdict, the setup, statistics, and the command that repeats it. */
 export function runSummary(
-  { run, verdict, reportPath, shrink }: SummaryParts,
+  { run, verdict, reportPath, shrink, isBrief }: SummaryParts,
   { colour = false }: TextOptions = {},
 ): string {
   const paint = painter(colour);
   const place = placeOf(reportPath);
-  const parts = [
-    outcomeLines({ run, verdict, reportPath }, paint),
-    (verdict?.diagnosis?.crashTrace ?? []).map(printable),
-    run.crash !== undefined && listsPoints(run.crash.at) ? run.crash.points.map(formatPoint) : [],
-    invariantLines(invariantsIn(verdict?.findings ?? []), paint),
-    [...otherFindingLines(verdict), ...noteLines({ verdict, reportPath })],
-    verdict?.verdict === 'undecided'
-      ? undecidedReasonsOf({ verdict }, run.crash).advice.flatMap((line) => wrapText(line, width))
-      : [],
-    (verdict?.unusualAnswers ?? []).flatMap(unusualResponseLines),
-    wrapText(oneLine(describeSetup(run)), width),
+  const fitsScreen = isBrief && verdict?.diagnosis !== undefined && reportPath !== undefined;
+  const tables = [
     operationsTable(run, paint),
     errorLines(verdict?.errors ?? [], paint),
     latencyTable(verdict?.latencies ?? {}, paint),
@@ -63,6 +57,20 @@ export function runSummary(
     verdict?.figures === undefined ? [] : figureLines(verdict.figures),
     run.faults.length === 0 ? ['no faults were injected'] : faultLines(run.faults, paint),
     place === undefined ? skippedFaultLines(run.skippedFaults) : skippedLine(run.skippedFaults ?? [], 'in the report'),
+  ];
+  const notes = noteLines({ verdict, reportPath });
+  const parts = [
+    outcomeLines({ run, verdict, reportPath }, paint),
+    (verdict?.diagnosis?.crashTrace ?? []).map(printable),
+    run.crash !== undefined && listsPoints(run.crash.at) ? run.crash.points.map(formatPoint) : [],
+    invariantLines(invariantsIn(verdict?.findings ?? []), paint),
+    fitsScreen ? limited([...briefFindingLines(verdict), ...notes]) : [...otherFindingLines(verdict), ...notes],
+    verdict?.verdict === 'undecided'
+      ? undecidedReasonsOf({ verdict }, run.crash).advice.flatMap((line) => wrapText(line, width))
+      : [],
+    (verdict?.unusualAnswers ?? []).flatMap(unusualResponseLines),
+    fitsScreen ? [] : wrapText(oneLine(describeSetup(run)), width),
+    ...(fitsScreen ? [] : tables),
     [
       ...(reportPath === undefined ? [] : [`report  ${oneLine(reportPath)}`]),
       `repeat  ${oneLine(shellCommand(run.command))}`,
@@ -166,6 +174,29 @@ function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
   ];
 }
 
+/** Built-in checkers of the history mostly report the headline's anomaly in other words, so they are only named. */
+function briefFindingLines(verdict: VerdictRecord): string[] {
+  const others = verdict.findings.filter((one) => one.verdict !== 'pass' && !isHeadlineFinding(one, verdict));
+  const ofHistory = (one: Finding): boolean =>
+    one.verdict === 'violation' && !one.own && !Object.hasOwn(runCheckExplainers, one.checker);
+  const checkers = others.filter(ofHistory).map(({ checker }) => checker);
+  return [
+    ...(checkers.length > 0 ? [briefLine('also       ', `violated: ${checkers.join(', ')}`, 'report')] : []),
+    ...others
+      .filter((one) => !ofHistory(one))
+      .map((one) =>
+        briefLine(one.verdict === 'violation' ? 'also       ' : 'undecided  ', `${one.checker}: ${one.why}`, 'report'),
+      ),
+  ];
+}
+
+const maxNoteLines = 6;
+
+const limited = (lines: readonly string[]): readonly string[] =>
+  lines.length <= maxNoteLines
+    ? lines
+    : [...lines.slice(0, maxNoteLines - 1), `note       and ${lines.length - maxNoteLines + 1} more in the report`];
+
 function unusualResponseLines(unusual: UnusualResponse): string[] {
   return [
     unusualResponseQuestion,
@@ -180,9 +211,10 @@ function unusualResponseLines(unusual: UnusualResponse): string[] {
  * shared operations. Other checkers may find different faults in the same response.
  */
 function isHeadlineFinding(finding: Finding, { diagnosis, why, findings }: VerdictRecord): boolean {
+  if (diagnosis?.checker === finding.checker) return true;
   if (findings.some((other) => other.why === diagnosis?.headline)) return finding.why === diagnosis?.headline;
   const cited = diagnosis?.operations ?? [];
-  if (cited.length === 0) return finding.why === why;
+  if (cited.length === 0) return diagnosis?.checker === undefined && finding.why === why;
   return finding.own !== true && cited.some(({ operation }) => finding.operations.includes(operation));
 }
 

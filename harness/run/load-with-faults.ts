@@ -16,7 +16,7 @@ import { toleratesAnyMinority } from './availability/needs.ts';
 import type { CrashScript } from './crash/crash-stage.ts';
 import { faultTime, injectFaults, type Overtime } from './inject-faults.ts';
 import { type LivenessResult, testLiveness } from './liveness.ts';
-import { sampleStatuses } from './observe/sample-statuses.ts';
+import { inspectStatuses, sampleStatuses } from './observe/sample-statuses.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import { sampleClocks } from './sample-clocks.ts';
@@ -106,6 +106,7 @@ export async function loadWithFaults(
 
   const all = [load, faultsAndProgress, sampling] as const;
   if (script === undefined) sampleStatuses(state, running, over.signal);
+  inspectStatuses(state, running, over.signal);
   if (state.options.watchesLeader) void watchLeader(recording.cluster, time, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
   if (environment.drive === undefined && serviceRoles(plan.system.topology).length > 0)

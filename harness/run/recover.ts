@@ -20,7 +20,7 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   if (first.missing !== undefined && !observer.has('heal-failed')) {
     const toNs = missing === undefined ? firstEndNs : state.nowNs;
     const stopped = observer.statusLog.stoppedIn(statuses, state.nowNs);
-    const since = stopped.map(({ node, atNs }) => `; ${node} has applied nothing since ${seconds(atNs)}`).join('');
+    const since = stopped.map(({ node, atNs }) => `; ${node} has the same index as at ${seconds(atNs)}`).join('');
     const what = `after the faults ended, ${first.missing}${since}`;
     observer.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped });
   }

@@ -57,7 +57,8 @@ export class Redactor {
   /** For text of any length. */
   readonly text = (text: string): string =>
     withoutPasswords(this.#learned.redact(this.system.redact?.(text) ?? text))
-      .replaceAll(privateKey, '***')
+      // The times at which the lines of a log arrived go by their numbers.
+      .replaceAll(privateKey, (key) => `***${key.replaceAll(/[^\n]/g, '')}`)
       .replaceAll(passwordInUrl, '***');
 
   /** Redacts the text fields of a record, and everything inside them. */
@@ -84,18 +85,33 @@ export class Redactor {
     };
   }
 
-  exchange(exchange: Exchange): StoredExchange {
+  exchange({ responseHeaders, ...exchange }: Exchange): StoredExchange {
     const { path, headers, body, location, response } = exchange;
     // An application's redactor also knows the credentials that the application has issued.
     const hide = (text: string): string => this.#content(this.system.application?.redactor.text(text) ?? text);
+    const hideHeader = (value: unknown, name: string): string => hide(this.#value(name, String(value)));
     return {
       ...exchange,
       path: hide(path),
-      headers: mapValues(headers, (value, name) => hide(this.#value(name, String(value)))),
+      headers: mapValues(headers, hideHeader),
+      ...(responseHeaders && { responseHeaders: mapValues(responseHeaders, hideHeader) }),
       ...(body !== undefined && { body: hide(body) }),
       ...(location !== undefined && { location: hide(location) }),
       response: hide(response),
     };
+  }
+
+  /** A value of a system file. `name` is its key, or the argument before it. */
+  setting(name: string, value: string): string {
+    return this.#argument(this.#value(name, value), undefined).replaceAll(
+      setting,
+      (_, head, key, rest) => head + this.#value(key, rest),
+    );
+  }
+
+  /** Source code, in which only literals can be credentials. */
+  code(text: string): string {
+    return this.#content(text);
   }
 
   #argument(word: string, previous: string | undefined): string {
@@ -126,8 +142,8 @@ export class Redactor {
   }
 }
 
-const mapValues = (
-  record: Readonly<Record<string, string>>,
-  map: (value: string, name: string) => string,
+const mapValues = <Value>(
+  record: Readonly<Record<string, Value>>,
+  map: (value: Value, name: string) => string,
 ): Record<string, string> =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value, name)]));

@@ -42,12 +42,12 @@ const violatedInvariant = z.object({
 /** The times of all anomalies of the same kind, counted in buckets of equal length. */
 const histogram = z.object({ fromNs: atNs, toNs: atNs, counts: z.array(z.number()) });
 
-/** The fault and nodes that correlate with the anomalies. */
+/** The nodes of the counterexample. */
 const association = z.object({
-  /** The fault's name in the history: `kill`, `partition`. Absent if only a node correlates. */
+  /** The only fault of the run, if it began before the violation: `kill`. It need not be the cause. */
   fault: z.string().exactOptional(),
   nodes: z.array(z.string()),
-  /** The number of anomalies that match the fault and nodes. */
+  /** The number of anomalies on these nodes. */
   fitting: z.number(),
   /** The total number of anomalies. */
   affected: z.number(),
@@ -58,18 +58,20 @@ const expected = z.object({ why: z.string(), source: z.string() });
 
 /**
  * Incremented when stored diagnoses may be wrong, so that reports recompute them. Before 2, they could invent a
- * reconnection. Before 3, they could cite a failed addition as missing.
+ * reconnection. Before 3, they could cite a failed addition as missing. Before 4, they named faults by correlation.
  */
-export const diagnosisRevision = 3;
+export const diagnosisRevision = 4;
 
 export const diagnosisSchema = z.object({
   /** See `diagnosisRevision`; missing in revision 1. */
   revision: z.number().exactOptional(),
+  /** The checker that proved it. */
+  checker: z.string().exactOptional(),
   /** The kind of failure, independent of keys, nodes and counts: `lost write`. */
   kind: z.string(),
   /** At most a dozen words: `184 acknowledged writes were lost`. */
   headline: z.string(),
-  /** When and on which nodes it happened, and during or just after which fault; or that nothing correlates. */
+  /** When and on which node it showed, and which faults were active. */
   sentence: z.string(),
   expected: expected.exactOptional(),
   association: association.exactOptional(),
@@ -78,7 +80,7 @@ export const diagnosisSchema = z.object({
   crashTrace: z.array(z.string()).exactOptional(),
   /** After a crash point: only writes from after the recovery were lost, in the power loss that ended the run. */
   followsRecovery: z.literal(true).exactOptional(),
-  /** In time order. Four to ten lines, or more for an invariant. */
+  /** In time order. Up to twelve lines, or more for an invariant. */
   story: z.array(storyLine),
   /** The operations of the counterexample in time order. */
   operations: z.array(z.object({ operation: z.number(), role })),

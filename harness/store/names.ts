@@ -18,6 +18,9 @@ export const files = {
   observations: 'observations.json',
   /** Only after a violation. */
   violation: 'violation.json',
+  requests: 'requests.json',
+  /** Only in an exported archive: a directory with the system file. */
+  system: 'system',
   /** Only after replays have measured how often the run fails. */
   reproduction: 'reproduction.json',
   /** In place of the first four, for `faultline race`. */

@@ -187,6 +187,8 @@ const schema = z.object({
   /** Statuses were also sampled during the load. */
   hasLoadSamples: flag,
   statuses: list(statusSample),
+  /** The statuses of a simulated reference system, read from its memory. They are only displayed. */
+  inspected: list(statusSample).optional(),
   processes: list(processEvent),
   logs: logs.optional(),
   /** Only in real time. */
@@ -219,6 +221,11 @@ export const nodeByOperation = (byNode: z.infer<typeof operationsByNode>): Map<n
 
 export const writeObservations = (directory: string, observations: Observations): Promise<void> =>
   writeFileAtomic(join(directory, files.observations), `${JSON.stringify(observations)}\n`);
+
+export async function observationsIn(directory: string): Promise<Observations | undefined> {
+  const read = await readObservations(directory);
+  return read.ok ? read.record : undefined;
+}
 
 export const readObservations = (directory: string): Promise<ReadResult<Observations>> =>
   readRecord(join(directory, files.observations), (text) => parseRecord(schema, text));

@@ -40,9 +40,12 @@ const exchange = z.object({
   /** Absent if there was no response. */
   status: z.number().exactOptional(),
   location: z.string().exactOptional(),
+  responseHeaders: texts.exactOptional(),
   /** The body of the response, or the client's error. */
   response: z.string(),
 });
+
+const operationExchanges = z.object({ operation: z.number(), exchanges: z.array(exchange) });
 
 const powerLoss = z.object({
   atNs: z.number(),
@@ -75,7 +78,9 @@ const schema = z.object({
   startNotes: z.array(z.string()),
   setUp: z.array(exchange),
   /** Only the operations of the counterexample, by the index of their invocation. */
-  operations: z.array(z.object({ operation: z.number(), exchanges: z.array(exchange) })),
+  operations: z.array(operationExchanges),
+  /** The user's system file, by its name. */
+  definitions: texts.exactOptional(),
   /** False if no client sent a request through the harness's HTTP client. */
   usesHttp: z.boolean(),
   /** The requests of operations up to this index were discarded, to limit the memory of a long run. */
@@ -95,3 +100,14 @@ export const writeViolationRecord = (directory: string, record: ViolationRecord)
 
 export const readViolationRecord = (directory: string): Promise<ReadResult<ViolationRecord>> =>
   readRecord(join(directory, files.violation), (text) => parseRecord(schema, text));
+
+/** `requests.json`: the requests of the operations nearest to the violation, for the timeline. */
+const requests = z.object({ version: z.literal(1), operations: z.array(operationExchanges), isPartial: z.boolean() });
+
+export type StoredRequests = z.infer<typeof requests>;
+
+export const writeRequests = (directory: string, record: StoredRequests): Promise<void> =>
+  writeFileAtomic(join(directory, files.requests), `${JSON.stringify(record)}\n`);
+
+export const readRequests = (directory: string): Promise<ReadResult<StoredRequests>> =>
+  readRecord(join(directory, files.requests), (text) => parseRecord(requests, text));

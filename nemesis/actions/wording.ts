@@ -16,15 +16,6 @@ export type ActionState =
 export interface ActionWording<Fields> {
   /** Absent if the action is instantaneous or does not affect a node's state. */
   readonly state?: ActionState;
-  /** Participles that complete "several nodes (or clients) were ...". */
-  readonly several: {
-    /** `before nodes were killed` */
-    readonly started: string;
-    /** `while nodes were down` */
-    readonly active: string;
-    /** `after nodes were restarted` */
-    readonly ended: string;
-  };
   /** Absent for cuts, which are described by the sides of the partition. */
   readonly one?: Sentence<Fields>;
 }
@@ -32,20 +23,11 @@ export interface ActionWording<Fields> {
 export interface Sentence<Fields> {
   /** The part of the node that is the subject. Defaults to the node itself. */
   readonly of?: 'link' | 'clock' | 'disk' | 'log';
-  /** The verb for the start of the action, where `were` would suggest only a state: the links `became` bad. */
-  readonly onsetVerb?: string;
   /** `be` is `is`, `are`, `was` or `were`. `fault` is the fault that caused the actions. */
   started(be: string, actions: readonly Fields[], fault: string): string;
   /** Absent for instantaneous actions. */
   readonly ended?: (be: string) => string;
 }
-
-/** Uses the same phrase for the start of an action and for its duration. */
-export const uniformWording = (active: string, ended = active): ActionWording<never>['several'] => ({
-  started: active,
-  active,
-  ended,
-});
 
 export const seconds = (ms: number): string => `${Number((ms / 1000).toPrecision(3))} s`;
 export const percent = (share: number): string => `${Number((100 * share).toPrecision(2))} %`;

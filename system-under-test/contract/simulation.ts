@@ -1,3 +1,4 @@
+import type { NodeStatus } from './health.ts';
 import type { Json } from './json.ts';
 import type { Clock, Disk, World } from './world.ts';
 
@@ -33,6 +34,8 @@ export interface HostedNode {
     take: (status: number, body: Json) => void,
   ): void;
   /** Stops all activity and output. */
+  /** Reads the status without any effect on the node, for reports. */
+  inspect?(): NodeStatus | undefined;
   stop(): void;
 }
 

@@ -8,7 +8,8 @@ import { canTrace } from '../harness/tracer/traced.ts';
 import { root } from './commands.ts';
 import { recordedTextPath, type Scene, takePictures } from './pictures.ts';
 
-const isAvailable: Record<Scene, boolean> = { simulated: true, race: canRun(groups.traps!), crash: canTrace };
+/** The text of the picture of etcd differs in every run. */
+const isAvailable: Partial<Record<Scene, boolean>> = { simulated: true, race: canRun(groups.traps!), crash: canTrace };
 
 test.for(Object.keys(isAvailable) as Scene[])(
   "the %s pictures are small and show today's pages; if not: npx node test/docs/pictures.ts",

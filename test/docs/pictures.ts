@@ -1,7 +1,7 @@
 /**
- * Generates the pictures in docs/images from real commands. Needs Chromium, PostgreSQL, Python and a C compiler.
+ * Generates the pictures in docs/images from real commands. Needs Chromium, PostgreSQL, etcd, Python and a C compiler.
  *
- *     npx node test/docs/pictures.ts [simulated] [race] [crash]
+ *     npx node test/docs/pictures.ts [simulated] [race] [crash] [etcd]
  *
  * Pixels depend on fonts, so the script also records the text in each picture. A test compares that with today's pages.
  */
@@ -86,7 +86,17 @@ async function crash({ faultline, open }: Session): Promise<Picture[]> {
   return [await captureFinding('crash', page, 'section:has(.crash-trace)')];
 }
 
-const scenes = { simulated, race, crash };
+async function etcd({ faultline, open }: Session): Promise<Picture[]> {
+  const faults = '--nemesis partition,kill,pause,clock --nodes 3 --rate 50 --seed 1 --stop-on-violation';
+  const args = `run --system etcd --option reads=serializable --workload register ${faults} --json`;
+  const page = await open(JSON.parse(await faultline(...args.split(' '))).report);
+  await page.click('.story .culprit a');
+  await page.getByRole('button', { name: /^log of/ }).click();
+  await page.waitForSelector('.logs .next');
+  return [await captureFinding('moment', page, '#timeline')];
+}
+
+const scenes = { simulated, race, crash, etcd };
 export type Scene = keyof typeof scenes;
 
 export async function takePictures(scene: Scene): Promise<Picture[]> {

@@ -42,31 +42,26 @@ const spec: PropertySpec = {
       kind: 'inconsistent snapshot',
       headline: 'A snapshot contained an effect without its cause',
       what: 'snapshots with money that had not been sent',
-      moment: 'started',
     },
     lost: {
       kind: 'inconsistent snapshot',
       headline: 'A snapshot missed a message in transit',
       what: 'snapshots that miss messages in transit',
-      moment: 'started',
     },
     'counted-twice': {
       kind: 'inconsistent snapshot',
       headline: 'A snapshot counted a message twice',
       what: 'snapshots that count a message twice',
-      moment: 'started',
     },
     'wrong-total': {
       kind: 'wrong total',
       headline: 'Money appeared or vanished between two snapshots',
       what: 'snapshots with a different total',
-      moment: 'started',
     },
     'wrong-balance': {
       kind: 'wrong balance',
       headline: 'A snapshot had a balance that no payments explain',
       what: 'snapshots with unexplained balances',
-      moment: 'started',
     },
     'wrong-amount': {
       kind: 'wrong amount',

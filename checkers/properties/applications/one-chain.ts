@@ -44,13 +44,11 @@ const spec: PropertySpec = {
       kind: 'lost transaction',
       headline: 'An acknowledged transaction was lost',
       what: 'lost transactions',
-      moment: 'acknowledged',
     },
     'two-places': {
       kind: 'moved transaction',
       headline: 'A transaction had two positions in the chain',
       what: 'transactions with two positions',
-      moment: 'acknowledged',
     },
     phantom: {
       kind: 'phantom transaction',

@@ -44,25 +44,21 @@ const spec: PropertySpec = {
       kind: 'saga by halves',
       headline: 'A saga was neither completed nor compensated',
       what: 'partially executed sagas',
-      moment: 'started',
     },
     'counted-twice': {
       kind: 'step counted twice',
       headline: 'A step of a saga took effect twice',
       what: 'sagas with a step applied twice',
-      moment: 'started',
     },
     refused: {
       kind: 'failed saga took effect',
       headline: 'A saga that failed to start took effect',
       what: 'failed sagas that took effect',
-      moment: 'reported as failed',
     },
     'wrong-order': {
       kind: 'wrong order of compensations',
       headline: 'A saga was compensated in the wrong order',
       what: 'sagas in the wrong order',
-      moment: 'started',
     },
     contradiction: {
       kind: 'wrong outcome of a saga',

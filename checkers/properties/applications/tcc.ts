@@ -61,19 +61,16 @@ const spec: PropertySpec = {
       kind: 'transaction by halves',
       headline: 'A transaction was only partially applied',
       what: 'partially applied transactions',
-      moment: 'started',
     },
     'counted-twice': {
       kind: 'branch counted twice',
       headline: 'A branch of a transaction was applied twice',
       what: 'transactions with a branch applied twice',
-      moment: 'started',
     },
     refused: {
       kind: 'failed transaction took effect',
       headline: 'A transaction that failed to start took effect',
       what: 'failed transactions that took effect',
-      moment: 'reported as failed',
     },
     'wrong-total': {
       kind: 'wrong total',

@@ -24,25 +24,21 @@ const spec: PropertySpec = {
       kind: 'lock held twice',
       headline: 'Two owners wrote under one fencing token[ of {key}]',
       what: 'writes by a second owner',
-      moment: 'accepted',
     },
     'stale-token-accepted': {
       kind: 'stale token accepted',
       headline: 'A stale fencing token was accepted[ by {key}]',
       what: 'accesses with a stale token',
-      moment: 'accepted',
     },
     'lost-update': {
       kind: 'lost update',
       headline: 'An update[ of {key}] was lost despite its lock',
       what: 'lost updates',
-      moment: 'accepted',
     },
     'refused-write-seen': {
       kind: 'failed write took effect',
       headline: 'A refused write[ of {key}] took effect',
       what: 'reads of refused writes',
-      moment: 'answered',
     },
   },
 };

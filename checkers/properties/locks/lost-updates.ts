@@ -23,7 +23,6 @@ const spec: PropertySpec = {
       kind: 'lost update',
       headline: 'An update[ of {key}] was lost despite its lock',
       what: 'lost updates',
-      moment: 'accepted',
     },
   },
 };

@@ -27,17 +27,15 @@ const spec: PropertySpec = {
   prefixClosed: true,
   perKey: true,
   violations: {
-    'token-twice': {
-      kind: 'fencing token out of order',
-      headline: 'Two grants[ of {key}] carry the same fencing token',
-      what: 'grants with a reused token',
-      moment: 'granted',
-    },
     'token-back': {
       kind: 'fencing token out of order',
       headline: 'Fencing tokens[ of {key}] went backwards',
       what: 'grants with an older token',
-      moment: 'granted',
+    },
+    'token-twice': {
+      kind: 'fencing token out of order',
+      headline: 'Two grants[ of {key}] carry the same fencing token',
+      what: 'grants with a reused token',
     },
   },
 };

@@ -29,13 +29,11 @@ const spec: PropertySpec = {
       headline: 'A record was lost',
       many: '{count} records were lost',
       what: 'lost records',
-      moment: 'sent',
     },
     'torn-transaction': {
       kind: 'torn transaction',
       headline: 'Only a part of a transaction is in the log',
       what: 'partly visible transactions',
-      moment: 'sent',
     },
     duplicate: { kind: 'repeated element', headline: 'A record had two offsets', what: 'duplicate records' },
     phantom: {

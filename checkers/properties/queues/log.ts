@@ -20,7 +20,6 @@ const spec: PropertySpec = {
       headline: 'A record[ of {key}] was lost',
       many: '{count} records were lost',
       what: 'lost records',
-      moment: 'written',
     },
     overwritten: {
       kind: 'overwritten record',

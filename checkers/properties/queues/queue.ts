@@ -21,7 +21,6 @@ const spec: PropertySpec = {
       headline: 'An element[ of {key}] was lost',
       many: '{count} queue elements were lost',
       what: 'lost elements',
-      moment: 'acknowledged',
     },
     repeated: {
       kind: 'repeated element',

@@ -26,7 +26,6 @@ const spec: PropertySpec = {
       headline: 'An element[ of {key}] was lost',
       many: '{count} queue elements were lost',
       what: 'lost elements',
-      moment: 'acknowledged',
     },
     phantom: {
       kind: 'failed write took effect',

@@ -21,14 +21,12 @@ const spec: PropertySpec = {
       headline: 'The deleted key[ {key}] returned',
       many: '{count} deleted keys returned',
       what: 'undone deletes',
-      moment: 'acknowledged',
     },
     lost: {
       kind: 'lost write',
       headline: 'The key[ {key}] was lost, although no client deleted it',
       many: '{count} keys were lost, although no client deleted them',
       what: 'lost writes',
-      moment: 'acknowledged',
     },
     unexpected: {
       kind: 'phantom value',

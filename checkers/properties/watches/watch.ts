@@ -20,7 +20,6 @@ const anomalyKind = (kind: string, headline: string, culprit: string): Violation
   kind,
   headline,
   what: 'messages that show it',
-  moment: 'sent',
   culprit,
 });
 

@@ -114,7 +114,7 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   return { ...outcome, shrunk, ...(rate && { rate }) };
 }
 
-/** A story has only the faults that correlate with the violation, but shrinking has kept the others for a reason. */
+/** A story has only the faults around the violation, but shrinking has kept the others for a reason. */
 async function storyWithAllFaults(directory: string, story: readonly StoryLine[]): Promise<string[]> {
   const [run, { history }] = await Promise.all([
     readRunRecord(directory),

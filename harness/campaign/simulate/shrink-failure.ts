@@ -1,3 +1,5 @@
+import { usualFaultOf } from '../../diagnosis/fault-episodes.ts';
+import { formatList } from '../../diagnosis/grammar.ts';
 import { formatStory } from '../../diagnosis/story.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { crashChecker } from '../../run/verdict/witnesses.ts';
@@ -25,6 +27,8 @@ export interface ShrunkFailure {
   /** The diagnosis of the smallest run: see `Diagnosis`. */
   readonly headline: string;
   readonly sentence: string;
+  /** The kinds of fault that replays have shown to be necessary, as a sentence. */
+  readonly cause?: string;
   readonly from: ScheduleSize;
   readonly to: ScheduleSize;
   /** The number of runs that shrinking took. */
@@ -99,7 +103,12 @@ export async function shrinkFailure(
   const [last, smallest] = again && violationIn(again) ? [again, schedule] : [first, whole];
   const { why } = defined(violationIn(last), 'the reported trial has the violation');
   const { headline = why, sentence = '', story = [] } = last.diagnosis ?? {};
+  const cause =
+    last === again
+      ? await causeOf(smallest, (candidate) => runner.trial({ ...jobOf(candidate), verdictOnly: true }, signal), signal)
+      : undefined;
   return {
+    ...(cause !== undefined && { cause }),
     checker,
     why,
     headline,
@@ -111,6 +120,28 @@ export async function shrinkFailure(
     story: formatStory(story),
     digest: last.digest,
   };
+}
+
+/** Replays the schedule without each kind of fault in turn. */
+async function causeOf(
+  schedule: Schedule,
+  replay: (candidate: Schedule) => Promise<Trial>,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  // The liveness test injects faults of its own.
+  if (schedule.majority) return undefined;
+  if (schedule.actions.length === 0) return 'It needs no fault.';
+  const needed: string[] = [];
+  for (const [fault, own] of Map.groupBy(schedule.actions, ({ kind }) => usualFaultOf(kind))) {
+    if (signal.aborted) return undefined;
+    const actions = schedule.actions.filter((action) => !own.includes(action));
+    const trial = await replay({ ...schedule, actions }).catch((error: unknown) => {
+      if (!(error instanceof UsageError || signal.aborted)) throw error;
+    });
+    if (trial?.violations.length === 0) needed.push(fault);
+  }
+  if (needed.length === 0 || signal.aborted) return undefined;
+  return `Cause: ${formatList(needed)}. A replay without ${needed.length === 1 ? 'it' : 'any one of them'} has no violation.`;
 }
 
 const jobOf = (schedule: Schedule): TrialJob => ({ kind: 'trial', request: schedule.request, schedule });

@@ -70,7 +70,19 @@ export const formatShrunkSeed = (shrunk: ShrunkSeed): string => formatShrunk(shr
 
 /** `original` names the run that was shrunk. */
 export const formatShrunk = (
-  { from, to, runs, stoppedEarly, story, headline, sentence, replay, infrastructureError, notReproduced }: ShrunkRun,
+  {
+    from,
+    to,
+    runs,
+    stoppedEarly,
+    story,
+    headline,
+    sentence,
+    cause,
+    replay,
+    infrastructureError,
+    notReproduced,
+  }: ShrunkRun,
   original: string,
 ): string =>
   [
@@ -81,6 +93,7 @@ export const formatShrunk = (
     ...story.map((line) => `  ${line}`),
     `  ${headline}`,
     ...(sentence === '' ? [] : [`  ${sentence}`]),
+    ...(cause === undefined ? [] : [`  ${cause}`]),
     `  ${replay}`,
     ...(infrastructureError === undefined ? [] : [`  the shrunk run was not stored: ${infrastructureError}`]),
     ...(notReproduced ? ['  the shrunk run did not repeat exactly, so this command replays the whole seed'] : []),

@@ -6,6 +6,7 @@ import { withStoredStatements } from '../../diagnosis/statements.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
+import { observationsIn } from '../../store/observations.ts';
 import { readActions } from '../../store/read-actions.ts';
 import type { CheckedFile } from './check-file.ts';
 import { findingsOf } from './findings.ts';
@@ -22,7 +23,11 @@ export async function diagnosisOf(
     return invariantsIn(results).length === 0
       ? undefined
       : diagnoseInvariant(history, factsOf(history, { run: undefined, schedule: undefined }));
-  const facts = factsOf(history, { run: run.record, schedule: await readActions(directory) });
+  const facts = factsOf(history, {
+    run: run.record,
+    schedule: await readActions(directory),
+    observations: await observationsIn(directory),
+  });
   const diagnosis = diagnose({ history, findings: findingsOf(results, history), facts });
   const stored = await readVerdictRecord(directory);
   const earlier = stored.ok ? stored.record.diagnosis : undefined;

@@ -1,22 +1,15 @@
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import type { Failure } from '../failure.ts';
 import { LostReplies } from '../lost-replies.ts';
-import { momentOf } from '../operation-index.ts';
 import { buildFailure, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { type Fields, fieldsOf, recordsIn } from './fields.ts';
 import { fill } from './properties.ts';
 
-interface Subject {
-  readonly request: string;
-  readonly noun: string;
-  readonly moment: string;
-}
-
 const times = (count: number): string => (count === 2 ? 'twice' : `${inFigures(count)} times`);
 
-const requests: Subject = { request: 'idempotent-request', noun: 'request', moment: 'first sent' };
-const jobs: Subject = { request: 'job-submit', noun: 'job', moment: 'submitted' };
+const requests = 'idempotent-request';
+const jobs = 'job-submit';
 
 export const idempotencyFailure = (evidence: Evidence): Failure | undefined => keyFailure(requests, evidence);
 
@@ -33,14 +26,13 @@ interface Case {
   readonly fields: Fields | undefined;
 }
 
-/** The headline names a key, so the counterexample does not follow `evidence.focus`. */
-function keyFailure(subject: Subject, evidence: Evidence): Failure | undefined {
+function keyFailure(request: string, evidence: Evidence): Failure | undefined {
   const { history } = evidence;
-  const found = evidence.mostSevere();
+  const [found] = evidence.found();
   if (found === undefined) return undefined;
   const { name, declared } = found;
-  const { kind, what, moment = subject.moment } = declared;
-  const cases = casesOf(evidence, name, subject.request);
+  const { kind, what, moment } = declared;
+  const cases = casesOf(evidence, name, request);
   const lost = new LostReplies(history);
   const examples = cases.filter(({ cited }) => cited !== undefined);
   const isInterrupted = (op: number): boolean => history.outcome[op] !== OK && lost.during(op).length > 0;
@@ -61,19 +53,19 @@ function keyFailure(subject: Subject, evidence: Evidence): Failure | undefined {
     kind,
     headline: `${headline}${others === 0 ? '' : ` (and ${inFigures(others)} more)`}`,
     what,
-    noun: `${subject.noun}s`,
-    moment,
     affected: cases.map((one) => datingOperation(history, one, moment)),
     culprit: exposing,
     causes: [...shown, ...cited.filter((op) => !sent.includes(op))],
   });
   const lines = new Map(shown.flatMap((op) => lost.during(op)).map((line) => [`${line.atNs} ${line.text}`, line]));
   const events = [...lines.values()].slice(0, maxLostRepliesShown);
-  if (subject !== jobs) return { ...failure, events };
+  if (request !== jobs) return { ...failure, events };
   const workers = recordsIn(fieldsOf(output).executions).map(({ worker }) => String(worker));
-  const fromNs = history.invokedNs[sent[0] ?? exposing]!;
-  const toNs = momentOf(exposing, history);
-  return { ...failure, events, background: { workers, fromNs, toNs } };
+  return {
+    ...failure,
+    events,
+    proof: failure.proof && { ...failure.proof, nodes: [...workers, ...failure.proof.nodes] },
+  };
 }
 
 function casesOf(evidence: Evidence, kind: string, request: string): readonly Case[] {
@@ -96,7 +88,7 @@ const isAcknowledged = (history: History, op: number): boolean =>
   history.outcome[op] === OK && fieldsOf(history.operation(op).result).inProgress !== true;
 
 /** The read that exposes a failure may come much later than its cause, so a request dates it. */
-function datingOperation(history: History, { sent, exposing }: Case, moment: string): number {
+function datingOperation(history: History, { sent, exposing }: Case, moment: string | undefined): number {
   const acknowledged = moment === 'acknowledged' ? sent.find((op) => isAcknowledged(history, op)) : undefined;
   return acknowledged ?? sent.find((op) => history.outcome[op] !== FAILED) ?? sent[0] ?? exposing;
 }

@@ -1,5 +1,6 @@
 import type { Finding } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
+import { proofAtNode } from './build-failure.ts';
 import { fieldsOf, recordsIn } from './fields.ts';
 import { rankOf } from './rank.ts';
 
@@ -17,9 +18,9 @@ export function assertionFailure({ why, details }: Finding): Failure {
     rank: rankOf(kind),
     headline: typeof summary === 'string' ? `Assertion ${summary}` : why,
     what: 'failed assertions',
-    moment: 'seen',
     affected: seen.map(({ node, atNs }) => ({ node, atNs })),
     operations: [],
+    proof: proofAtNode(seen),
     events: seen.slice(0, maxStoryLines).map(({ node, atNs, values }) => ({
       atNs,
       text: `the assertion fails on ${node}${values ? `: ${values}` : ''}`,

@@ -1,15 +1,19 @@
-import { ABSENT, type History, UNKNOWN } from '../../../checkers/history/history.ts';
+import { ABSENT, type History } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import type { Role } from '../../store/diagnosis.ts';
 import { counted, count as inFigures } from '../../support/format.ts';
 import { quoted } from '../describe-transaction.ts';
-import { type Affected, type Failure, inProgress } from '../failure.ts';
+import type { Affected, Failure, Proof } from '../failure.ts';
 import { momentOf } from '../operation-index.ts';
 import { rankOf } from './rank.ts';
 
 /** A failure whose operations are identified by their row in the history. */
 export interface FailureDraft extends Omit<Failure, 'affected' | 'operations' | 'rank'> {
   readonly affected: readonly number[];
+  /** The last correct observation; by default the first cited operation. */
+  readonly since?: number | undefined;
+  /** See `Proof`; by default, true if the culprit is the first of several affected operations. */
+  readonly isFirst?: boolean;
   readonly culprit: CitedOperation | undefined;
   readonly causes?: readonly (CitedOperation | undefined)[];
   readonly witnesses?: readonly (CitedOperation | undefined)[];
@@ -19,9 +23,7 @@ export interface FailureDraft extends Omit<Failure, 'affected' | 'operations' | 
 export type CitedOperation = number | { readonly op: number; readonly answer: string };
 
 export function buildFailure(history: History, draft: FailureDraft): Failure {
-  const { kind, headline, what, noun } = draft;
-  const hasIndeterminate = draft.moment === 'answered' && draft.affected.some((op) => history.outcome[op] === UNKNOWN);
-  const moment = hasIndeterminate ? inProgress : draft.moment;
+  const { kind, headline, what } = draft;
   const affected = draft.affected.map((op): Affected => {
     const node = history.node(op);
     return { operation: history.index(op), atNs: momentOf(op, history), ...(node === undefined ? {} : { node }) };
@@ -39,13 +41,45 @@ export function buildFailure(history: History, draft: FailureDraft): Failure {
     rank: rankOf(kind),
     headline,
     what,
-    ...(noun === undefined ? {} : { noun }),
-    moment,
+    proof: proofOf(history, draft, [...parts.keys()]),
     affected: affected.sort((a, b) => a.atNs - b.atNs),
     operations: Array.from(parts)
       .sort(([a], [b]) => a - b)
       .map(([, part]) => part),
   };
+}
+
+function proofOf(
+  history: History,
+  { since, isFirst, affected }: FailureDraft,
+  cited: readonly number[],
+): Proof | undefined {
+  const [culprit] = cited;
+  if (culprit === undefined) return undefined;
+  // An operation that starts after the culprit is what shows it to be wrong.
+  const revealing = cited
+    .filter((op) => op === culprit || history.invokedNs[op]! > momentOf(culprit, history))
+    .reduce((last, op) => (momentOf(op, history) > momentOf(last, history) ? op : last));
+  return {
+    fromNs: history.invokedNs[since ?? cited.reduce((a, b) => Math.min(a, b))]!,
+    toNs: momentOf(revealing, history),
+    nodes: [...new Set(cited.flatMap((op) => history.node(op) ?? []))],
+    node: history.node(revealing),
+    isFirst: affected.length > 1 && (isFirst ?? earliest(history, affected) === culprit),
+  };
+}
+
+/** For events at a node, such as crashes. */
+export function proofAtNode(affected: readonly Affected[]): Proof | undefined {
+  const [first] = affected.toSorted((a, b) => a.atNs - b.atNs);
+  if (first?.node === undefined) return undefined;
+  return { fromNs: first.atNs, toNs: first.atNs, nodes: [first.node], node: first.node, isFirst: affected.length > 1 };
+}
+
+/** The operation that completed first. */
+export function earliest(history: History, operations: readonly number[]): number | undefined {
+  if (operations.length === 0) return undefined;
+  return operations.reduce((first, op) => (history.completedAt[op]! < history.completedAt[first]! ? op : first));
 }
 
 /** The node that served all the operations, if there is one. */

@@ -1,13 +1,13 @@
 import { ABSENT, type History, OK } from '../../../checkers/history/history.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, firstOfEach, inFigures, ofObject } from './build-failure.ts';
+import { buildFailure, earliest, firstOfEach, inFigures, ofObject } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 
 /** Explains write-once registers that returned different values to different operations. */
-export function choiceFailure({ history, focus }: Evidence): Failure | undefined {
+export function choiceFailure({ history }: Evidence): Failure | undefined {
   const changed = changedChoices(history);
   const affected = firstOfEach(history, [...changed.keys()]);
-  const culprit = affected.find((op) => op === focus) ?? affected[0];
+  const culprit = earliest(history, affected);
   if (culprit === undefined) return undefined;
   return buildFailure(history, {
     kind: 'choice changed',
@@ -16,7 +16,6 @@ export function choiceFailure({ history, focus }: Evidence): Failure | undefined
         ? `The chosen value${ofObject(history, affected)} changed`
         : `${inFigures(affected.length)} chosen values changed`,
     what: 'chosen values that changed',
-    moment: 'contradicted',
     affected,
     culprit,
     causes: [changed.get(culprit)],

@@ -1,8 +1,7 @@
-import { counter } from '../../../checkers/models/counter.ts';
-import type { AnyModel } from '../../../checkers/models/model.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, firstOfEach, inFigures, ofObject } from './build-failure.ts';
+import { buildFailure, earliest, firstOfEach, inFigures, ofObject } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
+import { explanationOf } from './first-explanation.ts';
 import { propertyFailure } from './properties.ts';
 import { retriedFailure } from './retries.ts';
 import { wrongTotal } from './totals.ts';
@@ -15,14 +14,11 @@ export function counterFailure(evidence: Evidence): Failure | undefined {
     history,
   );
   const wrong = [...bounds.affected('too-high'), ...bounds.affected('too-low')].sort((a, b) => a - b);
-  const explained = evidence.explained().map(({ operation }) => operation);
-  const keys = [...explained, ...wrong].map((op) => history.key[op]!);
-  const retried = retriedFailure(evidence, counter as AnyModel, keys);
-  if (retried !== undefined) return retried;
-  const affected = firstOfEach(history, [...explained, ...wrong]);
-  const named = new Set(evidence.cited);
-  const culprit = affected.find((op) => named.has(op)) ?? affected[0];
+  const affected = firstOfEach(history, [...evidence.unexplained, ...wrong]);
+  const culprit = earliest(history, affected);
   if (culprit === undefined) return undefined;
+  const retried = retriedFailure(evidence, culprit, affected);
+  if (retried !== undefined) return retried;
   const total = wrongTotal(history, culprit);
   return buildFailure(history, {
     kind: 'wrong counter',
@@ -31,11 +27,9 @@ export function counterFailure(evidence: Evidence): Failure | undefined {
         ? `Counter${ofObject(history, affected).replace(' of', '')} returned ${total?.text ?? 'a wrong total'}`
         : `${inFigures(affected.length)} counters returned wrong totals`,
     what: 'first wrong totals of counters',
-    noun: 'totals',
-    moment: 'returned',
     affected,
     culprit: total === undefined ? culprit : { op: culprit, answer: total.answer },
-    causes: total?.additions ?? evidence.cited.filter((op) => op !== culprit).slice(-5),
+    causes: total?.additions ?? explanationOf(evidence, culprit)?.involved.slice(-5) ?? [],
     witnesses: [total?.baseline],
   });
 }

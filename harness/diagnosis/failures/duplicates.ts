@@ -1,8 +1,8 @@
-import { ABSENT, FAILED, type History, NEVER, OK } from '../../../checkers/history/history.ts';
+import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { HistoryBuilder } from '../../../checkers/history/history-builder.ts';
-import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { checkLinearizability } from '../../../checkers/linearizability/linearizability.ts';
 import type { AnyModel } from '../../../checkers/models/model.ts';
+import { eventOf } from './first-explanation.ts';
 
 /**
  * Clients retry after a long wait, so the slowest operations may have been executed twice. These numbers of candidates
@@ -54,21 +54,4 @@ function withCopies(history: History, own: readonly number[], twice: ReadonlySet
     if (!isEnd && twice.has(op)) originals.set(builder.invoke({ ...event, process: history.length + op }), op);
   }
   return { copied: builder.build(history.timed), originals };
-}
-
-/** Gives each operation its own process, so that none has to wait for another. */
-function eventOf(history: History, op: number, isEnd: boolean): HistoryEvent {
-  const value = isEnd ? history.output[op]! : history.input[op]!;
-  const { result, keys, values } = history;
-  const time = (isEnd ? history.completedNs : history.invokedNs)[op]!;
-  return {
-    index: isEnd && history.completedAt[op] !== NEVER ? history.completedAt[op]! : history.invokedAt[op]!,
-    time,
-    process: op,
-    type: isEnd ? 'ok' : 'invoke',
-    f: history.names.get(history.f[op]!),
-    ...(history.key[op] === ABSENT ? {} : { key: keys.get(history.key[op]!) }),
-    ...(value === ABSENT ? {} : { value: values.get(value) }),
-    ...(isEnd && result[op] !== ABSENT ? { result: values.get(result[op]!) } : {}),
-  };
 }

@@ -14,28 +14,23 @@ import { recheckAffected } from './recheck.ts';
 export class Evidence {
   readonly finding: Finding;
   readonly history: History;
-  /** The affected operation to build the counterexample around, if the caller chose one. */
-  readonly focus: number | undefined;
   /** Empty unless the checker is a built-in property. */
   readonly traits: Traits;
   private readonly details: Fields;
   private rechecked: Fields | undefined;
 
-  constructor(finding: Finding, history: History, focus?: number) {
+  constructor(finding: Finding, history: History) {
     this.finding = finding;
     this.history = history;
-    this.focus = focus === undefined ? undefined : opAt(history, focus);
     this.details = fieldsOf(finding.details);
     this.traits = properties.get(finding.checker)?.checker.traits ?? {};
   }
 
-  /** The first of the checker's declared kinds of violation that it found. */
-  mostSevere(): FoundKind | undefined {
-    for (const [name, declared] of Object.entries(this.traits.violations ?? {})) {
-      const affected = this.affected(name);
-      if (affected.length > 0) return { name, declared, affected };
-    }
-    return undefined;
+  /** The checker's declared kinds of violation that it found, the most severe first. */
+  found(): FoundKind[] {
+    return Object.entries(this.traits.violations ?? {})
+      .map(([name, declared]) => ({ name, declared, affected: this.affected(name) }))
+      .filter(({ affected }) => affected.length > 0);
   }
 
   /** All operations with one kind of violation, ascending. Reruns the checker if the finding does not list them all. */
@@ -67,6 +62,11 @@ export class Evidence {
     });
   }
 
+  /** The first operation of each key that cannot be linearized. */
+  get unexplained(): readonly number[] {
+    return [...new Set([...this.explained().map(({ operation }) => operation), ...this.affected('unexplained')])];
+  }
+
   /** The operations that the verdict cites. */
   get cited(): readonly number[] {
     return this.rows(this.finding.operations);
@@ -79,13 +79,13 @@ export class Evidence {
   }
 }
 
-interface FoundKind {
+export interface FoundKind {
   readonly name: string;
   readonly declared: ViolationKind;
   readonly affected: readonly number[];
 }
 
-interface KeyExplanation {
+export interface KeyExplanation {
   /** The operation that cannot be linearized. */
   readonly operation: number;
   /** The operations of the counterexample. */

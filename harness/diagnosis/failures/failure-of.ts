@@ -30,15 +30,8 @@ export function failureOf(finding: Finding, history: History): Failure | undefin
   if (finding.checker === 'eventual-set') return failureOf({ ...finding, checker: 'broadcast', details: {} }, history);
   const witness = runCheckExplainers[finding.checker];
   if (witness !== undefined) return witness(finding, history);
-  const explain = (about?: number): Failure => {
-    const evidence = new Evidence(finding, history, about);
-    return explainerOf(evidence)(evidence) ?? genericFailure(evidence);
-  };
-  const counterexampleFor = (about: number): Failure['operations'] | undefined => {
-    const { operations } = explain(about);
-    return operations.some(({ operation }) => operation === about) ? operations : undefined;
-  };
-  return { ...explain(), counterexampleFor };
+  const evidence = new Evidence(finding, history);
+  return explainerOf(evidence)(evidence) ?? genericFailure(evidence);
 }
 
 type Explainer = (evidence: Evidence) => Failure | undefined;

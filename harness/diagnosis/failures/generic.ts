@@ -9,7 +9,6 @@ export function genericFailure({ finding, history, cited }: Evidence): Failure {
     kind: `violation of '${finding.checker}'`,
     headline: finding.why,
     what: 'operations involved',
-    moment: 'answered',
     affected: culprit === undefined ? [] : [culprit],
     culprit,
     causes: cited.slice(0, -1),

@@ -1,6 +1,7 @@
 import { ABSENT, type History, OK } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
+import { firstWhere } from '../operation-index.ts';
 import { MajorityCrashes } from './majority-crashes.ts';
 
 /**
@@ -33,12 +34,12 @@ export class LastReads {
     }
   }
 
-  /** True if most nodes no longer had the element in their final reads, or else in their reads after a crash. */
+  /** True if no node had the element in its final read, or else in its last read after a crash. */
   isLost(add: number): boolean {
     const all = this.readsAfter(add);
     const hasFinalRead = all.some((read) => (this.history.phase(read) ?? 'final') === 'final');
     const reads = hasFinalRead ? all : all.filter((read) => this.crashes.restartBetween(add, read) !== undefined);
-    return 2 * reads.filter((read) => !this.contains(read, add)).length > reads.length;
+    return reads.length > 0 && !reads.some((read) => this.contains(read, add));
   }
 
   /** The last reads that should contain one of these additions but do not. */
@@ -57,6 +58,34 @@ export class LastReads {
     const reads = this.byKey.get(key[add]!) ?? [];
     return reads.filter((read) => (outcome[add] === OK ? this.history.precedes(add, read) : read > add));
   }
+}
+
+interface Disappearance {
+  readonly add: number;
+  /** The last read with the element, or else the addition. */
+  readonly seen: number;
+  /** The next read. */
+  readonly missed: number;
+}
+
+/** Of these lost additions, the one that was missed first. Among equals, the one that was seen last. */
+export function firstDisappearance(history: History, adds: readonly number[]): Disappearance | undefined {
+  const read = history.names.find('read');
+  const allReads = [...history.f.keys()].filter((op) => history.f[op] === read && history.outcome[op] === OK);
+  const readsByKey = Map.groupBy(allReads, (op) => history.key[op]);
+  const found = [...Map.groupBy(adds, (add) => history.key[add])].flatMap(([key, own]) => {
+    const reads = readsByKey.get(key) ?? [];
+    const lastSeen = new Map<unknown, number>();
+    for (const op of reads) for (const element of elementsOf(history, op)) lastSeen.set(nameOf(element), op);
+    return own.flatMap((add) => {
+      const seen = lastSeen.get(nameOf(history.values.get(history.input[add]!))) ?? add;
+      const missed = reads[firstWhere(reads.length, (at) => history.precedes(seen, reads[at]!))];
+      return missed === undefined ? [] : [{ add, seen, missed }];
+    });
+  });
+  // The order of the final reads says nothing about the time of a loss.
+  const rank = ({ missed }: Disappearance): number => (history.phase(missed) === 'final' ? history.length : missed);
+  return found.sort((a, b) => rank(a) - rank(b) || b.seen - a.seen)[0];
 }
 
 const nameOf = (value: Value): unknown => (typeof value === 'object' ? canonical(value) : value);

@@ -12,8 +12,6 @@ export function limitFailure({ why, details }: Finding, history: History): Failu
     kind: 'limit missed',
     headline: why.replace(/^./, (first) => first.toUpperCase()),
     what: affected.length === 0 ? 'missed limits' : 'operations that did not succeed',
-    noun: 'unsuccessful operations',
-    moment: 'answered',
     affected,
     culprit: affected[0],
   });

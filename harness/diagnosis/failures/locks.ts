@@ -1,32 +1,34 @@
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { ownerOf, requestField, resultOf, tokenOf } from '../../../checkers/properties/locks/lock-operations.ts';
+import type { StoryLine } from '../../store/diagnosis.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, type CitedOperation, ofObject, withCount } from './build-failure.ts';
+import { formatTime } from '../grammar.ts';
+import { buildFailure, type CitedOperation, earliest, ofObject, withCount } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 
 /** Explains a finding of `definite-hold`: a lock was granted while another client held it. */
 export function lockFailure(evidence: Evidence): Failure | undefined {
-  const { history, focus } = evidence;
+  const { history } = evidence;
   const affected = evidence.affected('overlap');
   if (affected.length === 0) return undefined;
-  const { second, first } =
-    focus !== undefined && affected.includes(focus) ? grantBefore(history, focus) : citedGrants(evidence);
+  const { second, first } = firstGrants(evidence, earliest(history, affected)!);
   if (second === undefined) return undefined;
   const lock = ofObject(history, affected).replace(' of', '');
   const revived = first === undefined ? undefined : renewedAfter(history, first, second);
-  return buildFailure(history, {
+  const uses = first === undefined ? [] : usesBetween(history, first, second);
+  const failure = buildFailure(history, {
     kind: 'lock held twice',
     headline: withCount(`Two clients held ${lock === '' ? 'the same lock' : `lock${lock}`}`, affected.length),
     what: 'grants of held locks',
-    moment: 'granted',
     affected,
     culprit: withToken(history, revived ?? second),
     causes: [
       ...(revived === undefined ? [] : [withToken(history, second)]),
-      ...(first === undefined ? [] : usesBetween(history, first, second).map((op) => withToken(history, op))),
+      ...uses.map((op) => withToken(history, op)),
     ],
     witnesses: first === undefined ? [] : [withToken(history, first)],
   });
+  return { ...failure, events: first === undefined ? [] : leaseEnd(history, [first, ...uses]) };
 }
 
 interface Grants {
@@ -34,11 +36,27 @@ interface Grants {
   readonly second: number | undefined;
 }
 
-function citedGrants(evidence: Evidence): Grants {
+function firstGrants(evidence: Evidence, overlap: number): Grants {
   const { completedAt } = evidence.history;
-  const grants = evidence.examples('overlap')[0]?.operations ?? evidence.cited;
+  const examples = [...evidence.examples('overlap').map(({ operations }) => operations), evidence.cited];
+  const grants = examples.find((operations) => operations.includes(overlap));
+  if (grants === undefined) return grantBefore(evidence.history, overlap);
   const [first, second] = grants.toSorted((a, b) => completedAt[a]! - completedAt[b]!);
   return { first, second };
+}
+
+/** When the last lease that these operations obtained was due to end, counted from the request. */
+export function leaseEnd(history: History, operations: readonly number[]): StoryLine[] {
+  const granted = operations.filter((op) => succeeded(history, op)).sort((a, b) => a - b);
+  const nameOf = (op: number): string => history.names.get(history.f[op]!);
+  const grant = granted.findLast((op) => nameOf(op) === 'acquire');
+  const ttlMs = grant === undefined ? undefined : requestField(history, grant, 'ttlMs');
+  if (grant === undefined || typeof ttlMs !== 'number') return [];
+  const last = granted.findLast((op) => ownerOf(history, op) === ownerOf(history, grant)) ?? grant;
+  if (nameOf(last) === 'release') return [];
+  const fromNs = history.invokedNs[last]!;
+  const text = `the lease of ${ttlMs / 1000} s, requested at ${formatTime(fromNs)}, is due to end`;
+  return [{ atNs: fromNs + ttlMs * 1e6, text }];
 }
 
 /** Finds the last grant to another owner that completed before `second` and whose owner had not requested a release. */

@@ -26,8 +26,4 @@ export class MajorityCrashes {
     const { invokedNs, completedNs } = this.#history;
     return this.#crashes.find(({ toNs }) => invokedNs[write]! < toNs && toNs <= completedNs[read]!)?.toNs;
   }
-
-  get any(): boolean {
-    return this.#crashes.length > 0;
-  }
 }

@@ -1,12 +1,16 @@
 import { ABSENT, OK } from '../../../checkers/history/history.ts';
+import { tokenOrder } from '../../../checkers/properties/locks/token-order.ts';
+import { findingRecord } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, ofObject, withCount } from './build-failure.ts';
+import { buildFailure, earliest, ofObject } from './build-failure.ts';
 import { choiceFailure } from './choices.ts';
 import { counterFailure } from './counters.ts';
-import type { Evidence } from './evidence.ts';
-import { modelOf } from './recheck.ts';
+import { Evidence } from './evidence.ts';
+import { explanationOf } from './first-explanation.ts';
+import { leaseEnd } from './locks.ts';
+import { propertyFailure } from './properties.ts';
+import { modelOf, recheckLimits } from './recheck.ts';
 import { registerFailure } from './registers.ts';
-import { retriedFailure } from './retries.ts';
 import { isolationFailure } from './transactions.ts';
 
 /** Explains a linearizability violation of any model. */
@@ -15,66 +19,72 @@ export function objectFailure(evidence: Evidence): Failure | undefined {
   if (model?.cell !== undefined) return registerFailure(evidence) ?? unexplained(evidence);
   if (model?.name === 'counter') return counterFailure(evidence);
   if (model?.name === 'write-once') return choiceFailure(evidence) ?? unexplained(evidence);
-  const { history } = evidence;
-  const keys = evidence.explained().map(({ operation }) => history.key[operation]!);
-  const retried = model && keys.every((key) => key !== ABSENT) ? retriedFailure(evidence, model, keys) : undefined;
-  if (retried !== undefined) return retried;
+  if (model?.name === 'fenced-mutex') return tokenFailure(evidence) ?? unexplained(evidence);
   return (model?.name === 'multi-register' ? isolationFailure(evidence) : undefined) ?? unexplained(evidence);
+}
+
+/** A grant is also illegal if the lock was free and only its token is wrong. */
+function tokenFailure({ history, unexplained }: Evidence): Failure | undefined {
+  const evidence = new Evidence(findingRecord(tokenOrder().check(history, recheckLimits)), history);
+  const first = earliest(history, unexplained);
+  const isFirst = evidence.found().some(({ affected }) => affected.some((op) => op === first));
+  return isFirst ? propertyFailure(evidence) : undefined;
 }
 
 interface Description {
   readonly kind: string;
   readonly headline: string;
-  /** See `Failure.moment`. */
-  readonly moment: string;
 }
 
 /** Descriptions of lock operations that were wrongly granted or refused. */
 const locks: Readonly<Record<string, { readonly granted: Description; readonly refused: Description }>> = {
   acquire: {
-    granted: { kind: 'lock held twice', headline: 'Two clients held lock', moment: 'granted' },
-    refused: { kind: 'free lock refused', headline: 'A client was refused the free lock', moment: 'refused' },
+    granted: { kind: 'lock held twice', headline: 'Two clients held lock' },
+    refused: { kind: 'free lock refused', headline: 'A client was refused the free lock' },
   },
   release: {
-    granted: { kind: 'lock held twice', headline: 'Another client released lock', moment: 'released' },
-    refused: { kind: 'lock lost', headline: 'The holder could not release lock', moment: 'refused' },
+    granted: { kind: 'lock held twice', headline: 'Another client released lock' },
+    refused: { kind: 'lock lost', headline: 'The holder could not release lock' },
   },
   renew: {
-    granted: { kind: 'lock held twice', headline: 'Two clients held lock', moment: 'renewed' },
-    refused: { kind: 'lock lost', headline: 'The holder could not renew lock', moment: 'refused' },
+    granted: { kind: 'lock held twice', headline: 'Two clients held lock' },
+    refused: { kind: 'lock lost', headline: 'The holder could not renew lock' },
   },
 };
 
 /** The fallback: reports the first operation that cannot be linearized in each violated object. */
 function unexplained(evidence: Evidence): Failure | undefined {
   const { history, finding } = evidence;
-  const explained = evidence.explained();
-  const named = new Set(evidence.cited);
-  const explanation = explained.find(({ operation }) => named.has(operation)) ?? explained[0];
-  const culprit = explanation?.operation ?? evidence.cited.at(-1);
-  if (culprit === undefined) return undefined;
-  const f = history.names.get(history.f[culprit]!);
-  const {
-    kind,
-    headline,
-    moment = 'answered',
-  } = finding.checker.endsWith('mutex')
-    ? describeLockFailure(evidence, culprit, f)
-    : describeGenericFailure(evidence, culprit, f);
-  // For a user-defined model, only the model's own reason can explain the violation.
   const isCustomModel = modelOf(finding.checker) === undefined;
-  const answer = isCustomModel && culprit === explanation?.operation ? explanation.refusal : undefined;
-  const all = new Set([culprit, ...evidence.affected('unexplained')]);
-  const affected = [...all].filter((op) => history.f[op] === history.f[culprit]).sort((a, b) => a - b);
-  return buildFailure(history, {
+  // A user's model cannot be run again, so only the stored explanations are available.
+  const candidates = isCustomModel ? evidence.explained().map(({ operation }) => operation) : evidence.unexplained;
+  const culprit = earliest(history, candidates) ?? evidence.cited.at(-1);
+  if (culprit === undefined) return undefined;
+  const explanation = explanationOf(evidence, culprit);
+  const f = history.names.get(history.f[culprit]!);
+  const isLock = finding.checker.endsWith('mutex');
+  const { kind, headline } = (isLock ? describeLockFailure : describeGenericFailure)(evidence, culprit, f);
+  // For a user-defined model, only the model's own reason can explain the violation.
+  const answer = isCustomModel ? explanation?.refusal : undefined;
+  const affected = [...new Set([culprit, ...evidence.affected('unexplained')])].sort((a, b) => a - b);
+  const involved = explanation?.involved ?? (evidence.cited.includes(culprit) ? evidence.cited : []);
+  const failure = buildFailure(history, {
     kind,
-    headline: withCount(headline, affected.length),
-    what: `non-linearizable ${f} operations`,
-    moment,
+    headline: affected.length === 1 ? headline : `${headline} (${affected.length} keys fail)`,
+    what: 'non-linearizable operations',
     affected,
     culprit: answer === undefined ? culprit : { op: culprit, answer },
-    causes: (explanation?.involved ?? evidence.cited).filter((op) => op !== culprit).slice(-5),
+    causes: involved.filter((op) => op !== culprit).slice(-5),
   });
+  return isLock
+    ? {
+        ...failure,
+        events: leaseEnd(
+          history,
+          involved.filter((op) => op !== culprit),
+        ),
+      }
+    : failure;
 }
 
 function describeLockFailure(evidence: Evidence, op: number, f: string): Description {
@@ -88,5 +98,4 @@ function describeLockFailure(evidence: Evidence, op: number, f: string): Descrip
 const describeGenericFailure = ({ history }: Evidence, op: number, f: string): Description => ({
   kind: `unexplained ${f}`,
   headline: `No linearization explains ${/^[aeiou]/i.test(f) ? 'an' : 'a'} ${f}${ofObject(history, [op])}`,
-  moment: 'answered',
 });

@@ -41,28 +41,6 @@ export function findOverwrite(history: History, read: number): Overwrite | undef
   return undefined;
 }
 
-/**
- * For a read that no linearization explains: the acknowledged write among the operations of the counterexample that
- * overlaps the swap whose value was read. Only the swap's expected value shows that the write came second.
- */
-export function findOverwrittenSwap(
-  history: History,
-  read: number,
-  involved: readonly number[],
-): Overwrite | undefined {
-  const swap = findSourceSwap(history, read);
-  if (swap === undefined) return undefined;
-  const write = involved.findLast(
-    (op) =>
-      op !== swap &&
-      history.outcome[op] === OK &&
-      valueWritten(history, op) !== undefined &&
-      history.precedes(op, read) &&
-      !history.precedes(op, swap),
-  );
-  return write === undefined ? undefined : { by: valueWritten(history, write)!, cause: write, write, witness: swap };
-}
-
 /** The acknowledged swap that wrote the value which an operation found, unless another operation may have written it. */
 export function findSourceSwap(history: History, read: number): number | undefined {
   const found = valueRead(history, read);
@@ -83,10 +61,10 @@ function startedOnKey(history: History, read: number): number[] {
 const writersOf = (history: History, operations: readonly number[], value: Value): number[] =>
   operations.filter((op) => history.outcome[op] !== FAILED && isValue(valueWritten(history, op), value));
 
-const isValue = (one: Value | undefined, other: Value): boolean => one !== undefined && same(one, other);
+export const isValue = (one: Value | undefined, other: Value): boolean => one !== undefined && same(one, other);
 
 /** The value that an operation writes, if it may have taken effect. */
-function valueWritten(history: History, op: number): Value | undefined {
+export function valueWritten(history: History, op: number): Value | undefined {
   const f = history.names.get(history.f[op]!);
   if (f === 'delete' || f === 'compare-and-delete') return isRefused(history, op) ? undefined : null;
   const input = history.input[op]!;

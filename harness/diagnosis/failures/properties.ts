@@ -1,24 +1,32 @@
 import type { ViolationKind } from '../../../checkers/traits.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, commonKey, commonNode, type FailureDraft, inFigures, withCount } from './build-failure.ts';
-import type { Evidence } from './evidence.ts';
+import {
+  buildFailure,
+  commonKey,
+  commonNode,
+  earliest,
+  type FailureDraft,
+  inFigures,
+  withCount,
+} from './build-failure.ts';
+import type { Evidence, FoundKind } from './evidence.ts';
 import type { Fields } from './fields.ts';
+import { firstFailure } from './first-failure.ts';
 
 type Counterexample = Pick<FailureDraft, 'culprit' | 'causes'>;
 
-/**
- * Explains the most severe kind of violation that a property found, as its checker declares it. `explain` may replace the
- * counterexample.
- */
-export function propertyFailure(
-  evidence: Evidence,
-  explain?: (culprit: number) => Counterexample | undefined,
-): Failure | undefined {
+type Explain = (culprit: number) => Counterexample | undefined;
+
+/** Explains the first violation that a property found, as its checker declares it. `explain` may replace the counterexample. */
+export const propertyFailure = (evidence: Evidence, explain?: Explain): Failure | undefined =>
+  firstFailure(evidence.found().map((found) => failureOfKind(evidence, found, explain)));
+
+function failureOfKind(evidence: Evidence, { name, declared, affected }: FoundKind, explain?: Explain): Failure {
   const { history } = evidence;
-  const found = evidence.mostSevere();
-  if (found === undefined) return undefined;
-  const { name, declared, affected } = found;
-  const { operations, fields } = evidence.examples(name)[0] ?? { operations: affected.slice(0, 1), fields: {} };
+  const first = earliest(history, affected)!;
+  const examples = evidence.examples(name);
+  const { operations, fields } = examples.find((example) => example.operations.includes(first)) ??
+    examples[0] ?? { operations: [first], fields: {} };
   const culprit = operations.findLast((op) => affected.includes(op)) ?? affected[0]!;
   const cite = (op: number, template: string | undefined) => {
     const answer = template && fill(template, fields);
@@ -29,7 +37,6 @@ export function propertyFailure(
     kind: declared.kind,
     headline: headlineOf(declared, affected.length, subject) ?? evidence.finding.why,
     what: declared.what,
-    moment: declared.moment ?? 'answered',
     affected,
     culprit: cite(culprit, declared.culprit),
     causes: operations.filter((op) => op !== culprit).map((op) => cite(op, declared.cause)),

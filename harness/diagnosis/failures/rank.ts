@@ -1,7 +1,15 @@
 /** Kinds of failure, most severe first: permanent data loss, impossible values, stale values, and finally liveness. */
 const kinds = [
   ['lost write', 'lost update', 'lost element', 'undelivered message', 'lost effect', 'lost job'],
-  ['failed write took effect', 'phantom value', 'duplicate write', 'duplicate effect', 'wrong counter', 'wrong total'],
+  [
+    'failed write took effect',
+    'phantom value',
+    'duplicate write',
+    'duplicate effect',
+    'wrong counter',
+    'addition counted twice',
+    'wrong total',
+  ],
   ['lock held twice'],
   ['stale token accepted', 'fencing token out of order'],
   ['stale read'],
@@ -20,3 +28,5 @@ export function rankOf(kind: string): number {
   const rank = kinds.findIndex((equals) => equals.includes(kind));
   return rank < 0 ? unknownRank : rank;
 }
+
+export const isSeenByClients = (rank: number): boolean => rank <= unknownRank;

@@ -13,7 +13,12 @@ export const modelOf = (checker: string): AnyModel | undefined =>
   checker.startsWith(linearizablePrefix) ? models.get(checker.slice(linearizablePrefix.length)) : undefined;
 
 /** All properties take linear time, or nearly. */
-const limits = { timeMs: 1, memoryBytes: 2 * 2 ** 30, now: () => 0, affectedMax: Number.POSITIVE_INFINITY };
+export const recheckLimits = {
+  timeMs: 1,
+  memoryBytes: 2 * 2 ** 30,
+  now: () => 0,
+  affectedMax: Number.POSITIVE_INFINITY,
+};
 
 /**
  * Reruns a checker to list all affected operations by kind of violation (`checkers/affected.ts`). This is needed for
@@ -25,5 +30,5 @@ export function recheckAffected(checker: string, history: History): Readonly<Rec
   const property = properties.get(checker);
   // The strictest variant reports every kind of violation.
   const strictest = property?.create(property.takes.includes('linearizable') ? { linearizable: true } : {});
-  return fieldsOf(strictest?.check(history, limits).details?.affected);
+  return fieldsOf(strictest?.check(history, recheckLimits).details?.affected);
 }

@@ -1,66 +1,44 @@
 import { ABSENT, FAILED, type History } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical, isList } from '../../../checkers/history/tables/values.ts';
-import { same } from '../../../checkers/models/value.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, formatValue, inFigures } from './build-failure.ts';
+import { buildFailure, earliest, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
-import { MajorityCrashes } from './majority-crashes.ts';
-import { findOverwrite, findOverwrittenSwap, findSourceSwap, valueRead } from './overwrite.ts';
+import { firstFailure } from './first-failure.ts';
+import { findOverwrite, findSourceSwap, isValue, valueRead, valueWritten } from './overwrite.ts';
 import { failedWritesTookEffect, lostWrites, phantomHeadline, staleReadsHeadline } from './sets.ts';
 
 /** Explains a linearizability violation in which one operation on a register contradicts another. */
-export function registerFailure(evidence: Evidence): Failure | undefined {
-  const named = new Set(evidence.cited);
-  const isAboutStale = evidence.affected('stale').some((op) => named.has(op));
-  return (
-    lost(evidence) ??
-    lostInCrash(evidence) ??
-    (isAboutStale ? stale(evidence) : (unwritten(evidence) ?? stale(evidence)))
-  );
-}
+export const registerFailure = (evidence: Evidence): Failure | undefined =>
+  firstFailure([lost(evidence), unwritten(evidence), stale(evidence)]);
 
 function lost(evidence: Evidence): Failure | undefined {
   const { history } = evidence;
   const loss = lostWrites(history, evidence.affected('lost'));
-  const write = loss.affected.find((op) => op === evidence.focus) ?? loss.affected[0];
-  if (write === undefined) return undefined;
-  const isOnKey = (op: number): boolean => history.key[op] === history.key[write];
-  const culprit = evidence.affected('stale').findLast(isOnKey);
-  const witnesses = culprit === undefined ? [] : [findSourceSwap(history, culprit)];
-  return buildFailure(history, { ...loss, culprit, causes: [write], witnesses });
-}
-
-/** A later write hides a loss from the final reads. It still shows if most nodes had an older value after a crash. */
-function lostInCrash(evidence: Evidence): Failure | undefined {
-  const { history } = evidence;
-  const crashes = new MajorityCrashes(history);
-  if (!crashes.any) return undefined;
-  const wrong = [...evidence.affected('stale'), ...evidence.affected('unexplained')];
-  const losses = [...Map.groupBy(wrong, (op) => history.key[op]).values()].flatMap((stale) => {
-    const read = stale[0]!;
-    const involved = evidence.explained().find(({ operation }) => operation === read)?.involved ?? [];
-    const overwrite = findOverwrite(history, read) ?? findOverwrittenSwap(history, read, involved);
-    if (overwrite?.write === undefined) return [];
-    const restartNs = crashes.restartBetween(overwrite.cause, read);
-    const isMajority = 2 * new Set(stale.map((op) => history.node(op))).size > crashes.nodes.length;
-    if (restartNs === undefined || !isMajority) return [];
-    const hasSurvived = history.key.some((key, op) => {
-      const value =
-        key === history.key[read] && history.completedNs[op]! > restartNs ? valueRead(history, op) : undefined;
-      return value !== undefined && same(value, overwrite.by);
-    });
-    return hasSurvived ? [] : [{ ...overwrite, write: overwrite.write, read }];
-  });
-  const loss = lostWrites(
+  const writes = new Map(loss.affected.map((write) => [history.key[write], write]));
+  const lastSeen = new Map(writes);
+  for (let op = 0; op < history.length; op++) {
+    const write = writes.get(history.key[op]);
+    if (write !== undefined && op > write && isValue(valueRead(history, op), valueWritten(history, write) ?? null))
+      lastSeen.set(history.key[op], op);
+  }
+  const culprit = earliest(
     history,
-    losses.map(({ write }) => write).sort((a, b) => a - b),
+    evidence.affected('stale').filter((op) => {
+      const seen = lastSeen.get(history.key[op]);
+      return seen !== undefined && history.precedes(seen, op);
+    }),
   );
-  const shown = loss.affected.find((op) => op === evidence.focus) ?? loss.affected[0];
-  const example = losses.find(({ write }) => write === shown);
-  if (example === undefined) return undefined;
-  const { read, write, cause, witness } = example;
-  return buildFailure(history, { ...loss, culprit: read, causes: [write], witnesses: [cause, witness] });
+  if (culprit === undefined) return undefined;
+  const since = lastSeen.get(history.key[culprit]);
+  const causes = [writes.get(history.key[culprit])];
+  return buildFailure(history, {
+    ...loss,
+    since,
+    culprit,
+    causes,
+    witnesses: [since, findSourceSwap(history, culprit)],
+  });
 }
 
 function unwritten(evidence: Evidence): Failure | undefined {
@@ -75,7 +53,6 @@ function unwritten(evidence: Evidence): Failure | undefined {
       kind: 'phantom value',
       headline: phantomHeadline(reads.length),
       what: 'reads of unwritten values',
-      moment: 'answered',
       affected: reads,
       culprit,
       causes: others,
@@ -120,25 +97,20 @@ function stale(evidence: Evidence): Failure | undefined {
     kind: isRead ? 'stale read' : 'lost update',
     headline: isRead ? staleReadsHeadline(history, affected) : updates,
     what: isRead ? 'stale reads' : 'lost updates',
-    moment: 'answered',
     affected,
+    since: newer?.cause,
     culprit: isRead && answer !== undefined ? { op: culprit, answer } : culprit,
     causes: newer === undefined ? others.filter((op) => history.precedes(op, culprit)) : [newer.cause],
     witnesses: [...(newer === undefined ? others : [newer.witness, newer.write]), findSourceSwap(history, culprit)],
   });
 }
 
-/** Picks the culprit, preferring the one in the checker's explanation, and the operations that contradict it. */
+/** The first of the operations, and those that contradict it. */
 function counterexampleOf(
   evidence: Evidence,
   affected: readonly number[],
 ): { culprit: number; others: readonly number[] } {
-  const all = new Set(affected);
-  const named = new Set(evidence.cited);
-  const explained = evidence.explained().filter(({ operation }) => all.has(operation));
-  const { focus } = evidence;
-  if (focus !== undefined && all.has(focus)) return { culprit: focus, others: [] };
-  const explanation = explained.find(({ operation }) => named.has(operation)) ?? explained[0];
-  const culprit = explanation?.operation ?? affected[0]!;
-  return { culprit, others: (explanation?.involved ?? []).filter((op) => op !== culprit) };
+  const culprit = earliest(evidence.history, affected)!;
+  const involved = evidence.explained().find(({ operation }) => operation === culprit)?.involved ?? [];
+  return { culprit, others: involved.filter((op) => op !== culprit) };
 }

@@ -1,51 +1,46 @@
+import { counter } from '../../../checkers/models/counter.ts';
 import type { AnyModel } from '../../../checkers/models/model.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, inFigures, ofObject } from './build-failure.ts';
+import { buildFailure, counted, ofObject } from './build-failure.ts';
 import { findDuplicatedOperations } from './duplicates.ts';
 import type { Evidence } from './evidence.ts';
+import { explanationOf } from './first-explanation.ts';
 import { wrongTotal } from './totals.ts';
 
 /** Examining an object can take 0.1 s. */
 const maxObjects = 20;
 
 /**
- * Explains a violation by operations that took effect twice. The history proves the violation, but duplication is only
- * its simplest explanation, so the headline says `apparently`.
+ * Explains wrong counters by additions that took effect twice. The history proves the violation, but duplication is only
+ * its simplest explanation, so the headline says `apparently`. `wrong` has the first wrong total of each counter.
  */
-export function retriedFailure(evidence: Evidence, model: AnyModel, keys: Iterable<number>): Failure | undefined {
+export function retriedFailure(evidence: Evidence, culprit: number, wrong: readonly number[]): Failure | undefined {
   const { history } = evidence;
-  const examined = [...new Set(keys)].slice(0, maxObjects);
-  const affected = examined.flatMap((key) => findDuplicatedOperations(model, history, key)).sort((a, b) => a - b);
-  const first = affected.find((op) => op === evidence.focus) ?? affected[0];
-  if (first === undefined) return undefined;
-  const isCounter = model.name === 'counter';
-  const noun = isCounter ? 'addition' : history.names.get(history.f[first]!) === 'txn' ? 'transaction' : 'request';
-  const object = ofObject(history, affected).replace(' of', '');
-  const verb = isCounter ? 'counted' : 'executed';
-  const many = `${inFigures(affected.length)} ${noun}s were apparently ${verb} twice`;
-  const isExplained = (op: number): boolean => history.key[op] === history.key[first];
-  const explained = evidence.explained().find(({ operation }) => isExplained(operation));
-  const culprit = explained?.operation ?? firstWrong(evidence, isExplained);
-  const doubled = affected.filter(isExplained);
-  const total =
-    isCounter && culprit !== undefined ? wrongTotal(history, culprit, { linesTaken: doubled.length }) : undefined;
-  const proof = total?.additions ?? (isCounter ? (explained?.involved.slice(-4) ?? []) : []);
+  const doubledBefore = (op: number) => findDuplicatedOperations(counter as AnyModel, history, history.key[op]!);
+  const doubled = doubledBefore(culprit);
+  if (doubled.length === 0) return undefined;
+  const others = wrong.filter((op) => op !== culprit);
+  const explained = others
+    .slice(0, maxObjects)
+    .map(doubledBefore)
+    .filter(({ length }) => length > 0);
+  const affected = [...doubled, ...explained.flat()].sort((a, b) => a - b);
+  const atLeast = explained.length < others.length ? 'At least ' : '';
+  const total = wrongTotal(history, culprit, { linesTaken: doubled.length });
   return buildFailure(history, {
-    kind: `${noun} ${isCounter ? 'counted' : 'carried out'} twice`,
+    kind: 'addition counted twice',
     headline:
-      affected.length > 1
-        ? many
-        : isCounter
-          ? `Counter${object} apparently counted one addition twice`
-          : `A ${noun} was apparently executed twice`,
-    what: `${noun}s ${verb} twice`,
-    moment: 'answered',
+      affected.length === 1 && others.length === 0
+        ? `Counter${ofObject(history, affected).replace(' of', '')} apparently counted one addition twice`
+        : `${atLeast}${counted(affected.length, 'addition')} ${affected.length === 1 ? 'was' : 'were'} apparently counted twice`,
+    what: 'additions counted twice',
     affected,
-    culprit: culprit === undefined || total === undefined ? culprit : { op: culprit, answer: total.answer },
-    causes: [...doubled, ...proof],
+    isFirst: true,
+    culprit: total === undefined ? culprit : { op: culprit, answer: total.answer },
+    causes: [
+      ...doubled.filter((op) => !history.precedes(culprit, op)),
+      ...(total?.additions ?? explanationOf(evidence, culprit)?.involved.slice(-4) ?? []),
+    ],
     witnesses: [total?.baseline],
   });
 }
-
-const firstWrong = (evidence: Evidence, isExplained: (op: number) => boolean): number | undefined =>
-  [...evidence.affected('too-high'), ...evidence.affected('too-low')].find(isExplained);

@@ -1,9 +1,9 @@
 import type { History } from '../../../checkers/history/history.ts';
 import type { Finding } from '../../store/run-record.ts';
-import { type Affected, type Failure, inProgress } from '../failure.ts';
+import type { Affected, Failure } from '../failure.ts';
 import { formatList, formatTime } from '../grammar.ts';
 import { assertionFailure } from './assertions.ts';
-import { buildFailure, counted, truncateHeadline } from './build-failure.ts';
+import { buildFailure, counted, proofAtNode, truncateHeadline } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
 import { fieldsOf, recordsIn } from './fields.ts';
 import { limitFailure } from './limits.ts';
@@ -33,7 +33,6 @@ function malformed(finding: Finding, history: History): Failure {
     kind: 'malformed answer',
     headline: typeof count === 'number' ? `${counted(count, 'response')} violated the protocol` : finding.why,
     what: 'malformed responses',
-    moment: 'returned',
     affected,
     culprit: affected[0],
   });
@@ -48,7 +47,8 @@ function crashed({ why, details }: Finding): Failure {
   const { node, lastWords } = crashes[0] ?? {};
   const detail = typeof lastWords === 'string' && lastWords.trim() !== '' ? `: ${lastWords}` : '';
   const headline = typeof node === 'string' ? truncateHeadline(`${node} crashed${detail}`) : why;
-  return runFailure('node crashed', headline, 'crashes', affected);
+  const events = affected.slice(0, 1).map(({ node, atNs }) => ({ atNs, text: `${node} crashes` }));
+  return { ...runFailure('node crashed', headline, 'crashes', affected), events };
 }
 
 function logged({ why, details }: Finding): Failure {
@@ -86,10 +86,11 @@ function twoLeaders({ why, details }: Finding): Failure {
   return { ...runFailure('two leaders', headline, 'leaders of one term'), ...inStatuses(nodes, events) };
 }
 
-const inStatuses = (nodes: unknown, events: NonNullable<Failure['events']>): Pick<Failure, 'events' | 'seen'> =>
-  Array.isArray(nodes) && events.length > 0
-    ? { events, seen: { nodes: nodes.map(String), atNs: Math.max(...events.map(({ atNs }) => atNs)) } }
-    : {};
+function inStatuses(nodes: unknown, events: NonNullable<Failure['events']>): Pick<Failure, 'events' | 'proof'> {
+  if (!Array.isArray(nodes) || events.length === 0) return {};
+  const times = events.map(({ atNs }) => atNs);
+  return { events, proof: { nodes: nodes.map(String), fromNs: Math.min(...times), toNs: Math.max(...times) } };
+}
 
 /** An outage that exceeded a declared bound. */
 function missedBound(finding: Finding, history: History): Failure {
@@ -103,7 +104,6 @@ function missedBound(finding: Finding, history: History): Failure {
     kind: 'no progress',
     headline: `No ${kind} succeeded for ${seconds} s with ${names.length} of ${nodes} nodes healthy`,
     what: 'attempts after the bound',
-    moment: inProgress,
     affected: cited,
     culprit: cited.at(-1),
     witnesses: cited,
@@ -122,7 +122,6 @@ function stuckLock(lock: string, finding: Finding, history: History): Failure {
     kind: 'no progress',
     headline: `Lock ${lock} did not become free after its lease`,
     what: 'refusals after the bound',
-    moment: inProgress,
     affected: cited.slice(-1),
     culprit: cited.at(-1),
     witnesses: cited,
@@ -138,10 +137,10 @@ function stalled(finding: Finding, history: History): Failure {
   const [behind] = recordsIn(stopped);
   if (behind !== undefined) {
     const atNs = Number(behind.atNs);
-    const headline = `${behind.node} never caught up: it has applied nothing since ${formatTime(atNs)}`;
+    const headline = `${behind.node} never caught up: its index is the same as at ${formatTime(atNs)}`;
     return {
       ...runFailure('no recovery', headline, 'stalls'),
-      events: [{ atNs, text: `${behind.node} reports its last index` }],
+      events: [{ atNs, text: `${behind.node} reports the index that it still has at the end` }],
     };
   }
   switch (problem) {
@@ -164,7 +163,7 @@ const runFailure = (kind: string, headline: string, what: string, affected: read
   rank: rankOf(kind),
   headline,
   what,
-  moment: 'seen',
   affected: affected.toSorted((a, b) => a.atNs - b.atNs),
   operations: [],
+  proof: proofAtNode(affected),
 });

@@ -8,18 +8,20 @@ import {
   buildFailure,
   type CitedOperation,
   counted,
+  earliest,
   type FailureDraft,
   formatValue,
   inFigures,
   ofObject,
 } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
-import { elementsOf, LastReads } from './last-reads.ts';
+import { firstFailure } from './first-failure.ts';
+import { elementsOf, firstDisappearance, LastReads } from './last-reads.ts';
 import { undelivered } from './undelivered.ts';
 
 /** Explains a finding of `set-full`. */
 export const setFailure = (evidence: Evidence): Failure | undefined =>
-  lost(evidence) ?? phantom(evidence) ?? duplicated(evidence) ?? stale(evidence);
+  firstFailure([lost(evidence), phantom(evidence), duplicated(evidence), stale(evidence)]);
 
 /** Explains a finding of `broadcast` or `g-set`. A wrong value comes first, because an altered element is also missing. */
 export const gossipFailure = (evidence: Evidence): Failure | undefined =>
@@ -31,15 +33,25 @@ function lost(evidence: Evidence): Failure | undefined {
   if (missed.length === 0) return undefined;
   const last = new LastReads(history, missed);
   const lostAdds = missed.filter((add) => last.isLost(add));
-  if (lostAdds.length === 0) return laggingReads(evidence, last.readsMissing(missed));
+  if (lostAdds.length === 0) return stale(evidence) ?? laggingReads(evidence, last.readsMissing(missed));
   const loss = lostWrites(history, lostAdds);
-  const add = exampleIn(evidence, 'lost', loss.affected);
-  return buildFailure(history, { ...loss, culprit: readWithout(history, add), causes: [add] });
+  const first = firstDisappearance(history, loss.affected);
+  if (first === undefined) return buildFailure(history, { ...loss, culprit: loss.affected[0] });
+  const { add, seen, missed: read } = first;
+  const element = history.values.get(history.input[add]!);
+  return buildFailure(history, {
+    ...loss,
+    since: seen,
+    isFirst: history.phase(read) !== 'final',
+    culprit: readMissing(read, elementsOf(history, read), element),
+    causes: [add],
+    witnesses: [{ op: seen, answer: `contains ${formatValue(element)}` }],
+  });
 }
 
 /** Reports reads as stale if the element that they miss survived on other nodes. */
-function laggingReads({ history, focus }: Evidence, reads: readonly number[]): Failure | undefined {
-  const culprit = reads.find((read) => read === focus) ?? reads[0];
+function laggingReads({ history }: Evidence, reads: readonly number[]): Failure | undefined {
+  const culprit = earliest(history, reads);
   if (culprit === undefined) return undefined;
   const add = addBefore(history, culprit);
   const element = add === undefined ? undefined : missing(history, add, culprit);
@@ -61,28 +73,7 @@ export function lostWrites(history: History, lost: readonly number[]) {
     affected.length === 1
       ? `${one}${ofObject(history, affected)} was lost${after && `${after}it`}`
       : `${inFigures(affected.length)} ${many} were lost${after && `${after}them`}`;
-  const moment = acknowledged.length > 0 ? 'acknowledged' : 'written';
-  return { kind: 'lost write', headline, what: 'lost writes', moment, affected };
-}
-
-/** Picks the write for the counterexample, preferring one from the checker's examples. */
-function exampleIn(evidence: Evidence, kind: string, affected: readonly number[]): number {
-  const all = new Set(affected);
-  if (evidence.focus !== undefined && all.has(evidence.focus)) return evidence.focus;
-  const named = evidence.examples(kind).flatMap(({ operations }) => operations.filter((op) => all.has(op)));
-  return named[0] ?? affected[0]!;
-}
-
-/** The last read that should contain the added element but does not. */
-function readWithout(history: History, add: number): CitedOperation | undefined {
-  const read = history.names.find('read');
-  const element = history.values.get(history.input[add]!);
-  for (let op = history.length - 1; op > add; op--) {
-    if (history.f[op] !== read || history.key[op] !== history.key[add] || history.outcome[op] !== OK) continue;
-    const elements = elementsOf(history, op);
-    if (!elements.some((each) => same(each, element))) return readMissing(op, elements, element);
-  }
-  return undefined;
+  return { kind: 'lost write', headline, what: 'lost writes', affected, isFirst: true };
 }
 
 const readMissing = (op: number, elements: readonly Value[], element: Value): CitedOperation => ({
@@ -94,10 +85,9 @@ function stale(evidence: Evidence): Failure | undefined {
   const { history } = evidence;
   const affected = evidence.affected('stale');
   if (affected.length === 0) return undefined;
-  const named = evidence.examples('stale')[0]?.operations ?? evidence.cited;
-  const about = affected.find((op) => op === evidence.focus);
-  const culprit = about ?? named.findLast((op) => affected.includes(op)) ?? affected[0]!;
-  const known = about === undefined ? named[0] : addBefore(history, about);
+  const culprit = earliest(history, affected)!;
+  const examples = [...evidence.examples('stale').map(({ operations }) => operations), evidence.cited];
+  const known = examples.find((operations) => operations.at(-1) === culprit)?.[0] ?? addBefore(history, culprit);
   const element = known === undefined ? undefined : missing(history, known, culprit);
   return staleRead(history, affected, {
     culprit: element === undefined ? culprit : readMissing(culprit, elementsOf(history, culprit), element),
@@ -114,7 +104,6 @@ const staleRead = (
     kind: 'stale read',
     headline: staleReadsHeadline(history, affected),
     what: 'stale reads',
-    moment: 'answered',
     affected,
     ...counterexample,
   });
@@ -157,7 +146,6 @@ function phantom(evidence: Evidence): Failure | undefined {
       kind: 'phantom value',
       headline: phantomHeadline(affected.length),
       what: 'reads of unwritten values',
-      moment: 'answered',
       affected,
       culprit: read === undefined || element === undefined ? read : { op: read, answer: `contains ${element}` },
       witnesses: [first],
@@ -176,7 +164,6 @@ export const failedWritesTookEffect = (count: number) => ({
   kind: 'failed write took effect',
   headline: count === 1 ? 'A failed write took effect' : `${inFigures(count)} failed writes took effect`,
   what: 'failed writes that took effect',
-  moment: 'reported as failed',
 });
 
 export const phantomHeadline = (count: number): string =>
@@ -191,7 +178,6 @@ function duplicated(evidence: Evidence): Failure | undefined {
     kind: 'duplicate write',
     headline: `${counted(affected.length, 'element')} appeared twice in a set`,
     what: 'reads with a duplicate element',
-    moment: 'answered',
     affected,
     culprit: affected[0],
   });

@@ -1,12 +1,13 @@
 import type { History } from '../../../checkers/history/history.ts';
 import { capitalised } from '../../../checkers/linearizability/explain/describe.ts';
 import { isolated } from '../../../checkers/transactions/checker.ts';
-import { type Finding, findingRecord } from '../../store/run-record.ts';
+import type { Finding } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
 import { opAt } from '../operation-index.ts';
-import { buildFailure } from './build-failure.ts';
+import { buildFailure, earliest } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
 import { fieldsOf, recordsIn } from './fields.ts';
+import { violationUntil } from './first-explanation.ts';
 
 const numbers = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine', 'Ten'];
 
@@ -58,8 +59,6 @@ export function transactionFailure(evidence: Evidence): Failure | undefined {
     kind: anomaly,
     headline: `${capitalised(isLate ? 'a transaction missed one that had already committed' : description)} (${anomaly})`,
     what: 'transactions in the anomaly',
-    noun: 'transactions',
-    moment: 'answered',
     affected: cited,
     culprit,
     causes: cited.filter((op) => op !== culprit),
@@ -80,23 +79,16 @@ function readersIn({ dependencies, indexes, steps }: Readonly<Record<string, unk
 const lastOf = ({ completedAt }: History, operations: readonly number[]): number =>
   operations.reduce((last, op) => (completedAt[op]! > completedAt[last]! ? op : last));
 
-/** Longer histories would take too long to check. */
-const maxOperations = 20_000;
-
-/**
- * Runs the isolation checker on a multi-register history that is not linearizable. Undefined if it finds nothing or the
- * history is too long.
- */
-export function findIsolationAnomaly(history: History): Finding | undefined {
-  if (history.length > maxOperations) return undefined;
-  let ticks = 0;
-  const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => ticks++ };
-  const finding = findingRecord(isolated('rw-register').check(history, limits));
-  return finding.verdict === 'violation' ? finding : undefined;
+/** The isolation anomaly in the first violation of a multi-register history, if the isolation checker finds one. */
+export function findIsolationAnomaly(evidence: Evidence): Finding | undefined {
+  const first = earliest(evidence.history, evidence.unexplained);
+  return first === undefined ? undefined : violationUntil(isolated('rw-register'), evidence.history, first);
 }
 
 /** Explains such a history by its isolation anomaly. */
-export function isolationFailure({ history }: Evidence): Failure | undefined {
-  const finding = findIsolationAnomaly(history);
-  return finding === undefined ? undefined : transactionFailure(new Evidence(finding, history));
+export function isolationFailure(evidence: Evidence): Failure | undefined {
+  const finding = findIsolationAnomaly(evidence);
+  const failure = finding && transactionFailure(new Evidence(finding, evidence.history));
+  const { length } = evidence.unexplained;
+  return failure && length > 1 ? { ...failure, remarks: [`This is the first of ${length} keys that fail.`] } : failure;
 }

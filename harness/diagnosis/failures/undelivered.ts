@@ -14,11 +14,11 @@ const maxListedElements = 5;
 
 /** Explains elements that did not reach every node, by the nodes whose last reads miss them. */
 export function undelivered(evidence: Evidence): Failure | undefined {
-  const { history, focus, cited } = evidence;
+  const { history, cited } = evidence;
   const adds = evidence.affected('lost').filter((op) => history.names.get(history.f[op]!) !== 'read');
   if (adds.length === 0) return undefined;
   const gaps = gapsOf(history, adds);
-  const add = adds.find((op) => op === focus) ?? cited.find((op) => adds.includes(op)) ?? adds[0]!;
+  const add = cited.find((op) => adds.includes(op)) ?? adds[0]!;
   const gap = gaps.find((one) => one.adds.includes(add));
   if (gap === undefined) return undefined;
   const nodes = [...new Set(gaps.map(({ read }) => history.node(read) ?? 'a node'))];
@@ -31,7 +31,6 @@ export function undelivered(evidence: Evidence): Failure | undefined {
     kind: 'undelivered message',
     headline: `${counted(adds.length, noun)} ${adds.length === 1 ? 'is' : 'are'} missing from ${formatList(named)}`,
     what: `${noun}s that a final read misses`,
-    moment: 'sent',
     affected: adds,
     culprit: { op: gap.read, answer },
     causes: [add, history.outcome[add] === OK ? undefined : firstReadOf(history, add)],

@@ -7,19 +7,20 @@ import { opAt } from '../operation-index.ts';
 import { buildFailure, type CitedOperation, withCount } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { type Fields, fieldsOf, recordsIn } from './fields.ts';
+import { firstFailure } from './first-failure.ts';
 
 /** A compaction this many positions from the event belongs in the story. */
 const maxCompactionDistance = 2;
 
 export function watchFailure(evidence: Evidence): Failure | undefined {
-  const { history, finding, focus } = evidence;
+  const { history, finding } = evidence;
   const { anomalies, violations } = fieldsOf(finding.details);
   const row = (index: unknown): number => (typeof index === 'number' ? opAt(history, index) : -1);
-  for (const [name, declared] of Object.entries(evidence.traits.violations ?? {})) {
-    const { kind, headline: usual, what, moment = 'sent', culprit: flaw } = declared;
+  const failures = Object.entries(evidence.traits.violations ?? {}).map(([name, declared]) => {
+    const { kind, headline: usual, what, culprit: flaw } = declared;
     const listed = recordsIn(anomalies).filter((it) => it.kind === name && row(it.watch) >= 0);
-    const anomaly = listed.find(({ watch }) => row(watch) === focus) ?? listed[0];
-    if (anomaly === undefined) continue;
+    const [anomaly] = listed.sort((a, b) => row(a.watch) - row(b.watch));
+    if (anomaly === undefined) return undefined;
     const watch = row(anomaly.watch);
     const write = row(anomaly.write);
     const subscribe = row(anomaly.subscribe);
@@ -41,8 +42,6 @@ export function watchFailure(evidence: Evidence): Failure | undefined {
         typeof count === 'number' ? count : 1,
       ),
       what,
-      noun: 'messages',
-      moment,
       affected: evidence.affected(name),
       culprit: { op: watch, answer: `${shown}${subjectOf(anomaly)} ${problem}` },
       causes: [
@@ -52,8 +51,8 @@ export function watchFailure(evidence: Evidence): Failure | undefined {
         contradicted === undefined ? undefined : { op: earlierWatch, answer: contradicted },
       ],
     });
-  }
-  return undefined;
+  });
+  return firstFailure(failures);
 }
 
 /** `w/a1 at 42` */

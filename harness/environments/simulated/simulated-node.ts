@@ -1,4 +1,5 @@
 import type { ProcessState } from '../../../nemesis/cluster.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { HostedNode, HostWorld } from '../../../system-under-test/contract/simulation.ts';
@@ -69,6 +70,10 @@ export class SimulatedNode {
   get state(): ProcessState {
     if (this.#hosted === undefined) return 'gone';
     return this.#gate.stopped ? 'stopped' : 'running';
+  }
+
+  inspect(): NodeStatus | undefined {
+    return this.state === 'running' ? this.#hosted?.inspect?.() : undefined;
   }
 
   /** Resolves once the node is up or has been killed. Rejects if it cannot recover from its disk. */

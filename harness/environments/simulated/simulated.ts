@@ -160,6 +160,10 @@ class SimulatedCluster implements RunningCluster {
     return this.#control.status(node, timeoutMs);
   }
 
+  inspect(node: NodeName): NodeStatus | undefined {
+    return this.#node(node).inspect();
+  }
+
   crashes(): readonly Crash[] {
     return [...this.#crashes];
   }

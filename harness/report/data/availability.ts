@@ -35,7 +35,11 @@ export function availabilityTable(runs: readonly Availability[]): AvailabilityTa
       ...(hasRecovery ? [longest(rows.flatMap(({ recovery }) => recovery ?? []))] : []),
       ...(hasLeader ? [String(rows.reduce((sum, { leaderChanges = 0 }) => sum + leaderChanges, 0))] : []),
     ]),
-    remarks: [...(runs.length === 1 ? remarksOn(runs[0]!) : []), ...(all.some(isCutShort) ? [cutShort(runs)] : [])],
+    remarks: [
+      ...(runs.length === 1 ? remarksOn(runs[0]!) : []),
+      ...(all.some(isCutShort) ? [cutShort(runs)] : []),
+      ...(runs.some(hasSeveralFaults) ? [overlapRemark] : []),
+    ],
   };
 }
 
@@ -54,7 +58,12 @@ function longest(times: readonly { readonly ms: number; readonly isOpen?: true |
 const isCutShort = ({ fault, outages }: FaultAvailability): boolean =>
   fault !== 'none' && Object.values(outages).some(({ isOpen }) => isOpen);
 
-const cutShort = (runs: readonly Availability[]): string => `">": the fault ended first. ${failoverAdvice(runs)}`;
+const hasSeveralFaults = ({ faults }: Availability): boolean =>
+  faults.filter(({ fault }) => fault !== 'none').length > 1;
+const overlapRemark = 'An outage counts for the faults that were active, even if an earlier one caused it.';
+
+const cutShort = (runs: readonly Availability[]): string =>
+  `">": the fault or the load ended first. ${failoverAdvice(runs)}`;
 
 function remarksOn({ recoveryMs, withinMs, faults }: Availability): string[] {
   const unserved = faults.filter(({ fault, healthyMs }) => fault !== 'none' && healthyMs === 0).length;

@@ -4,6 +4,7 @@ import type { Band } from './bands.ts';
 import { citedRows, selectRows } from './cited-rows.ts';
 import { type Container, pack, unpack } from './container.ts';
 import type { FeedView } from './feed.ts';
+import type { Inspection } from './inspection.ts';
 import type { IssueFacts } from './issue-facts.ts';
 import type { Counts, Operations } from './operations.ts';
 import { decodeOperations, type EncodedOperations, encodeOperations } from './operations-codec.ts';
@@ -30,8 +31,10 @@ export interface Report {
   readonly endNs: number;
   /** The fault and leadership intervals of the nodes. */
   readonly spans: readonly NodeSpan[];
-  /** Log excerpts from around the failure, with the nodes involved first. */
+  /** Log excerpts for a bug report, with the nodes involved first. */
   readonly logs: readonly LogExcerpt[];
+  /** Absent in the page, which unpacks it later. */
+  readonly inspection?: Inspection;
   /** Linearizations of a few keys; empty if linearizability was not checked. */
   readonly orders: readonly KeyOrder[];
   /** The anomalies of a change feed. */
@@ -90,7 +93,7 @@ type OperationsMeta = Pick<Operations, 'texts'> & Pick<EncodedOperations, 'unitN
 
 /** Packs the data for the first screen, including only the operations that the verdict cites. */
 export function packReport(report: Report): Uint8Array<ArrayBuffer> {
-  const { operations, run, verdict, ...rest } = report;
+  const { operations, run, verdict, inspection: _, ...rest } = report;
   const cited = selectRows(operations, citedRows(report));
   const { unitNs, columns } = encodeOperations(cited);
   const meta: Meta = {

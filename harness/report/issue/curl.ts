@@ -8,7 +8,15 @@ const tlsOptions = {
 } as const;
 
 /** A POSIX shell command that sends the same method, target, headers and body. */
-export function curlCommand({ method, origin, path, headers, body, isBinary, tls = [] }: StoredExchange): string {
+export function curlCommand({
+  method,
+  origin,
+  path,
+  headers,
+  body,
+  isBinary,
+  tls = [],
+}: Omit<StoredExchange, 'responseHeaders'>): string {
   // Curl would change such a path: it drops a fragment, resolves dots, and expands brackets and braces.
   const isLiteral = !/[#[\]{}]|\/\.\.?([/?]|$)/.test(path);
   const target = isLiteral ? [origin + path] : [origin, '--request-target', path];

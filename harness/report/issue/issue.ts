@@ -11,7 +11,7 @@ import { labelOf, rowsOf, subjectLine } from '../page/first-screen/subject.ts';
 import { logParts } from './logs.ts';
 import { markdown, type Part } from './markdown.ts';
 import { requestParts } from './requests.ts';
-import { programParts, startParts } from './setup.ts';
+import { definitionParts, programParts, startParts } from './setup.ts';
 
 /** Describes the failure in self-contained Markdown for a bug report. */
 export function issueMarkdown(report: Report, diagnosis: Diagnosis): string {
@@ -36,7 +36,7 @@ export function issueMarkdown(report: Report, diagnosis: Diagnosis): string {
     ...ofHistory,
     ...section('Logs', logParts(report)),
     ...section('Data directories', [{ prose: describeData(run, issue.record?.data) }]),
-    ...section('How to repeat it', repeatParts(run, report.replay, issue)),
+    ...section('How to repeat it', [...repeatParts(run, report.replay, issue), ...definitionParts(run, issue)]),
   ]);
 }
 

@@ -84,6 +84,7 @@ export function exchangeText(exchange: StoredExchange): string {
     ...(isShortened ? [comment('the body was longer; this is only its beginning')] : []),
     curlCommand(exchange),
     comment(`${outcome} ${response}`.trimEnd()),
+    ...Object.entries(exchange.responseHeaders ?? {}).map(([name, value]) => comment(`  ${name}: ${value}`)),
   ].join('\n');
 }
 

@@ -58,6 +58,30 @@ export function startParts({ environment }: RunRecord, { record }: IssueFacts): 
   ];
 }
 
+/** The system file, and what a replay on another machine needs besides it. */
+export function definitionParts(
+  { system, tested = [], faultline, environment }: RunRecord,
+  { record }: IssueFacts,
+): Part[] {
+  if (record === undefined || record.isBuiltIn) return [];
+  const [name, text = ''] = Object.entries(record.definitions ?? {})[0] ?? [];
+  const variables = new Set(text.match(/(?<=\b(?:env|secrets)\.)[A-Z_]\w*/g));
+  const needs = [
+    `faultline ${faultline.version} or later, with the environment ${environment}`,
+    name === undefined && `the definition of ${system}, unless faultline has it`,
+    tested.length > 0 && `the programs: ${tested.map((one) => one.name).join(', ')}`,
+    name !== undefined &&
+      `the scripts, modules and certificates that ${name} uses, beside it; an archive has it in system/`,
+    variables.size > 0 && `the environment variables ${[...variables].join(', ')}`,
+    text.includes('***') && `the secrets that *** replaces in ${name}`,
+  ];
+  return [
+    { prose: 'On another machine, this needs:' },
+    { list: needs.filter((need) => need !== false) },
+    { summary: name ?? '', code: text.trimEnd(), language: 'text' },
+  ];
+}
+
 const label = (node: string, occasion: string | undefined): string => (occasion ? `${node}, ${occasion}` : node);
 
 function startText({ node, occasion, words, environment, image, mounts = [] }: NodeStart): string {

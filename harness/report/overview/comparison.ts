@@ -90,7 +90,7 @@ const latencies = ({ verdict }: RunDetails): Properties =>
   );
 
 const inMs = ({ medianMs, p99Ms, maxMs }: Latency): string =>
-  `${[medianMs, p99Ms, maxMs].map((ms) => ms.toPrecision(3)).join(', ')} ms`;
+  `${[medianMs, p99Ms, maxMs].map((ms) => (ms >= 100 ? ms.toFixed(0) : ms.toPrecision(3))).join(', ')} ms`;
 
 const faults = ({ run }: RunDetails): Properties =>
   Object.fromEntries(

@@ -29,7 +29,7 @@ export function App({ report }: { readonly report: Report }) {
       {isPass && skipped}
       <Availability table={availability && availabilityTable([availability])} />
       <Figures report={report} />
-      {report.total > 0 && <Timeline report={report} />}
+      {report.total + report.logs.length > 0 && <Timeline report={report} />}
       <MessageSection report={report} />
       {report.total > 0 && <Charts report={report} />}
       <Findings report={report} />

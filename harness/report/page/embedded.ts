@@ -1,5 +1,5 @@
 /** Decompresses data embedded in the document. `data` precedes the script and the others follow it. */
-export async function readEmbeddedData(id: 'data' | 'later' | 'journal' = 'data'): Promise<Uint8Array> {
+export async function readEmbeddedData(id: 'data' | 'later' | 'inspection' | 'journal' = 'data'): Promise<Uint8Array> {
   const element = document.getElementById(id)!;
   const compressed = bytesOf(element.textContent);
   element.remove(); // frees about as much memory as the file's size

@@ -19,7 +19,7 @@ export function LatencyChart(props: Frame & LatencySelection & { readonly bucket
       series={latency.quantiles.map(({ quantile }, i) => ({
         label: quantile === 1 ? 'max' : `p${quantile * 100}`,
         stroke: colours.quantiles[i]!,
-        value: (_: uPlot, ms: number | null) => (ms === null ? '' : `${ms.toPrecision(3)} ms`),
+        value: (_: uPlot, ms: number | null) => (ms === null ? '' : `${Number(ms.toPrecision(3))} ms`),
       }))}
       scale={{ distr: 3, range: () => range }}
       unit={milliseconds}

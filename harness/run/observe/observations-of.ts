@@ -31,6 +31,7 @@ export function observationsOf(
     leaders: [...observer.statusLog.leaders],
     hasLoadSamples: observer.hasLoadSamples || undefined,
     statuses: observer.statusLog.samples.map((sample) => ({ ...sample })),
+    inspected: observer.inspected?.samples,
     processes: observer.processes,
     logs,
     host: observer.host?.observations,

@@ -13,6 +13,8 @@ export const maxProcessEvents = 50_000;
 /** Collects the observations of a run in progress. It judges none of them. */
 export class Observer {
   readonly statusLog = new StatusLog();
+  /** See `Observations.inspected`. */
+  inspected: StatusLog | undefined;
   readonly processes: ProcessEvent[] = [];
   incidents: Incident[] = [];
   readonly notes: RunNote[] = [];

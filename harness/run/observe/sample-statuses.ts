@@ -1,9 +1,11 @@
 /** Requests the nodes' statuses during the load. */
+
 import { clientNodes } from '../../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../../cluster/environment.ts';
 import { nsPerMs, sleep } from '../../support/time.ts';
 import { queryStatuses } from '../readiness.ts';
 import type { RunState } from '../run-state.ts';
+import { StatusLog } from './status-log.ts';
 
 const slowMs = 1000;
 /** For a user's system that reports terms or digests. */
@@ -39,6 +41,21 @@ export function sampleStatuses(state: RunState, running: RunningCluster, over: A
     return hasDigests && state.nowNs - state.recorder.lastNoteNs < burst.forMs * nsPerMs ? burst.everyMs : fastMs;
   };
   if (observer.hasLoadSamples) void independently(state, { nodes, query, periodMs }, over);
+}
+
+/** For the report of a stored simulation. It uses no promises, because they would reorder the events. */
+export function inspectStatuses(state: RunState, running: RunningCluster, over: AbortSignal): void {
+  const { plan, environment, runDirectory } = state.options;
+  if (running.inspect === undefined || runDirectory === '') return;
+  state.observer.inspected ??= new StatusLog();
+  const log = state.observer.inspected;
+  const inspect = (): void => {
+    if (over.aborted) return;
+    const now = { fromNs: state.nowNs, toNs: state.nowNs };
+    for (const node of plan.nodes) log.record(plan.system.health, node, running.inspect?.(node), now);
+    environment.time.after(fastMs, inspect);
+  };
+  inspect();
 }
 
 async function inRounds({ options }: RunState, query: () => Promise<unknown>, over: AbortSignal): Promise<void> {

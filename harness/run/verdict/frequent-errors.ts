@@ -7,6 +7,7 @@ const maxErrorLength = 300;
 export function errorText(error: Value | undefined): string {
   if (error === undefined) return 'no response before the end of the run';
   const text = typeof error === 'string' ? error : JSON.stringify(error);
+  if (text === 'no-address') return 'not sent, because the node was down';
   if (text === '') return 'an error without a message';
   return text.length <= maxErrorLength ? text : `${text.slice(0, maxErrorLength)}…`;
 }

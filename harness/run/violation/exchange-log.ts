@@ -53,6 +53,21 @@ export class ExchangeLog {
     return line === undefined ? [] : JSON.parse(line.slice(prefix.length));
   }
 
+  /** The requests of the operations nearest to `anchors`, or else the last, in whole blocks of `maxLength` in total. */
+  near(anchors: readonly number[], maxLength: number) {
+    if (this.#open.text !== '') this.#closeBlock();
+    const distance = ({ first, last }: Block): number =>
+      anchors.length === 0 ? -last : Math.min(...anchors.map((at) => Math.max(0, first - at, at - last)));
+    const kept = this.#blocks.toSorted((a, b) => distance(a) - distance(b)).slice(0, maxLength / blockLength);
+    const operations = kept
+      .flatMap(({ compressed }) => inflateRawSync(compressed).toString().split('\n').slice(1))
+      .map((line) => ({
+        operation: Number.parseInt(line, 10),
+        exchanges: JSON.parse(line.slice(line.indexOf(' '))) as Exchange[],
+      }));
+    return { operations, isPartial: kept.length < this.#blocks.length || this.#discardedUpTo !== undefined };
+  }
+
   #closeBlock(): void {
     const { first, last, text } = this.#open;
     // The result is a view of a larger buffer, which a copy releases.

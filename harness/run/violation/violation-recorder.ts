@@ -6,14 +6,16 @@ import { redactLogFiles } from '../../cluster/redact-logs.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { citedInIssue } from '../../report/issue/requests.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
-import { type NodeStart, type PowerLoss, writeViolationRecord } from '../../store/violation-record.ts';
+import { type NodeStart, type PowerLoss, writeRequests, writeViolationRecord } from '../../store/violation-record.ts';
 import type { RunPlan } from '../plan.ts';
 import type { Redactor } from '../redactor.ts';
+import { definitionsOf } from './definitions.ts';
 import { ExchangeLog } from './exchange-log.ts';
 import { dataLimitBytes, HeldData } from './held-data.ts';
 import { StartLog } from './start-log.ts';
 
 const maxSetUpRequests = 10;
+const maxRequestsLength = 4 * 2 ** 20;
 
 /** Collects what a bug report needs during a run, and stores it only if the run ends in a violation. */
 export class ViolationRecorder implements Disposable {
@@ -46,16 +48,21 @@ export class ViolationRecorder implements Disposable {
     const cited = diagnosis === undefined ? [] : citedInIssue(diagnosis).shown;
     const sent = cited.map((operation) => ({ operation, exchanges: this.exchanges.of(operation) }));
     const starts = this.starts ?? this.#startLog.starts;
+    const hide = ({ operation, exchanges }: (typeof sent)[number]) => ({
+      operation,
+      exchanges: exchanges.map((one) => secrets.exchange(one)),
+    });
     const redacted = () => ({
       starts: starts.map((start) => secrets.start(start)),
       setUp: this.setUp.slice(0, maxSetUpRequests).map((one) => secrets.exchange(one)),
-      operations: sent.map(({ operation, exchanges }) => ({
-        operation,
-        exchanges: exchanges.map((one) => secrets.exchange(one)),
-      })),
+      operations: sent.map(hide),
+      ...definitionsOf(this.plan.request.system, secrets),
     });
     // The first pass learns credentials that may also appear before the place that names them.
     redacted();
+    const { operations, isPartial } = this.exchanges.near(cited, maxRequestsLength);
+    if (operations.length > 0)
+      await writeRequests(directory, { version: 1, operations: operations.map(hide), isPartial });
     redactLogFiles(directory, secrets.text);
     const { discardedUpTo, isEmpty } = this.exchanges;
     const npmPackage = await system.processes?.npmPackage?.().catch(() => undefined);

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { define, share } from '../definition.ts';
-import { uniformWording } from '../wording.ts';
 
 /** An instantaneous admin command. */
 export const administer = define({
@@ -9,5 +8,5 @@ export const administer = define({
   impairs: 'nothing',
   begin: (administration, { order, choice }) => administration.carryOut(order, choice),
   recorders: { 'administration.carryOut': (log, order, choice) => log.instant({ order, choice }) },
-  wording: { several: uniformWording('given'), one: { started: (be, [action]) => `${action!.order} ${be} ordered` } },
+  wording: { one: { started: (be, [action]) => `${action!.order} ${be} ordered` } },
 });

@@ -11,7 +11,6 @@ async function resetClocks(clocks: Clocks, { node }: { readonly node: NodeName }
   await reapply(node);
 }
 
-const several = { started: 'given wrong clocks', active: 'on wrong clocks', ended: 'given correct clocks again' };
 const corrected = (be: string): string => `${be} correct again`;
 
 /** Steps the wall clock until it is reset. */
@@ -31,8 +30,7 @@ export const stepClock = define({
   },
   wording: {
     state: 'wrong clock',
-    several,
-    one: { of: 'clock', onsetVerb: 'went', started: (be, actions) => `${be} ${offset(actions)}`, ended: corrected },
+    one: { of: 'clock', started: (be, actions) => `${be} ${offset(actions)}`, ended: corrected },
   },
 });
 
@@ -52,10 +50,8 @@ export const driftClocks = define({
   },
   wording: {
     state: 'wrong clock',
-    several,
     one: {
       of: 'clock',
-      onsetVerb: 'became',
       started: (be, [action]) =>
         `${be} ${percent(Math.abs(action!.rate - 1))} too ${action!.rate > 1 ? 'fast' : 'slow'}`,
       ended: corrected,

@@ -21,10 +21,8 @@ export const loseReplies = define({
   },
   wording: {
     state: 'slow links',
-    several: { started: 'made to lose replies', active: 'losing replies', ended: 'given good links again' },
     one: {
       of: 'link',
-      onsetVerb: 'started',
       started: (be, [action]) => `${be} losing ${percent(action!.share)} of replies`,
       ended,
     },
@@ -45,7 +43,6 @@ export const resetConnections = define({
   },
   wording: {
     state: 'slow links',
-    several: { started: 'disconnected', active: 'losing connections', ended: 'given good links again' },
-    one: { of: 'link', onsetVerb: 'started', started: (be) => `${be} resetting connections`, ended },
+    one: { of: 'link', started: (be) => `${be} resetting connections`, ended },
   },
 });

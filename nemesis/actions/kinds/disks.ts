@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { damageKinds, diskCalls } from '../../cluster.ts';
 import { at, define, ms, node, repairEach, share } from '../definition.ts';
-import { uniformWording } from '../wording.ts';
 import { startUnlessKilled } from './processes.ts';
 
 export const slowSyncs = define({
@@ -19,10 +18,8 @@ export const slowSyncs = define({
   },
   wording: {
     state: 'bad disk',
-    several: { started: 'given slow disks', active: 'on slow disks', ended: 'given fast disks again' },
     one: {
       of: 'disk',
-      onsetVerb: 'became',
       started: (be, [action]) => `${be} slow (${action!.delayMs} ms extra per sync)`,
       ended: (be) => `${be} fast again`,
     },
@@ -46,8 +43,7 @@ export const stallSyncs = define({
   },
   wording: {
     state: 'bad disk',
-    several: { started: 'given stuck disks', active: 'on stuck disks', ended: 'given working disks again' },
-    one: { of: 'disk', onsetVerb: 'became', started: (be) => `${be} stuck`, ended: (be) => `${be} working again` },
+    one: { of: 'disk', started: (be) => `${be} stuck`, ended: (be) => `${be} working again` },
   },
 });
 
@@ -78,8 +74,7 @@ export const fillDisk = define({
   },
   wording: {
     state: 'bad disk',
-    several: { started: 'given full disks', active: 'out of disk space', ended: 'given disk space again' },
-    one: { of: 'disk', onsetVerb: 'became', started: (be) => `${be} full`, ended: (be) => `${be} emptied` },
+    one: { of: 'disk', started: (be) => `${be} full`, ended: (be) => `${be} emptied` },
   },
 });
 
@@ -105,10 +100,8 @@ export const failDisk = define({
   },
   wording: {
     state: 'bad disk',
-    several: { started: 'given failing disks', active: 'on failing disks', ended: 'restarted on working disks' },
     one: {
       of: 'disk',
-      onsetVerb: 'began',
       started: (be, [action]) => `${be} failing all ${action!.calls}`,
       ended: (be) => `${be} repaired, with a restart`,
     },
@@ -123,7 +116,6 @@ export const tearLog = define({
   begin: (damage, { node, share }) => damage.tear(node, share),
   recorders: { 'diskDamage.tear': (log, node, share) => log.instant({ node, share }) },
   wording: {
-    several: uniformWording('left with torn logs'),
     one: { of: 'log', started: (be) => `${be} torn at the end` },
   },
 });
@@ -136,7 +128,6 @@ export const rotData = define({
   begin: (damage, { node, share }) => damage.rot!(node, share),
   recorders: { 'diskDamage.rot': (log, node, share) => log.instant({ node, share }) },
   wording: {
-    several: uniformWording('left with a flipped bit in their data'),
     one: { of: 'disk', started: (be) => `${be} left with a flipped bit` },
   },
 });
@@ -149,7 +140,6 @@ export const forgeData = define({
   begin: (damage, { node, share }) => damage.forge!(node, share),
   recorders: { 'diskDamage.forge': (log, node, share) => log.instant({ node, share }) },
   wording: {
-    several: uniformWording('left with forged data'),
     one: { of: 'disk', started: (be) => `${be} left with forged data` },
   },
 });
@@ -172,7 +162,6 @@ export const flipBit = define({
   },
   wording: {
     state: 'bad disk',
-    several: uniformWording('left with damaged logs', 'given intact logs again'),
     one: { of: 'log', started: (be) => `${be} damaged by a flipped bit`, ended: (be) => `${be} intact again` },
   },
 });
@@ -187,7 +176,7 @@ export const destroyData = define({
   impairs: 'permanently',
   begin: (loss, { node }) => loss.destroy(node),
   recorders: { 'dataLoss.destroy': (log, node) => log.instant({ node }) },
-  wording: { several: uniformWording('left without data'), one: { of: 'disk', started: (be) => `${be} emptied` } },
+  wording: { one: { of: 'disk', started: (be) => `${be} emptied` } },
 });
 
 const damageWords = { flip: 'flipped bits', truncate: 'truncated files', wipe: 'no data' };
@@ -210,11 +199,6 @@ export const damageFiles = define({
   },
   wording: {
     state: 'bad disk',
-    several: {
-      started: 'restarted on damaged files',
-      active: 'on damaged files',
-      ended: 'left to recover from damage',
-    },
     one: {
       started: (be, [action]) => `${be} restarted with ${damageWords[action!.how]}`,
       ended: (be) => `${be} left to recover from the damage`,

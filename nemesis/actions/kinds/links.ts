@@ -47,7 +47,7 @@ export const cut = define({
       for (const link of requested) if (!log.isActive(onLink(link))) log.begin({ links: [link] });
     },
   },
-  wording: { state: 'cut off', several: { started: 'partitioned', active: 'partitioned', ended: 'reconnected' } },
+  wording: { state: 'cut off' },
 });
 
 export const shape = define({
@@ -70,10 +70,8 @@ export const shape = define({
   },
   wording: {
     state: 'slow links',
-    several: { started: 'given bad links', active: 'behind bad links', ended: 'given good links again' },
     one: {
       of: 'link',
-      onsetVerb: 'became',
       started: (be, [action]) => `${be} bad (${describeLinkQuality(action!.quality)})`,
       ended: (be) => `${be} good again`,
     },

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { at, define, node, repairEach } from '../definition.ts';
-import { uniformWording } from '../wording.ts';
 
 /** Removes the node from the cluster until it is added back. With `emptied`, its data is also destroyed. */
 export const takeOut = define({
@@ -17,7 +16,6 @@ export const takeOut = define({
   },
   wording: {
     state: 'removed',
-    several: { started: 'removed from the cluster', active: 'out of the cluster', ended: 'added again' },
     one: {
       started: (be, [action]) => (action!.emptied ? `${be} removed and wiped` : `${be} removed from the cluster`),
       ended: (be) => `${be} added again`,
@@ -36,7 +34,7 @@ export const add = define({
       if (!log.isActiveOn('take-out', node)) log.instant({ node });
     },
   },
-  wording: { several: uniformWording('added'), one: { started: (be) => `${be} added again` } },
+  wording: { one: { started: (be) => `${be} added again` } },
 });
 
 /** An instantaneous leadership transfer to this node. */
@@ -46,7 +44,7 @@ export const handOver = define({
   impairs: 'nothing',
   begin: (membership, { node }) => membership.handOver?.(node),
   recorders: { 'membership.handOver': (log, node) => log.instant({ node }) },
-  wording: { several: uniformWording('made leaders'), one: { started: (be) => `${be} made leader` } },
+  wording: { one: { started: (be) => `${be} made leader` } },
 });
 
 const outcomes = { add: 'added', remove: 'removed', 'hand-over': 'made leader' };
@@ -59,7 +57,6 @@ export const order = define({
   begin: (membership, { to, order, node }) => membership.order?.(to, order, node),
   recorders: { 'membership.order': (log, to, order, node) => log.instant({ to, order, node }) },
   wording: {
-    several: uniformWording('sent membership commands'),
     one: { started: (be, [action]) => `${be} to be ${outcomes[action!.order]}, by a command to ${action!.to}` },
   },
 });

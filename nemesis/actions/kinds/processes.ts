@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { NodeName } from '../../cluster.ts';
 import { type ActionRecorder, at, define, node, type ReplayState, repairEach, share } from '../definition.ts';
-import { percent, uniformWording } from '../wording.ts';
+import { percent } from '../wording.ts';
 
 type NodeFields = { readonly node: NodeName };
 
@@ -46,7 +46,6 @@ export const kill = define<KillFields, 'processes', KillMethod>({
   },
   wording: {
     state: 'killed',
-    several: { started: 'killed', active: 'down', ended: 'restarted' },
     one: {
       started: (be, [action], fault) =>
         fault === 'power' || action?.power ? `${be} killed by a power loss` : `${be} killed`,
@@ -56,7 +55,6 @@ export const kill = define<KillFields, 'processes', KillMethod>({
 });
 
 const paused = {
-  several: uniformWording('paused', 'resumed'),
   one: { started: (be: string) => `${be} paused`, ended: (be: string) => `${be} resumed` },
 };
 
@@ -112,7 +110,6 @@ export const upgrade = define({
   },
   wording: {
     state: 'upgraded',
-    several: uniformWording('upgraded', 'downgraded'),
     one: { started: (be) => `${be} upgraded`, ended: (be) => `${be} downgraded` },
   },
 });
@@ -133,11 +130,6 @@ export const starveCpu = define({
   },
   wording: {
     state: 'slow',
-    several: {
-      started: 'CPU-throttled',
-      active: 'CPU-throttled',
-      ended: 'unthrottled',
-    },
     one: {
       started: (be, [action]) => `${be} throttled to ${percent(action!.share)} of a CPU`,
       ended: (be) => `${be} unthrottled`,

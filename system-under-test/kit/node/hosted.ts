@@ -1,4 +1,5 @@
 import type { HostedNode, Hosting } from '../../contract/simulation.ts';
+import { statusOfBody } from '../client/api-client.ts';
 import { Api, clusterHeader } from './api.ts';
 import { Hooks } from './hooks.ts';
 import type { NodeProgram } from './program.ts';
@@ -26,6 +27,7 @@ export const hosted =
           (reply) => take(reply.status, reply.body),
         );
       },
+      inspect: () => statusOfBody({ ...service.status(), syncMs: world.disk.syncMs }),
       stop: () => service.stop(),
     };
   };

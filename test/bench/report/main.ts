@@ -3,7 +3,8 @@
  * Chromium. `node test/bench/report/main.ts PAGE.html…` opens existing pages, such as one written by another commit.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { files } from '../../../harness/store/names.ts';
@@ -32,6 +33,19 @@ async function figures(page: string): Promise<Record<string, string | number>> {
   };
 }
 
+/** Five logs with `bytes` in total, over the whole run. */
+async function writeLogs(directory: string, bytes: number): Promise<void> {
+  const { startedAt, phases } = JSON.parse(await readFile(join(directory, files.run), 'utf8'));
+  const lines = bytes / 5 / 100;
+  const stepMs = phases.at(-1).endNs / 1e6 / lines;
+  const line = (_: unknown, at: number): string =>
+    `${new Date(Date.parse(startedAt) + at * stepMs).toISOString()} INFO applied entry ${at} of ${randomUUID()}`.padEnd(
+      99,
+    );
+  for (let node = 1; node <= 5; node++)
+    await writeFile(join(directory, `n${node}.log`), Array.from({ length: lines }, line).join('\n'));
+}
+
 const cliArgs = process.argv.slice(2);
 const pages = cliArgs.filter((word) => word !== 'small');
 const rows: Record<string, string | number>[] = [];
@@ -41,6 +55,7 @@ for (const operations of sizes) {
   const store = await mkdtemp(join(tmpdir(), 'faultline-bench-'));
   try {
     const run = await writeSampleRun(store, { operations, seed: 3, workers: 30, staleRead: true });
+    await writeLogs(run, 100 * operations);
     const commands = { 'faultline check': timed('check', run), 'faultline report': timed('report', run) };
     rows.push({ operations, ...commands, ...(await figures(join(run, files.report))) });
   } finally {

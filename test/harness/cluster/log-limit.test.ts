@@ -23,7 +23,6 @@ import {
 } from '../../../harness/cluster/log-limit.ts';
 import { exitMessage, logTail } from '../../../harness/cluster/node-log.ts';
 import { LogRelay } from '../../../harness/environments/docker/inside/log-relay.ts';
-import { logExcerpts } from '../../../harness/report/log-excerpts.ts';
 import { scratchDirectory } from '../../system-under-test/kit/world/scratch.ts';
 
 const small = { maxBytes: 1000, headBytes: 300, tailBytes: 200 };
@@ -140,12 +139,4 @@ test('the tail of a log is short even if its last line is not', () => {
   expect(logTail(path)).toMatch(/^Error: bad state x{1983}$/);
   writeFileSync(path, `${'x'.repeat(1e6)}panic`);
   expect(logTail(path)).toMatch(/^x{1995}panic$/);
-});
-
-test('an excerpt truncates long lines, accepts any line ending and escapes control characters', async () => {
-  const folder = scratchDirectory();
-  // The CRLF straddles two chunks of the reader.
-  writeFileSync(join(folder, 'n1.log'), `${'x'.repeat(2 ** 20 - 1)}\r\n\x1b[31mred\x1b[0m\rbell\x07\u202e\n\nend`);
-  const [log] = await logExcerpts(folder, { startedAt: undefined, window: undefined, nodes: [] });
-  expect(log!.text.split('\n')).toEqual(['x'.repeat(1000), 'red', 'bell\\u0007\\u202e', '', 'end']);
 });

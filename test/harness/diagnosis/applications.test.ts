@@ -83,7 +83,7 @@ test('faults on the connections of clients are shown on the nodes that they conn
   ]);
 });
 
-test('a job that took effect twice shows the kill of its worker, and not an earlier kill', () => {
+test('a job that took effect twice shows the kill of its worker, and only the last of the earlier faults', () => {
   const executions = [
     { worker: 'worker1', startedMs: 1 },
     { worker: 'worker2', startedMs: 2, endedMs: 3 },
@@ -92,11 +92,13 @@ test('a job that took effect twice shows the kill of its worker, and not an earl
     jobQueue(),
     call(1000, { f: 'job-submit', key: 'j1', value: { effects: 'exactly-once' } }, {}),
     call(4000, { f: 'job-status', key: 'j1' }, { value: { finished: true, effects: 2, executions } }),
-    ...[100, 300, 500].map((atMs) => fault('pause', atMs, atMs + 100, { nodes: ['worker2'] })),
+    ...[100, 300, 500, 700].map((atMs) => fault('pause', atMs, atMs + 100, { nodes: ['worker2'] })),
     fault('kill', 1040, 2000, { nodes: ['worker1'] }),
   );
   expect(headline).toBe('Job j1 took effect twice');
   expect(story).toEqual([
+    'worker2 is paused',
+    'worker2 is resumed',
     'client 1000 submits job j1 at app1: ok',
     'worker1 is killed',
     'worker1 is restarted',

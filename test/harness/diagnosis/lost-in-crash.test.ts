@@ -59,20 +59,36 @@ test('the example of a stale read is never a failed addition', () => {
   expect(story).toContain('1 is missing');
 });
 
-test('a value that is older after a crash is a lost write, although a later write hides it', () => {
+test('an older value after a crash is a lost write only if the final reads prove it', () => {
   const before = [operation('write', 1), operation('write', 2), crash, operation('read', 1)];
-  const after = [operation('write', 3), operation('read', 3, 'ok', 'final')];
-  const { headline, story } = diagnosisOf('register', ...before, ...after);
-  expect(headline).toBe('An acknowledged write of k was lost');
-  expect(story).toContain('writes 2');
-  expect(diagnosisOf('register', ...before, operation('read', 2), ...after).headline).toBe('Stale read at n1');
+  const hidden = diagnosisOf('register', ...before, operation('write', 3), operation('read', 3, 'ok', 'final'));
+  expect(hidden.headline).toBe('Stale read at n1');
+  expect(hidden.story).toMatch(/writes 2.*\nn1 is killed/);
+  const proven = diagnosisOf('register', ...before, operation('read', 1, 'ok', 'final'));
+  expect(proven.headline).toBe('An acknowledged write of k was lost');
 });
 
-test('so is a write that overlapped a swap, whose expected value shows that the write came second', () => {
-  const [swapStart, swapEnd] = operation('cas', [1, 2]).map((event) => ({ ...event, process: 1 }));
-  const overlap = [swapStart!, ...operation('write', 3), swapEnd!];
-  const after = [operation('read', 2), operation('write', 4), operation('read', 4, 'ok', 'final')];
-  const { headline, story } = diagnosisOf('register', operation('write', 1), overlap, crash, ...after);
-  expect(headline).toBe('An acknowledged write of k was lost');
-  expect(story).toContain('writes 3');
+test('the story of a lost element has the crash after its last sighting, and not an earlier one', () => {
+  const others = [2, 3, 4, 5, 6, 7].flatMap((element) => operation('add', element, 'fail'));
+  const events = [
+    operation('add', 1),
+    crash,
+    others,
+    operation('read', [1]),
+    crash,
+    operation('read', [], 'ok', 'final'),
+  ];
+  expect(diagnosisOf('set', ...events).story).toMatch(
+    /adds 1.*\n.*contains 1\nn1 is killed.*\n.*restarted\n.*1 is missing$/,
+  );
+});
+
+test('a grant of a free lock with an old token is not called a second holder', () => {
+  const grant = (owner: string, token: number) => [
+    ...operation('acquire', { owner, ttlMs: 60_000 }).map((event, at) => ({ ...event, ...(at && { result: token }) })),
+    ...operation('release', { owner, token }).map((event, at) => ({ ...event, ...(at && { result: true }) })),
+  ];
+  const { headline, story } = diagnosisOf('lock', grant('a', 1), grant('b', 2), crash, grant('c', 1));
+  expect(headline).toBe('Fencing tokens of k went backwards');
+  expect(story).toMatch(/token 2.*killed.*token 1/s);
 });

@@ -80,3 +80,25 @@ test('leader times are relative to the start of the load, and a crash-looping no
     ['n1', 3400, 4400, 'clock 12.4 s ahead'],
   ]);
 });
+
+test('a leader is shown only while it was observed, and not across its kill', () => {
+  const leading = (fromMs: number, toMs: number, term: number) =>
+    ({ node: 'n1', fromNs: fromMs * 1e6, toNs: toMs * 1e6, count: 3, leads: true, term }) as const;
+  const statuses = [
+    leading(0, 500, 1),
+    leading(750, 1000, 1),
+    leading(1500, 2000, 1),
+    leading(2100, 2200, 2),
+    leading(8000, 9000, 2),
+  ];
+  const actions = [{ kind: 'kill', node: 'n1', atMs: 1100, untilMs: 1200 }] as const;
+  const schedule = { leaders: [{ node: 'n1', atMs: 0, untilMs: 9000 }], actions };
+  const spans = nodeSpans({ notes: [], nodes: ['n1'], beganNs: 0, endNs: 9e9, concurrency: 1, schedule, statuses });
+  expect(spans.map(({ fromNs, toNs, text }) => `${fromNs / 1e6}-${toNs / 1e6} ${text}`)).toEqual([
+    '0-1000 leader, term 1',
+    '1100-1200 killed',
+    '1500-2000 leader, term 1',
+    '2100-2200 leader, term 2',
+    '8000-9000 leader, term 2',
+  ]);
+});

@@ -32,7 +32,7 @@ function diagnosisOf(checker: Checker, calls: readonly Call[]) {
   return { ...diagnosis, lines };
 }
 
-test('a wrong counter is shown with the expected total and its proof, and an earlier fault is not excused', () => {
+test('a wrong counter is shown with the expected total and its proof', () => {
   const { headline, sentence, lines } = diagnosisOf(linearizable('counter'), [
     ...[1, 2, 3, 4].map((at): Call => [at, at + 0.5, 'add', { value: 10 }]),
     [5, 6, 'read', { value: 40 }],
@@ -45,8 +45,7 @@ test('a wrong counter is shown with the expected total and its proof, and an ear
     'cause: client 5 adds 2 to c at n1: ok',
     'culprit: client 6 adds -1 to c at n1: 7 instead of 41',
   ]);
-  expect(sentence).not.toContain('no fault was active');
-  expect(sentence).toContain('an earlier fault may be the cause; the last ended at 0.200 s, when n2 was resumed');
+  expect(sentence).toBe('Seen at 10.000 s on n1. Faults active since 5.000 s: none.');
 });
 
 test('two concurrent additions that return the same total refute each other', () => {

@@ -23,9 +23,11 @@ const note = (f: string, value: unknown, atSeconds: number) => [
 ];
 
 /** A read at 9 s misses a write of 7 s. */
-function sentenceWith(notes: readonly object[], run: StoredRunInfo['run'] = undefined): string {
+function sentenceWith(notes: readonly { time: number }[], run: StoredRunInfo['run'] = undefined): string {
   const stale = [...call(0, 'write', 1, 6), ...call(1, 'write', 2, 7), ...call(2, 'read', 1, 9)];
-  const events = [...notes, ...stale].map((event, index) => ({ index, ...event }) as HistoryEvent);
+  const events = [...notes, ...stale]
+    .sort((a, b) => a.time - b.time)
+    .map((event, index) => ({ index, ...event }) as HistoryEvent);
   const history = historyOf(events);
   const findings = [findingRecord(linearizable('register').check(history, unlimited))];
   return diagnose({ history, findings, facts: factsOf(history, { run, schedule: undefined }) })!.sentence;
@@ -35,17 +37,20 @@ const recordedRun = { nodes: ['n1', 'n2', 'n3'], phases: [], concurrency: 3 };
 const n1 = { target: { nodes: ['n1'] } };
 
 test('claims that no fault was active only if that is known', () => {
-  expect(sentenceWith([], recordedRun)).toBe('The operation was answered by n3 at 9.100 s; no fault was active.');
-  expect(sentenceWith([])).toBe('The operation was answered by n3 at 9.100 s.');
-  expect(sentenceWith(note('start', 'isolated n1', 1))).toBe('The operation was answered by n3 at 9.100 s.');
+  expect(sentenceWith([], recordedRun)).toBe('Seen at 9.100 s on n3. No fault was injected.');
+  expect(sentenceWith([])).toBe('Seen at 9.100 s on n3.');
+  expect(sentenceWith(note('start', 'isolated n1', 1))).toBe('Seen at 9.100 s on n3.');
   expect(sentenceWith([...note('figure-8-start', {}, 1), ...note('figure-8-stop', {}, 2)])).toBe(
-    'The operation was answered by n3 at 9.100 s.',
+    'Seen at 9.100 s on n3.',
   );
 });
 
-test('a fault that had already ended is reported as ended', () => {
+test('a fault that had already ended is not reported as active', () => {
   const killed = [...note('kill-start', n1, 1), ...note('kill-stop', n1, 2)];
-  expect(sentenceWith(killed)).toBe(
-    'The operation was answered by n3 at 9.100 s, when no fault was active; the last ended at 2.000 s, when n1 was restarted.',
-  );
+  expect(sentenceWith(killed)).toBe('Seen at 9.100 s on n3. Faults active since 7.000 s: none.');
+});
+
+test('a violation that precedes every fault says so', () => {
+  const killed = [...note('kill-start', n1, 10), ...note('kill-stop', n1, 11)];
+  expect(sentenceWith(killed)).toBe('Seen at 9.100 s on n3, before any fault.');
 });

@@ -1,11 +1,25 @@
+import { isSimulated } from '../../../environments/simulated/is-simulated.ts';
 import { duration, seconds } from '../../../support/format.ts';
 import { formatOperation } from '../../data/format.ts';
+import type { Inspection } from '../../data/inspection.ts';
 import type { Row } from '../../data/operations.ts';
+import type { Report } from '../../data/report.ts';
 import { goTo, useTimelineState } from './state.ts';
 
+interface DetailsProps {
+  readonly row: Row;
+  readonly report: Report;
+  readonly inspection: Inspection;
+}
+
 /** All recorded fields of one operation. */
-export function Details({ row }: { readonly row: Row }) {
+export function Details({ row, report: { run, verdict }, inspection }: DetailsProps) {
   const key = useTimelineState((place) => place.key);
+  const startMs = run === undefined || isSimulated(run.environment) ? Number.NaN : Date.parse(run.startedAt);
+  const showLog = (): void => {
+    goTo({ log: row.node });
+    document.getElementById('moment')?.scrollIntoView({ block: 'nearest' });
+  };
   const fields: readonly (readonly [string, string | undefined])[] = [
     ['request', row.label === undefined ? undefined : row.f],
     ['client', row.processName],
@@ -15,15 +29,17 @@ export function Details({ row }: { readonly row: Row }) {
     ['input', row.input],
     ['output', row.label === undefined ? row.output : undefined],
     ['result', row.result],
-    ['error', row.error],
+    ['error', row.error === 'no-address' ? 'not sent, because the node was down' : row.error],
     ['invoked', `${seconds(row.invokedNs)} (event ${row.index})`],
     ['completed', describeCompletion(row)],
+    ['wall time', Number.isNaN(startMs) ? undefined : new Date(startMs + row.invokedNs / 1e6).toISOString()],
   ];
   return (
     <>
       <h3>
         <span class={`dot ${row.outcome}`} /> {shortened(formatOperation(row))} <small>{row.outcome}</small>
       </h3>
+      {inspection.affected.includes(row.index) && <p class="counted">One of the {verdict?.diagnosis?.affected.what}</p>}
       <dl>
         {fields.map(
           ([name, text]) => text !== undefined && [<dt key={`${name}?`}>{name}</dt>, <dd key={name}>{text}</dd>],
@@ -32,6 +48,11 @@ export function Details({ row }: { readonly row: Row }) {
       {row.key !== undefined && key === undefined && (
         <button type="button" onClick={() => goTo({ key: row.key })}>
           only this key
+        </button>
+      )}{' '}
+      {inspection.logs.some(({ node }) => node === row.node) && (
+        <button type="button" onClick={showLog}>
+          log of {row.node}
         </button>
       )}
     </>

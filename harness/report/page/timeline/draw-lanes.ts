@@ -105,12 +105,15 @@ export function drawRows(context: CanvasRenderingContext2D, scene: Scene, rows: 
   const { laneOf, laneTops, laneHeight, endNs } = scene.layout;
   const { invokedNs } = scene.operations.columns;
   const height = Math.max(2, laneHeight - barGap);
+  const drawnTo = new Float64Array(laneTops.length);
   for (const row of rows) {
     if (invokedNs[row]! > scene.view.toNs) break; // rows ascend by invocation
     const lane = laneOf[row]!;
     if (lane < 0 || endNs[row]! < scene.view.fromNs) continue;
     const from = xOf(scene, invokedNs[row]!);
     const to = Math.max(from + 2.5, xOf(scene, endNs[row]!));
+    if (to < drawnTo[lane]! + 1) continue;
+    drawnTo[lane] = to;
     context.fillStyle = colour;
     bar(context, scene, { from, to, top: yOf(scene, laneTops[lane]!) + barGap / 2, height, row });
   }

@@ -1,4 +1,5 @@
 import { useEffect, useMemo } from 'preact/hooks';
+import type { Inspection } from '../../data/inspection.ts';
 import { none, type Operations, rowOf, rowOfIndex } from '../../data/operations.ts';
 import type { Report } from '../../data/report.ts';
 import { search as rowsFound } from '../../data/search.ts';
@@ -19,13 +20,14 @@ import { stripsOf } from './strips.ts';
 import { lastWithin, viewAround, viewOf, violationViewOf } from './time-range.ts';
 import { Tools } from './tools.tsx';
 
-interface ExplorerProps {
+export interface ExplorerProps {
+  readonly inspection: Inspection;
   readonly report: Report;
   readonly operations: Operations;
 }
 
 /** The timeline with its search and detail tools. Zooming and panning redraw only the canvas. */
-export function Explorer({ report, operations }: ExplorerProps) {
+export function Explorer({ report, operations, inspection }: ExplorerProps) {
   const { endNs } = report;
   const rows = useTimelineState((place) => place.rows);
   const key = useTimelineState((place) => place.key);
@@ -36,6 +38,7 @@ export function Explorer({ report, operations }: ExplorerProps) {
   const faultRows = useMemo(() => faultRowsOf(report), [report]);
   const keys = useMemo(() => keysOf(operations), [operations]);
   const involved = useMemo(() => involvedRows(report, operations), [report, operations]);
+  const marked = useMemo(() => involvedRows(report, operations, inspection.affected), [report, operations]);
   const layout = useMemo(() => layoutOf(operations, clients, faultRows, { rows, key }), [operations, rows, key]);
   const matches = useMemo(() => rowsFound(operations, search), [operations, search]);
   const matching = useMemo(
@@ -87,13 +90,17 @@ export function Explorer({ report, operations }: ExplorerProps) {
       />
       <div class="explorer">
         <div class="pictures">
-          <Overview report={report} operations={operations} involved={involved} />
-          <Canvas {...{ operations, layout, matching, involved, endNs, step, stepInLane, showViolation }} />
+          <Overview report={report} operations={operations} involved={marked} />
+          <Canvas {...{ operations, layout, matching, involved: marked, endNs, step, stepInLane, showViolation }} />
           <Legend faultRows={faultRows} violation={involved.length > 0} />
           <FaultsAsText faultRows={faultRows} />
         </div>
         <aside class="details" aria-live="polite" aria-label="Details">
-          {selected === none ? <Help /> : <Details row={rowOf(operations, selected)} />}
+          {selected === none ? (
+            <Help />
+          ) : (
+            <Details row={rowOf(operations, selected)} report={report} inspection={inspection} />
+          )}
           {matches.length > 0 && (
             <Matches operations={operations} matches={matches} selected={selected} choose={choose} />
           )}

@@ -21,7 +21,7 @@ export interface FaultRow {
   readonly isNode: boolean;
   readonly bars: readonly FaultBar[];
   readonly levels: number;
-  readonly leaderIntervals: readonly { readonly fromNs: number; readonly toNs: number }[];
+  readonly leaderIntervals: readonly { readonly fromNs: number; readonly toNs: number; readonly text: string }[];
 }
 
 export function faultRowsOf({ run, spans, bands }: Pick<Report, 'run' | 'spans' | 'bands'>): FaultRow[] {

@@ -33,6 +33,4 @@ export function FaultsAsText({ faultRows }: { readonly faultRows: readonly Fault
 }
 
 const linesOf = ({ bars, leaderIntervals }: FaultRow) =>
-  [...bars, ...leaderIntervals.map((interval) => ({ ...interval, text: 'leader' }))].sort(
-    (a, b) => a.fromNs - b.fromNs,
-  );
+  [...bars, ...leaderIntervals].sort((a, b) => a.fromNs - b.fromNs);

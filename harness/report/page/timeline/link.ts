@@ -7,6 +7,8 @@ export interface TimelineState {
   /** Only operations on this key. */
   readonly key?: string | undefined;
   readonly search: string;
+  /** Only the log of this node. */
+  readonly log?: string | undefined;
   /** The invocation index of the selected operation. Without `fromNs`, the view zooms to that operation. */
   readonly operation?: number | undefined;
 }
@@ -19,7 +21,7 @@ export const linkTo = (operation: number): string => hashOf({ ...defaultState, o
 /** For `<a href>`: shows a time range. */
 export const linkToTime = (fromNs: number, toNs: number): string => hashOf({ ...defaultState, fromNs, toNs });
 
-export function hashOf({ fromNs, toNs, rows, key, search, operation }: TimelineState): string {
+export function hashOf({ fromNs, toNs, rows, key, search, operation, log }: TimelineState): string {
   const fields = new URLSearchParams();
   if (fromNs !== undefined) fields.set('from', inSeconds(fromNs));
   if (toNs !== undefined) fields.set('to', inSeconds(toNs));
@@ -27,6 +29,7 @@ export function hashOf({ fromNs, toNs, rows, key, search, operation }: TimelineS
   if (key !== undefined) fields.set('key', key);
   if (search !== '') fields.set('search', search);
   if (operation !== undefined) fields.set('operation', String(operation));
+  if (log !== undefined) fields.set('log', log);
   return fields.size === 0 ? '#timeline' : `#${fields}`;
 }
 
@@ -47,12 +50,13 @@ export function parseHash(hash: string): TimelineState | undefined {
     ...(from === 0 && to === undefined ? { fromNs: 0 } : {}),
     rows: fields.get('rows') === 'nodes' ? 'nodes' : 'clients',
     key: fields.get('key') ?? undefined,
+    log: fields.get('log') ?? undefined,
     search: fields.get('search') ?? '',
     operation: number('operation'),
   };
 }
 
-const names = ['from', 'to', 'rows', 'key', 'search', 'operation'];
+const names = ['from', 'to', 'rows', 'key', 'search', 'operation', 'log'];
 
 /** Nanosecond precision, without trailing zeros. */
 const inSeconds = (ns: number): string => (Math.round(ns) / 1e9).toFixed(9).replace(/\.?0+$/, '');

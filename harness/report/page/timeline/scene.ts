@@ -65,7 +65,8 @@ export function faultTextAt(scene: Scene, x: number, y: number): string {
   });
   if (fault === undefined || x < labelWidth) return '';
   const { name, bars, leaderIntervals } = fault.row;
-  const texts = bars.filter(({ fromNs, toNs }) => fromNs <= to && toNs >= from).map(({ text }) => text);
-  if (leaderIntervals.some(({ fromNs, toNs }) => fromNs <= to && toNs >= from)) texts.push('leader');
+  const texts = [...bars, ...leaderIntervals]
+    .filter(({ fromNs, toNs }) => fromNs <= to && toNs >= from)
+    .map(({ text }) => text);
   return texts.length === 0 ? '' : `${name}: ${texts.join(' · ')}`;
 }

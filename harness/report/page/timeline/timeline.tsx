@@ -1,9 +1,12 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
+import { type Inspection, unpackInspection } from '../../data/inspection.ts';
 import type { Operations } from '../../data/operations.ts';
 import type { Report } from '../../data/report.ts';
-import { allOperations } from '../all-operations.ts';
+import { afterFirstScreen, allOperations } from '../all-operations.ts';
+import { readEmbeddedData } from '../embedded.ts';
 import { Explorer } from './explorer.tsx';
+import { Moment } from './moment.tsx';
 import { arrivedByLink, subscribe } from './state.ts';
 import './timeline.css';
 
@@ -12,12 +15,15 @@ import './timeline.css';
  * space.
  */
 export function Timeline({ report }: { readonly report: Report }) {
-  const [operations, setOperations] = useState<Operations>();
+  const [data, setData] = useState<[Operations, Inspection]>();
   const [problem, setProblem] = useState('');
   const section = useRef<HTMLElement>(null);
 
   useEffect(() => {
-    allOperations().then(setOperations, (error: unknown) => setProblem(String(error)));
+    const inspection = afterFirstScreen()
+      .then(() => readEmbeddedData('inspection'))
+      .then(unpackInspection);
+    Promise.all([allOperations(), inspection]).then(setData, (error: unknown) => setProblem(String(error)));
   }, []);
   useEffect(() => {
     const arrive = (): void => {
@@ -31,14 +37,17 @@ export function Timeline({ report }: { readonly report: Report }) {
     <section ref={section} id="timeline" class="timeline" aria-labelledby="timeline-title">
       <h2 id="timeline-title">Timeline</h2>
       {problem !== '' && <p class="problems">The operations cannot be shown: {problem}</p>}
-      {operations === undefined ? (
+      {data === undefined ? (
         problem === '' && (
           <p class="unpacking" role="status">
             Unpacking {counted(report.total, 'operation')} …
           </p>
         )
       ) : (
-        <Explorer report={report} operations={operations} />
+        <>
+          {report.total > 0 && <Explorer report={report} operations={data[0]} inspection={data[1]} />}
+          <Moment report={report} operations={data[0]} inspection={data[1]} />
+        </>
       )}
     </section>
   );

@@ -189,7 +189,7 @@ const rows: Readonly<Record<string, Row>> = {
     kind: 'lost write',
     headline: 'An acknowledged write of x was lost',
     affected: [2],
-    culprit: 6,
+    culprit: 4,
   },
   'one node of three lags in the final reads': {
     of: linearizable('register'),

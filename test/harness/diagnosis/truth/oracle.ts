@@ -21,8 +21,15 @@ export interface Truth {
 const epsilonMs = 1e-5;
 /** A statement that something has ended needs it to have held this recently. */
 const recentMs = 400;
-/** A response can be in transit for this long when a fault begins. */
-const inTransitMs = 20;
+
+const actionsByFault = {
+  kill: ['kill'],
+  pause: ['pause'],
+  partition: ['cut'],
+  link: ['shape'],
+  clock: ['step-clock', 'bend-clocks'],
+  'slow-disk': ['slow-syncs'],
+};
 
 type Claim = (ms: number) => boolean;
 
@@ -60,66 +67,34 @@ export class Oracle {
     if (text === `${nodes.length} nodes are ready`) return ms === 0;
     const [, leader] = new RegExp(`^(n\\d) leads ${nodes.length} nodes$`).exec(text) ?? [];
     if (leader !== undefined)
-      return leaders.some(({ node, atMs }) => node === leader && Math.abs(atMs - ms) < epsilonMs);
+      return leaders.some(
+        ({ node, atMs, untilMs }) => node === leader && [atMs, untilMs].some((seen) => Math.abs(seen - ms) < epsilonMs),
+      );
     return this.#edges.some((edge) => Math.abs(edge - ms) < epsilonMs) && this.#claim(text)(ms);
   }
 
   acceptsSentence(sentence: string): boolean {
-    const text = sentence.replace(/ \(\d+% of all operations .*\)$/, '').replace(/(; none (before|after))?\.$/, '');
-    const [, subject = '', claim = ''] = parse(
-      /^(The operation|The failure|Both|All \d+|\d+ of \d+|The first|The last) (?:was|were) (?:answered |acknowledged )?(.*)$/,
-      text,
+    const { actions, events, wrong } = this.#truth;
+    const [, first, at, node, rest = ''] = parse(/^(First )?[Ss]een at (\S+) s on (n\d)(.*)$/, sentence);
+    const seenMs = this.#msOf(Number(at) * 1e9);
+    // A lost addition shows in the final read.
+    const revealing = wrong.map((index) => this.#operation(events[index]!.f === 'add' ? events.length - 2 : index));
+    const seen = revealing.find((one) => one.node === node && Math.abs(one.endMs - seenMs) <= 0.51);
+    if (seen === undefined || (first && revealing.some(({ endMs }) => endMs < seen.endMs))) return false;
+    if (rest === '. No fault was injected.') return actions.length === 0;
+    if (rest === ', before any fault.') return actions.every(({ atMs }) => atMs > seen.endMs);
+    const [, since = at, names = ''] = parse(
+      /^\. Faults active (?:then|since (\S+) s): ([^.]*)\.( The story omits \d+ of these \d+ faults\.)?$/,
+      rest,
     );
-    const all = this.#truth.wrong.map((index) => this.#operation(index)).sort((a, b) => a.endMs - b.endMs);
-    const fits = this.#circumstance(claim.replace(/ \((?:[a-z\d-]+|liveness test)\)/g, ''));
-    if (subject === 'The first') return fits(all[0]!);
-    if (subject === 'The last') return fits(all.at(-1)!);
-    const numbers = subject.startsWith('The ') ? [1] : subject === 'Both' ? [2] : subject.match(/\d+/g)!.map(Number);
-    return numbers.at(-1) === all.length && all.filter(fits).length >= numbers[0]!;
-  }
-
-  #circumstance(text: string): (operation: Timed) => boolean {
-    const { actions } = this.#truth;
-    const plain = /^(?:by ((?:n\d(?:, | and )?)+) )?(?:at (\S+) s|between (\S+) s and (\S+) s)(.*)$/.exec(text);
-    if (plain !== null) {
-      const [, where, at, from = at, to = at, rest = ''] = plain;
-      const fromMs = this.#msOf(Number(from) * 1e9);
-      const toMs = this.#msOf(Number(to) * 1e9);
-      return ({ node, endMs }) => {
-        if (endMs < fromMs - 0.51 || endMs > toMs + 0.51 || where?.includes(node) === false) return false;
-        if (rest === '; no fault stands out') return true;
-        if (rest === '; no fault was active') return actions.length === 0;
-        const [, ended, how] = parse(
-          /^, when no fault was active(?:; the last ended at (\S+) s(?:, when (.*))?)?$/,
-          rest,
-        );
-        if (actions.some(({ atMs, untilMs }) => atMs < endMs && endMs < untilMs)) return false;
-        if (ended === undefined) return true;
-        return this.#edgesAt([ended]).some((edge) => how === undefined || this.#claim(how)(edge));
-      };
-    }
-    const [, only] = /^by (n\d); no fault stands out$/.exec(text) ?? [];
-    if (only !== undefined) return ({ node }) => node === only;
-    const [, server, relation, amount, unit, side, what = '', times] = parse(
-      /^(?:by (n\d|nodes) )?(while|that|in progress when|within (\S+) (m?s) (before|after)) (.*?)(?: at ((?:[\d.]+ s(?:, | and )?)+)|, on \d+ occasions)?$/,
-      text,
-    );
-    const withinMs = Number(amount) * (unit === 's' ? 1000 : 1) + epsilonMs;
-    return ({ node, startMs, endMs }) => {
-      if (server !== undefined && server !== 'nodes' && server !== node) return false;
-      const claim = this.#claim(
-        server === undefined ? what : what.replace(/^(?:it was|they were|were)/, `${node} was`),
-      );
-      if (relation === 'while' || relation === 'that') return claim(endMs) || claim(endMs - 2 * epsilonMs);
-      const edges = times === undefined ? this.#edges : this.#edgesAt(times.match(/[\d.]+/g)!);
-      const isRelated = (edge: number): boolean => {
-        if (side === 'after') return edge <= endMs + epsilonMs && endMs - edge <= withinMs;
-        if (side === 'before')
-          return startMs <= edge + epsilonMs && endMs <= edge + inTransitMs && edge - endMs <= withinMs;
-        return startMs <= edge + epsilonMs && edge <= endMs;
-      };
-      return edges.some((edge) => isRelated(edge) && claim(edge));
-    };
+    const sinceMs = this.#msOf(Number(since) * 1e9);
+    return Object.entries(actionsByFault).every(([fault, kinds]) => {
+      const isNamed = names.includes(fault);
+      const roundingMs = isNamed ? 0.51 : -0.51;
+      const isActive = ({ kind, atMs, untilMs }: Action) =>
+        kinds.includes(kind) && atMs <= seen.endMs && untilMs + roundingMs >= sinceMs;
+      return isNamed === actions.some(isActive);
+    });
   }
 
   /** A statement about faults, as a function of the time at which it is made. */
@@ -220,11 +195,6 @@ export class Oracle {
     return this.#truth.actions.filter(({ atMs, untilMs }) => atMs <= ms + epsilonMs && ms + epsilonMs < untilMs);
   }
 
-  /** Sentences round times to milliseconds. */
-  #edgesAt(seconds: readonly string[]): number[] {
-    return this.#edges.filter((edge) => seconds.some((at) => Math.abs(this.#msOf(Number(at) * 1e9) - edge) <= 0.51));
-  }
-
   #nodesIn(text: string): readonly string[] {
     return text === `all ${this.#truth.nodes.length} nodes` ? this.#truth.nodes : parse(/n\d/g, text);
   }
@@ -232,12 +202,6 @@ export class Oracle {
   #msOf(ns: number): number {
     return (ns - this.#truth.beganNs) / 1e6;
   }
-}
-
-interface Timed {
-  readonly node: string;
-  readonly startMs: number;
-  readonly endMs: number;
 }
 
 const touches = (action: Action, node: string): boolean =>

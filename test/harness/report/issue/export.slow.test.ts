@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -9,6 +9,7 @@ import { issueMarkdown } from '../../../../harness/report/issue/issue.ts';
 import { openInStore } from '../../../../harness/serve/store-file.ts';
 import { writeReproduction } from '../../../../harness/store/reproduction.ts';
 import { bundledMain, faultline, launcher, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
+import { noBrowser, openReport, startBrowser } from '../browser.ts';
 
 const store = temporaryStore();
 let run: string;
@@ -60,12 +61,43 @@ test('only the data in the archive has secrets, and it comes with a warning', ()
   execFileSync('tar', ['-xzf', '-', '-C', store.path], { input: stdout });
   const unpacked = join(store.path, basename(run));
   const read = (name: string): string => readFileSync(join(unpacked, name), 'utf8');
-  const names = readdirSync(unpacked).filter((name) => name !== '.data');
-  expect(names).toEqual(expect.arrayContaining(['issue.md', 'schedule.json', 'n1.log']));
+  const names = ['system/leaky.yaml', ...readdirSync(unpacked).filter((name) => !['.data', 'system'].includes(name))];
+  expect(names).toEqual(expect.arrayContaining(['issue.md', 'schedule.json', 'requests.json', 'n1.log']));
   expect(names.filter((name) => read(name).includes('planted'))).toEqual([]);
   expect(readdirSync(join(unpacked, '.data'), { recursive: true })).toEqual(['n1', 'n1/journal']);
   expect(read('.data/n1/journal')).toContain('planted');
   expect(read('issue.md')).toContain(`npx faultline replay ${basename(run)} --times 10`);
+});
+
+test('an archive can be replayed without the original system file, once the program is beside its copy', async () => {
+  const unpacked = join(store.path, basename(run));
+  expect(issue).toMatch(/the programs: .*leaky\.mjs/);
+  expect(issue).toContain('the environment variables LEAKY\\_SECRET');
+  const schedule = JSON.parse(readFileSync(join(unpacked, 'schedule.json'), 'utf8'));
+  schedule.request.system = 'elsewhere/leaky.yaml';
+  writeFileSync(join(unpacked, 'schedule.json'), JSON.stringify(schedule));
+  copyFileSync(join(import.meta.dirname, 'leaky.mjs'), join(unpacked, 'system/leaky.mjs'));
+  const { stdout, stderr } = await faultline('replay', unpacked, '--store', join(store.path, 'replays'));
+  expect(stdout, stderr).toContain('a violation in 1 of 1 try');
+});
+
+test.skipIf(noBrowser)('the report leads from the story to the response and the log, without secrets', async () => {
+  await using browser = await startBrowser();
+  const { page, complaints } = await openReport(browser, join(run, 'report.html'));
+  await page.click('.story .culprit a');
+  await page.getByRole('button', { name: 'log of n1' }).click();
+  expect(await page.textContent('.details')).toContain('One of the reads of unwritten values');
+  expect(await page.textContent('.exchanges')).toMatch(
+    /GET http:.*Bearer \*\*\*.*HTTP 200 from n1.*content-length.*"value":-1/s,
+  );
+  await page.locator('.logs .during', { hasText: 'GET /kv/' }).first().waitFor();
+  await page.getByLabel('Filter the logs').fill('leaky version -GET');
+  await expect
+    .poll(() => page.locator('.logs li').allTextContents())
+    .toEqual([expect.stringContaining('n1:1leaky version')]);
+  const data = /id="inspection">([^<]*)/.exec(readFileSync(join(run, 'report.html'), 'utf8'))![1]!;
+  expect(inflateRawSync(Buffer.from(data, 'base64')).toString()).not.toContain('planted');
+  expect(complaints).toEqual([]);
 });
 
 test('neither the server nor a worker passes the data on', async () => {

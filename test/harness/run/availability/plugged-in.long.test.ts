@@ -57,7 +57,7 @@ describe('a declared bound', () => {
   test('names a follower that never catches up, and its fault', async () => {
     const { diagnosis, faults } = await run(bounded, '--option bug=no-catch-up --nemesis kill:one=3s --time-limit 5s');
     const [victim] = faults[0].evidence[0].target.nodes;
-    expect(diagnosis.headline).toMatch(`${victim} never caught up: it has applied nothing since`);
+    expect(diagnosis.headline).toMatch(`${victim} never caught up: its index is the same as at`);
     expect(diagnosis.sentence).toMatch(`${victim} was killed at`);
   });
 });

@@ -4,6 +4,8 @@ export interface LogTimestamp {
   readonly atMs: number;
   /** Whether the line names its time zone. */
   readonly zoned: boolean;
+  /** The line may have been written up to a second later. */
+  readonly isInSeconds: boolean;
 }
 
 /** `2026-12-22T14:39:01.111Z`, `2026-12-22 14:39:01,111`, `2026/12/22 14:39:01`. */
@@ -20,23 +22,27 @@ export function parseLogTimestamp(line: string): LogTimestamp | undefined {
   const head = line.slice(0, headLength);
   const dated = iso.exec(head);
   if (dated !== null) {
-    const [, year, month, day, time, fraction = '0', zone] = dated;
-    return stamp(`${year}-${month}-${day}T${time}.${fraction.slice(0, 3)}${zone ?? 'Z'}`, zone !== undefined);
+    const [, year, month, day, time, fraction = '', zone] = dated;
+    return stamp(`${year}-${month}-${day}T${time}${zone ?? 'Z'}`, fraction, zone !== undefined);
   }
   const redisMatch = redisFormat.exec(head);
   if (redisMatch !== null) {
-    const [, day, month, year, time, fraction = '0'] = redisMatch;
-    return stamp(`${day} ${month} ${year} ${time}.${fraction.slice(0, 3)} UTC`, false);
+    const [, day, month, year, time, fraction = ''] = redisMatch;
+    return stamp(`${day} ${month} ${year} ${time} UTC`, fraction, false);
   }
   const epochMatch = epoch.exec(head);
   if (epochMatch === null) return undefined;
-  const [, wholeSeconds, ms, fraction = '0'] = epochMatch;
-  return { atMs: Number(wholeSeconds) * 1000 + Number(ms ?? Math.round(Number(fraction) * 1000)), zoned: true };
+  const [, wholeSeconds, ms, fraction = ''] = epochMatch;
+  return {
+    atMs: Number(wholeSeconds) * 1000 + Number(ms ?? Math.round(Number(fraction) * 1000)),
+    zoned: true,
+    isInSeconds: ms === undefined && fraction === '',
+  };
 }
 
-function stamp(text: string, zoned: boolean): LogTimestamp | undefined {
-  const atMs = Date.parse(text);
-  return Number.isNaN(atMs) ? undefined : { atMs, zoned };
+function stamp(text: string, fraction: string, zoned: boolean): LogTimestamp | undefined {
+  const atMs = Date.parse(text) + Number(fraction.slice(0, 3).padEnd(3, '0'));
+  return Number.isNaN(atMs) ? undefined : { atMs, zoned, isInSeconds: fraction === '' };
 }
 
 const quarterHourMs = 15 * 60_000;

@@ -1,0 +1,27 @@
+import type { Failure } from '../failure.ts';
+import { formatTime } from '../grammar.ts';
+import { isSeenByClients } from './rank.ts';
+
+/**
+ * Selects the first failure that clients saw, because later ones may be its consequences. A more severe failure takes its
+ * place if it may have happened by then, as a lost write that first shows in a stale read.
+ */
+export function firstFailure(candidates: readonly (Failure | undefined)[]): Failure | undefined {
+  const bySeverity = candidates.filter((one) => one !== undefined).sort((a, b) => a.rank - b.rank);
+  const timed = bySeverity.filter(({ proof, rank }) => proof !== undefined && isSeenByClients(rank));
+  const firstNs = Math.min(...timed.map(({ proof }) => proof!.toNs));
+  const [first] = timed
+    .filter(({ proof }) => proof!.fromNs <= firstNs)
+    .sort((a, b) => a.rank - b.rank || a.proof!.toNs - b.proof!.toNs);
+  const [worst] = bySeverity;
+  if (first === undefined || worst === undefined) return worst;
+  const earlier = timed.find(({ proof }) => proof!.toNs === firstNs && firstNs < first.proof!.toNs);
+  const remarks = [
+    ...(first.remarks ?? []),
+    ...(earlier === undefined || first.remarks?.length
+      ? []
+      : [`The first violation was at ${formatTime(firstNs)} (${earlier.kind}).`]),
+    ...(worst.rank < first.rank ? [`Later: ${worst.headline}.`] : []),
+  ];
+  return { ...first, remarks };
+}

@@ -1,0 +1,35 @@
+/** Selects faults by their time and their targets. That says nothing about the cause, which only replays can show. */
+import type { Proof } from './failure.ts';
+import { type FaultEpisode, faultKindOf } from './fault-episodes.ts';
+
+/** Damage can be older than the last correct observation, so a story also has this many earlier faults of its nodes. */
+const maxEarlier = 2;
+
+/** The faults that were active between the last correct observation and the first wrong one. */
+export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEpisode[]): FaultEpisode[] =>
+  episodes.filter(({ firstNs, lastNs }) => firstNs <= toNs && lastNs >= fromNs);
+
+/**
+ * The faults for a story, in the order in which they get its lines: one of each kind, then a second.
+ * Those of a majority precede those of the proof's nodes, and earlier ones precede later ones.
+ */
+export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], nodeCount: number): FaultEpisode[] {
+  const hits = ({ nodes }: FaultEpisode): boolean =>
+    nodes.length === 0 || nodes.some((node) => proof.nodes.includes(node));
+  const priority = (episode: FaultEpisode): number => {
+    if (episode.isLivenessTest) return 3;
+    if (2 * episode.nodes.length > nodeCount) return 0;
+    return hits(episode) ? 1 : 2;
+  };
+  const during = faultsDuring(proof, episodes).sort((a, b) => priority(a) - priority(b));
+  const requested = during.filter(({ isLivenessTest }) => !isLivenessTest);
+  const earlier = episodes
+    .filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1)
+    .sort((a, b) => b.lastNs - a.lastNs);
+  const oneOfEach = (some: readonly FaultEpisode[]) =>
+    Array.from(Map.groupBy(some, faultKindOf).values(), ([first]) => first!);
+  // A crash or a stall has no last correct observation.
+  const maxKinds = proof.fromNs === proof.toNs ? Infinity : oneOfEach(requested).length + maxEarlier;
+  const distinct = oneOfEach([...requested, ...earlier]).slice(0, maxKinds);
+  return [...distinct, ...oneOfEach(during.filter((episode) => !distinct.includes(episode)))];
+}
