@@ -1,9 +1,12 @@
 /** Selects faults by their time and their targets. That says nothing about the cause, which only replays can show. */
+import { definitionOf } from '../../nemesis/actions/action.ts';
 import type { Proof } from './failure.ts';
-import { type FaultEpisode, faultKindOf } from './fault-episodes.ts';
+import type { FaultEpisode } from './fault-episodes.ts';
 
 /** Damage can be older than the last correct observation, so a story also has this many earlier faults of its nodes. */
 const maxEarlier = 2;
+
+const effectOf = ({ actions: [first] }: FaultEpisode): string => definitionOf(first!.kind).wording.state ?? first!.kind;
 
 /** The faults that were active between the last correct observation and the first wrong one. */
 export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEpisode[]): FaultEpisode[] =>
@@ -27,7 +30,7 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
     .filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1)
     .sort((a, b) => b.lastNs - a.lastNs);
   const oneOfEach = (some: readonly FaultEpisode[]) =>
-    Array.from(Map.groupBy(some, faultKindOf).values(), ([first]) => first!);
+    Array.from(Map.groupBy(some, effectOf).values(), ([first]) => first!);
   // A crash or a stall has no last correct observation.
   const maxKinds = proof.fromNs === proof.toNs ? Infinity : oneOfEach(requested).length + maxEarlier;
   const distinct = oneOfEach([...requested, ...earlier]).slice(0, maxKinds);

@@ -87,7 +87,7 @@ async function crash({ faultline, open }: Session): Promise<Picture[]> {
 }
 
 async function etcd({ faultline, open }: Session): Promise<Picture[]> {
-  const faults = '--nemesis partition,kill,pause,clock --nodes 3 --rate 50 --seed 1 --stop-on-violation';
+  const faults = '--nemesis partition,kill,pause,clock --nodes 3 --rate 50 --seed 1 --time-limit 12s';
   const args = `run --system etcd --option reads=serializable --workload register ${faults} --json`;
   const page = await open(JSON.parse(await faultline(...args.split(' '))).report);
   await page.click('.story .culprit a');

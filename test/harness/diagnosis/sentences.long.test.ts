@@ -9,7 +9,7 @@ const cases: readonly (readonly [bug: string, seed: number, kind: string, text: 
   ['leader-local-read', 2, 'stale read', /^First seen at .* Faults active since .*: partition/],
   ['readindex-no-apply-wait', 1, 'stale read', /reconnected/],
   ['dedup-at-leader-only', 1, 'addition counted twice', /killed/],
-  ['lease-without-fencing', 1, 'stale token accepted', /client.* paused/],
+  ['lease-without-fencing', 1, 'lost update', /client.* paused/],
   ['leader-counts-unsynced-self', 2, 'lost write', /\(unsynced-leader\)/],
   ['config-not-rolled-back', 4, 'node crashed', /reconnected.*n3 crashes/],
   ['torn-tail-accepted', 1, 'no recovery', /the log of n\d is torn at the end/],

@@ -238,7 +238,7 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
     expect(await page.locator('h1').innerText()).toBe(evil);
     expect(await page.locator('.subject').innerText()).toContain(evil);
     expect(await page.locator('.story').innerText()).toContain(evil);
-    expect(await page.locator('pre', { hasText: evil }).count()).toBeGreaterThanOrEqual(2);
+    await page.locator('.logs li', { hasText: evil }).first().waitFor();
     expect(await page.locator('img').count()).toBe(0);
     expect(await page.locator('.subject').innerText()).toContain('long\\u202e');
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);

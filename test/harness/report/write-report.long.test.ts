@@ -62,8 +62,8 @@ describe('report.html', () => {
     };
     await appendFile(join(run, files.history), `${JSON.stringify(event)}\n`);
     const page = await readFile(await writeReport(run), 'utf8');
-    expect(page.match(/<script/g)).toHaveLength(3);
-    expect(page.match(/<\/script/g)).toHaveLength(3);
+    expect(page.match(/<script/g)).toHaveLength(4);
+    expect(page.match(/<\/script/g)).toHaveLength(4);
     expect(page).not.toContain('alert(1)</script>');
     expect(page).not.toContain('<!--');
     const report = embedded(page);

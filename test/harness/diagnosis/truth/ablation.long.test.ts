@@ -3,7 +3,7 @@ import { judgeStory } from './ablation.ts';
 
 test.each([
   ['ack-before-fsync', 1],
-  ['leader-local-read', 2],
+  ['retry-double-count', 130],
   ['session-expiry-local-clock', 170],
 ])('the story of %s shows a fault that replays need, and states nothing false', async (bug, seed) => {
   expect(await judgeStory(bug, seed)).toMatchObject({ needsFault: true, showsNeeded: true, untrue: [] });
