@@ -5,12 +5,12 @@ ARG BASE=node:24-bookworm-slim
 
 # The compiler stays out of the final image. Without a package mirror, the image is built without the tracer.
 FROM ${BASE} AS tracer
-RUN [ "$(uname -m)" != x86_64 ] || command -v cc \
+RUN ! uname -m | grep -qE 'x86_64|aarch64' || command -v cc \
   || { apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev; } || true
 COPY harness/tracer/native /native
 # Set by faultline. An image that is built by hand needs no tracer. It is static, because it also runs in users' images.
 ARG TRACER_FLAGS=
-RUN mkdir /built && if [ -n "${TRACER_FLAGS}" ] && [ "$(uname -m)" = x86_64 ] && command -v cc; \
+RUN mkdir /built && if [ -n "${TRACER_FLAGS}" ] && uname -m | grep -qE 'x86_64|aarch64' && command -v cc; \
   then cc -static -o /built/tracer /native/*.c ${TRACER_FLAGS}; fi
 
 FROM ${BASE}

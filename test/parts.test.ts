@@ -4,9 +4,9 @@ import { filesOf, partNames, parts, slowFiles } from './support/parts.ts';
 
 const files = slowFiles().sort();
 
-test('every slow test is in exactly one part, and CI omits only third-party', () => {
+test('every slow test is in exactly one part, and CI omits only third-party and arm64', () => {
   expect(partNames.flatMap(filesOf).sort()).toEqual(files);
-  expect(['ci', 'third-party'].flatMap(filesOf).sort()).toEqual(files);
+  expect(['ci', 'third-party', 'arm64'].flatMap(filesOf).sort()).toEqual(files);
 });
 
 test('every prefix matches a file', () => {

@@ -13,7 +13,7 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  # The machine's Node runs npm and the launcher; the tests themselves run on the version that the clone pins.
+  # With Node 20, the tests run on the version that the clone pins.
   quick:
     strategy:
       fail-fast: false
@@ -30,6 +30,19 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
+
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    container:
+      image: node:24-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$PWD"
+      - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless etcd-server golang-go redis-server xfsprogs
+      - run: npm ci
+      - run: npm run test:slow -- tracer
 
   all:
     uses: ./.github/workflows/suite.yml

@@ -1,9 +1,12 @@
-import { availableParallelism, freemem, tmpdir } from 'node:os';
+import { fdatasync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { promisify } from 'node:util';
 import type { DoctorCheck, EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments, requireField } from '../environments/catalogue.ts';
 import { tryFaults } from '../run/try-faults.ts';
+import { availableMemory } from '../support/available-memory.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -82,7 +85,7 @@ async function checkNode(): Promise<DoctorCheck> {
 }
 
 async function checkHost(): Promise<DoctorCheck> {
-  const freeMiB = Math.round(freemem() / 2 ** 20);
+  const freeMiB = Math.round(availableMemory() / 2 ** 20);
   // A node of the reference system takes about 70 MiB.
   const ok = freeMiB > 600;
   return {
@@ -101,7 +104,7 @@ async function checkDisk(): Promise<DoctorCheck> {
     const startMs = performance.now();
     for (let i = 0; i < 20; i++) {
       await file.write('x');
-      await file.datasync();
+      await promisify(fdatasync)(file.fd);
     }
     const ms = (performance.now() - startMs) / 20;
     await file.close();

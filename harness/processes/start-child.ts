@@ -12,7 +12,10 @@ import type { UserIds } from '../support/os-user.ts';
  */
 const common = { detached: true, cleanup: false, reject: false, buffer: false } as const;
 
-const env = { NODE_COMPILE_CACHE: compileCache, NODE_OPTIONS: '' };
+/** Under Yarn's Plug'n'Play, no package can be imported without these options. */
+const yarnLoaders = process.env.NODE_OPTIONS?.match(/--[\w-]+[ =](?:"[^"]*\.pnp\.[\w.]+"|\S*\.pnp\.[\w.]+)/g) ?? [];
+
+const env = { NODE_COMPILE_CACHE: compileCache, NODE_OPTIONS: yarnLoaders.join(' ') };
 /** Read by config/process-tree.ts. */
 const helperEnv = { ...env, FAULTLINE_HELPER_PROCESS: '1' };
 

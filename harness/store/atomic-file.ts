@@ -1,5 +1,7 @@
+import { fdatasync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 
 let counter = 0;
 
@@ -14,7 +16,8 @@ export async function writeFileAtomic(path: string, contents: string | Uint8Arra
     const file = await open(temporary, 'wx');
     try {
       await file.writeFile(contents);
-      await file.datasync();
+      // The file handles of Yarn's Plug'n'Play cannot sync.
+      await promisify(fdatasync)(file.fd);
     } finally {
       await file.close();
     }

@@ -46,6 +46,7 @@ const check = z.object({
       'errors',
       'never invoked',
       'missed',
+      'no effect',
       'outage',
       'busy',
       'overload',

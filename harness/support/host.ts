@@ -1,7 +1,9 @@
 /** Access to the host: random seeds, the time of day, writable directories and available memory. */
+
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { availableMemory } from './available-memory.ts';
 import { crypto } from './builtins.ts';
 import { describeDiskError } from './disk-errors.ts';
 import { UsageError } from './errors.ts';
@@ -72,4 +74,4 @@ const harnessBytes = 200 * 2 ** 20;
 
 /** How many clusters of this size, each with its harness, fit into the available memory. Never less than one. */
 export const clustersThatFit = (nodes: number): number =>
-  Math.max(1, Math.floor((0.9 * process.availableMemory()) / (nodes * nodeBytes + harnessBytes)));
+  Math.max(1, Math.floor((0.9 * availableMemory()) / (nodes * nodeBytes + harnessBytes)));

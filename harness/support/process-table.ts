@@ -91,7 +91,9 @@ export function send(pid: number, name: NodeJS.Signals): boolean {
   try {
     return process.kill(pid, name);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false;
+    const { code } = error as NodeJS.ErrnoException;
+    // macOS refuses a signal to a group that has only zombies (killpg1 in XNU's kern_sig.c).
+    if (code === 'ESRCH' || (code === 'EPERM' && pid < 0)) return false;
     throw error;
   }
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { EnvironmentError } from '../support/errors.ts';
 import { root } from '../support/installation.ts';
 import { buildNative } from '../support/native-build.ts';
+import { architectureObstacle } from './system-calls.ts';
 import { hostObstacle } from './trial.ts';
 
 /** The stubs of clock.c are copied, so they must refer to no data or function of the compiler. */
@@ -13,7 +14,7 @@ export const settingObstacle = (): string | undefined =>
 
 /** The reason that the tracer cannot work, as far as it is known without a build. */
 export const platformObstacle = (): string | undefined =>
-  process.platform === 'linux' && process.arch === 'x64' ? settingObstacle() : 'this is not Linux on x86-64';
+  process.platform === 'linux' ? (architectureObstacle() ?? settingObstacle()) : 'this is not Linux';
 
 /** The programs that have worked in this process, which may execute many runs. */
 const tried = new Set<string>();
@@ -25,7 +26,7 @@ export async function buildTracer(): Promise<string> {
   const directory = await buildNative({
     name: 'tracer',
     directory: join(root, 'harness/tracer/native'),
-    platform: release(),
+    platform: `${release()} ${process.arch}`,
     outputs: { tracer: { inputs: '', flags: tracerFlags, sanitizers: 'address,undefined' } },
   });
   const program = join(directory, 'tracer');

@@ -1,5 +1,7 @@
 /** The system calls that read a clock, or wait for one. */
+
 import type { Condition, Rule } from './protocol.ts';
+import { calls } from './system-calls.ts';
 
 /** TIMER_ABSTIME and TFD_TIMER_ABSTIME. */
 const isAbsolute = { argument: 1, mask: 1 };
@@ -19,11 +21,11 @@ const isGiven = (argument: number): Condition[] => [{ argument }];
 const isPositive = (argument: number): Condition[] => [{ argument }, { argument, mask: 0x80000000, values: [0] }];
 
 const readRules: readonly Rule[] = [
-  { name: 'clock_gettime', call: 228, action: 'read-clock', when: [isShiftedClock] },
-  { name: 'gettimeofday', call: 96, action: 'read-clock' },
-  { name: 'time', call: 201, action: 'read-clock' },
-  { name: 'adjtimex', call: 159, action: 'read-clock' },
-  { name: 'clock_adjtime', call: 305, action: 'read-clock', when: [{ argument: 0, values: [0] }] },
+  { name: 'clock_gettime', call: calls.clock_gettime, action: 'read-clock', when: [isShiftedClock] },
+  { name: 'gettimeofday', call: calls.gettimeofday, action: 'read-clock' },
+  { name: 'time', call: calls.time, action: 'read-clock' },
+  { name: 'adjtimex', call: calls.adjtimex, action: 'read-clock' },
+  { name: 'clock_adjtime', call: calls.clock_adjtime, action: 'read-clock', when: [{ argument: 0, values: [0] }] },
 ];
 
 /** Some of these calls take either a deadline or a duration. */
@@ -32,49 +34,55 @@ function deadlineRules(withDurations: boolean): Rule[] {
   const isFutexWait = { argument: 1, mask: 0x7f, values: futexWaits };
   const when = withDurations ? [] : [isAbsolute];
   return [
-    { name: 'futex', call: 202, action: 'deadline', operand: 3, when: [isFutexWait, ...isGiven(3)] },
-    { name: 'futex_waitv', call: 449, action: 'deadline', operand: 3, when: isGiven(3) },
-    { name: 'futex_wait', call: 455, action: 'deadline', operand: 4, when: isGiven(4) },
-    { name: 'clock_nanosleep', call: 230, action: 'deadline', operand: 2, when: [isShiftedClock, ...when] },
-    { name: 'timer_settime', call: 223, action: 'deadline', operand: 2, isArray: true, when },
-    { name: 'timerfd_settime', call: 286, action: 'deadline', operand: 2, isArray: true, when },
-    { name: 'mq_timedsend', call: 242, action: 'deadline', operand: 4, when: isGiven(4) },
-    { name: 'mq_timedreceive', call: 243, action: 'deadline', operand: 4, when: isGiven(4) },
+    { name: 'futex', call: calls.futex, action: 'deadline', operand: 3, when: [isFutexWait, ...isGiven(3)] },
+    { name: 'futex_waitv', call: calls.futex_waitv, action: 'deadline', operand: 3, when: isGiven(3) },
+    { name: 'futex_wait', call: calls.futex_wait, action: 'deadline', operand: 4, when: isGiven(4) },
+    {
+      name: 'clock_nanosleep',
+      call: calls.clock_nanosleep,
+      action: 'deadline',
+      operand: 2,
+      when: [isShiftedClock, ...when],
+    },
+    { name: 'timer_settime', call: calls.timer_settime, action: 'deadline', operand: 2, isArray: true, when },
+    { name: 'timerfd_settime', call: calls.timerfd_settime, action: 'deadline', operand: 2, isArray: true, when },
+    { name: 'mq_timedsend', call: calls.mq_timedsend, action: 'deadline', operand: 4, when: isGiven(4) },
+    { name: 'mq_timedreceive', call: calls.mq_timedreceive, action: 'deadline', operand: 4, when: isGiven(4) },
   ];
 }
 
 /** A wait for completions (IORING_ENTER_GETEVENTS) with a timeout (IORING_ENTER_EXT_ARG), which is only detected. */
 export const ringWaitRule: Rule = {
   name: 'io_uring_enter',
-  call: 426,
+  call: calls.io_uring_enter,
   action: 'pass',
   when: [{ argument: 3, mask: 0x9, values: [0x9] }],
 };
 
 /** `native/waits.c` has the formats of the timeouts. */
 const durationRules: readonly Rule[] = [
-  { name: 'nanosleep', call: 35, action: 'timeout' },
-  { name: 'poll', call: 7, action: 'timeout', when: isPositive(2) },
-  { name: 'ppoll', call: 271, action: 'timeout', when: isGiven(2) },
-  { name: 'select', call: 23, action: 'timeout', when: isGiven(4) },
-  { name: 'pselect6', call: 270, action: 'timeout', when: isGiven(4) },
-  { name: 'epoll_wait', call: 232, action: 'timeout', when: isPositive(3) },
-  { name: 'epoll_pwait', call: 281, action: 'timeout', when: isPositive(3) },
-  { name: 'epoll_pwait2', call: 441, action: 'timeout', when: isGiven(3) },
-  { name: 'sigtimedwait', call: 128, action: 'timeout', when: isGiven(2) },
-  { name: 'semtimedop', call: 220, action: 'timeout', when: isGiven(3) },
-  { name: 'io_getevents', call: 208, action: 'timeout', when: isGiven(4) },
-  { name: 'io_pgetevents', call: 333, action: 'timeout', when: isGiven(4) },
-  { name: 'alarm', call: 37, action: 'timer' },
+  { name: 'nanosleep', call: calls.nanosleep, action: 'timeout' },
+  { name: 'poll', call: calls.poll, action: 'timeout', when: isPositive(2) },
+  { name: 'ppoll', call: calls.ppoll, action: 'timeout', when: isGiven(2) },
+  { name: 'select', call: calls.select, action: 'timeout', when: isGiven(4) },
+  { name: 'pselect6', call: calls.pselect6, action: 'timeout', when: isGiven(4) },
+  { name: 'epoll_wait', call: calls.epoll_wait, action: 'timeout', when: isPositive(3) },
+  { name: 'epoll_pwait', call: calls.epoll_pwait, action: 'timeout', when: isPositive(3) },
+  { name: 'epoll_pwait2', call: calls.epoll_pwait2, action: 'timeout', when: isGiven(3) },
+  { name: 'sigtimedwait', call: calls.rt_sigtimedwait, action: 'timeout', when: isGiven(2) },
+  { name: 'semtimedop', call: calls.semtimedop, action: 'timeout', when: isGiven(3) },
+  { name: 'io_getevents', call: calls.io_getevents, action: 'timeout', when: isGiven(4) },
+  { name: 'io_pgetevents', call: calls.io_pgetevents, action: 'timeout', when: isGiven(4) },
+  { name: 'alarm', call: calls.alarm, action: 'timer' },
   {
     name: 'setitimer',
-    call: 38,
+    call: calls.setitimer,
     action: 'timer',
     operand: 1,
     isArray: true,
     when: [{ argument: 0, values: [ITIMER_REAL] }],
   },
-  { name: 'setsockopt', call: 54, action: 'timer', operand: 3, when: isSocketTimeout },
+  { name: 'setsockopt', call: calls.setsockopt, action: 'timer', operand: 3, when: isSocketTimeout },
   ringWaitRule,
 ];
 

@@ -1,6 +1,8 @@
 /** Gives a node the new boot id that a machine has after a power loss. See `native/boot-id.c`. */
+
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
+import { calls } from './system-calls.ts';
 import type { Interceptor, Tracer } from './tracer.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_DIRECTORY } = constants;
@@ -11,10 +13,10 @@ const onlyReads = (argument: number) => [
 export class NewBoot implements Interceptor {
   readonly rules = [];
   readonly unreportedCalls = [
-    { name: 'open', call: 2, when: onlyReads(1) },
-    { name: 'openat', call: 257, when: onlyReads(2) },
-    { name: 'openat2', call: 437 },
-    { name: 'fstatfs', call: 138 },
+    { name: 'open', call: calls.open, when: onlyReads(1) },
+    { name: 'openat', call: calls.openat, when: onlyReads(2) },
+    { name: 'openat2', call: calls.openat2 },
+    { name: 'fstatfs', call: calls.fstatfs },
   ];
   readonly #id: string;
 

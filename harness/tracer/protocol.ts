@@ -45,7 +45,7 @@ export interface Condition {
   readonly values?: readonly number[];
 }
 
-/** How one system call of x86-64 is intercepted. See `struct rule`. */
+/** How one system call is intercepted. See `struct rule`. */
 export interface Rule {
   readonly name: string;
   readonly call: number;

@@ -1,5 +1,7 @@
 /** Compiles rules to classic BPF, so that other calls never stop a program. See seccomp(2). */
+
 import type { CallFilter, Condition } from './protocol.ts';
+import { architecture, noCall } from './system-calls.ts';
 
 type Instruction = readonly [code: number, operand: number, ifTrue?: number, ifFalse?: number];
 
@@ -12,7 +14,6 @@ const trace: Instruction = [0x06, 0x7ff00000];
 
 /** In `struct seccomp_data`. */
 const offsets = { call: 0, architecture: 4, arguments: 16 };
-const x86_64 = 0xc000003e;
 
 function onlyIf(rest: readonly Instruction[], { argument, mask = 0xffffffff, values }: Condition): Instruction[] {
   const tests = values?.map((value, at) => ifEqual(value, values.length - at)) ?? [ifEqual(0, 0, 1)];
@@ -22,10 +23,18 @@ function onlyIf(rest: readonly Instruction[], { argument, mask = 0xffffffff, val
 /** A call stops the program if any of its filters holds. */
 export function filterOf(filters: readonly CallFilter[]): Buffer {
   const cases = filters.flatMap(({ call, when = [] }) => {
+    if (call === noCall) return [];
     const body = [...when.reduceRight(onlyIf, [trace]), load(offsets.call)];
     return [ifEqual(call, 0, body.length), ...body];
   });
-  const program = [load(offsets.architecture), ifEqual(x86_64, 1), allow, load(offsets.call), ...cases, allow];
+  const program = [
+    load(offsets.architecture),
+    ifEqual(architecture.auditCode, 1),
+    allow,
+    load(offsets.call),
+    ...cases,
+    allow,
+  ];
   return Buffer.concat(program.map(encode));
 }
 

@@ -1,8 +1,9 @@
 /** The tracer of one process tree. It ends with the tree, and the tree with it. */
 // Not execa: this also runs in a container without node_modules.
+
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
@@ -20,6 +21,7 @@ import {
   valuesOfRule,
 } from './protocol.ts';
 import { filterOf } from './seccomp-filter.ts';
+import { noCall } from './system-calls.ts';
 
 /** Decides about some calls of a node, across its incarnations. No two interceptors have a rule for the same call. */
 export interface Interceptor {
@@ -109,6 +111,7 @@ export class Tracer {
   setGated(rules: readonly Rule[], isGated: boolean): void {
     for (const rule of rules) {
       const { call } = rule;
+      if (call === noCall) continue;
       if (isGated) this.#gated.add(call);
       else this.#gated.delete(call);
       const waits = isGated || this.#isScreened(call);
@@ -193,7 +196,10 @@ export class Tracer {
   }
 }
 
-/** Reads the memory of a waiting thread. Shorter than `length` at the end of a mapping, or if the thread was killed. */
+/**
+ * Reads the memory of a waiting thread. Shorter than `length` at the end of a mapping, or if the thread was killed.
+ * @throws if access is denied, as Yama does for a process that has left the harness's process tree
+ */
 export function readMemory(thread: number, address: number, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   const count = accessMemory(thread, 'r', (file) => readSync(file, bytes, 0, length, address));
@@ -210,9 +216,26 @@ function accessMemory(thread: number, flags: string, transfer: (file: number) =>
   try {
     file = openSync(`/proc/${thread}/mem`, flags);
     return transfer(file);
-  } catch {
-    return 0;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    // The kernel will refuse a bad address too, and the files of a thread that is exiting belong to root.
+    const isBadAddress = file !== undefined && ['EIO', 'EINVAL', 'ERR_OUT_OF_RANGE'].includes(String(code));
+    if (isBadAddress || !isInTraceStop(thread)) return 0;
+    throw new Error(
+      `cannot access the memory of thread ${thread} (${code}), so its calls would go unseen. ` +
+        'Keep the server in the foreground and without PR_SET_DUMPABLE, or run faultline as root or in containers',
+      { cause: error },
+    );
   } finally {
     if (file !== undefined) closeSync(file);
+  }
+}
+
+function isInTraceStop(thread: number): boolean {
+  try {
+    return readFileSync(`/proc/${thread}/status`, 'latin1').includes('\nState:\tt');
+  } catch (error) {
+    if (['ENOENT', 'ESRCH'].includes(String((error as NodeJS.ErrnoException).code))) return false;
+    throw error;
   }
 }

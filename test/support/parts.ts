@@ -41,6 +41,7 @@ export const parts: Readonly<Record<string, readonly string[]>> = {
     'test/harness/environments/ssh/',
   ],
   package: ['examples/', 'test/docs/', 'test/harness/package/'],
+  arm64: ['test/harness/tracer/arm64/'],
   'third-party': [
     'test/harness/package/applications.',
     'test/harness/package/peers.',
@@ -58,7 +59,7 @@ export const partNames = Object.keys(parts);
 
 const partSets: Readonly<Record<string, readonly string[]>> = {
   all: partNames,
-  ci: partNames.filter((name) => name !== 'third-party'),
+  ci: partNames.filter((name) => name !== 'third-party' && name !== 'arm64'),
 };
 
 export const slowFiles = (): string[] =>

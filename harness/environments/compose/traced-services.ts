@@ -9,6 +9,7 @@ import { forService, type ResolvedCompose } from '../../config/compose-project.t
 import { composeLabels } from '../../config/compose-services.ts';
 import { UsageError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
+import { architectureObstacle } from '../../tracer/system-calls.ts';
 import { ensureImage } from '../engine/image.ts';
 import { stateDirectory } from '../engine/inside/toolbox-paths.ts';
 import { ensureToolbox } from '../engine/toolbox.ts';
@@ -56,7 +57,7 @@ export class TracedServices {
     const { compose, engine } = this.#options;
     return this.tracers.prepare(async () => {
       if (compose.call === undefined) return whenJoined.reason;
-      return (await engine.version()).Arch === 'amd64' ? undefined : 'the containers do not run on x86-64';
+      return architectureObstacle((await engine.version()).Arch);
     });
   }
 

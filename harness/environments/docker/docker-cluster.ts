@@ -184,7 +184,7 @@ export class DockerCluster implements RunningCluster {
     this.#supported = await this.#configureHosts();
     const warning =
       images.own && portWarning(images.own, this.#addresses.ports.clientPort, this.#commands.latestOf(plan.nodes[0]!));
-    if (warning !== undefined) notify(warning);
+    for (const line of [warning, this.#tracers.fallbackNote]) if (line !== undefined) notify(line);
     if (plan.damagesFiles)
       this.#damaged = new DamagedNodes({
         plan,

@@ -101,9 +101,14 @@ export class ContainerTracers {
     return this.#obstacle === undefined ? notInAll() : { reason: `it needs the tracer, but ${this.#obstacle}`, remedy };
   }
 
+  /** Known before the nodes start. */
+  get fallbackNote(): string | undefined {
+    if (this.#obstacle === undefined || !this.#options.hasFakedClocks) return undefined;
+    return `clock faults reach no Go or static program, and no monotonic clock, because the tracer is unavailable: ${this.#obstacle}`;
+  }
+
   get notes(): string[] {
-    if (this.#obstacle !== undefined && this.#options.hasFakedClocks)
-      return [`clock faults changed only the wall clock, because the tracer was unavailable: ${this.#obstacle}`];
+    if (this.fallbackNote !== undefined) return [this.fallbackNote];
     const ofDisks = [...this.#reports.values()].flatMap(({ disk }) => disk?.notes ?? []);
     return [...(this.#traces.clock ? [tracedClockNote] : []), ...mergeDiskNotes([...this.#earlierNotes, ...ofDisks])];
   }

@@ -25,7 +25,8 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
     ...undecided.flatMap(adviceForChecker),
   ]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
-  if (unmet.some(({ kind, cause }) => cause === 'errors' || blocking.includes(kind))) advice.delete(longer());
+  if (unmet.some(({ kind, cause }) => cause === 'errors' || cause === 'no effect' || blocking.includes(kind)))
+    advice.delete(longer());
   if (unmet.some(({ kind }) => kind === 'progress')) advice.delete(outageAdvice(availability));
   return {
     missing: [...unmet.map(({ what }) => what), ...undecided.map(({ checker, why }) => `${checker}: ${why}`)],
@@ -55,6 +56,8 @@ const outageAdvice = (availability: Availability | undefined): string =>
 
 function adviceFor({ kind, cause, timedOut }: CoverageCheck, availability: Availability | undefined): string {
   if (cause === 'outage') return outageAdvice(availability);
+  if (cause === 'no effect')
+    return 'This fault did not reach the nodes. See the notes and its measurement; faultline doctor shows which faults work on this host.';
   if (cause === 'busy') return 'Repeat the run on an idle machine.';
   if (cause === 'unproven')
     return `The node logs may explain the outage. To prove a missed bound, use one long fault at a time, and more attempts: ${setting('rate')}, ${setting('concurrency')}.`;

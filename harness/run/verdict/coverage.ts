@@ -202,6 +202,7 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
       : measured === 0
         ? `fault '${name}' is unproven: none of its ${injections} injections could be measured${whyUnmeasured(name, history)}`
         : `fault '${name}' took effect in ${proven} of ${measured} measured injections`;
+  if (proven === 0 && measured > 0) return { ...condition('fault-effect', name), ok: false, what, cause: 'no effect' };
   return { ...condition('fault-effect', name), ok: proven > 0 && proven * 2 >= measured, what };
 }
 

@@ -5,6 +5,7 @@
 
 import fs from 'node:fs';
 import type { TraceEvent } from '../protocol.ts';
+import { type CallName, calls } from '../system-calls.ts';
 import { readMemory } from '../tracer.ts';
 import type { PathArgument, StorageRule } from './calls.ts';
 import { AT_FDCWD, type Completion, pathOf } from './changes.ts';
@@ -14,33 +15,33 @@ import type { PageCache } from './page-cache.ts';
 
 const maxXattrNameBytes = 255;
 
-const rule = (name: string, call: number, path?: PathArgument): StorageRule => ({
+const rule = (name: CallName, path?: PathArgument): StorageRule => ({
   name,
-  call,
+  call: calls[name],
   action: 'change',
   effect: 'attributes',
   ...(path === undefined ? { file: 0 } : { paths: [path] }),
 });
 
 export const attributeRules: readonly StorageRule[] = [
-  rule('chmod', 90, [0]),
-  rule('fchmod', 91),
-  rule('fchmodat', 268, [1, 0]),
-  rule('fchmodat2', 452, [1, 0]),
-  rule('chown', 92, [0]),
-  rule('fchown', 93),
-  rule('lchown', 94, [0]),
-  rule('fchownat', 260, [1, 0]),
-  rule('utime', 132, [0]),
-  rule('utimes', 235, [0]),
-  rule('futimesat', 261, [1, 0]),
-  rule('utimensat', 280, [1, 0]),
-  rule('setxattr', 188, [0]),
-  rule('lsetxattr', 189, [0]),
-  rule('fsetxattr', 190),
-  rule('removexattr', 197, [0]),
-  rule('lremovexattr', 198, [0]),
-  rule('fremovexattr', 199),
+  rule('chmod', [0]),
+  rule('fchmod'),
+  rule('fchmodat', [1, 0]),
+  rule('fchmodat2', [1, 0]),
+  rule('chown', [0]),
+  rule('fchown'),
+  rule('lchown', [0]),
+  rule('fchownat', [1, 0]),
+  rule('utime', [0]),
+  rule('utimes', [0]),
+  rule('futimesat', [1, 0]),
+  rule('utimensat', [1, 0]),
+  rule('setxattr', [0]),
+  rule('lsetxattr', [0]),
+  rule('fsetxattr'),
+  rule('removexattr', [0]),
+  rule('lremovexattr', [0]),
+  rule('fremovexattr'),
 ];
 
 /** Undefined if the call changes nothing in the directory. */

@@ -11,6 +11,7 @@ import { type Content, sectorBytes } from '../../cluster/durability.ts';
 import { defined } from '../../support/defined.ts';
 import type { PreviousAttributes } from './kept-attributes.ts';
 
+/** Of the modeled file system, whatever the host's page size. */
 export const pageBytes = 4096;
 
 export interface Range {

@@ -33,19 +33,19 @@ static long fill_copy(struct thread *thread, long descriptor) {
   int copy = open(proc_path(thread->id, "fd", descriptor), O_WRONLY);
   bool is_filled = copy >= 0 && write(copy, boot_id, sizeof boot_id) == sizeof boot_id;
   // The file is missing if the thread was killed.
-  if (!is_filled && errno != ENOENT && !ptrace(PTRACE_GETREGS, thread->id, 0, &(struct user_regs_struct){0}))
-    fail("cannot give a program a new boot id");
+  if (!is_filled && errno != ENOENT && is_stopped(thread->id)) fail("cannot give a program a new boot id");
   if (copy >= 0) close(copy);
   return descriptor;
 }
 
 static bool answer_open(struct thread *thread) {
-  const struct user_regs_struct *r = &thread->saved;
-  bool has_base = r->orig_rax != SYS_open;
-  long flags = has_base ? r->rdx : r->rsi;
-  if (r->orig_rax == SYS_openat2 && !read_memory(thread->id, r->rdx, &flags, sizeof flags)) return false;
+  const struct registers *r = &thread->saved;
+  bool has_base = r->call != SYS_open;
+  long flags = has_base ? r->arguments[2] : r->arguments[1];
+  if (r->call == SYS_openat2 && !read_memory(thread->id, r->arguments[2], &flags, sizeof flags)) return false;
   if (flags & (O_ACCMODE | O_CREAT | O_TRUNC | O_DIRECTORY)) return false;
-  if (is_boot_id(thread->id, has_base ? (int)r->rdi : AT_FDCWD, has_base ? r->rsi : r->rdi)) {
+  if (is_boot_id(thread->id, has_base ? (int)r->arguments[0] : AT_FDCWD,
+                 has_base ? r->arguments[1] : r->arguments[0])) {
     long name = fill_slot(thread, (char[SLOT_BYTES]){COPY_NAME});
     thread->complete = fill_copy;
     substitute_call(thread, SYS_memfd_create, (long[6]){name, flags & O_CLOEXEC ? MFD_CLOSE_ON_EXEC : 0});
@@ -58,15 +58,16 @@ static long keep_result(struct thread *thread, long result) { return result; }
 // libmdbx trusts the id only if its file is in procfs.
 static void answer_fstatfs(struct thread *thread) {
   char target[64] = "";
-  ssize_t length = readlink(proc_path(thread->id, "fd", thread->saved.rdi), target, sizeof target - 1);
+  ssize_t length = readlink(proc_path(thread->id, "fd", thread->saved.arguments[0]), target, sizeof target - 1);
   if (length < 0 || strcmp(target, "/memfd:" COPY_NAME " (deleted)")) return resume(thread, RUNNING, 0);
   thread->complete = keep_result;
-  substitute_call(thread, SYS_statfs, (long[6]){fill_slot(thread, (char[SLOT_BYTES]){"/proc"}), thread->saved.rsi});
+  substitute_call(thread, SYS_statfs,
+                  (long[6]){fill_slot(thread, (char[SLOT_BYTES]){"/proc"}), thread->saved.arguments[1]});
 }
 
 // Returns false if the call is left to its rule.
 bool answer_boot_id_call(struct thread *thread) {
-  long call = thread->saved.orig_rax;
+  long call = thread->saved.call;
   if (!*boot_id) return false;
   if (call == SYS_open || call == SYS_openat || call == SYS_openat2) return answer_open(thread);
   if (call == SYS_fstatfs) answer_fstatfs(thread);

@@ -9,24 +9,21 @@ static struct thread *lock_holder;
 static long contended_since_ns;
 static bool is_stall_reported;
 
-register_value *argument(struct user_regs_struct *r, long index) {
-  register_value *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
-  return all[index];
+static const struct rule *rule_of(const struct thread *thread) {
+  return &rules[(unsigned long)thread->saved.call % MAX_CALLS];
 }
 
-static const struct rule *rule_of(const struct thread *thread) { return &rules[thread->saved.orig_rax % MAX_CALLS]; }
-
 void return_from_call(struct thread *thread, long result) {
-  thread->saved.orig_rax = -1;
-  thread->saved.rax = result;
-  ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
+  thread->saved.call = -1;
+  thread->saved.result = result;
+  set_registers(thread, &thread->saved);
   resume(thread, RUNNING, 0);
 }
 
 static void change_register(struct thread *thread, long index, long value) {
-  struct user_regs_struct changed = thread->saved;
-  *argument(&changed, index) = value;
-  ptrace(PTRACE_SETREGS, thread->id, 0, &changed);
+  struct registers changed = thread->saved;
+  changed.arguments[index] = value;
+  set_registers(thread, &changed);
   thread->has_changed_registers = true;
 }
 
@@ -38,8 +35,8 @@ void set_argument(struct thread *thread, long index, long value) {
 // An array of iovec ends with the part that contains the limit. That part's length is restored at the exit.
 static void shorten(struct thread *thread, long index, size_t limit) {
   if (!rule_of(thread)->is_array) return change_register(thread, index, limit);
-  for (size_t at = 0; at < thread->saved.rdx; at++) {
-    long address = (long)&((struct iovec *)thread->saved.rsi)[at].iov_len;
+  for (size_t at = 0; at < thread->saved.arguments[2]; at++) {
+    long address = (long)&((struct iovec *)thread->saved.arguments[1])[at].iov_len;
     size_t length;
     if (!read_memory(thread->id, address, &length, sizeof length)) return;
     if (length >= limit) {
@@ -53,16 +50,16 @@ static void shorten(struct thread *thread, long index, size_t limit) {
 }
 
 void substitute_call(struct thread *thread, long call, const long arguments[6]) {
-  struct user_regs_struct changed = thread->saved;
+  struct registers changed = thread->saved;
   set_call(&changed, call, arguments);
-  ptrace(PTRACE_SETREGS, thread->id, 0, &changed);
+  set_registers(thread, &changed);
   resume(thread, IN_CALL, 0);
 }
 
 // Returns the address of the copy in the program.
 long fill_slot(struct thread *thread, const void *slot) {
   char *own = memcpy(shared->slots[thread - threads], slot, SLOT_BYTES);
-  long address = SHARED_ADDRESS + (own - (char *)shared);
+  long address = code_address(thread) + CODE_BYTES + (own - (char *)shared);
   if (!shares_memory()) write_memory(thread->id, address, slot, SLOT_BYTES);
   return address;
 }
@@ -74,7 +71,7 @@ void replace_argument(struct thread *thread, long index, const void *slot) {
 // The kernel names a socket's protocol in an extended attribute, as in "TCP", "UDPv6" or "UNIX-STREAM".
 static void gate_socket(struct thread *thread, const struct rule *rule, bool needs_gate) {
   char path[64], protocol[64] = "";
-  snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)thread->saved.rdi);
+  snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)thread->saved.arguments[0]);
   if (needs_gate) getxattr(path, "system.sockprotoname", protocol, sizeof protocol - 1);
   bool has_connections = strstr(protocol, "TCP") || strstr(protocol, "UNIX");
   if (strstr(protocol, "UDP") || (rule->action == SOCKET && has_connections)) {
@@ -135,7 +132,7 @@ static long patience_ns(long call) {
 // then queues for the lock again. Returns the time until the next check.
 long watch_lock(void) {
   if (!is_contended()) return ENDLESS;
-  long now_ns = real_ns(CLOCK_MONOTONIC), patience = patience_ns(lock_holder->saved.orig_rax);
+  long now_ns = real_ns(CLOCK_MONOTONIC), patience = patience_ns(lock_holder->saved.call);
   if (!contended_since_ns) contended_since_ns = now_ns;
   long waited_ns = now_ns - contended_since_ns;
   if (waited_ns >= patience && is_asleep(lock_holder->id)) force_interruption(lock_holder);
@@ -155,7 +152,7 @@ void on_entry(struct thread *thread) {
   thread->waits_at_exit = thread->has_changed_registers = false;
   thread->cut_length_address = 0;
   thread->entered_ns = real_ns(CLOCK_MONOTONIC);
-  if (ptrace(PTRACE_GETREGS, thread->id, 0, &thread->saved)) return;
+  if (!get_registers(thread, &thread->saved)) return;
   // The harness counts each call at its gate once.
   bool is_restart = thread->has_yielded_lock;
   thread->has_yielded_lock = false;
@@ -167,15 +164,15 @@ static void complete_call(struct thread *thread, long result) {
   result = thread->complete(thread, result == -ERESTART_RESTARTBLOCK ? -ERESTARTNOHAND : result);
   thread->complete = NULL;
   thread->has_changed_registers = false;
-  thread->saved.rax = result;
-  ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
+  thread->saved.result = result;
+  set_registers(thread, &thread->saved);
   if (thread->state != HELD) resume(thread, RUNNING, 0);
 }
 
 void on_exit_of_call(struct thread *thread) {
-  struct user_regs_struct registers;
-  if (ptrace(PTRACE_GETREGS, thread->id, 0, &registers)) return;
-  long result = registers.rax;
+  struct registers registers;
+  if (!get_registers(thread, &registers)) return;
+  long result = registers.result;
   if (thread->complete) return complete_call(thread, result);
   thread->has_yielded_lock = thread == lock_holder && result == -ERESTARTSYS;
   enum action action = rule_of(thread)->action;
@@ -184,8 +181,8 @@ void on_exit_of_call(struct thread *thread) {
     write_memory(thread->id, thread->cut_length_address, &thread->cut_length, sizeof thread->cut_length);
   if (thread->has_changed_registers) {
     // An interrupted wait must start again from the program's own deadline, not from the translated one.
-    thread->saved.rax = result == -ERESTART_RESTARTBLOCK ? -ERESTARTNOHAND : result;
-    ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
+    thread->saved.result = result == -ERESTART_RESTARTBLOCK ? -ERESTARTNOHAND : result;
+    set_registers(thread, &thread->saved);
     thread->has_changed_registers = false;
   }
   if (is_reported) {
@@ -203,8 +200,10 @@ void on_exit_of_call(struct thread *thread) {
 }
 
 void on_reply(struct thread *thread, const struct command *reply) {
-  if (thread->state == AT_EXIT && reply->type == RETURN)
-    ptrace(PTRACE_POKEUSER, thread->id, offsetof(struct user, regs.rax), reply->values[0]);
+  if (thread->state == AT_EXIT && reply->type == RETURN) {
+    thread->saved.result = reply->values[0];
+    set_registers(thread, &thread->saved);
+  }
   bool needs_exit = reply->type == PROCEED || thread->has_changed_registers;
   if (thread->state == AT_ENTRY && needs_exit) resume(thread, IN_CALL, 0);
   else if (thread->state == AT_ENTRY || thread->state == AT_EXIT) finish(thread);

@@ -10,6 +10,9 @@
 #define WALL_CLOCKS (1 << CLOCK_REALTIME | 1 << CLOCK_TAI)
 #define SHIFTED_CLOCKS (WALL_CLOCKS | 1 << CLOCK_MONOTONIC | 1 << CLOCK_MONOTONIC_RAW | 1 << CLOCK_BOOTTIME)
 
+// An upper bound for clock_gettime and its helpers.
+enum { VDSO_FUNCTION_BYTES = 4096 };
+
 typedef int (*clock_reader)(int, struct timespec *);
 
 // A coarse clock lags, so it could go back when the drift changes. Returns -1 for a clock that is not shifted.
@@ -25,20 +28,28 @@ STUB long shift_at(volatile struct shared *page, int clock, long now_ns) {
 
 STUB long shifted_ns(volatile struct shared *page, clock_reader read_real, int clock) {
   for (;;) {
-    long version = page->version;
+    long version = __atomic_load_n(&page->version, __ATOMIC_ACQUIRE);
     struct timespec now;
     read_real(clock, &now);
     long now_ns = now.tv_sec * NS + now.tv_nsec, shifted = now_ns + shift_at(page, clock, now_ns);
-    if (version & 1 || version != page->version) continue;
+    // The shift must be read before the version is read again.
+    __atomic_thread_fence(__ATOMIC_ACQUIRE);
+    if (version & 1 || version != __atomic_load_n(&page->version, __ATOMIC_RELAXED)) continue;
     if (page->clocks[clock].read_version != version) page->clocks[clock].read_version = version;
     return shifted;
   }
 }
 
-STUB long own_ns(int clock) { return shifted_ns((void *)SHARED_ADDRESS, *(clock_reader *)CODE_ADDRESS, clock); }
+// The caller is a copy of a stub, and so inside the aligned code.
+STUB struct code_header *own_header(void) { return (void *)((long)__builtin_return_address(0) & -CODE_BYTES); }
+
+STUB long own_ns(int clock) {
+  struct code_header *header = own_header();
+  return shifted_ns((void *)((char *)header + CODE_BYTES), (clock_reader)header->real_clock, clock);
+}
 
 STUB long stub_clock_gettime(int clock, struct timespec *time) {
-  if (precise_clock(clock) < 0) return (*(clock_reader *)CODE_ADDRESS)(clock, time);
+  if (precise_clock(clock) < 0) return ((clock_reader)own_header()->real_clock)(clock, time);
   long now_ns = own_ns(precise_clock(clock));
   time->tv_sec = now_ns / NS;
   time->tv_nsec = now_ns % NS;
@@ -60,9 +71,9 @@ STUB long stub_time(long *time) {
   return seconds;
 }
 
-// The page of code starts with the address of the real clock_gettime. Returns 0 for a symbol without a stub.
-long stub_address(const char *symbol) {
-  long base = CODE_ADDRESS + sizeof(long) - (long)__start_stubs;
+// From the start of the code. Returns 0 for a symbol without a stub.
+long stub_offset(const char *symbol) {
+  long base = STUBS_OFFSET - (long)__start_stubs;
   if (!strcmp(symbol, "clock_gettime")) return base + (long)stub_clock_gettime;
   if (!strcmp(symbol, "gettimeofday")) return base + (long)stub_gettimeofday;
   return strcmp(symbol, "time") ? 0 : base + (long)stub_time;
@@ -84,10 +95,12 @@ long node_monotonic_ns(void) {
 void set_clocks(long jump_ns, long drift_ppm, bool resets) {
   // The waits start again, with their deadlines on the new clocks. None of them returns before the change is complete.
   for (struct thread *thread = threads; thread < threads + thread_count; thread++) {
-    long action = thread->state == IN_CALL ? rules[thread->saved.orig_rax].action : PASS;
+    long action = thread->state == IN_CALL ? rules[thread->saved.call].action : PASS;
     if (action == DEADLINE || action == TIMEOUT) force_interruption(thread);
   }
   __atomic_add_fetch(&shared->version, 1, __ATOMIC_SEQ_CST);
+  // Readers must see the odd version before any change, and before the time of the change is read.
+  __atomic_thread_fence(__ATOMIC_SEQ_CST);
   for (int clock = 0; clock < CLOCKS; clock++) {
     if (precise_clock(clock) != clock) continue;
     long now_ns = real_ns(clock), shift_ns = shift_at(shared, clock, now_ns);
@@ -115,7 +128,7 @@ void emit_clocks(void) {
 }
 
 static long shift_timex(struct thread *thread, long result) {
-  long address = thread->saved.orig_rax == SYS_adjtimex ? thread->saved.rdi : thread->saved.rsi;
+  long address = thread->saved.call == SYS_adjtimex ? thread->saved.arguments[0] : thread->saved.arguments[1];
   struct timex state;
   if (result < 0 || !read_memory(thread->id, address, &state, sizeof state)) return result;
   long now_ns = shifted_ns(shared, clock_gettime, CLOCK_REALTIME);
@@ -126,19 +139,20 @@ static long shift_timex(struct thread *thread, long result) {
 
 // For a program that bypasses the vDSO. Where the vDSO makes the call itself, the stub adds the shift.
 void answer_clock_call(struct thread *thread) {
-  const struct user_regs_struct *r = &thread->saved;
-  if (r->orig_rax == SYS_adjtimex || r->orig_rax == SYS_clock_adjtime) {
+  const struct registers *r = &thread->saved;
+  if (r->call == SYS_adjtimex || r->call == SYS_clock_adjtime) {
     thread->complete = shift_timex;
     return resume(thread, IN_CALL, 0);
   }
-  int clock = r->orig_rax == SYS_clock_gettime ? precise_clock(r->rdi) : CLOCK_REALTIME;
-  long real_clock = ptrace(PTRACE_PEEKDATA, thread->id, CODE_ADDRESS, 0);
-  bool is_from_vdso = labs((long)r->rip - real_clock) < (long)PAGE_SIZE;
+  int clock = r->call == SYS_clock_gettime ? precise_clock(r->arguments[0]) : CLOCK_REALTIME;
+  long field = code_address(thread) + offsetof(struct code_header, real_clock);
+  long real_clock = ptrace(PTRACE_PEEKDATA, thread->id, field, 0);
+  bool is_from_vdso = labs(r->return_address - real_clock) < VDSO_FUNCTION_BYTES;
   if (clock < 0 || is_from_vdso) return resume(thread, RUNNING, 0);
   long now_ns = shifted_ns(shared, clock_gettime, clock);
-  long time[] = {now_ns / NS, now_ns % NS / (r->orig_rax == SYS_gettimeofday ? 1000 : 1)};
-  long to = r->orig_rax == SYS_clock_gettime ? r->rsi : r->rdi;
-  bool is_seconds = r->orig_rax == SYS_time;
+  long time[] = {now_ns / NS, now_ns % NS / (r->call == SYS_gettimeofday ? 1000 : 1)};
+  long to = r->call == SYS_clock_gettime ? r->arguments[1] : r->arguments[0];
+  bool is_seconds = r->call == SYS_time;
   if (to && !write_memory(thread->id, to, time, is_seconds ? sizeof *time : sizeof time)) resume(thread, RUNNING, 0);
   else return_from_call(thread, is_seconds ? time[0] : 0);
 }
@@ -146,13 +160,13 @@ void answer_clock_call(struct thread *thread) {
 // The kernel compares an absolute deadline with the real clock. No machine is up for 30 years, so a later deadline is
 // on the wall clock.
 void translate_deadline(struct thread *thread, const struct rule *rule) {
-  const struct user_regs_struct *r = &thread->saved;
-  bool is_timer = rule->is_array, is_absolute = r->rsi & TIMER_ABSTIME;
+  const struct registers *r = &thread->saved;
+  bool is_timer = rule->is_array, is_absolute = r->arguments[1] & TIMER_ABSTIME;
   if (is_timer && !is_absolute) return stretch_timer(thread, rule);
-  if (r->orig_rax == SYS_clock_nanosleep && !is_absolute) return scale_timeout(thread);
-  if (r->orig_rax == SYS_futex && (r->rsi & 0x7f) == FUTEX_WAIT) return scale_timeout(thread);
+  if (r->call == SYS_clock_nanosleep && !is_absolute) return scale_timeout(thread);
+  if (r->call == SYS_futex && (r->arguments[1] & 0x7f) == FUTEX_WAIT) return scale_timeout(thread);
   struct timespec times[2] = {0}, *time = &times[rule->is_array];
-  long from = *argument(&thread->saved, rule->operand);
+  long from = thread->saved.arguments[rule->operand];
   bool is_read = read_memory(thread->id, from, times, (rule->is_array + 1) * sizeof *time);
   if (!is_read && errno == EPERM) fail("a process hides its deadlines with PR_SET_DUMPABLE");
   if (!is_read || time->tv_sec <= 0 || time->tv_sec > 4L * NS || (unsigned long)time->tv_nsec >= NS)

@@ -29,9 +29,9 @@ static long complete_wait(struct thread *thread, long result) {
   if (result == -EINTR) force_interruption(thread);
   // If the clock slows down just before the timeout, the thread may see the timeout and not the interruption.
   if (result == wait->timeout_result && left_ns(thread) > 0) thread->state = HELD;
-  if (wait->counts_down) report_time_left(thread, *argument(&thread->saved, wait->operand), wait->kind);
+  if (wait->counts_down) report_time_left(thread, thread->saved.arguments[wait->operand], wait->kind);
   if (is_sleep && thread->wait.keeps_due_time)
-    report_time_left(thread, *argument(&thread->saved, wait->operand + 1), TIMESPEC);
+    report_time_left(thread, thread->saved.arguments[wait->operand + 1], TIMESPEC);
   return result;
 }
 
@@ -84,7 +84,7 @@ static long complete_alarm(struct thread *thread, long result) {
 
 // alarm takes whole seconds, and sets the same timer as setitimer.
 static void stretch_alarm(struct thread *thread) {
-  long times[SLOT_WORDS] = {0, 0, (unsigned)thread->saved.rdi, 0};
+  long times[SLOT_WORDS] = {0, 0, (unsigned)thread->saved.arguments[0], 0};
   stretch_duration(times + 2, TIMEVAL);
   long slot = fill_slot(thread, times);
   thread->complete = complete_alarm;
@@ -92,12 +92,13 @@ static void stretch_alarm(struct thread *thread) {
 }
 
 void stretch_timer(struct thread *thread, const struct rule *rule) {
-  long call = thread->saved.orig_rax, times[SLOT_WORDS] = {0};
+  long call = thread->saved.call, times[SLOT_WORDS] = {0};
   if (call == SYS_alarm) return stretch_alarm(thread);
   enum duration_kind kind = call == SYS_setitimer || call == SYS_setsockopt ? TIMEVAL : TIMESPEC;
   size_t size = (rule->is_array + 1) * sizeof(struct timespec);
-  if (!read_memory(thread->id, *argument(&thread->saved, rule->operand), times, size))
-    return resume(thread, RUNNING, 0);
+  bool is_read = read_memory(thread->id, thread->saved.arguments[rule->operand], times, size);
+  if (!is_read && errno == EPERM) fail("a process hides its timers with PR_SET_DUMPABLE");
+  if (!is_read) return resume(thread, RUNNING, 0);
   stretch_duration(times, kind);
   stretch_duration(times + 2, kind);
   replace_argument(thread, rule->operand, times);

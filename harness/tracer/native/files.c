@@ -5,12 +5,14 @@
 enum { MAX_SAVED_BYTES = 64 << 20 };
 
 static const char *descriptor_path(struct thread *thread, const struct rule *rule, const char *kind) {
-  return proc_path(thread->id, kind, *argument(&thread->saved, rule->file));
+  return proc_path(thread->id, kind, thread->saved.arguments[rule->file]);
 }
 
 struct event event_of(struct thread *thread, enum event_type type) {
-  struct event event = {.type = type, .thread = thread->id, .call = thread->saved.orig_rax};
-  for (int at = 0; at < 6; at++) event.arguments[at] = *argument(&thread->saved, at);
+  struct event event = {.type = type, .thread = thread->id, .call = thread->saved.call};
+  for (int at = 0; at < 6; at++) event.arguments[at] = thread->saved.arguments[at];
+  // The kernel syncs whole pages, which may be larger than those of the harness's model.
+  if (event.call == SYS_msync) event.arguments[1] = roundup(thread->saved.arguments[1], getpagesize());
   event.elapsed_ns = real_ns(CLOCK_MONOTONIC) - thread->entered_ns;
   return event;
 }
@@ -20,9 +22,7 @@ bool is_in_directory(struct thread *thread, const struct rule *rule, char *path)
   *path = 0;
   if (rule->file < 0) return true;
   ssize_t length = readlink(descriptor_path(thread, rule, "fd"), path, PATH_MAX - 1);
-  struct user_regs_struct alive;
-  if (length < 0 && errno == EACCES && !ptrace(PTRACE_GETREGS, thread->id, 0, &alive))
-    fail("a process hides its files with PR_SET_DUMPABLE");
+  if (length < 0 && errno == EACCES && is_stopped(thread->id)) fail("a process hides its files with PR_SET_DUMPABLE");
   if (length <= 0 || *path != '/') return false;
   path[length] = 0;
   size_t prefix = strlen(directory);
@@ -36,9 +36,10 @@ bool is_in_directory(struct thread *thread, const struct rule *rule, char *path)
 }
 
 static long length_of_write(struct thread *thread, const struct rule *rule) {
-  unsigned long count = thread->saved.rdx, length = rule->is_array ? 0 : count;
+  unsigned long count = thread->saved.arguments[2], length = rule->is_array ? 0 : count;
   static struct iovec parts[IOV_MAX];
-  if (rule->is_array && count <= IOV_MAX && read_memory(thread->id, thread->saved.rsi, parts, count * sizeof *parts))
+  if (rule->is_array && count <= IOV_MAX &&
+      read_memory(thread->id, thread->saved.arguments[1], parts, count * sizeof *parts))
     while (count > 0) length += parts[--count].iov_len;
   return length < INT_MAX ? length : INT_MAX;
 }

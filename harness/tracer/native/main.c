@@ -36,7 +36,7 @@ void fail(const char *what) {
 
 void resume(struct thread *thread, enum state state, int signal) {
   thread->state = state;
-  bool is_followed = state != RUNNING || thread->wait.expires_ns || thread->wait.is_transfer;
+  bool is_followed = state != RUNNING || thread->wait.expires_ns || thread->wait.is_transfer || thread->is_rewound;
   ptrace(is_followed ? PTRACE_SYSCALL : PTRACE_CONT, thread->id, 0, signal);
 }
 
@@ -75,15 +75,22 @@ static void on_call_boundary(struct thread *thread) {
   else continue_mapping(thread);
 }
 
+static bool has_matched_rule(pid_t id) {
+  unsigned long data = 0;
+  if (forgets_interrupted_calls) ptrace(PTRACE_GETEVENTMSG, id, 0, &data);
+  return data != ONLY_NOTED;
+}
+
 static void on_stop(pid_t id, int status) {
   struct thread *thread = find_thread(id) ?: add_thread(id);
   int event = status >> 16, signal = WSTOPSIG(status);
+  on_trap(thread, event, signal);
   set_paused(thread, event == PTRACE_EVENT_STOP && signal != SIGTRAP);
   if (is_ending) kill(id, SIGKILL);
   else if (thread->is_paused) {
     on_pause(thread);
     ptrace(PTRACE_LISTEN, id, 0, 0);
-  } else if (event == PTRACE_EVENT_SECCOMP && thread->state < MAPPING_CODE) on_entry(thread);
+  } else if (event == PTRACE_EVENT_SECCOMP && thread->state < MAPPING_CODE && has_matched_rule(id)) on_entry(thread);
   else if (event == PTRACE_EVENT_EXEC) {
     // The thread that called execve has taken over the id of the main thread.
     unsigned long former = id;

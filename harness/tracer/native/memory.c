@@ -8,9 +8,8 @@ struct shared *shared;
 static const char *shared_path;
 static int shared_file;
 
-// The page of code has the address of the real clock_gettime, the stubs, and the path of the shared memory.
-enum { STUBS_OFFSET = sizeof(long), PATH_OFFSET = 3072 };
-_Static_assert(PATH_OFFSET < PAGE_SIZE && PATH_OFFSET % sizeof(long) == 0, "the page is written in whole words");
+// The code has a `struct code_header`, the stubs, and the path of the shared memory.
+enum { PATH_OFFSET = CODE_BYTES - PATH_MAX };
 
 void remove_shared(void) { unlink(shared_path); }
 
@@ -33,7 +32,7 @@ static bool read_through_proc(pid_t id, long from, void *to, size_t size) {
   errno = 0;
   if (read_file(path, to, size, from) == (long)size) return true;
   // The files of a thread that is exiting belong to root.
-  if (errno == EACCES && !ptrace(PTRACE_GETEVENTMSG, id, 0, &(unsigned long){0})) errno = EPERM;
+  if (errno == EACCES && is_stopped(id)) errno = EPERM;
   return false;
 }
 
@@ -76,17 +75,17 @@ static void redirect_clocks(struct thread *thread, long vdso) {
   Elf64_Sym *symbols = (void *)(own + table->sh_offset);
   for (Elf64_Sym *symbol = symbols; symbol < symbols + table->sh_size / sizeof *symbol; symbol++) {
     const char *name = own + sections[table->sh_link].sh_offset + symbol->st_name;
-    if (!strncmp(name, "__vdso_", 7)) name += 7;
+    if (!strncmp(name, vdso_prefix, strlen(vdso_prefix))) name += strlen(vdso_prefix);
     if (!strcmp(name, "clock_gettime")) thread->real_clock = vdso + symbol->st_value;
-    long offset = stub_address(name) - vdso;
-    if (stub_address(name)) patch(thread->id, vdso + ((char *)&symbol->st_value - own), &offset, sizeof offset);
+    long offset = thread->code + stub_offset(name) - vdso;
+    if (stub_offset(name)) patch(thread->id, vdso + ((char *)&symbol->st_value - own), &offset, sizeof offset);
   }
 }
 
 void on_exec(struct thread *thread) {
-  if (ptrace(PTRACE_GETREGS, thread->id, 0, &thread->saved)) return;
   errno = ENOEXEC;
-  if (thread->saved.cs != 0x33) fail("a 32-bit program cannot be traced");
+  if (is_32_bit(thread->id)) fail("a 32-bit program cannot be traced");
+  thread->code = free_address(thread->id);
   long vdso = shares_memory() ? vdso_of(thread->id) : 0;
   if (vdso) redirect_clocks(thread, vdso);
   resume(thread, MAPPING_CODE, 0);
@@ -101,9 +100,9 @@ static void share_with_user_of(pid_t id) {
   if (fchown(shared_file, process.st_uid, -1)) fail("cannot share the clocks with another user");
 }
 
-void set_call(struct user_regs_struct *r, long number, const long arguments[6]) {
-  r->orig_rax = number;
-  for (int at = 0; at < 6; at++) *argument(r, at) = arguments[at];
+void set_call(struct registers *r, long number, const long arguments[6]) {
+  r->call = number;
+  for (int at = 0; at < 6; at++) r->arguments[at] = arguments[at];
 }
 
 // The size of the stubs depends on the compiler, and only the linker knows it.
@@ -112,28 +111,24 @@ static void fill_code_page(struct thread *thread) {
   size_t path_size = strlen(shared_path) + 1;
   if (stubs_size > PATH_OFFSET - STUBS_OFFSET) {
     errno = EOVERFLOW;
-    fail("the compiler has made the clock stubs too large for their page");
+    fail("the compiler has made the clock stubs too large");
   }
-  if (path_size > PAGE_SIZE - PATH_OFFSET) {
-    errno = ENAMETOOLONG;
-    fail("the path of the shared clocks does not fit its page, so set TMPDIR to a shorter one");
-  }
-  patch(thread->id, CODE_ADDRESS, &thread->real_clock, sizeof(long));
-  patch(thread->id, CODE_ADDRESS + STUBS_OFFSET, __start_stubs, stubs_size);
-  patch(thread->id, CODE_ADDRESS + PATH_OFFSET, shared_path, path_size);
+  patch(thread->id, thread->code + STUBS_OFFSET, __start_stubs, stubs_size);
+  patch(thread->id, thread->code + PATH_OFFSET, shared_path, path_size);
 }
 
-static void begin_step(struct thread *thread, struct user_regs_struct *r) {
+static void begin_step(struct thread *thread, struct registers *r) {
   long private = MAP_PRIVATE | MAP_ANON | MAP_FIXED_NOREPLACE;
   long flags = shares_memory() ? MAP_SHARED | MAP_FIXED_NOREPLACE : private;
   if (thread->state == MAPPING_CODE)
-    set_call(r, SYS_mmap, (long[6]){CODE_ADDRESS, PAGE_SIZE, PROT_READ | PROT_EXEC, private});
+    set_call(r, SYS_mmap, (long[6]){thread->code, CODE_BYTES, PROT_READ | PROT_EXEC, private});
   else if (thread->state == OPENING_SHARED) {
     fill_code_page(thread);
     share_with_user_of(thread->id);
-    set_call(r, SYS_openat, (long[6]){AT_FDCWD, CODE_ADDRESS + PATH_OFFSET, O_RDWR});
+    set_call(r, SYS_openat, (long[6]){AT_FDCWD, thread->code + PATH_OFFSET, O_RDWR});
   } else if (thread->state == MAPPING_SHARED)
-    set_call(r, SYS_mmap, (long[6]){SHARED_ADDRESS, sizeof *shared, PROT_READ | PROT_WRITE, flags, thread->file});
+    set_call(r, SYS_mmap,
+             (long[6]){thread->code + CODE_BYTES, sizeof *shared, PROT_READ | PROT_WRITE, flags, thread->file});
   else set_call(r, SYS_close, (long[6]){thread->file});
 }
 
@@ -144,29 +139,30 @@ static enum state next_step(enum state done) {
 
 // The program's first call, which precedes any reading of a clock, is replaced by each of ours and then repeated.
 void continue_mapping(struct thread *thread) {
-  struct user_regs_struct r;
-  if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
+  struct registers r;
+  if (!get_registers(thread, &r)) return;
   if (thread->has_changed_registers) {
-    errno = -r.rax;
-    if ((long)r.rax < 0) fail("cannot map memory into a program");
-    if (thread->state == OPENING_SHARED) thread->file = r.rax;
-    r = thread->saved;
-    r.rax = r.orig_rax;
-    r.rip -= 2; // the length of the syscall instruction
+    errno = -r.result;
+    if (r.result < 0) fail("cannot map memory into a program");
+    if (thread->state == OPENING_SHARED) thread->file = r.result;
+    if (thread->state == MAPPING_CODE)
+      patch(thread->id, thread->code, &(struct code_header){CODE_MAGIC, thread->real_clock},
+            sizeof(struct code_header));
+    repeat_call(thread, &thread->saved);
     thread->has_changed_registers = false;
     thread->state = next_step(thread->state);
-  } else if ((long)r.rax == -ENOSYS) { // an entry, and not the exit of execve
+  } else if (r.result == -ENOSYS) { // an entry, and not the exit of execve
     thread->saved = r;
     thread->has_changed_registers = true;
     begin_step(thread, &r);
+    set_registers(thread, &r);
   }
-  ptrace(PTRACE_SETREGS, thread->id, 0, &r);
   resume(thread, thread->state, 0);
 }
 
 // Reads page by page, because the text may end just before unmapped memory.
 bool read_path(pid_t id, unsigned long address, char path[PATH_MAX]) {
-  size_t first = MIN(PAGE_SIZE - address % PAGE_SIZE, PATH_MAX);
+  size_t first = MIN(getpagesize() - address % getpagesize(), PATH_MAX);
   if (!read_memory(id, address, path, first)) return false;
   if (memchr(path, 0, first)) return true;
   return read_memory(id, address + first, path + first, PATH_MAX - first) && memchr(path, 0, PATH_MAX);

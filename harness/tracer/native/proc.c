@@ -44,3 +44,6 @@ mode_t mode_of(pid_t id, int descriptor) {
   struct stat file;
   return stat(proc_path(id, "fd", descriptor), &file) ? 0 : file.st_mode;
 }
+
+// False if the thread was killed during its stop.
+bool is_stopped(pid_t id) { return !ptrace(PTRACE_GETEVENTMSG, id, 0, &(unsigned long){0}); }

@@ -16,10 +16,12 @@ static void forget_wait(struct thread *thread) {
   if (thread->wait.is_transfer) end_transfer(thread);
   thread->wait = (struct interrupted_wait){0};
   thread->has_yielded_lock = false;
+  // The end of a handler restores the registers, which then look like those of an interrupted call again.
+  thread->last_entry = (struct entry){0};
 }
 
 // The entry of the wait was not traced, so its timeout counts from the first interruption. It never ends early.
-static void restart_wait(struct thread *thread, struct user_regs_struct *r) {
+static void restart_wait(struct thread *thread, struct registers *r) {
   const struct wait *wait = wait_of(thread->id, r);
   if (!wait || !wait->is_never_restarted) return;
   if (!thread->wait.keeps_due_time && !thread->wait.expires_ns) {
@@ -29,21 +31,24 @@ static void restart_wait(struct thread *thread, struct user_regs_struct *r) {
     thread->wait.timeout_result = wait->timeout_result;
   }
   // The kernel turns this into EINTR if it runs a handler for another signal.
-  r->rax = -ERESTARTNOHAND;
-  ptrace(PTRACE_SETREGS, thread->id, 0, r);
+  r->result = -ERESTARTNOHAND;
+  set_registers(thread, r);
 }
 
 // `signal` is 0 for a stop that only a traced thread makes.
 void on_interruption(struct thread *thread, int signal) {
-  struct user_regs_struct r;
-  if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
-  bool has_failed = (long)r.orig_rax >= 0 && (long)r.rax == -EINTR;
+  struct registers r;
+  if (!get_registers(thread, &r)) return;
+  bool has_failed = r.call >= 0 && r.result == -EINTR;
   bool expects_restart = thread->wait.keeps_due_time || thread->wait.expires_ns || thread->has_yielded_lock;
   // SIGPIPE comes with a transfer that has failed.
   bool is_short = signal != SIGPIPE && is_cut_short(thread->id, &r);
-  if (!has_failed && !is_short && !expects_restart && !thread->wait.is_transfer) return;
-  if (signal && is_caught(thread->id, signal)) forget_wait(thread);
-  else if (signal && !is_ignored(thread->id, signal)) return;
+  if (!has_failed && !is_short && !expects_restart && !thread->wait.is_transfer && !thread->is_rewound) return;
+  if (signal && is_caught(thread->id, signal)) {
+    r.result = -EINTR;
+    if (thread->is_rewound) set_registers(thread, &r);
+    forget_wait(thread);
+  } else if (signal && !is_ignored(thread->id, signal)) return;
   else if (has_failed) restart_wait(thread, &r);
   else if (is_short) restart_transfer(thread, &r);
 }
@@ -51,27 +56,27 @@ void on_interruption(struct thread *thread, int signal) {
 // After SIGSTOP, these waits also fail without a tracer: see signal(7).
 void on_pause(struct thread *thread) {
   if (thread->wait.is_transfer) end_transfer(thread);
-  struct user_regs_struct r;
-  if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
+  struct registers r;
+  if (!get_registers(thread, &r)) return;
   const struct wait *wait = wait_of(thread->id, &r);
-  if (!wait || !wait->is_never_restarted || ((long)r.rax != -EINTR && (long)r.rax != -ERESTARTNOHAND)) return;
-  r.rax = -EINTR;
-  r.orig_rax = -1; // so that SIGCONT does not restart it
-  ptrace(PTRACE_SETREGS, thread->id, 0, &r);
+  if (!wait || !wait->is_never_restarted || (r.result != -EINTR && r.result != -ERESTARTNOHAND)) return;
+  r.result = -EINTR;
+  r.call = -1; // so that SIGCONT does not restart it
+  set_registers(thread, &r);
   forget_wait(thread);
 }
 
 // At the entry and the exit of a restarted wait with a timeout.
 void follow_wait(struct thread *thread) {
-  struct user_regs_struct r;
-  if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
-  thread->wait.is_entered = (long)r.rax == -ENOSYS;
+  struct registers r;
+  if (!get_registers(thread, &r)) return;
+  thread->wait.is_entered = r.result == -ENOSYS;
   if (thread->wait.is_entered) return;
-  if ((long)r.rax != -EINTR) forget_wait(thread);
+  if (r.result != -EINTR) forget_wait(thread);
   else if (real_ns(CLOCK_MONOTONIC) < thread->wait.expires_ns) force_interruption(thread);
   else {
-    r.rax = thread->wait.timeout_result;
-    ptrace(PTRACE_SETREGS, thread->id, 0, &r);
+    r.result = thread->wait.timeout_result;
+    set_registers(thread, &r);
     forget_wait(thread);
   }
 }

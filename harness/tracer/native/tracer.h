@@ -23,9 +23,6 @@
 enum { MAX_THREADS = 16384, MAX_CALLS = 512, SLOT_BYTES = 32, CLOCKS = CLOCK_TAI + 1, NS = 1000000000 };
 enum { SLOT_WORDS = SLOT_BYTES / sizeof(long), MILLION = 1000000, MAX_SECONDS = NS };
 
-// glibc and musl declare different types.
-typedef __typeof__((struct user_regs_struct){0}.rax) register_value;
-
 // From the kernel's linux/errno.h. A tracer sees them at the exit of an interrupted call.
 enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
 
@@ -49,12 +46,30 @@ enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
 #define SYS_io_uring_enter 426
 #endif
 #ifndef SYS_io_pgetevents
-#define SYS_io_pgetevents 333
+#define SYS_io_pgetevents (SYS_statx + 1)
+#endif
+// Newer architectures lack these calls, so they get numbers that no call has.
+#ifndef SYS_open
+enum { SYS_open = -100, SYS_creat, SYS_poll, SYS_select, SYS_epoll_wait, SYS_alarm, SYS_time };
 #endif
 
-// Every traced process maps a page of code and the shared memory here, below the lowest address that linkers use.
-#define CODE_ADDRESS 0x100000L
-#define SHARED_ADDRESS (CODE_ADDRESS + PAGE_SIZE)
+// Every traced process maps code, and after it the shared memory. The size is a multiple of every page size.
+enum { CODE_BYTES = 1 << 16, STUBS_OFFSET = 64 };
+#define CODE_MAGIC 0x6e696c746c756166L
+
+struct code_header {
+  long magic;
+  long real_clock; // the address of the vDSO's clock_gettime
+};
+
+// The call of a stopped thread, in the same form on every architecture.
+struct registers {
+  long call; // -1 if there is none. Setting that skips a call at its entry, and prevents its restart later
+  unsigned long arguments[6];
+  long result; // -ENOSYS at the entry. Setting -ERESTARTNOHAND restarts an interrupted call, unless a handler runs
+  long return_address;
+  struct user_regs_struct native;
+};
 
 struct shared {
   long version; // a sequence lock: odd while the clocks change
@@ -178,7 +193,7 @@ struct interrupted_wait {
   bool is_entered;
   // A call that transfers.c has restarted.
   bool is_transfer;
-  struct user_regs_struct short_return;
+  struct registers short_return;
 };
 
 struct thread {
@@ -191,8 +206,16 @@ struct thread {
   long entered_ns;
   long (*complete)(struct thread *thread, long result); // gives the result of a call that the harness does not see
   struct interrupted_wait wait;
+  // Only where the kernel forgets a call before it stops for a signal.
+  enum { CALL_ENTRY, CALL_EXIT, INTERRUPTION } trap;
+  bool is_rewound; // the tracer has prepared the restart of the call
+  struct entry {
+    long call;
+    unsigned long first_argument, address, stack;
+  } last_entry; // empty once the call must not be restarted
+  long code; // see code_address
   long real_clock, file; // only until its new program has the shared memory
-  struct user_regs_struct saved; // at the entry of its current call
+  struct registers saved; // at the entry of its current call
 };
 
 extern struct thread threads[MAX_THREADS];
@@ -206,6 +229,19 @@ void emit(struct event event, const char *path, const void *data);
 void fail(const char *what) __attribute__((noreturn));
 struct thread *find_thread(pid_t id);
 void resume(struct thread *thread, enum state state, int signal);
+
+// arm64.c or x86-64.c
+extern const char vdso_prefix[];
+extern const bool forgets_interrupted_calls; // then each wait that the tracer may have to restart stops at its entry
+void on_trap(struct thread *thread, int event, int signal);
+bool is_32_bit(pid_t id);
+bool get_registers(struct thread *thread, struct registers *registers); // false if the thread was killed
+void set_registers(struct thread *thread, const struct registers *registers);
+void repeat_call(struct thread *thread, const struct registers *entry); // at the exit of another call
+
+// addresses.c
+long free_address(pid_t id);
+long code_address(struct thread *thread);
 
 // launch.c
 int launch(char **arguments);
@@ -222,7 +258,6 @@ int restore_xattrs(void);
 int print_descriptions(int count, char **words);
 
 // calls.c
-register_value *argument(struct user_regs_struct *registers, long index);
 void on_entry(struct thread *thread);
 void on_exit_of_call(struct thread *thread);
 void on_reply(struct thread *thread, const struct command *reply);
@@ -238,13 +273,16 @@ long watch_lock(void);
 ssize_t read_file(const char *path, void *to, size_t size, off_t position);
 unsigned long status_field(pid_t id, const char *label, int base);
 bool is_asleep(pid_t id);
+bool is_stopped(pid_t id);
 const char *proc_path(pid_t id, const char *kind, int descriptor);
 mode_t mode_of(pid_t id, int descriptor);
 long open_flags_of(pid_t id, int descriptor);
 
 // waits.c
-const struct wait *wait_of(pid_t id, struct user_regs_struct *registers);
-long timeout_ns(pid_t id, const struct wait *wait, struct user_regs_struct *registers);
+enum { ONLY_NOTED = 1 }; // the data of a seccomp stop that no rule has asked for
+bool is_never_restarted(long call);
+const struct wait *wait_of(pid_t id, struct registers *registers);
+long timeout_ns(pid_t id, const struct wait *wait, struct registers *registers);
 long decode_duration(const long time[2], enum duration_kind kind);
 void encode_duration(long time[2], enum duration_kind kind, long duration_ns);
 bool read_socket_option(pid_t id, int descriptor, int option, void *value, unsigned size);
@@ -258,8 +296,8 @@ long expire_waits(void);
 void prepare_parent(pid_t child);
 
 // transfers.c
-bool is_cut_short(pid_t id, struct user_regs_struct *registers);
-void restart_transfer(struct thread *thread, struct user_regs_struct *registers);
+bool is_cut_short(pid_t id, struct registers *registers);
+void restart_transfer(struct thread *thread, struct registers *registers);
 void end_transfer(struct thread *thread);
 void follow_transfer(struct thread *thread);
 
@@ -292,14 +330,14 @@ bool shares_memory(void);
 bool read_memory(pid_t id, long from, void *to, size_t size);
 bool read_path(pid_t id, unsigned long address, char path[PATH_MAX]);
 bool write_memory(pid_t id, long to, const void *from, size_t size);
-void set_call(struct user_regs_struct *registers, long number, const long arguments[6]);
+void set_call(struct registers *registers, long number, const long arguments[6]);
 void on_exec(struct thread *thread);
 void continue_mapping(struct thread *thread);
 
 // clock.c
 long real_ns(int clock);
 long node_monotonic_ns(void);
-long stub_address(const char *symbol);
+long stub_offset(const char *symbol);
 void set_clocks(long jump_ns, long drift_ppm, bool resets);
 void emit_clocks(void);
 void answer_clock_call(struct thread *thread);

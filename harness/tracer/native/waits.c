@@ -41,11 +41,17 @@ static const struct wait waits[] = {
     NOT_RESTARTED(SYS_sendfile, SEND_OPTION, 0, -EAGAIN),
 };
 
-const struct wait *wait_of(pid_t id, struct user_regs_struct *r) {
+bool is_never_restarted(long call) {
+  for (const struct wait *wait = waits; wait < waits + sizeof waits / sizeof *waits; wait++)
+    if (wait->call == call) return wait->is_never_restarted;
+  return false;
+}
+
+const struct wait *wait_of(pid_t id, struct registers *r) {
   for (const struct wait *wait = waits; wait < waits + sizeof waits / sizeof *waits; wait++) {
-    if (wait->call != (long)r->orig_rax) continue;
+    if (wait->call != r->call) continue;
     bool needs_socket = wait->kind == RECEIVE_OPTION || wait->kind == SEND_OPTION;
-    if (!needs_socket || S_ISSOCK(mode_of(id, *argument(r, wait->operand)))) return wait;
+    if (!needs_socket || S_ISSOCK(mode_of(id, r->arguments[wait->operand]))) return wait;
   }
   return NULL;
 }
@@ -95,14 +101,14 @@ static long ring_timeout_ns(pid_t id, unsigned flags, long address) {
   return duration_at(id, fields[2], TIMESPEC);
 }
 
-long timeout_ns(pid_t id, const struct wait *wait, struct user_regs_struct *r) {
-  long value = *argument(r, wait->operand);
+long timeout_ns(pid_t id, const struct wait *wait, struct registers *r) {
+  long value = r->arguments[wait->operand];
   switch (wait->kind) {
   case NO_TIMEOUT: return ENDLESS;
   case MILLISECONDS: return (int)value < 0 ? ENDLESS : (int)value * (long)MILLION;
   case RECEIVE_OPTION: return socket_timeout_ns(id, value, SO_RCVTIMEO);
   case SEND_OPTION: return socket_timeout_ns(id, value, SO_SNDTIMEO);
-  case RING_ARGUMENT: return ring_timeout_ns(id, r->r10, value);
+  case RING_ARGUMENT: return ring_timeout_ns(id, r->arguments[3], value);
   default: return duration_at(id, value, wait->kind);
   }
 }

@@ -7,16 +7,16 @@ bool changes_xattr(long call) {
 
 // Like getxattr, for the attribute that the waiting call names.
 ssize_t read_xattr(struct thread *thread, char value[XATTR_SIZE_MAX]) {
-  const struct user_regs_struct *r = &thread->saved;
+  const struct registers *r = &thread->saved;
   char name[PATH_MAX], path[PATH_MAX], seen[PATH_MAX + 64];
-  if (!read_path(thread->id, r->rsi, name)) return -1;
-  if (r->orig_rax == SYS_fsetxattr || r->orig_rax == SYS_fremovexattr)
-    return getxattr(proc_path(thread->id, "fd", r->rdi), name, value, XATTR_SIZE_MAX);
-  if (!read_path(thread->id, r->rdi, path)) return -1;
+  if (!read_path(thread->id, r->arguments[1], name)) return -1;
+  if (r->call == SYS_fsetxattr || r->call == SYS_fremovexattr)
+    return getxattr(proc_path(thread->id, "fd", r->arguments[0]), name, value, XATTR_SIZE_MAX);
+  if (!read_path(thread->id, r->arguments[0], path)) return -1;
   const char *self = "/proc/self/";
   if (!strncmp(path, self, strlen(self))) snprintf(seen, sizeof seen, "/proc/%d/%s", thread->id, path + strlen(self));
   else snprintf(seen, sizeof seen, "/proc/%d/%s/%s", thread->id, *path == '/' ? "root" : "cwd", path);
-  bool follows_link = r->orig_rax == SYS_setxattr || r->orig_rax == SYS_removexattr;
+  bool follows_link = r->call == SYS_setxattr || r->call == SYS_removexattr;
   return (follows_link ? getxattr : lgetxattr)(seen, name, value, XATTR_SIZE_MAX);
 }
 

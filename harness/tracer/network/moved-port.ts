@@ -1,10 +1,12 @@
 /** Gives a program other TCP ports than those that it binds, on loopback. */
+
 import type { Rule, TraceEvent } from '../protocol.ts';
+import { calls } from '../system-calls.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
 import { loopbackLike, readAddress } from './socket-address.ts';
 
 export class MovedPort implements Interceptor {
-  readonly rules: readonly Rule[] = [{ name: 'bind', call: 49, action: 'socket' }];
+  readonly rules: readonly Rule[] = [{ name: 'bind', call: calls.bind, action: 'socket' }];
   readonly #ports: ReadonlyMap<number, number>;
   #tracer!: Tracer;
 

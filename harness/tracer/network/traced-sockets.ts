@@ -1,8 +1,10 @@
 /** Redirects the TCP connections of one node, and drops its datagrams. */
+
 import { constants } from 'node:os';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { defined } from '../../support/defined.ts';
 import type { Rule, TraceEvent } from '../protocol.ts';
+import { calls } from '../system-calls.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
 import { datagramsOf, reportAsSent } from './datagrams.ts';
 import { loopbackLike, readAddress } from './socket-address.ts';
@@ -17,12 +19,12 @@ export interface Router {
   onUdpConnect(to: Endpoint): Promise<void>;
 }
 
-export const connectRule: Rule = { name: 'connect', call: 42, action: 'socket' };
+export const connectRule: Rule = { name: 'connect', call: calls.connect, action: 'socket' };
 const hasAddress = { argument: 5 };
 const sendRules: readonly Rule[] = [
-  { name: 'sendto', call: 44, action: 'datagram', when: [hasAddress] },
-  { name: 'sendmsg', call: 46, action: 'datagram' },
-  { name: 'sendmmsg', call: 307, action: 'datagram' },
+  { name: 'sendto', call: calls.sendto, action: 'datagram', when: [hasAddress] },
+  { name: 'sendmsg', call: calls.sendmsg, action: 'datagram' },
+  { name: 'sendmmsg', call: calls.sendmmsg, action: 'datagram' },
 ];
 
 export class TracedSockets implements Interceptor {

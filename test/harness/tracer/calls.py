@@ -1,6 +1,8 @@
-import ctypes, errno, mmap, os, sys, threading
+import ctypes, errno, mmap, os, sys, threading, types
 
 libc = ctypes.CDLL(None, use_errno=True)
+# The arguments are NAME=NUMBER for each system call.
+SYS = types.SimpleNamespace(**{name: int(number) for name, number in (word.split('=') for word in sys.argv[1:])})
 
 
 def file(path, flags=0):

@@ -1,10 +1,10 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { existsSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
 import { processState } from '../../../harness/support/process-table.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
+import { calls } from '../../../harness/tracer/system-calls.ts';
 import { TracedClock } from '../../../harness/tracer/traced-clock.ts';
-import { canTrace, python, sanitizedTracer, scratchDirectory, startTraced } from './traced.ts';
+import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
 
 const daySeconds = 86_400;
 const patiently = { timeout: 30_000 };
@@ -26,17 +26,6 @@ const waitFor = (wait: string, clock: number, ms: number) =>
   `c = ${clock}; due = time.clock_gettime_ns(c) + ${ms} * 10**6; t = longs(*divmod(due, 10**9)); ${wait}; result = time.clock_gettime_ns(c) >= due == t[0] * 10**9 + t[1]`;
 
 describe.runIf(canTrace)('a traced clock', () => {
-  test('is refused if the path of its shared memory does not fit the page of code', async () => {
-    await sanitizedTracer();
-    const directory = scratchDirectory();
-    const deep = join(directory, ...Array(5).fill('x'.repeat(200)));
-    mkdirSync(deep, { recursive: true });
-    vi.stubEnv('TMPDIR', deep);
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const { tracer } = await startTraced(python, directory, new TracedClock(realTime()));
-    await expect.poll(() => tracer.problem, patiently).toContain('set TMPDIR to a shorter one');
-  });
-
   test('a jump reaches every way to read the wall clock, also in a child', async () => {
     const { ask, clock, kill } = await start();
     for (const days of [3, -3, 0]) {
@@ -47,10 +36,10 @@ describe.runIf(canTrace)('a traced clock', () => {
         'result = time.clock_gettime(5)',
         'result = libc.time(None)',
         'libc.gettimeofday(t, None); result = t[0]',
-        'libc.syscall(228, 0, t); result = t[0]',
-        'libc.syscall(96, t, None); result = t[0]',
-        'result = libc.syscall(201, None)',
-        'x = (ctypes.c_long * 26)(); libc.syscall(159, x); result = x[9]',
+        'libc.syscall(SYS.clock_gettime, 0, t); result = t[0]',
+        'libc.syscall(SYS.gettimeofday, t, None); result = t[0]',
+        'result = libc.syscall(SYS.time, None) if SYS.time >= 0 else libc.time(None)',
+        'x = (ctypes.c_long * 26)(); libc.syscall(SYS.adjtimex, x); result = x[9]',
         'x = (ctypes.c_long * 26)(); libc.clock_adjtime(0, x); result = x[9]',
         'x = (ctypes.c_long * 26)(); libc.ntp_gettime(x); result = x[0]',
         "result = int(os.popen('date +%s').read())",
@@ -109,7 +98,9 @@ describe.runIf(canTrace)('a traced clock', () => {
   test.each(waits.slice(0, 2))('a jump past its deadline ends a wait: %s', async (wait) => {
     const { ask, clock, pid } = await start();
     const reply = ask(waitFor(wait, 0, daySeconds * 1000));
-    await expect.poll(() => readFileSync(`/proc/${pid}/syscall`, 'utf8'), patiently).toMatch(/^(202|230) /);
+    await expect
+      .poll(() => readFileSync(`/proc/${pid}/syscall`, 'utf8'), patiently)
+      .toMatch(new RegExp(`^(${calls.futex}|${calls.clock_nanosleep}) `));
     await clock.jump(daySeconds * 1000);
     expect(await reply).toBe('True');
   });

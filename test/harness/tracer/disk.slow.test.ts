@@ -204,7 +204,9 @@ describe.runIf(canTrace)('a traced disk', () => {
 
   test('denies io_uring', async () => {
     const { ask, disk } = await start();
-    expect(await ask('libc.syscall(425, 1, 0); result = errno.errorcode[ctypes.get_errno()]')).toBe('ENOSYS');
+    expect(await ask('libc.syscall(SYS.io_uring_setup, 1, 0); result = errno.errorcode[ctypes.get_errno()]')).toBe(
+      'ENOSYS',
+    );
     expect([...disk.refused]).toEqual(['io_uring']);
   });
 });

@@ -1,9 +1,11 @@
 /** A system that cannot be traced still runs under `all`. */
+
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { platformObstacle } from '../../../harness/tracer/build.ts';
+import { calls } from '../../../harness/tracer/system-calls.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 import { engineFor } from '../environments/engine/need-engine.ts';
 
@@ -56,7 +58,7 @@ describe.runIf(platformObstacle() === undefined)('an optional tracer', () => {
 
   test('is named, with the call that it denied, if a node starts only without it', async () => {
     // io_setup with invalid arguments fails with another error than ENOSYS, which is 38.
-    const needsAio = after("perl -e 'syscall(206, 0, 0); exit($! == 38)' || exit 4");
+    const needsAio = after(`perl -e 'syscall(${calls.io_setup}, 0, 0); exit($! == 38)' || exit 4`);
     const { stderr, code } = await faultline('run', ...wrapped('aio', needsAio, 'power'));
     expect(stderr).toMatch(/exit code 4.* succeeded without the tracer.* denied the program Linux AIO/);
     expect(code).toBe(3);

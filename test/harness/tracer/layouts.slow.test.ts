@@ -1,4 +1,5 @@
 /** Has the C compiler confirm the offsets, sizes and constants that TypeScript uses. */
+
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -6,7 +7,9 @@ import * as lockstep from '../../../harness/simulator/lockstep/layouts.ts';
 import { root } from '../../../harness/support/installation.ts';
 import { commonFlags } from '../../../harness/support/native-build.ts';
 import * as tracer from '../../../harness/tracer/protocol.ts';
-import { canTrace } from './traced.ts';
+import { callNumbers } from '../../../harness/tracer/system-calls.ts';
+import { crossCompiler, crossCompileTracer, hasProgram } from './arm64/machine.ts';
+import { canTrace, scratchDirectory } from './traced.ts';
 
 interface Layout {
   readonly bytes: number;
@@ -24,11 +27,11 @@ const claimsOfEnum = (names: readonly string[]): string[] =>
   names.map((name, value) => `${name.toUpperCase().replaceAll('-', '_')} == ${value}`);
 
 /** The compiler's errors about the C expressions that are false after `source` is included. */
-async function errorsOf(source: string, claims: readonly string[]): Promise<string> {
+async function errorsOf(source: string, claims: readonly string[], compiler = 'cc'): Promise<string> {
   const assertions = claims.map((claim) => `_Static_assert(${claim}, "${claim}");`);
   const input = [`#include "${source}"`, ...assertions].join('\n');
   const args = [...commonFlags, '-fsyntax-only', '-I', join(root, 'harness'), '-x', 'c', '-'];
-  const { failed, message } = await execa('cc', args, { input, reject: false });
+  const { failed, message } = await execa(compiler, args, { input, reject: false });
   return failed ? `${message}` : '';
 }
 
@@ -48,7 +51,23 @@ describe.runIf(canTrace)('TypeScript and C agree on', () => {
     expect(await errorsOf('tracer/native/tracer.h', claims)).toBe('');
   });
 
-  test('the messages of the conductor', async () => {
+  test.for([
+    ['x86_64-linux-gnu-gcc', 0],
+    [crossCompiler, 1],
+  ] as const)('the numbers of the calls, for %s', async ([compiler, column], { skip }) => {
+    skip(!hasProgram(compiler));
+    // From 424 on, all architectures have the same numbers, and older headers lack some.
+    const claims = Object.entries(callNumbers).flatMap(([name, numbers]) =>
+      numbers[0] >= 424
+        ? `${numbers[0]} == ${numbers[1]}`
+        : column < numbers.length
+          ? `SYS_${name} == ${numbers[column]}`
+          : [],
+    );
+    expect(await errorsOf('tracer/native/tracer.h', claims, compiler)).toBe('');
+  });
+
+  test.runIf(process.arch === 'x64')('the messages of the conductor', async () => {
     const claims = [
       ...claimsOfLayout('Request', lockstep.requestLayout),
       ...claimsOfLayout('Reply', lockstep.replyLayout),
@@ -58,7 +77,7 @@ describe.runIf(canTrace)('TypeScript and C agree on', () => {
     expect(await errorsOf('simulator/lockstep/native/conductor/conductor.h', claims)).toBe('');
   });
 
-  test('the undo log of a simulated server', async () => {
+  test.runIf(process.arch === 'x64')('the undo log of a simulated server', async () => {
     const claims = claimsOfLayout('UndoRecord', lockstep.undoRecordLayout);
     expect(await errorsOf('simulator/lockstep/native/preload/disk.c', claims)).toBe('');
   });
@@ -68,3 +87,18 @@ test.runIf(canTrace)('the compiler reports a wrong offset', async () => {
   const claims = claimsOfLayout('struct command', { ...tracer.commandLayout, offsets: { target: 0 } });
   expect(await errorsOf('tracer/native/tracer.h', claims)).toContain('offsetof(struct command, target) == 0');
 });
+
+test.runIf(canTrace && hasProgram(crossCompiler))(
+  'the stubs for arm64 refer to nothing outside their section',
+  async () => {
+    const program = join(scratchDirectory(), 'tracer');
+    await crossCompileTracer(program);
+    const { stdout } = await execa`aarch64-linux-gnu-objdump --disassemble --section stubs ${program}`;
+    const defined = stdout.match(/(?<=<)[\w.]+(?=>:)/g)!;
+    expect(defined).toContain('stub_clock_gettime');
+    expect(stdout.match(/(?<=<)[\w.]+/g)!.filter((name) => !defined.includes(name))).toEqual([]);
+    expect(stdout).not.toContain('adrp');
+    // Emulation would not show a missing barrier.
+    expect(stdout).toMatch(/ldar.*dmb\s+ishld/s);
+  },
+);

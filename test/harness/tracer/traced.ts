@@ -5,9 +5,10 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { expect, onTestFinished, vi } from 'vitest';
 import { buildTracer } from '../../../harness/tracer/build.ts';
+import { architectureObstacle, calls } from '../../../harness/tracer/system-calls.ts';
 import { type Interceptor, Tracer } from '../../../harness/tracer/tracer.ts';
 
-export const canTrace = process.platform === 'linux' && process.arch === 'x64';
+export const canTrace = process.platform === 'linux' && architectureObstacle() === undefined;
 
 let built: Promise<string> | undefined;
 
@@ -45,5 +46,13 @@ export async function startTraced(command: readonly string[], directory: string,
   };
 }
 
+const [timer_create, userfaultfd] = process.arch === 'arm64' ? [107, 282] : [222, 323];
+const numbers = { ...calls, timer_create, userfaultfd };
+
 /** Executes each line as Python, and replies with `result`, or with the name of the error. */
-export const python = ['python3', '-uBS', join(import.meta.dirname, 'calls.py')];
+export const python = [
+  'python3',
+  '-uBS',
+  join(import.meta.dirname, 'calls.py'),
+  ...Object.entries(numbers).map((pair) => pair.join('=')),
+];

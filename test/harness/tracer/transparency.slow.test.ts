@@ -6,10 +6,12 @@ import { processState } from '../../../harness/support/process-table.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { TracedDisk } from '../../../harness/tracer/disk/traced-disk.ts';
 import { NewBoot } from '../../../harness/tracer/new-boot.ts';
+import { calls, noCall } from '../../../harness/tracer/system-calls.ts';
 import { TracedClock } from '../../../harness/tracer/traced-clock.ts';
-import type { Interceptor } from '../../../harness/tracer/tracer.ts';
+import { type Interceptor, readMemory } from '../../../harness/tracer/tracer.ts';
 import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
 
+const hasOldCalls = calls.open !== noCall;
 const patiently = { timeout: 30_000, interval: 5 };
 
 /** By the names in waits.py: the results without a tracer. */
@@ -17,11 +19,9 @@ const timeoutResults = {
   nanosleep: '0',
   clock_nanosleep: '0',
   futex: 'ETIMEDOUT',
-  poll: '0',
+  ...(hasOldCalls && { poll: '0', select: '0', epoll_wait: '0' }),
   ppoll: '0',
-  select: '0',
   pselect: '0',
-  epoll_wait: '0',
   epoll_pwait: '0',
   sigtimedwait: 'EAGAIN',
   semtimedop: 'EAGAIN',
@@ -87,7 +87,7 @@ describe.runIf(canTrace).each([
     await ask('signal.signal(signal.SIGURG, lambda *_: None); source, sink = os.pipe()');
     const reply = ask('count = os.write(sink, bytes(10**7)); result = count == len(os.read(source, 10**7))');
     for (const signal of ['SIGCHLD', 'SIGURG']) {
-      await untilIn(1);
+      await untilIn(calls.write);
       process.kill(pid, signal);
     }
     expect(await reply).toBe('True');
@@ -97,17 +97,17 @@ describe.runIf(canTrace).each([
     const { ask, pid, untilIn } = await startProgram();
     await ask('signal.signal(signal.SIGURG, lambda *_: None)');
     for (const signal of ['SIGURG', 'SIGSTOP']) {
-      const reply = ask("result = waits['epoll_wait'](1000)");
-      await untilIn(232);
+      const reply = ask("result = waits['epoll_pwait'](1000)");
+      await untilIn(calls.epoll_pwait);
       process.kill(pid, 'SIGCHLD');
-      await untilIn(232);
+      await untilIn(calls.epoll_pwait);
       process.kill(pid, signal);
       if (signal === 'SIGSTOP') {
         await expect.poll(() => processState(pid), patiently).toBe('stopped');
         process.kill(pid, 'SIGCONT');
       }
       expect(await reply).toBe('EINTR');
-      expect(await ask("result = timed('epoll_wait', 0.01)")).toBe('0');
+      expect(await ask("result = timed('epoll_pwait', 0.01)")).toBe('0');
     }
   });
 });
@@ -142,7 +142,7 @@ describe.runIf(canTrace)('a duration under drift', () => {
   test('a sleep follows a faster clock', async () => {
     const { ask, clock, untilIn } = await startDrifting(0.5);
     const reply = ask("result = timed('nanosleep', 400)");
-    await untilIn(35);
+    await untilIn(calls.nanosleep);
     await clock.setRate(1000);
     expect(await reply).toBe('0');
   });
@@ -152,8 +152,9 @@ describe.runIf(canTrace)('a duration under drift', () => {
     await clock.setRate(0.5);
     await ask('signal.signal(signal.SIGURG, lambda *_: None); t = timespec(1000); v = timeval(1000)');
     keepSending('SIGURG');
-    expect(await ask('result = call(35, t, t), round(t[0], -2)')).toBe("('EINTR', 1000)");
-    expect(await ask('result = call(23, 0, 0, 0, 0, v), round(v[0], -2)')).toBe("('EINTR', 1000)");
+    expect(await ask('result = call(SYS.nanosleep, t, t), round(t[0], -2)')).toBe("('EINTR', 1000)");
+    if (hasOldCalls)
+      expect(await ask('result = call(SYS.select, 0, 0, 0, 0, v), round(v[0], -2)')).toBe("('EINTR', 1000)");
   });
 
   test('an alarm is set for the slowest rate', async () => {
@@ -170,7 +171,7 @@ describe.runIf(canTrace)('a duration under drift', () => {
     expect(timers.clock.distortion).toContain('timers');
 
     const ring = await startDrifting(0.9);
-    await ring.ask('call(426, -1, 0, 1, 9, longs(), 24)');
+    await ring.ask('call(SYS.io_uring_enter, -1, 0, 1, 9, longs(), 24)');
     expect(ring.clock.distortion).toBeUndefined();
     await ring.clock.setRate(0.95);
     expect(ring.clock.distortion).toContain('io_uring');
@@ -183,7 +184,7 @@ describe.runIf(canTrace)('a call that blocks', () => {
   test('a splice holds up no write, and its data is lost with the power', async () => {
     const { ask, untilIn, kill, disk, directory, tracer } = await startOnDisk();
     await ask("log = file('log'); copy = file('copy'); os.sync(); source, sink = os.pipe()");
-    await untilIn(275, Number(await ask(inThread('os.splice(source, copy, 100)'))));
+    await untilIn(calls.splice, Number(await ask(inThread('os.splice(source, copy, 100)'))));
     await ask("for _ in range(20): os.write(log, b'x'); os.fdatasync(log)");
     await ask("os.write(sink, b'spliced'); t.join()");
     await kill();
@@ -197,7 +198,7 @@ describe.runIf(canTrace)('a call that blocks', () => {
   test('one that cannot make way is named', async ({ skip }) => {
     const { ask, tracer } = await startOnDisk();
     skip((await ask("log = file('log'); result = page = missing_page()")) === 'None', 'userfaultfd is not allowed');
-    await ask(`${inThread('call(18, log, page, 1, 0)')}; os.read(faults, 32)`);
+    await ask(`${inThread('call(SYS.pwrite64, log, page, 1, 0)')}; os.read(faults, 32)`);
     await ask(inThread("os.write(log, b'x')"));
     await expect.poll(() => tracer.stalledBy, patiently).toBe('pwrite');
   });
@@ -213,7 +214,7 @@ describe.runIf(canTrace)('a call that blocks', () => {
     const { ask, untilIn } = await startOnDisk();
     expect(await ask(`log = file('log'); ${prepare}`)).toBe('ok');
     const open = "os.open('other', os.O_WRONLY | os.O_CREAT | os.O_TRUNC)";
-    await untilIn(257, Number(await ask(inThread(open))));
+    await untilIn(calls.openat, Number(await ask(inThread(open))));
     expect(await ask("os.write(log, b'x'); file('new'); result = t.is_alive()")).toBe('True');
     expect(await ask(`${release}; t.join()`)).toBe('ok');
   });
@@ -230,12 +231,12 @@ describe.runIf(canTrace)('the boot id', () => {
     for (const open of [
       `os.open('${path}', 0)`,
       "os.open('boot_id', 0, dir_fd=random)",
-      "call(2, b'link', 0)",
-      `call(437, -100, b'${path}', longs(), 24)`,
+      hasOldCalls ? "call(SYS.open, b'link', 0)" : "os.open('link', 0)",
+      `call(SYS.openat2, -100, b'${path}', longs(), 24)`,
       `os.dup((child := os.popen('cat ${path}')).fileno())`,
     ])
       ids.push(await ask(`result = os.read(${open}, 99).decode().replace('\\n', '$')`));
-    expect(await ask(`s = longs(); call(138, os.open('${path}', 0), s); result = hex(s[0])`)).toBe('0x9fa0');
+    expect(await ask(`s = longs(); call(SYS.fstatfs, os.open('${path}', 0), s); result = hex(s[0])`)).toBe('0x9fa0');
     expect(await ask("os.write(file('boot_id'), b'own'); result = open('boot_id').read()")).toBe('own');
     await kill();
     return [...new Set(ids)];
@@ -250,3 +251,26 @@ describe.runIf(canTrace)('the boot id', () => {
     expect(await idsAfter(new NewBoot())).not.toEqual(ids);
   });
 });
+
+test.runIf(canTrace && process.getuid?.() === 0)(
+  'memory that may not be read is an error, and not an empty value',
+  async () => {
+    const directory = scratchDirectory();
+    const rules = [{ name: 'sync', call: calls.sync, action: 'pass' } as const];
+    const held = Promise.withResolvers<number>();
+    const { ask } = await startTraced(python, directory, {
+      rules,
+      onStart: (tracer) => tracer.setGated(rules, true),
+      onEvent: ({ thread }) => held.resolve(thread),
+    });
+    void ask('os.sync()');
+    const thread = await held.promise;
+    expect(readMemory(thread, 8, 8)).toHaveLength(0);
+    process.seteuid!(65534);
+    try {
+      expect(() => readMemory(thread, 8, 8)).toThrow('its calls would go unseen');
+    } finally {
+      process.seteuid!(0);
+    }
+  },
+);

@@ -18,7 +18,7 @@ def call(number, *arguments):
 
 def on_semaphore(seconds):
     semaphore = libc.semget(0, 1, 0o600)
-    result = call(220, semaphore, struct.pack('Hhh', 0, -1, 0), 1, timespec(seconds))
+    result = call(SYS.semtimedop, semaphore, struct.pack('Hhh', 0, -1, 0), 1, timespec(seconds))
     libc.semctl(semaphore, 0, 0)
     return result
 
@@ -30,41 +30,41 @@ def on_socket(option, seconds, act):
 
 
 def send_until_full(fd):
-    while (result := call(1, fd, longs(), 256)) == 256:
+    while (result := call(SYS.write, fd, longs(), 256)) == 256:
         pass
     return result
 
 
 def on_timerfd(seconds):
     timer = libc.timerfd_create(1, 0)
-    call(286, timer, 0, once(timespec(seconds)), 0)
-    return call(0, timer, longs(), 8)
+    call(SYS.timerfd_settime, timer, 0, once(timespec(seconds)), 0)
+    return call(SYS.read, timer, longs(), 8)
 
 
 def on_posix_timer(seconds):
     timer = ctypes.c_int()
-    call(222, 1, 0, ctypes.byref(timer))
-    call(223, timer.value, 0, once(timespec(seconds)), 0)
-    return call(128, alarms, 0, 0, 8)
+    call(SYS.timer_create, 1, 0, ctypes.byref(timer))
+    call(SYS.timer_settime, timer.value, 0, once(timespec(seconds)), 0)
+    return call(SYS.rt_sigtimedwait, alarms, 0, 0, 8)
 
 
 waits = {
-    'nanosleep': lambda s: call(35, timespec(s), 0),
-    'clock_nanosleep': lambda s: call(230, 0, 0, timespec(s), 0),
-    'futex': lambda s: call(202, longs(), 128, 0, timespec(s)),
-    'poll': lambda s: call(7, 0, 0, round(s * 1000)),
-    'ppoll': lambda s: call(271, 0, 0, timespec(s), 0, 8),
-    'select': lambda s: call(23, 0, 0, 0, 0, timeval(s)),
-    'pselect': lambda s: call(270, 0, 0, 0, 0, timespec(s), 0),
-    'epoll_wait': lambda s: call(232, loop.fileno(), longs(), 1, round(s * 1000)),
-    'epoll_pwait': lambda s: call(281, loop.fileno(), longs(), 1, round(s * 1000), alarms, 8),
-    'sigtimedwait': lambda s: call(128, alarms, 0, timespec(s), 8),
+    'nanosleep': lambda s: call(SYS.nanosleep, timespec(s), 0),
+    'clock_nanosleep': lambda s: call(SYS.clock_nanosleep, 0, 0, timespec(s), 0),
+    'futex': lambda s: call(SYS.futex, longs(), 128, 0, timespec(s)),
+    'poll': lambda s: call(SYS.poll, 0, 0, round(s * 1000)),
+    'ppoll': lambda s: call(SYS.ppoll, 0, 0, timespec(s), 0, 8),
+    'select': lambda s: call(SYS.select, 0, 0, 0, 0, timeval(s)),
+    'pselect': lambda s: call(SYS.pselect6, 0, 0, 0, 0, timespec(s), 0),
+    'epoll_wait': lambda s: call(SYS.epoll_wait, loop.fileno(), longs(), 1, round(s * 1000)),
+    'epoll_pwait': lambda s: call(SYS.epoll_pwait, loop.fileno(), longs(), 1, round(s * 1000), alarms, 8),
+    'sigtimedwait': lambda s: call(SYS.rt_sigtimedwait, alarms, 0, timespec(s), 8),
     'semtimedop': on_semaphore,
-    'read': lambda s: on_socket(socket.SO_RCVTIMEO, s, lambda fd: call(0, fd, longs(), 1)),
+    'read': lambda s: on_socket(socket.SO_RCVTIMEO, s, lambda fd: call(SYS.read, fd, longs(), 1)),
     'write': lambda s: on_socket(socket.SO_SNDTIMEO, s, send_until_full),
     'timerfd': on_timerfd,
     'timer_settime': on_posix_timer,
-    'setitimer': lambda s: call(38, 0, once(timeval(s)), 0) or call(128, alarms, 0, 0, 8),
+    'setitimer': lambda s: call(SYS.setitimer, 0, once(timeval(s)), 0) or call(SYS.rt_sigtimedwait, alarms, 0, 0, 8),
 }
 
 
@@ -137,17 +137,17 @@ def waits_beside_children():
     worker = threading.Thread(target=work)
     worker.start()
     while worker.is_alive():
-        results.add(waits['epoll_wait'](0.01))
+        results.add(waits['epoll_pwait'](0.01))
     return results
 
 
 def missing_page():
     """The address of a page that nobody supplies, or None if userfaultfd(2) is not allowed."""
     global faults
-    faults = call(323, 0)
+    faults = call(SYS.userfaultfd, 0)
     if type(faults) is not int:
         return None
-    address = call(9, 0, 4096, mmap.PROT_READ, mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS, -1, 0)
-    call(16, faults, 0xC018AA3F, longs(0xAA))  # UFFDIO_API
-    call(16, faults, 0xC020AA00, longs(address, 4096, 1))  # UFFDIO_REGISTER
+    address = call(SYS.mmap, 0, 4096, mmap.PROT_READ, mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS, -1, 0)
+    call(SYS.ioctl, faults, 0xC018AA3F, longs(0xAA))  # UFFDIO_API
+    call(SYS.ioctl, faults, 0xC020AA00, longs(address, 4096, 1))  # UFFDIO_REGISTER
     return address

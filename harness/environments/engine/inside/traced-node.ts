@@ -2,6 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { defined } from '../../../support/defined.ts';
 import type { UserIds } from '../../../support/os-user.ts';
 import { realTime } from '../../../support/real-time.ts';
+import { architectureObstacle } from '../../../tracer/system-calls.ts';
 import { describeDistortion, TracedClock } from '../../../tracer/traced-clock.ts';
 import { type DiskUser, TracedDisks } from '../../../tracer/traced-disks.ts';
 import { type Interceptor, Tracer } from '../../../tracer/tracer.ts';
@@ -13,7 +14,8 @@ import { stateDirectory, toolboxDirectory } from './toolbox-paths.ts';
 const program = `${existsSync(toolboxDirectory) ? toolboxDirectory : '/usr/local/lib/faultline'}/tracer`;
 
 export async function tracerObstacle(): Promise<string | undefined> {
-  if (process.arch !== 'x64') return 'the containers do not run on x86-64';
+  const known = architectureObstacle();
+  if (known !== undefined) return known;
   return existsSync(program) ? hostObstacle(program) : 'no C compiler could be installed when the image was built';
 }
 

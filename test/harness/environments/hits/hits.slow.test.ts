@@ -152,7 +152,7 @@ describe('containers', () => {
     expect(failedWrites(await expectPass('docker', 'partition:one-way', 'route=udp'))).toBeGreaterThan(0);
   });
 
-  test.runIf(process.arch === 'x64')('disk faults hit a node that is traced for its clock', async () => {
+  test('disk faults hit a node that is traced for its clock', async () => {
     await expectPass('docker', 'clock:drift,slow-disk,stuck-disk,disk:full', 'storage=directory', 1);
   });
 });
