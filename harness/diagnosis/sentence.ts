@@ -28,10 +28,10 @@ export function sentenceOf(
     ),
     ...new Set(started.filter((one) => (one.toNs ?? toNs) >= fromNs).map(({ fault }) => fault)),
   ];
-  const when = formatTime(fromNs) === formatTime(toNs) ? 'then' : `since ${formatTime(fromNs)}`;
+  const when = formatTime(fromNs) === formatTime(toNs) ? 'active then' : `between ${formatTime(fromNs)} and then`;
   const omitted = during.filter((episode) => !shown.includes(episode)).length;
   const rest = omitted === 0 ? '' : ` The story omits ${omitted} of these ${during.length} faults.`;
-  return `${seen}. Faults active ${when}: ${names.join('; ') || 'none'}.${rest}`;
+  return `${seen}. Faults ${when}: ${names.join('; ') || 'none'}.${rest}`;
 }
 
 /** For a failure of the liveness test, whose faults are `outages`. Undefined for other kinds. */

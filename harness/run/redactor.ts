@@ -14,6 +14,9 @@ const minDistinctLength = 12;
 const privateKey =
   /-----BEGIN [A-Z ]*PRIVATE KEY-----(?:[\s\S]{0,16384}?-----END [A-Z ]*PRIVATE KEY-----|[\w+/=\s\\]*)/g;
 const passwordInUrl = /(?<=:\/\/[^\s:/@"]{0,200}:)[^\s/@"]+(?=@)/g;
+/** As in the data source names of Go's MySQL driver. */
+const passwordInDsn = /(?<=\w:)[^\s:@"]+(?=@(?:tcp|unix)\()/g;
+const cookieValue = /(?<=(?:^|[;,] ?)(?!domain|path|expires)[\w.-]{1,200}=)[^\s;,]+/gi;
 /** `name: value`, `name = value` or `name value` on a line of a configuration file. */
 const setting = /^([ \t]*(?:export )?([\w.-]+)(?:[ \t]*[:=][ \t]*|[ \t]+))([^\s{[].*)$/gm;
 /** `--name=value` or `NAME=value`, as an argument or inside a shell command. */
@@ -59,7 +62,8 @@ export class Redactor {
     withoutPasswords(this.#learned.redact(this.system.redact?.(text) ?? text))
       // The times at which the lines of a log arrived go by their numbers.
       .replaceAll(privateKey, (key) => `***${key.replaceAll(/[^\n]/g, '')}`)
-      .replaceAll(passwordInUrl, '***');
+      .replaceAll(passwordInUrl, '***')
+      .replaceAll(passwordInDsn, '***');
 
   /** Redacts the text fields of a record, and everything inside them. */
   record<Value>(value: Value, isText = false): Value {
@@ -123,6 +127,11 @@ export class Redactor {
   }
 
   #value(name: string, value: string): string {
+    // `--user NAME:PASSWORD`, as for curl and etcdctl. Docker's has the number of a group there.
+    if (/^(?:-u|--user)$/.test(name))
+      return this.text(value).replace(/(?<=^[^:]+:)(?!\d+$|\/\/).+/, (password) => this.#value('password', password));
+    if (/^(?:none|off|disabled)$/i.test(value)) return this.text(value);
+    if (/cookie/i.test(name)) for (const [cookie] of value.matchAll(cookieValue)) this.#learn(cookie);
     if (locationName.test(name) || !isCredential(value, secretPathOf(name))) return this.text(value);
     const [, scheme = '', credential = ''] = /^((?:Basic|Bearer) )?(.*)$/s.exec(value)!;
     this.#learn(credential.replace(/^(["'])(.*)\1$/, '$2'));

@@ -4,7 +4,7 @@ import { isTrivial, matchAt, type Span } from '../secret-values.ts';
 /** These patterns apply to names in snake case. */
 const secretName = new RegExp(
   [
-    'pass_?(wor|wd|phrase|code)|pwd|secret|token|authorization|credential|signature|cookie|jwt|[cx]srf',
+    'pass_?(wor|wd|phrase|code)|pwd|requirepass|masterauth|secret|token|authorization|credential|signature|cookie|jwt|[cx]srf',
     '(^|[^a-z])(pass|pin|t?otps?|auth|cvv|cvc)([^a-z]|$)',
     '(api|access|master|private|admin|client|app|session|signing|encryption)_?key',
     'session_?id|(recovery|backup|security)_?code|^x_.*_key$|^refresh$',

@@ -6,7 +6,7 @@ import { systems } from '../../../system-under-test/catalogue.ts';
 /** For each planted bug: a seed that triggers it, the kind of failure, and what its sentence or story must have. */
 const cases: readonly (readonly [bug: string, seed: number, kind: string, text: RegExp])[] = [
   ['ack-before-fsync', 3, 'lost write', /all 5 nodes are killed/],
-  ['leader-local-read', 2, 'stale read', /^First seen at .* Faults active since .*: partition/],
+  ['leader-local-read', 2, 'stale read', /^First seen at .* Faults between .* and then: partition/],
   ['readindex-no-apply-wait', 1, 'stale read', /reconnected/],
   ['dedup-at-leader-only', 1, 'addition counted twice', /killed/],
   ['lease-without-fencing', 1, 'lost update', /client.* paused/],

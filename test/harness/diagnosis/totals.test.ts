@@ -45,7 +45,7 @@ test('a wrong counter is shown with the expected total and its proof', () => {
     'cause: client 5 adds 2 to c at n1: ok',
     'culprit: client 6 adds -1 to c at n1: 7 instead of 41',
   ]);
-  expect(sentence).toBe('Seen at 10.000 s on n1. Faults active since 5.000 s: none.');
+  expect(sentence).toBe('Seen at 10.000 s on n1. Faults between 5.000 s and then: none.');
 });
 
 test('two concurrent additions that return the same total refute each other', () => {

@@ -47,7 +47,7 @@ test('claims that no fault was active only if that is known', () => {
 
 test('a fault that had already ended is not reported as active', () => {
   const killed = [...note('kill-start', n1, 1), ...note('kill-stop', n1, 2)];
-  expect(sentenceWith(killed)).toBe('Seen at 9.100 s on n3. Faults active since 7.000 s: none.');
+  expect(sentenceWith(killed)).toBe('Seen at 9.100 s on n3. Faults between 7.000 s and then: none.');
 });
 
 test('a violation that precedes every fault says so', () => {

@@ -38,7 +38,7 @@ test.for<HttpRequest>([
 ])('curl sends what the client sent: %j', async (request, context) => {
   needs('curl')(context);
   const reply = await transport.send('n1', request, { timeoutMs: 30_000 });
-  const script = exchangeText(exchangeOf('n1', transport.describe('n1', request)!, reply));
+  const script = exchangeText({ ...exchangeOf('n1', transport.describe('n1', request)!, reply), responseHeaders: {} });
   await promisify(execFile)('sh', ['-c', script], { env: { PATH: process.env.PATH } });
   const [ofClient, ...ofCurl] = received.splice(0);
   context.expect(ofCurl).toEqual([ofClient]);
