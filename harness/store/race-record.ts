@@ -88,6 +88,8 @@ const finding = evidence.extend({
   summary: z.string(),
   remedies: texts,
   order,
+  /** A digest of the conflicting statements, without their values. */
+  fingerprint: z.string().optional(),
   isAccepted: z.boolean(),
   /** The last statement before the first preemption, without its values. It is usually the read that became outdated. */
   heldAfter: z.string().optional(),
@@ -112,6 +114,8 @@ const derivedRace = z.object({
   findings: texts.optional(),
   /** The titles of the accepted findings that it showed. */
   accepted: texts.optional(),
+  /** By those titles. */
+  fingerprints: z.record(z.string(), texts).optional(),
   /** Its search ended at a finding that is not accepted. */
   isViolated: z.literal(true).optional(),
   /** The time limit or an interrupt ended the audit before this race was decided. */
@@ -119,7 +123,7 @@ const derivedRace = z.object({
 });
 
 /** `finding` is a title. Without `routes`, it is accepted in every race. */
-const acceptedFinding = z.object({ finding: z.string(), routes: texts.optional() });
+const acceptedFinding = z.object({ finding: z.string(), routes: texts.optional(), fingerprint: z.string().optional() });
 
 const result = z.object({
   race: z.string(),

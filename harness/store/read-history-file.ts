@@ -34,7 +34,7 @@ export function readHistoryFile(path: string, options: ReadOptions = {}, checkpo
       ...options,
       ...(checkpoint && { checkpoint: () => checkpoint() }),
     });
-    const chunk = new Uint8Array(chunkBytes);
+    const chunk = new Uint8Array(Math.min(size, chunkBytes));
     let bytes = 0;
     for (let length = readSync(file, chunk); length > 0; length = readSync(file, chunk)) {
       checkpoint?.(bytes);

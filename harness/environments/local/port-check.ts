@@ -21,6 +21,8 @@ const otherHostGraceMs = 1500;
 const auxiliaryPorts = [9229, 9230, 5005, 5678, 2345, 6060, 9010, 9090, 9091, 9100, 9464];
 
 const addressInUse = /EADDRINUSE|\b(address|port)\b.{0,30} in use/i;
+/** Another instance may only have connected later. */
+const tlsFailure = /\b(TLS|SSL|sslmode|certificate)\b/i;
 const socketFileInUse = /in use\W+\S*(\/|\.sock)/i;
 
 export interface PortCheckOptions {
@@ -60,6 +62,7 @@ export class PortCheck {
     const isInUse = addressInUse.test(message);
     // Another program has taken the assigned port.
     if (isInUse && message.includes(`:${port}`)) return message;
+    if (!isInUse && tlsFailure.test(message)) return message;
     const working = this.#workingSibling(node);
     if (working !== undefined)
       return isInUse

@@ -27,7 +27,7 @@ import { Cursor } from './replay/cursor.ts';
 import { type FirstReplay, recordAndReplay } from './replay/first-replay.ts';
 import type { SurveyedRequest } from './replay/survey.ts';
 import { isOutsideRequests, writesOf } from './replay/writes.ts';
-import { titlesFor } from './report/acceptance.ts';
+import { acceptedIn, addAcceptedTo, titlesFor } from './report/acceptance.ts';
 import { Findings } from './report/findings.ts';
 import { progressLine } from './report/progress-line.ts';
 import { reductionNotes, Summary } from './report/summary.ts';
@@ -49,7 +49,6 @@ const raceLimitMs = ({ timeLimitMs }: RaceSettings): number => Math.max(30_000, 
 /** A list that was requested early lacks the row that the race is about to create. */
 const missingValue = ({ message }: Error): Promise<never> =>
   Promise.reject(new NothingToRace(message.replace(/(?<=has no value).*/s, '')));
-const outOfTime = 'the time limit was reached';
 
 export class DerivedRaces {
   readonly #plan: DerivationPlan;
@@ -80,7 +79,10 @@ export class DerivedRaces {
     const { signal: interrupt, settings, testbed } = this.#options;
     const limit = new AbortController();
     const signal = AbortSignal.any([interrupt, limit.signal]);
-    const timer = setTimeout(() => limit.abort(outOfTime), Math.min(settings.timeLimitMs, 2 ** 31 - 1));
+    const timer = setTimeout(
+      () => limit.abort(`the time limit was reached (${settings.timeLimitMs / 1000}s)`),
+      Math.min(settings.timeLimitMs, 2 ** 31 - 1),
+    );
     testbed.traffic.onStray = (step) => this.#onStray(step);
     try {
       await this.#prepare(part, progress, signal);
@@ -192,8 +194,8 @@ export class DerivedRaces {
         signal,
       ));
     }
-    for (const { title, isAccepted } of result.findings) {
-      if (isAccepted) candidate.race.accepted = [...new Set([...(candidate.race.accepted ?? []), title])];
+    for (const finding of result.findings) {
+      if (finding.isAccepted) addAcceptedTo(candidate.race, finding);
       else candidate.race.isViolated = true;
     }
     if (result.findings.length === 0) this.#durationsMs.push(1000 * result.seconds);
@@ -217,7 +219,10 @@ export class DerivedRaces {
         routes,
         this.#findings.causeOf(finding, routes)!.race + (finding.isAccepted ? ' (accepted)' : ''),
       );
-    const why = doubt instanceof CutShort ? 'a race needed more than its share of --time-limit' : result.why;
+    const why =
+      doubt instanceof CutShort
+        ? `a race needed more than its share of --time-limit (${this.#options.settings.timeLimitMs / 1000}s)`
+        : result.why;
     this.#summary.coverage.addRace(routes, result.verdict === 'undecided' ? why : undefined);
     if (result.verdict !== 'undecided' && !signal.aborted) candidate.race.state = 'decided';
     else if (signal.aborted) candidate.race.isLeft = true;
@@ -324,7 +329,8 @@ export class DerivedRaces {
     const decision = await decide(task, {
       ...this.#options,
       signal,
-      settings: { ...settings, faults, ...(task.orders === undefined && { timeLimitMs: raceLimitMs(settings) }) },
+      settings: { ...settings, faults },
+      ...(task.orders === undefined && { shareMs: raceLimitMs(settings) }),
       onProgress: (text) => onProgress(`${progress}; ${text}`),
     });
     this.#summary.addEffort(decision.result);
@@ -334,7 +340,7 @@ export class DerivedRaces {
 
   #entryOf({ requests, isChained, race }: Queued, reads: readonly number[]): RaceEntry {
     const { ignore, disable = [] } = this.#plan;
-    const accept = [...new Set([...titlesFor(this.#plan.accept, race.routes), ...(race.accepted ?? [])])];
+    const accept = titlesFor([...this.#plan.accept, ...acceptedIn([race])], race.routes);
     const { environment } = this.#replay;
     const unnamed = (at: number): RequestEntry => {
       const { name: _, ...entry } = this.#script[at]!.entry;

@@ -1,8 +1,11 @@
 /** Explains a finding or a warning on one screen. Nothing here decides whether an outcome is legal. */
+
 import type { Anomaly } from '../../../checkers/races/anomaly.ts';
 import type { Redactor } from '../../../system-under-test/contract/application.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { RaceEvidence } from '../../store/race-record.ts';
+import { shapeOf } from '../traffic/step.ts';
+import { fingerprintOf } from '../verdict/fingerprint.ts';
 import { causeOf } from './cause.ts';
 import { type Conflict, conflictOf, conflictOfError } from './conflict.ts';
 import { type Comparison, Effects } from './effects.ts';
@@ -10,7 +13,7 @@ import { kindOf, knownError, remedyOf } from './remedy.ts';
 import { actorOf, inAllOrders, type Scene } from './scene.ts';
 import { code, Wording } from './wording.ts';
 
-export type Explained = Omit<RaceEvidence, 'sections'> & { readonly anomaly: Anomaly };
+export type Explained = Omit<RaceEvidence, 'sections'> & { readonly anomaly: Anomaly; readonly fingerprint?: string };
 
 const maxDifferences = 12;
 
@@ -24,7 +27,12 @@ export function explainMismatch(scene: Scene, guess: Anomaly, comparison: Compar
   const { sentence, ...evidence } = narrate(scene, conflict, failureIn(scene, anomaly) + effect, redactor);
   const differences = all.slice(0, maxDifferences).map(({ subject, here, serial }) => ({ subject, here, serial }));
   const remedy = remedyOf(anomaly, conflict, (name) => code(name, redactor));
-  return { ...evidence, anomaly, explanation: { sentence, differences, comparedWith: label, remedy } };
+  return {
+    ...evidence,
+    anomaly,
+    fingerprint: identify(conflict),
+    explanation: { sentence, differences, comparedWith: label, remedy },
+  };
 }
 
 /** These kinds are wrong only together with the response. */
@@ -52,7 +60,7 @@ export function explainFailure(scene: Scene, anomaly: Anomaly, effect: string, r
   const conflict = conflictOf(scene);
   const { sentence, ...evidence } = narrate(scene, conflict, effect, redactor);
   const remedy = remedyOf(anomaly, conflict, (name) => code(name, redactor));
-  return { ...evidence, anomaly, explanation: { sentence, differences: [], remedy } };
+  return { ...evidence, anomaly, fingerprint: identify(conflict), explanation: { sentence, differences: [], remedy } };
 }
 
 /** Undefined unless only concurrency causes the request's error. */
@@ -75,6 +83,9 @@ export function explainError(scene: Scene, request: number, redactor: Redactor):
     explanation: { sentence, differences: [], remedy: error?.remedy },
   };
 }
+
+const identify = ({ shown }: Conflict): string =>
+  fingerprintOf(shown.map((action) => shapeOf(action, action.protocol)));
 
 function narrate(scene: Scene, conflict: Conflict, effect: string, redactor: Redactor) {
   const wording = new Wording(redactor, conflict);

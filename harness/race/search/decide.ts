@@ -7,6 +7,7 @@ import { setting } from '../../support/settings.ts';
 import { nowMs } from '../../support/time.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { CutShort, Undecided, Undrained, Unrepeatable } from '../errors.ts';
+import { fullTitle } from '../verdict/fingerprint.ts';
 import { type AttemptOptions, RaceAttempt } from './race-attempt.ts';
 import { type ResetHints, type ResetLevel, ResetPolicy } from './reset-policy.ts';
 
@@ -24,6 +25,8 @@ export interface RaceTask
 export interface DecideOptions {
   readonly testbed: Testbed;
   readonly settings: RaceSettings;
+  /** The part of the time limit that this race may use. */
+  readonly shareMs?: number;
   readonly signal: AbortSignal;
   onProgress(text: string): void;
 }
@@ -38,14 +41,14 @@ export interface Decision extends Pick<RaceAttempt, 'ignored' | 'serialSteps'> {
 /** Explores a race, and starts again with stronger isolation if its executions do not repeat. */
 export async function decide(task: RaceTask, options: DecideOptions): Promise<Decision> {
   const { race, orders } = task;
-  const { testbed, settings, signal, onProgress } = options;
+  const { testbed, settings, signal, onProgress, shareMs = settings.timeLimitMs } = options;
   const startMs = nowMs(testbed.time);
   let executions = 0;
   let attempt: RaceAttempt;
-  let deadlineMs = startMs + settings.timeLimitMs;
+  let deadlineMs = startMs + shareMs;
   function onExecution(): void {
     // A restart after a race that was cut short must not cut the next one short too.
-    if (executions === 0 && task.enter !== undefined) deadlineMs = nowMs(testbed.time) + settings.timeLimitMs;
+    if (executions === 0 && task.enter !== undefined) deadlineMs = nowMs(testbed.time) + shareMs;
     onProgress(`${race.name}: ${counted(++executions, 'execution')}`);
   }
   function checkLimits(): void {
@@ -96,7 +99,11 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
   const violation =
     findings.find(({ isAccepted }) => !isAccepted)?.title ?? (settings.strict && !doubt ? notes[0] : undefined);
   const unseen =
-    (violation ?? doubt ?? orders) ? [] : race.accept.filter((title) => !findings.some((one) => one.title === title));
+    (violation ?? doubt ?? orders)
+      ? []
+      : race.accept.filter(
+          (title) => !findings.some((one) => one.title === title || fullTitle(one.title, one.fingerprint) === title),
+        );
   const bounds = orders
     ? 'the stored order shows no violation; run faultline race to try all orders'
     : boundsOf(attempt, requests, settings);

@@ -83,13 +83,13 @@ export class ResetPolicy {
   }
 
   /** The setup goes to the first instance, which may keep its sessions in memory. */
-  #useOneInstance({ request, mayLackSession }: NothingToRace): boolean {
+  #useOneInstance({ request, mayLackSession, isError }: NothingToRace): boolean {
     const first = this.#testbed.servers[0]!;
     const { instance, node = first } = this.requests[request ?? -1] ?? {};
     if (!mayLackSession || instance !== undefined || node === first) return false;
     this.requests = this.requests.map((one) => (one.instance === undefined ? { ...one, node: first } : one));
     this.notes.add(
-      `${oneInstanceNote}, because ${node} did not serve them; if sessions are kept in memory, set count: 1`,
+      `${oneInstanceNote}, because ${node} did not serve them; ${isError ? 'see its log' : 'if sessions are kept in memory, set count: 1'}`,
     );
     return true;
   }

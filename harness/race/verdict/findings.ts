@@ -19,6 +19,7 @@ import { anomalyOfWork } from '../jobs/anomaly.ts';
 import type { Executed } from '../search/order-runner.ts';
 import { preemptionsIn } from '../search/search.ts';
 import { planOf } from '../search/trace.ts';
+import { fullTitle } from './fingerprint.ts';
 import type { BrokenInvariant } from './invariants.ts';
 
 type Section = RaceEvidence['sections'][number];
@@ -81,7 +82,9 @@ export function findingOf(
     title,
     remedies,
     summary: `${meaning} It takes ${cause}.`,
-    isAccepted: race.acceptsAll === true || race.accept.includes(title),
+    isAccepted:
+      race.acceptsAll === true ||
+      [title, fullTitle(title, explained.fingerprint)].some((one) => race.accept.includes(one)),
     ...explained,
     sections: sections(),
     order: order.isSerial ? order : { ...order, ...planOf(execution.events) },

@@ -69,7 +69,7 @@ export class Oracle {
     const finding = this.#findingOf(examined);
     if (finding === undefined && [...this.noted.values()].slice(known).some(({ warning }) => warning))
       await this.#locateWarnings(examined);
-    if (finding === undefined || this.findings.some(({ title }) => title === finding.title)) return examined;
+    if (finding === undefined || this.#isKnown(finding)) return examined;
     if (!finding.isAccepted) this.#requireNoPendingRepair(examined, finding);
     return this.#confirm(examined, finding.order, this.#parts.isConfirmed?.(finding) === true);
   }
@@ -239,8 +239,14 @@ export class Oracle {
       ...(judgement.isLegal ? this.#lateFindings(examined) : [mismatchFinding(race, examined, judgement, serial)]),
       ...(broken === undefined ? [] : [invariantFinding(race, examined, broken, scene())]),
     ];
-    const isNew = ({ title }: RaceFinding): boolean => !this.findings.some((known) => known.title === title);
-    return findings.find(({ isAccepted }) => !isAccepted) ?? findings.find(isNew);
+    return findings.find(({ isAccepted }) => !isAccepted) ?? findings.find((one) => !this.#isKnown(one));
+  }
+
+  #isKnown({ title, fingerprint }: RaceFinding): boolean {
+    const coversAll = this.#parts.race.accept.includes(title);
+    return this.findings.some(
+      (known) => known.title === title && (coversAll || !known.isAccepted || known.fingerprint === fingerprint),
+    );
   }
 
   /** Resolves to the execution from which the search continues. */
@@ -266,7 +272,9 @@ export class Oracle {
       const titles = found.flatMap((one) => one?.title ?? []);
       const needed = this.#parts.isConfirmed?.(finding) ? 1 : repetitions.needed;
       if (titles.filter((title) => title === finding.title).length >= needed) {
-        this.findings.push(found[0]?.title === finding.title ? found[0] : finding);
+        this.findings.push(
+          found[0]?.title === finding.title && found[0].fingerprint === finding.fingerprint ? found[0] : finding,
+        );
         return first;
       }
       if (repeated.length < repetitions.max) continue;

@@ -68,6 +68,8 @@ test('a second instance that fails for another reason is not blamed on its port'
       `${message}. app1 started with the same command; if only one instance can run, set count: 1`,
     );
   expect(check.explainExit('app2', 'EADDRINUSE :::9464')).toMatch(/:9464\. app1 listens on its assigned port, so /);
+  const tls = 'The server does not support SSL connections';
+  expect(check.explainExit('app2', tls)).toBe(tls);
   const socket = 'listen EADDRINUSE: address already in use /tmp/app.sock';
   expect(checkOf(() => []).check.explainExit('app2', socket)).toBe(socket);
   expect(checkOf(() => on(9229)).check.explainExit('app2', 'it terminated with exit code 0')).not.toContain('port');

@@ -92,7 +92,7 @@ async function fromStates(
       const done = counted(replay.replayed.size, 'kind');
       if (options.signal.aborted)
         summary.notes.add(
-          `stopped before any race, after replaying ${done} of request; raise --time-limit, or record fewer tests`,
+          `stopped before any race, after replaying ${done} of request; raise --time-limit (${options.settings.timeLimitMs / 1000}s), or record fewer tests`,
         );
       throw error;
     }),

@@ -1,9 +1,8 @@
-/**
- * Identifies a finding by its title and the routes of its race. Statements and source lines are left out, because they
- * change with every new column or edit while the bug stays the same.
- */
+/** Identifies a finding by its title, the routes of its race, and its fingerprint. An entry may omit the last two. */
+
 import { formatList } from '../../../diagnosis/grammar.ts';
-import type { AcceptedFinding, DerivedRace } from '../../../store/race-record.ts';
+import type { AcceptedFinding, DerivedRace, RaceFinding } from '../../../store/race-record.ts';
+import { fullTitle } from '../../verdict/fingerprint.ts';
 
 const distinct = (routes: readonly string[]): string[] => [...new Set(routes)].sort();
 
@@ -11,22 +10,45 @@ const appliesTo = (entry: AcceptedFinding, routes: readonly string[] = []): bool
   entry.routes === undefined || distinct(entry.routes).join('\n') === distinct(routes).join('\n');
 
 export const covers = (entry: AcceptedFinding, found: AcceptedFinding): boolean =>
-  entry.finding === found.finding && appliesTo(entry, found.routes);
+  entry.finding === found.finding &&
+  (entry.fingerprint ?? found.fingerprint) === found.fingerprint &&
+  appliesTo(entry, found.routes);
 
 /** The field `accept` of a race between these routes. */
-export const titlesFor = (accept: readonly AcceptedFinding[], routes: readonly string[]): string[] => [
-  ...new Set(accept.filter((entry) => appliesTo(entry, routes)).map(({ finding }) => finding)),
-];
+export function titlesFor(accept: readonly AcceptedFinding[], routes: readonly string[]): string[] {
+  const own = accept.filter((entry) => appliesTo(entry, routes));
+  const broad = own.flatMap(({ finding, fingerprint }) => (fingerprint === undefined ? finding : []));
+  return [
+    ...new Set(
+      own.map(({ finding, fingerprint }) => (broad.includes(finding) ? finding : fullTitle(finding, fingerprint))),
+    ),
+  ];
+}
 
-const describe = ({ finding, routes }: AcceptedFinding): string =>
-  routes === undefined ? finding : `${finding}, on ${formatList(routes)}`;
+export function addAcceptedTo(race: DerivedRace, { title, fingerprint }: RaceFinding): void {
+  race.accepted = [...new Set([...(race.accepted ?? []), title])];
+  if (fingerprint !== undefined)
+    race.fingerprints = {
+      ...race.fingerprints,
+      [title]: distinct([...(race.fingerprints?.[title] ?? []), fingerprint]),
+    };
+}
+
+const describe = ({ finding, routes, fingerprint }: AcceptedFinding): string =>
+  routes === undefined ? finding : `${fullTitle(finding, fingerprint)}, on ${formatList(routes)}`;
 
 /** The accepted findings that occurred, in an order that does not depend on the search. */
 export function acceptedIn(races: readonly DerivedRace[]): AcceptedFinding[] {
-  const all = races.flatMap(({ routes, accepted = [] }) =>
-    accepted.map((finding) => ({ finding, routes: distinct(routes) })),
+  const all = races.flatMap(({ routes, accepted = [], fingerprints }) =>
+    accepted.flatMap((finding) =>
+      (fingerprints?.[finding] ?? [undefined]).map((fingerprint) => ({
+        finding,
+        routes: distinct(routes),
+        fingerprint,
+      })),
+    ),
   );
-  const byKey = new Map(all.map((one) => [`${one.routes} ${one.finding}`, one]));
+  const byKey = new Map(all.map((one) => [`${one.routes} ${one.finding} ${one.fingerprint}`, one]));
   return [...byKey.keys()].sort().map((key) => byKey.get(key)!);
 }
 
@@ -34,8 +56,8 @@ export function acceptedIn(races: readonly DerivedRace[]): AcceptedFinding[] {
 export function obsoleteIn(accept: readonly AcceptedFinding[], races: readonly DerivedRace[]): AcceptedFinding[] {
   return accept.filter((entry) => {
     const own = races.filter(({ routes, state }) => state !== 'skipped' && appliesTo(entry, routes));
-    const isAbsent = ({ state, isViolated, accepted = [] }: DerivedRace): boolean =>
-      state === 'decided' && !isViolated && !accepted.includes(entry.finding);
+    const isAbsent = (race: DerivedRace): boolean =>
+      race.state === 'decided' && !race.isViolated && !acceptedIn([race]).some((found) => covers(entry, found));
     return own.length > 0 && own.every(isAbsent);
   });
 }
@@ -45,9 +67,10 @@ export const acceptanceNotes = (accept: readonly AcceptedFinding[], races: reado
   ...accept
     .filter((entry) => !races.some(({ routes }) => appliesTo(entry, routes)))
     .map((entry) => `accepted, but this audit has no race on its routes: ${describe(entry)}`),
-  ...acceptedIn(races).map(
-    (found) => `accepted: ${describe(found)}; this also hides any other bug that has the same title there`,
-  ),
+  ...acceptedIn(races).map((found) => {
+    const isByTitle = accept.some((entry) => entry.fingerprint === undefined && covers(entry, found));
+    return `accepted: ${describe(found)}${isByTitle ? '; this also hides any other bug that has the same title there' : ''}`;
+  }),
 ];
 
 export const isAboutAcceptance = (note: string): boolean => /^accepted[,:] /.test(note);

@@ -21,6 +21,10 @@ const entry = z.strictObject(
   {
     finding: z.string().trim().min(1),
     routes: z.array(route).min(1).max(2),
+    fingerprint: z
+      .string()
+      .regex(/^f[\da-f]{7}$/, 'expected the value that --accept-all has written')
+      .optional(),
     reason: z.string().nullish(),
   },
   { error: ({ code }) => (code === 'invalid_type' ? "expected a mapping with 'finding' and 'routes'" : undefined) },
@@ -48,7 +52,7 @@ function readAccepted(given: string | undefined, willWrite = false): AcceptedFin
   if ((given === undefined || willWrite) && !existsSync(path)) return [];
   try {
     const { accept } = LocatedYaml.parse(readTextFile(path, kind), path).as(schema);
-    return (accept ?? []).map(({ finding, routes }) => ({ finding, routes }));
+    return (accept ?? []).map(({ reason: _, ...accepted }) => accepted);
   } catch (error) {
     throw error instanceof FileError ? new UsageError(error.message, { cause: error }) : error;
   }
@@ -68,9 +72,9 @@ export async function addAccepted(path: string, results: readonly RaceVerdict[])
   const listed = document.get('accept');
   const entries = isSeq(listed) ? listed : new YAMLSeq();
   entries.flow = false;
-  for (const { finding, routes } of added) {
+  for (const { finding, routes, fingerprint } of added) {
     const list = document.createNode(routes, { flow: true });
-    entries.add(document.createNode({ finding, routes: list }));
+    entries.add(document.createNode({ finding, routes: list, fingerprint }));
   }
   document.set('accept', entries);
   const text = document.toString({ lineWidth: 0, singleQuote: true, flowCollectionPadding: false });

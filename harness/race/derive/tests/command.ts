@@ -30,6 +30,24 @@ export interface CommandOptions {
 
 /** @throws UsageError if nothing was recorded */
 export async function recordCommand(command: string, redactor: Redactor, options: CommandOptions): Promise<Recording> {
+  const first = await recordOnce(command, redactor, options, 'open');
+  let { result } = first;
+  // A connection does not show whether it is for a request, or a check that the port is free.
+  if (first.mayNeedFreePort) {
+    process.stderr.write('faultline: running the command again, in case it needs the fixed port to be free\n');
+    const second = await recordOnce(command, redactor, options, 'closed');
+    if (!(second.result instanceof UsageError)) result = second.result;
+  }
+  if (result instanceof UsageError) throw result;
+  return result;
+}
+
+async function recordOnce(
+  command: string,
+  redactor: Redactor,
+  options: CommandOptions,
+  fixedPort: 'open' | 'closed',
+): Promise<{ result: Recording | UsageError; mayNeedFreePort: boolean }> {
   const { testbed, launches } = options;
   const { topology, traffic, servers } = testbed;
   await testbed.untilIdle();
@@ -57,7 +75,10 @@ export async function recordCommand(command: string, redactor: Redactor, options
     const { path: log } = testbed.contexts.addLog(testsNode, hookServer.logPath);
     const env = withHooks(command, { ...variables, ...urls }, { socket: await hookServer.listen(), log });
     traffic.onServed = (step) => recorder.onApplicationStep(step);
-    if (launches.size > 0) fixedPorts = await FixedPorts.of(topology, Number(new URL(url).port));
+    if (launches.size > 0)
+      fixedPorts = await FixedPorts.of(topology, fixedPort === 'open' ? Number(new URL(url).port) : undefined);
+    const surroundings = launch && (await surroundingsOf(testbed, launch, env, ports));
+    const redact = outputRedactor(recorder, surroundings, redactor);
     const guard = await guardDatabases({
       fixedPorts,
       command,
@@ -67,14 +88,13 @@ export async function recordCommand(command: string, redactor: Redactor, options
       onRefused: (error) => failure.abort(error),
     });
     if (typeof guard === 'string') fixedPorts?.onUntraced(guard, testbed.isGuarded);
-    if (typeof guard === 'string') failed = await runCommand(['/bin/sh', '-c', command], env, signal);
+    if (typeof guard === 'string') failed = await runCommand(['/bin/sh', '-c', command], env, signal, redact);
     else
-      failed = await runCommand([...(await guard.launcher()), '/bin/sh', '-c', command], env, signal).finally(() =>
-        guard.end(),
+      failed = await runCommand([...(await guard.launcher()), '/bin/sh', '-c', command], env, signal, redact).finally(
+        () => guard.end(),
       );
     if (!signal.aborted) await recorder.finish();
-    if (launch !== undefined)
-      recording.variables = testVariablesOf(recorder.environments, await surroundingsOf(testbed, launch, env, ports));
+    if (surroundings !== undefined) recording.variables = testVariablesOf(recorder.environments, surroundings);
     if (typeof guard === 'string' && (recording.hasDirectAccess || testbed.isGuarded))
       recording.notes.push(`the test command was not kept from other databases, because ${guard}`);
   } finally {
@@ -89,8 +109,15 @@ export async function recordCommand(command: string, redactor: Redactor, options
   signal.throwIfAborted();
   if (failed !== undefined) recording.doubt = describe(failed, recording, redactor);
   const portNotes = [...(fixedPorts?.notes ?? [])];
-  if (!recorder.hasProxied && !recording.isInProcess)
-    throw new UsageError(`--record: ${[whyNothing(recorder, launch), ...portNotes].join('. Note: ')}`);
+  const hasTested = recording.isInProcess || recording.writeCount > 0 || (recorder.hasProxied && failed === undefined);
+  const mayNeedFreePort = fixedPorts?.wasReached === true && !hasTested;
+  if (!recorder.hasProxied && !recording.isInProcess) {
+    if (mayNeedFreePort && recording.hasDirectAccess) await reclaim(testbed, recording);
+    return {
+      result: new UsageError(`--record: ${[whyNothing(recorder, launch), ...portNotes].join('. Note: ')}`),
+      mayNeedFreePort,
+    };
+  }
   recording.notes.push(...portNotes);
   hideInRoutes(recording);
   const { unreadable } = states;
@@ -99,7 +126,7 @@ export async function recordCommand(command: string, redactor: Redactor, options
       `the tests' rows of ${formatList(unreadable.map(([table]) => table))} were not copied: ${unreadable[0]![1]}`,
     );
   if (recording.hasDirectAccess) await reclaim(testbed, recording);
-  return recording;
+  return { result: recording, mayNeedFreePort };
 }
 
 /** Undoes what the tests did to the databases. If they changed the schema, only a new start can. */
@@ -140,6 +167,26 @@ function hideInRoutes({ variables, exchanges }: Recording): void {
   const secrets = variables.values.flatMap(Object.values).filter(({ length }) => length >= minEmbeddedLength);
   for (const { request, observation } of exchanges)
     for (const secret of secrets) if (request.path.includes(secret)) observation!.lookups.add(secret);
+}
+
+/** Also hides the values that the tests have put into their environment so far. */
+function outputRedactor(
+  recorder: Recorder,
+  surroundings: Surroundings | undefined,
+  redactor: Redactor,
+): (text: string) => string {
+  const secrets = new SecretValues();
+  const known = new Set<object>();
+  return (text) => {
+    for (const environment of recorder.environments) {
+      if (surroundings === undefined || known.has(environment)) continue;
+      known.add(environment);
+      const { values, reserves } = testVariablesOf([environment], surroundings);
+      for (const value of [...values, ...reserves].flatMap(Object.values))
+        if (value.length >= minEmbeddedLength) secrets.add(value);
+    }
+    return redactor.text(secrets.redact(text));
+  };
 }
 
 function describe({ ending, output }: CommandFailure, { variables }: Recording, redactor: Redactor): string {

@@ -14,19 +14,21 @@ import type { Interceptor } from '../../../tracer/tracer.ts';
 
 export class FixedPorts {
   readonly notes = new Set<string>();
+  /** The command has found the application on its fixed port. */
+  wasReached = false;
   readonly #topology: Topology;
-  readonly #proxyPort: number;
+  readonly #proxyPort: number | undefined;
   /** By fixed port, the one that the tests' own server gets. */
   readonly #moved: ReadonlyMap<number, number>;
 
-  private constructor(topology: Topology, proxyPort: number, moved: ReadonlyMap<number, number>) {
+  private constructor(topology: Topology, proxyPort: number | undefined, moved: ReadonlyMap<number, number>) {
     this.#topology = topology;
     this.#proxyPort = proxyPort;
     this.#moved = moved;
   }
 
-  /** Undefined if no role has one. `proxyPort` is that of the recording proxy. */
-  static async of(topology: Topology, proxyPort: number): Promise<FixedPorts | undefined> {
+  /** Undefined if no role has one. `proxyPort` is that of the recording proxy; without it, the ports seem free. */
+  static async of(topology: Topology, proxyPort: number | undefined): Promise<FixedPorts | undefined> {
     const fixed = topology.roles.flatMap(({ fixedPort }) => fixedPort ?? []);
     if (fixed.length === 0) return undefined;
     const free = await freePorts(fixed.length);
@@ -57,6 +59,8 @@ export class FixedPorts {
     if (tcpListenerAt(own) !== undefined) return { ipv4Port: own };
     const { roles, clientsUse } = this.#topology;
     const names = roles.filter(({ fixedPort }) => fixedPort === to.port).map(({ name }) => name);
+    if (this.#proxyPort === undefined) return 'refused';
+    this.wasReached ||= names.includes(clientsUse);
     if (names.includes(clientsUse)) return { ipv4Port: this.#proxyPort };
     this.notes.add(
       `refused the tests' connections to port ${to.port} of '${names[0]}': only requests to '${clientsUse}' are recorded`,

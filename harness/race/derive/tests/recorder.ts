@@ -159,10 +159,12 @@ export class Recorder {
   /** Empty for a statement of the test itself, of a job, or of other background work. */
   #sendersInTests(step: Step): Observation[] {
     const { context, queue } = step;
+    const { traffic } = this.#testbed;
+    // A library may declare its queues or tables on first use, inside a request. A replay does not count that either.
+    if (queue?.use === 'fetch' || queue?.use === 'upkeep' || traffic.repeatsStartup(step)) return [];
     const named = typeof context === 'object' ? this.#byContext.get(context.id) : undefined;
     if (named !== undefined) return [named];
-    if (queue?.use === 'fetch' || queue?.use === 'upkeep' || this.#testbed.traffic.background.recognizes(step))
-      return [];
+    if (traffic.background.recognizes(step)) return [];
     // The hook would have named a request that has a context, if it had seen the statement.
     return [...this.#running].flatMap(([one, own]) => (context === undefined || own === undefined ? one : []));
   }

@@ -110,7 +110,9 @@ const cases = {
       timeLimit: '10s',
       store: store.path,
     });
-    expect(races).toMatchObject([{ verdict: 'undecided', why: 'the time limit was reached' }]);
+    expect(races).toMatchObject([
+      { verdict: 'undecided', why: expect.stringMatching(/^the time limit was reached \([\d.]+s\)$/) },
+    ]);
     await expect.poll(() => identify(Number(readFileSync(file, 'utf8'))), { timeout: 30_000 }).toBeUndefined();
   },
   async 'processes that remember the recording are replaced'() {

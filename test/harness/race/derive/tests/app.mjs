@@ -42,6 +42,12 @@ function routesOf(query, { isTest }) {
   return {
     '': () => `<meta name="csrf-token" content="page-token-1234">`,
     spend,
+    async change(request) {
+      if (JSON.parse(request.body).spend) return spend(request);
+      const { balance } = await query('select id, balance from cards where id = $1', request.id);
+      await query('update cards set balance = $1 + 1 where id = $2', balance, request.id);
+      return 204;
+    },
     add,
     cards: () => query('insert into cards (balance) values (10) returning id'),
     async login() {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { appendFileSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -17,10 +17,10 @@ const store = temporaryStore();
 afterAll(store.remove);
 afterEach(() => vi.unstubAllEnvs());
 
-async function audit(record: string, options?: Parameters<typeof writeSystem>[1]) {
+async function audit(record: string, options?: Parameters<typeof writeSystem>[1], acceptFile?: string) {
   vi.stubEnv('FAULTLINE_CACHE_DIR', join(store.path, 'cache'));
   const system = writeSystem(store.path, options);
-  const result = await race({ system, record, store: store.path });
+  const result = await race({ system, record, store: store.path, ...(acceptFile && { acceptFile }) });
   const found = [...result.races] as RaceVerdict[];
   const summary = found.pop()!;
   return { ...result, system, found, summary, titles: found.map(({ why }) => why) };
@@ -118,12 +118,36 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(titles, explanation).toEqual(['lost update in cards.balance', 'lost update in cards.likes']);
   });
 
-  test("may have the fixed port in their URLs, and do not reach the developer's server there", async () => {
-    const { onConnection, options } = await takenPort();
-    const { titles, explanation } = await audit(suite('with a fixed port'), options);
-    expect(titles, explanation).toEqual(['lost update in cards.balance']);
-    expect(onConnection).not.toHaveBeenCalled();
+  test('with an accepted finding still fail for another bug with its title and route', async () => {
+    const title = 'lost update in cards.balance';
+    const { fingerprint } = (await audit(suite('with one branch'))).found[0]!.findings[0]!;
+    const file = join(store.path, 'accepted.yaml');
+    writeFileSync(file, JSON.stringify({ accept: [{ finding: title, routes: ['POST /change/:id'], fingerprint }] }));
+    expect((await audit(suite('with one branch'), {}, file)).verdict).toBe('pass');
+    expect(await audit(suite('with the other branch'), {}, file)).toMatchObject({
+      verdict: 'violation',
+      titles: [title],
+    });
   });
+
+  test('have their output redacted, also if a secret arrives in pieces', async () => {
+    const write = vi.spyOn(process.stderr, 'write');
+    onTestFinished(() => write.mockRestore());
+    await expect(audit(`printf '{"pass'; sleep 0.1; printf 'word":"hunter-12345"}'`)).rejects.toThrow(
+      'sent no request',
+    );
+    expect(write.mock.calls.join('')).toContain('{"password":"***"}');
+  });
+
+  test.each(['with a fixed port', 'that need a free port'])(
+    "%s do not reach the developer's server there",
+    async (name) => {
+      const { onConnection, options } = await takenPort();
+      const { titles, explanation } = await audit(suite(name), options);
+      expect(titles, explanation).toEqual(['lost update in cards.balance']);
+      expect(onConnection).not.toHaveBeenCalled();
+    },
+  );
 
   test('may listen on the fixed port, and create their second user after the first request', async () => {
     const { onConnection, options } = await takenPort();

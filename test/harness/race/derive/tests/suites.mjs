@@ -123,6 +123,16 @@ const suites = {
     origin = `http://${hasIpv6 ? '[::1]' : '127.0.0.1'}:${FIXED_PORT}`;
     await post(`/spend/${id}`, undefined, undefined, { origin });
   },
+  async 'that need a free port'() {
+    await assert.rejects(fetch(`http://127.0.0.1:${FIXED_PORT}`), 'the port is already used');
+    await post(`/spend/${(await post('/cards')).id}`);
+  },
+  async 'with one branch'() {
+    await post(`/change/${(await post('/cards')).id}`, undefined, '{"spend":true}');
+  },
+  async 'with the other branch'() {
+    await post(`/change/${(await post('/cards')).id}`, undefined, '{}');
+  },
   async 'with a mailed code'() {
     await post('/codes');
     await post(`/use/${readFileSync(MAILBOX)}`);
