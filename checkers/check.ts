@@ -10,6 +10,7 @@ import {
 import type { LinearizabilityOptions } from './linearizability/options.ts';
 import { atOnce, skippedAfterViolation } from './linearizability/turns.ts';
 import { requireModelAndHistory } from './models/arguments.ts';
+import { type CustomModel, toModel } from './models/custom-model.ts';
 import { type AnyModel, type Recorded, type Refusal, refused } from './models/model.ts';
 import { models } from './models/models.ts';
 import { Interrupted } from './parallel/guard.ts';
@@ -99,8 +100,9 @@ const maxUnguardedLength = 10_000;
  *   console.log(verdict.kind, perKey.length); // violation 1
  * }
  */
-export async function check(model: AnyModel, history: History, options: CheckOptions = {}): Promise<CheckResult> {
-  requireModelAndHistory(model, history);
+export async function check(by: CustomModel, history: History, options: CheckOptions = {}): Promise<CheckResult> {
+  requireModelAndHistory(by, history);
+  const model = toModel(by);
   const startedMs = monotonicMs();
   const deadlineMs = startedMs + (options.timeLimitMs ?? Number.POSITIVE_INFINITY);
   const isBuiltIn = models.get(model.name) === model;

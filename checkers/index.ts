@@ -36,6 +36,7 @@ export {
   type PointsOptions,
   type RefusedStep,
 } from './linearizability/points.ts';
+export type { CustomModel } from './models/custom-model.ts';
 export { drainsAsDequeues } from './models/drains.ts';
 export type { AnyModel, Effect, Growth, Key, Model, Recorded, Refusal, Step, Understanding } from './models/model.ts';
 export { modelSummaries, models } from './models/models.ts';

@@ -42,6 +42,7 @@ export class Columns implements History {
   readonly completedAt: Int32Array;
   readonly invokedNs: Float64Array;
   readonly completedNs: Float64Array;
+  declare readonly part?: Int32Array;
   readonly names: Names;
   readonly keys: ValueTable;
   readonly values: ValueTable;
@@ -65,6 +66,7 @@ export class Columns implements History {
     this.completedAt = data.completedAt;
     this.invokedNs = data.invokedNs;
     this.completedNs = data.completedNs;
+    if (data.part !== undefined) this.part = data.part;
     this.names = data.names;
     this.keys = data.keys;
     this.values = data.values;

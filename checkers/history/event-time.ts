@@ -44,10 +44,19 @@ const toNumberIfSafe = (time: bigint): number | bigint =>
 /** Passes times through until one is not a safe integer. From then on, times are nanoseconds relative to that one. */
 export class TimeOrigin {
   private first: bigint | undefined;
+  private firstInParts: readonly [seconds: number, ns: number] | undefined;
 
   /** True once times are relative to an origin. */
   get isRelative(): boolean {
     return this.first !== undefined;
+  }
+
+  /** `read` without a bigint. Returns `NaN` if there is no origin yet, or if the result would not be exact. */
+  readParts(seconds: number, ns: number): number {
+    if (this.first === undefined) return Number.NaN;
+    this.firstInParts ??= [Number(this.first / 1_000_000_000n), Number(this.first % 1_000_000_000n)];
+    const since = (seconds - this.firstInParts[0]) * 1e9 + (ns - this.firstInParts[1]);
+    return Number.isSafeInteger(2 * since) ? since : Number.NaN;
   }
 
   read(time: number | bigint): number {

@@ -17,7 +17,7 @@ export type LooseEvent = Omit<HistoryEvent, 'index' | 'time'> & {
 
 /** Process numbers and event numbers live in 32-bit columns. */
 export const MAX_EVENT_NUMBER = 0x7ffffffe;
-const MAX_DEPTH = 500;
+export const MAX_DEPTH = 500;
 
 /** Placeholder for a missing process. Valid only if the whole file has a single client. */
 export const NO_PROCESS = '';

@@ -72,7 +72,11 @@ export class HistoryReader {
     if (!this.rejected) (this.bytes ?? this.text)?.end();
     const paired = this.pairing.finish();
     if (paired.kind === 'malformed') return paired;
-    const warning = normalize(paired.history, { ...this.options, plainNames: this.usePlainNames });
+    const warning = normalize(paired.history, {
+      ...(this.options.rawPayloads && { keyed: false }),
+      ...this.options,
+      plainNames: this.usePlainNames,
+    });
     const warnings = [
       ...paired.warnings,
       ...(warning === undefined ? [] : [warning]),
@@ -108,7 +112,7 @@ export class HistoryReader {
   private startTextReader(): void {
     const format = this.format(this.firstText);
     if (format === undefined) return;
-    this.text = readerOf(format, this.pairing);
+    this.text = readerOf(format, this.pairing, this.options.rawPayloads);
     this.text.push(this.firstText);
     this.firstText = '';
   }
@@ -119,7 +123,10 @@ export class HistoryReader {
     const format = this.format(new TextDecoder().decode(prefix.subarray(0, maxSniffLength), { stream: true }));
     if (format === undefined) return;
     if (format === 'jsonl') this.bytes = new JsonBytesReader(this.pairing);
-    else this.bytes = new DecodingReader(readerOf(format, this.pairing), (problem) => this.pairing.refuse(problem));
+    else
+      this.bytes = new DecodingReader(readerOf(format, this.pairing, this.options.rawPayloads), (problem) =>
+        this.pairing.refuse(problem),
+      );
     this.bytes.push(prefix);
   }
 

@@ -69,6 +69,8 @@ export interface History {
   /** The completion time, in nanoseconds since the start of the run; `Infinity` if the outcome is unknown. */
   readonly completedNs: Float64Array;
 
+  /** @internal What a model's partition function returned, as an id in `keys`. */
+  readonly part?: Int32Array;
   /** The names of operations. */
   readonly names: Names;
   /** All keys. */

@@ -33,8 +33,6 @@ export class Pairing {
   /** Readers warn once per field or kind, and a dropped warning could be the one that explains the verdict. */
   private readonly warnings = new Problems(200);
   private readonly skipped = new Problems(1);
-  /** True while events are in file order and times are unmodified, so that the fast path applies. */
-  private canUseFastPath = true;
   private hasNested = false;
   private missingProcess: Problem | undefined;
   /** Buffers all events once the file order is in doubt. */
@@ -60,7 +58,6 @@ export class Pairing {
         return;
       }
       this.rows = this.sequential.rows();
-      this.canUseFastPath = false;
       this.hasNested = mismatch.nested === true;
     }
     this.rows?.push(event, line);
@@ -71,7 +68,12 @@ export class Pairing {
    * invalid or irregular; `take` then produces the message.
    */
   takeScanned(scan: EventScan, line: number): boolean {
-    return this.canUseFastPath && !this.renaming.affects(scan) && this.sequential.takeScanned(scan, line);
+    if (this.rows !== undefined || this.renaming.affects(scan)) return false;
+    if (!scan.isRegular && scan.seconds > 0) {
+      scan.time = this.timeOrigin.readParts(scan.seconds, scan.time);
+      if (!(scan.time >= 0)) return false;
+    } else if (this.timeOrigin.isRelative) return false;
+    return this.sequential.takeScanned(scan, line);
   }
 
   /** Reports an error that makes the history malformed. */
@@ -110,7 +112,6 @@ export class Pairing {
 
   private bare(loose: LooseEvent): BareEvent {
     const time = loose.time === undefined ? undefined : this.timeOrigin.read(loose.time);
-    if (this.timeOrigin.isRelative) this.canUseFastPath = false;
     return time === loose.time ? (loose as BareEvent) : { ...loose, time: time! };
   }
 

@@ -26,4 +26,6 @@ export interface ReadOptions extends PairingOptions {
    * See `keysOutOfValues` for the heuristic. Pairs that are tagged as tuples are always split.
    */
   readonly keyed?: boolean;
+  /** In a file of Porcupine's, keep each `Input` and `Output` whole, for a model with `rawPayloads`. */
+  readonly rawPayloads?: boolean;
 }

@@ -1,3 +1,4 @@
+import { ABSENT } from './absent.ts';
 import { isConcatenated, isLoggedOnCompletion, sortByTime } from './by-time.ts';
 import { clampTimes } from './clamp.ts';
 import type { Columns } from './columns.ts';
@@ -76,7 +77,8 @@ export class SequentialPairing {
 
   /** Fast path for a scanned client event. Returns false if the event could cause an error or a warning. */
   takeScanned(scan: EventScan, line: number): boolean {
-    if (scan.index < this.nextIndex || this.withoutTime || !this.indexed) return false;
+    if (!scan.isRegular || this.withoutTime || !this.indexed) return this.takeIrregular(scan, line);
+    if (scan.index < this.nextIndex) return false;
     if (scan.time < this.lastTime && this.timeRegression === undefined) return false;
     if (!this.pairs.takeScanned(scan)) return false;
     if (scan.index === this.nextIndex) this.nextIndex++;
@@ -84,6 +86,21 @@ export class SequentialPairing {
     if (line === this.nextLine) this.nextLine++;
     else this.noteLine(line);
     this.lastTime = scan.time;
+    this.position++;
+    return true;
+  }
+
+  private takeIrregular(scan: EventScan, line: number): boolean {
+    const index = scan.index === ABSENT ? undefined : scan.index;
+    const time = scan.time === ABSENT ? undefined : scan.time;
+    if (index !== undefined && index < this.nextIndex) return false;
+    scan.index = index ?? this.position;
+    scan.time = time ?? (this.withTime ? this.lastTime : this.position);
+    if (!this.pairs.takeScanned(scan)) return false;
+    this.noteTime(time, line);
+    if (line === this.nextLine) this.nextLine++;
+    else this.noteLine(line);
+    this.noteIndex(index, line);
     this.position++;
     return true;
   }

@@ -14,14 +14,21 @@ import { isList } from './tables/values.ts';
  * violation or cause one. Works on the columns, so it covers every format and costs the readers' hot paths nothing.
  */
 export const suspiciousFields = (history: History): Problem[] =>
-  [successWithError, missingKey, keyOfOtherType, valueOfOtherType, changedArgument, textForNull, nearlyFinal].flatMap(
-    (find) => {
-      const found = find(history);
-      if (found === undefined) return [];
-      const [op, what, right] = found;
-      return { line: 1, what: `the ${history.names.get(history.f[op]!)} at index ${history.index(op)} ${what}`, right };
-    },
-  );
+  [
+    successWithError,
+    missingKey,
+    keyOfOtherType,
+    valueOfOtherType,
+    changedArgument,
+    unreadResponse,
+    textForNull,
+    nearlyFinal,
+  ].flatMap((find) => {
+    const found = find(history);
+    if (found === undefined) return [];
+    const [op, what, right] = found;
+    return { line: 1, what: `the ${history.names.get(history.f[op]!)} at index ${history.index(op)} ${what}`, right };
+  });
 
 type Finding = readonly [op: number, what: string, right: string] | undefined;
 
@@ -128,6 +135,26 @@ function changedArgument(history: History): Finding {
     if (saysApplied(response) !== undefined || isPlaceholder(String(response))) continue;
     const what = `is invoked with ${previewJson(argument)}, but completes with ${previewJson(response)}`;
     return [op, what, 'the value of the invocation counts'];
+  }
+  return undefined;
+}
+
+/** An update that returns a text or a list other than its argument, such as the previous value. */
+function unreadResponse(history: History): Finding {
+  const { values, f, input, output } = history;
+  const updates = namesThat(history, (name) => /^(?:write|put|append)$/.test(name));
+  for (let op = 0; op < f.length; op++) {
+    if (input[op] === output[op] || updates[f[op]!] === 0 || input[op] === ABSENT || output[op] === ABSENT) continue;
+    const response = values.get(output[op]!);
+    const isData =
+      isList(response) ||
+      (typeof response === 'string' &&
+        response !== '' &&
+        saysApplied(response) === undefined &&
+        !isPlaceholder(response));
+    // `changedArgument` reports a write that returns another type.
+    if (isData && (history.names.get(f[op]!) === 'append' || typeOf(response) === typeOf(values.get(input[op]!))))
+      return [op, `returns ${previewJson(response)}`, 'the built-in models ignore that; a custom model can check it'];
   }
   return undefined;
 }

@@ -31,6 +31,7 @@ export interface CheckContext {
 export interface StuckSearch {
   readonly search: Search;
   readonly window: Window;
+  readonly classes: ClassTable;
   readonly transitions: Transitions;
 }
 
@@ -143,7 +144,7 @@ export class Attempt {
         this.finish(this.linearizable(this.search));
         return;
       case 'stuck':
-        this.stuck = { search: this.search, window: this.window!, transitions: this.transitions };
+        this.stuck = { search: this.search, window: this.window!, classes, transitions: this.transitions };
         this.finish(this.illegal(this.search));
     }
   }

@@ -1,5 +1,6 @@
 import type { Affected } from '../affected.ts';
 import type { Checker } from '../checker.ts';
+import { type CustomModel, toModel } from '../models/custom-model.ts';
 import type { AnyModel } from '../models/model.ts';
 import { models } from '../models/models.ts';
 import { checkLinearizability, type KeyResult } from './linearizability.ts';
@@ -39,10 +40,10 @@ export interface LinearizabilityChecker extends Checker {
  * if (read.kind === 'history') console.log(linearizable('kv').check(read.history, limits).verdict.kind); // violation
  */
 export function linearizable(
-  by: string | AnyModel,
+  by: string | CustomModel,
   options: PropertyOptions & Pick<LinearizabilityOptions, 'cancelled'> = {},
 ): LinearizabilityChecker {
-  const model = typeof by === 'string' ? models.get(by) : by;
+  const model = typeof by === 'string' ? models.get(by) : by && toModel(by);
   if (model === undefined) {
     throw new RangeError(`unknown model "${by}"; expected one of: ${[...models.keys()].join(', ')}`);
   }

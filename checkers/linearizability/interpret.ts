@@ -2,11 +2,12 @@ import { Columns } from '../history/columns.ts';
 import { ABSENT, FAILED, type History, NEVER, OK, UNKNOWN } from '../history/history.ts';
 import { misspelledName } from '../history/misspelling.ts';
 import { saysApplied } from '../history/placeholders.ts';
+import { ValueTable } from '../history/tables/values.ts';
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { meaningOfResult, type ResultRole, resultRoleOf } from '../models/results.ts';
 import { field, show } from '../models/value.ts';
 import type { LinearizabilityOptions } from './options.ts';
-import { inputOf, refusalMessage } from './search/recorded.ts';
+import { inputOf, recorded, refusalMessage } from './search/recorded.ts';
 
 /** A history as the procedures must see it. */
 export interface Interpreted {
@@ -58,8 +59,19 @@ export function interpret(model: AnyModel, history: History): Interpreted {
       changed().input[op] = ABSENT;
     }
   }
-  return { history: copy ?? history, doubt: doubt ?? untimedLease(model, history) };
+  return { history: partitioned(model, copy ?? history), doubt: doubt ?? untimedLease(model, history) };
 }
+
+function partitioned({ partOf }: AnyModel, history: History): History {
+  if (partOf === undefined) return history;
+  const keys = new ValueTable();
+  for (let id = 0; id < history.keys.size; id++) keys.intern(history.keys.get(id));
+  const part = history.key.map((_, op) => keys.intern(partOf(recorded(history, op, UNKNOWN))));
+  return withColumns(history, { keys, part });
+}
+
+const withColumns = (history: History, own: Partial<History>): History =>
+  history instanceof Columns ? new Columns({ ...history, ...own }, history.rare) : { ...history, ...own };
 
 function expectedResult(role: ResultRole): string {
   if (role === 'none') return 'the response to a query belongs in value, and a failed query has the type fail';
@@ -78,7 +90,7 @@ export function withOwnOutcomes(history: History): History {
     completedAt: completedAt.slice(),
     completedNs: completedNs.slice(),
   };
-  return history instanceof Columns ? new Columns({ ...history, ...own }, history.rare) : { ...history, ...own };
+  return withColumns(history, own);
 }
 
 /** Without times, every lease may expire at any moment, so two holders at once would pass. */

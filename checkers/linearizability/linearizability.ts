@@ -2,6 +2,7 @@ import type { Affected } from '../affected.ts';
 import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
 import { requireModelAndHistory } from '../models/arguments.ts';
+import { type CustomModel, toModel } from '../models/custom-model.ts';
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { show } from '../models/value.ts';
 import { pass, undecided, type Verdict, violation } from '../verdict.ts';
@@ -98,12 +99,12 @@ export type KeyResult = {
  * if (read.kind === 'history') console.log(checkLinearizability(models.get('kv')!, read.history).verdict.kind); // violation
  */
 export function checkLinearizability(
-  model: AnyModel,
+  model: CustomModel,
   history: History,
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
   requireModelAndHistory(model, history);
-  const running = startCheck(model, history, options);
+  const running = startCheck(toModel(model), history, options);
   if ('why' in running) return refusedResult(running);
   atOnce(decideParts(running));
   return atOnce(conclude(running));

@@ -41,7 +41,7 @@ export function split(
   failedCas: FailedCas,
   hasUnknownResult?: HasUnknownResult,
 ): Part[] {
-  const assignment = assign(history, partition, failedCas, hasUnknownResult);
+  const assignment = assign(history, history.part === undefined ? partition : 'key', failedCas, hasUnknownResult);
   const { keys, opCounts, eventCounts, order } = assignment;
   const opsFrom = offsetsOf(opCounts, keys.length);
   const eventsFrom = offsetsOf(eventCounts, keys.length);
@@ -79,7 +79,8 @@ function assign(
   failedCas: FailedCas,
   hasUnknownResult: HasUnknownResult | undefined,
 ): Assignment {
-  const { length, outcome, f, key: keyOf, invokedAt, completedAt } = history;
+  const { length, outcome, f, invokedAt, completedAt } = history;
+  const keyOf = history.part ?? history.key;
   const maxParts = partition === 'key' ? history.keys.size + 1 : 1;
   const keys: number[] = [];
   const opCounts = new Int32Array(maxParts);

@@ -1,6 +1,7 @@
 import { type History, UNKNOWN } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
-import type { AnyModel, Step } from '../models/model.ts';
+import { type CustomModel, toModel } from '../models/custom-model.ts';
+import type { Step } from '../models/model.ts';
 import { same } from '../models/value.ts';
 import type { Attempt, CheckContext } from './attempt.ts';
 import { indexInPart, upTo } from './explain/cuts.ts';
@@ -96,10 +97,11 @@ const maxTried = 20;
  * }
  */
 export function linearizationPoints(
-  model: AnyModel,
+  by: CustomModel,
   history: History,
   { key, stepsMax = defaultMaxSteps, ...options }: PointsOptions = {},
 ): LinearizationPoints | undefined {
+  const model = toModel(by);
   const running = startCheck(model, history, { stepLimit: stepLimitDefault, ...options });
   if ('why' in running || running.refusal !== undefined) return undefined;
   const attempt = running.attempts.find((each) => key === undefined || (each.key !== undefined && same(each.key, key)));

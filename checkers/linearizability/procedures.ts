@@ -1,5 +1,7 @@
 import { counter } from '../models/counter.ts';
 import type { AnyModel } from '../models/model.ts';
+import { models } from '../models/models.ts';
+import { likelyOrder } from './likely-order/likely-order.ts';
 import { counterBeam } from './monitors/counter/beam.ts';
 import { monitorFor } from './monitors/monitors.ts';
 import { registerBeam } from './monitors/register/beam.ts';
@@ -13,5 +15,10 @@ export function proceduresFor(model: AnyModel): readonly Procedure[] {
     ...(model.cell === undefined ? [] : [zones, registerBeam]),
     ...(monitor === undefined ? [] : [monitor]),
     ...((model as unknown) === counter ? [counterBeam] : []),
+    ...(model.orderHint !== undefined || isOpaque(model) ? [likelyOrder] : []),
   ];
 }
+
+/** A user's model that declares nothing about its steps. */
+export const isOpaque = (model: AnyModel): boolean =>
+  !models.has(model.name) && model.cell === undefined && model.effect === undefined && model.growth === undefined;

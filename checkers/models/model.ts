@@ -8,6 +8,8 @@ export type Step<State> =
   | { readonly legal: true; readonly state: State }
   | { readonly legal: false; readonly why: () => string };
 
+export const severalStates = 'a model whose step returns states must set nondeterministic: true';
+
 export const legal = <State>(state: State): Step<State> => ({ legal: true, state });
 export const illegal = (why: () => string): Step<never> => ({ legal: false, why });
 
@@ -17,6 +19,10 @@ export interface Recorded {
   readonly f: string;
   /** The calling client. A model may include it in `input`, as a reentrant lock must. */
   readonly process?: ProcessId | string;
+  /** The key, if the operation has one. */
+  readonly key?: Value;
+  /** The `error` of the completion, if it has one. */
+  readonly error?: Value;
   /** Whether the operation succeeded, failed or is indeterminate. */
   readonly outcome: Outcome;
   /** The `value` of the invocation. */
@@ -34,7 +40,7 @@ export interface Recorded {
 /**
  * An operation as parsed by a model: the request (`input`) and the observed response (`seen`).
  *
- * `input` depends only on `f`, the invocation's value, the process and (for a `timed` model) the times, never on the
+ * `input` depends only on `f`, the key, the invocation's value, the process and (for a `timed` model) the times, never on the
  * response. `seen` is `undefined` when the client observed nothing that a state could contradict: the operation is
  * indeterminate, or its response is constant (as for a write).
  */
@@ -140,6 +146,19 @@ export interface Model<State, In, Out> {
   effect?(input: In, seen: Out | undefined): Effect | undefined;
   /** Optional: for objects that only grow, such as logs and sets. It lets the search prune early. */
   readonly growth?: Growth<State, In, Out>;
+  /**
+   * Optional: a hint about the order, such as the revision in a response. Operations with lower numbers are tried first.
+   * The order is verified, so a wrong hint only costs time.
+   */
+  orderHint?(input: In, seen: Out | undefined): number | undefined;
+  /** Optional: formats an operation for the explanation of a violation. */
+  showOperation?(input: In, seen: Out | undefined): string;
+  /** Optional: in a file of Porcupine's, `input` and `output` are the whole `Input` and `Output`, also with an error. */
+  readonly rawPayloads?: boolean;
+  /** @internal From `CustomModel.partition`. It overrides `partition`. */
+  partOf?(recorded: Recorded): Value;
+  /** @internal The state is a set of possible states, and the operation can only remove some. */
+  narrows?(input: In, seen: Out | undefined): boolean;
 }
 
 /**
@@ -188,3 +207,5 @@ export type AnyModel = Model<unknown, unknown, unknown>;
 export function unreachable(input: never): never {
   throw new Error(`no such operation: ${JSON.stringify(input)}`);
 }
+
+export const isKey = (key: Key): boolean => key === null || ['string', 'number', 'boolean'].includes(typeof key);

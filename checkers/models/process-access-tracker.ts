@@ -9,7 +9,7 @@ export class ProcessAccessTracker {
   /** Whether the model read the process of the most recently parsed operation. */
   didReadProcess = false;
   private readonly model: AnyModel;
-  private readonly isBuiltIn: boolean;
+  readonly isBuiltIn: boolean;
   private isParsing = false;
   /** Operations whose process the model has already read, and may read again. */
   private readonly accessed = new WeakSet<Recorded>();

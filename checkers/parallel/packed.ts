@@ -21,6 +21,7 @@ export interface PackedHistory {
   readonly input: Int32Array;
   readonly output: Int32Array;
   readonly result: Int32Array;
+  readonly error: Int32Array;
   readonly names: readonly string[];
   readonly keys: readonly Value[];
   readonly values: readonly Value[];
@@ -51,6 +52,9 @@ export function pack(history: History, parts: readonly Part[]): PackedHistory {
     input: values.renumber(pick(history.input, int())),
     output: values.renumber(pick(history.output, int())),
     result: values.renumber(pick(history.result, int())),
+    error: values.renumber(
+      ops.map((op) => (history.error(op) === undefined ? ABSENT : history.values.find(history.error(op)!))),
+    ),
     names: names.list,
     keys: keys.list,
     values: values.list,
@@ -84,6 +88,7 @@ function invocation(packed: PackedHistory, row: number): HistoryEvent {
     f: packed.names[packed.f[row]!]!,
     ...(packed.key[row] === ABSENT ? {} : { key: packed.keys[packed.key[row]!]! }),
     ...(packed.input[row] === ABSENT ? {} : { value: packed.values[packed.input[row]!]! }),
+    ...(packed.error[row] === ABSENT ? {} : { error: packed.values[packed.error[row]!]! }),
   };
 }
 

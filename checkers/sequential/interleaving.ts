@@ -30,8 +30,6 @@ interface Frame {
 export class Interleaving {
   /** Configurations visited. */
   configurations = 0;
-  /** The next row of each unfinished process, at the search's furthest point. */
-  waiting: readonly number[] = [];
   private readonly programs: Programs;
   private readonly observer: readonly number[];
   private readonly transitions: Transitions;
@@ -44,6 +42,7 @@ export class Interleaving {
   private readonly frames: Frame[] = [];
   /** Pairs: the process that moved, and the state that its object was in. */
   private readonly trail: number[] = [];
+  private furthest = new Int32Array(0);
   private remaining: number;
   private fewestRemaining = Number.POSITIVE_INFINITY;
 
@@ -62,6 +61,12 @@ export class Interleaving {
   /** Memory held, in bytes: exact for the table, estimated for the moves that are still to be tried. */
   get bytes(): number {
     return this.visited.bytes + 64 * this.frames.length * this.processes + 16 * this.trail.length;
+  }
+
+  /** The next row of each unfinished process, at the search's furthest point. */
+  get waiting(): readonly number[] {
+    const { starts, definite } = this.programs;
+    return Array.from(this.furthest).filter((row, process) => row !== starts[process + 1] && definite[row] === 1);
   }
 
   /** The rows performed so far, in order. */
@@ -178,7 +183,6 @@ export class Interleaving {
   private noteFewest(): void {
     if (this.remaining >= this.fewestRemaining) return;
     this.fewestRemaining = this.remaining;
-    const fronts = Array.from({ length: this.processes }, (_, process) => this.front(process));
-    this.waiting = fronts.filter((row) => row !== END && this.programs.definite[row] === 1);
+    this.furthest = this.fronts.slice();
   }
 }

@@ -18,6 +18,7 @@ import {
   without,
 } from '../linearizability/unrecognized/operations.ts';
 import { whyVacuous } from '../linearizability/vacuity.ts';
+import { type CustomModel, toModel } from '../models/custom-model.ts';
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { same } from '../models/value.ts';
 import { pass, undecided, type Verdict, violation } from '../verdict.ts';
@@ -92,8 +93,12 @@ const reservedShare = 0.05;
  * `);
  * if (read.kind === 'history') console.log(checkSequential(models.get('kv')!, read.history).verdict.kind); // pass
  */
-export function checkSequential(model: AnyModel, history: History, options: SequentialOptions = {}): SequentialResult {
-  const prepared = begin(model, history, options);
+export function checkSequential(
+  model: CustomModel,
+  history: History,
+  options: SequentialOptions = {},
+): SequentialResult {
+  const prepared = begin(toModel(model), history, options);
   if ('why' in prepared) return { verdict: undecided(prepared.why), configurations: 0, operations: 0 };
   const { whole, keys, transitions, limits, refusal, vacuity } = prepared;
   const { search, programs } = whole;

@@ -35,7 +35,7 @@ export function staleButOrdered(
   key: Value | undefined,
   options: SequentialOptions = {},
 ): string | undefined {
-  if (model.timed) return undefined;
+  if (model.timed || model.partOf !== undefined) return undefined;
   const settings: SequentialOptions = { stepLimit: maxSteps, vacuous: 'pass', ...options };
   if (key !== undefined) {
     if (operationsOn(history, key) > maxOperations) return undefined;

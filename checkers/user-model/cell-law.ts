@@ -55,14 +55,14 @@ function sample(history: History): Recorded[] {
   const seen = new Set<string>();
   const found: Recorded[] = [];
   for (let op = 0; op < history.length && found.length < maxOperations; op++) {
-    const { f, outcome, input, output, result } = history.operation(op);
+    const { f, key, outcome, input, output, result } = history.operation(op);
     const process = history.processName(op);
     if (outcome === 'failed') continue;
     const recorded = { f, outcome, input, output, result, invokedNs: 0, returnedNs: Number.POSITIVE_INFINITY };
     const text = JSON.stringify(recorded);
     if (seen.has(text)) continue;
     seen.add(text);
-    found.push({ ...recorded, process });
+    found.push({ ...recorded, process, ...(key !== undefined && { key }) });
   }
   return found;
 }

@@ -1,4 +1,5 @@
-import type { AnyModel, Effect, Key, Recorded, Step, Understanding } from '../models/model.ts';
+import type { AnyModel, Effect, Recorded, Step, Understanding } from '../models/model.ts';
+import { isKey, severalStates } from '../models/model.ts';
 import { isRecord } from '../models/record.ts';
 import { same, show } from '../models/value.ts';
 
@@ -28,19 +29,25 @@ export function guardModel(model: AnyModel): AnyModel {
     isValid: (returned: Returned) => boolean,
     recorded?: Recorded,
   ): Returned {
-    const about = recorded === undefined ? '' : ` of ${describeRecorded(recorded)}`;
     let returned: Returned;
     try {
       returned = call();
     } catch (error) {
       const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-      throw new ModelFailure(`the model ${model.name} threw in ${member}${about}: ${what}`, { recorded, cause: error });
+      throw new ModelFailure(`the model ${model.name} threw in ${member}${about(recorded)}: ${what}`, {
+        recorded,
+        cause: error,
+      });
     }
     if (isValid(returned)) return returned;
-    throw new ModelFailure(`the model ${model.name} returned an invalid value from ${member}${about}`, { recorded });
+    const advice = isRecord(returned) && 'states' in returned ? `: ${severalStates}` : '';
+    throw new ModelFailure(
+      `the model ${model.name} returned an invalid value from ${member}${about(recorded)}${advice}`,
+      { recorded },
+    );
   }
 
-  const { effect, growth } = model;
+  const { effect, growth, orderHint, showOperation, partOf, narrows } = model;
   const guarded: Partial<AnyModel> = {
     startingFrom: (value) => callGuarded('startingFrom', () => model.startingFrom(value), isStart),
     understand(recorded) {
@@ -55,6 +62,18 @@ export function guardModel(model: AnyModel): AnyModel {
     ...(effect && {
       effect: (input, seen) => callGuarded('effect', () => effect.call(model, input, seen), isEffect, sourceOf(input)),
     }),
+    ...(orderHint && {
+      orderHint: (input, seen) =>
+        callGuarded('orderHint', () => model.orderHint!(input, seen), isHint, sourceOf(input)),
+    }),
+    ...(showOperation && {
+      showOperation: (input, seen) =>
+        callGuarded('showOperation', () => model.showOperation!(input, seen), isString, sourceOf(input)),
+    }),
+    ...(partOf && { partOf: (call) => callGuarded('partition', () => partOf(call), isPartName, call) }),
+    ...(narrows && {
+      narrows: (input, seen) => callGuarded('observes', () => narrows(input, seen), isBoolean, sourceOf(input)),
+    }),
     ...(growth && {
       growth: {
         grows: (input, seen) => callGuarded('growth', () => growth.grows(input, seen), isBoolean, sourceOf(input)),
@@ -67,6 +86,11 @@ export function guardModel(model: AnyModel): AnyModel {
   return Object.create(model, Object.getOwnPropertyDescriptors(guarded));
 }
 
+const about = (recorded: Recorded | undefined): string =>
+  recorded === undefined ? '' : ` of ${describeRecorded(recorded)}`;
+
+const isHint = (returned: unknown): boolean => typeof (returned ?? 0) === 'number';
+const isPartName = (returned: unknown): boolean => returned !== undefined && !Number.isNaN(returned);
 const isString = (returned: unknown): boolean => typeof returned === 'string';
 
 const isBoolean = (returned: unknown): boolean => typeof returned === 'boolean';
@@ -82,8 +106,6 @@ const isStart = (returned: ReturnType<AnyModel['startingFrom']>): boolean =>
 
 const isRefusal = (returned: { readonly kind: unknown; readonly why?: unknown }): boolean =>
   returned.kind === 'refused' && typeof returned.why === 'string';
-
-const isKey = (key: Key): boolean => key === null || ['string', 'number', 'boolean'].includes(typeof key);
 
 const isEffect = (effect: Effect | undefined): boolean =>
   effect === undefined || (isRecord(effect) && typeof effect.kind === 'string');

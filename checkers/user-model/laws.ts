@@ -63,7 +63,8 @@ class OperationClass {
     if (!once.legal || !again.legal) return this.checkIllegalEffect(state, context) ?? once;
     const after = model.key(once.state);
     if (after !== model.key(again.state)) return `${context} leads to states with different keys`;
-    if (model.observes(input, seen) && after !== before)
+    const isSingle = model.narrows !== undefined && (state as readonly unknown[]).length === 1;
+    if ((isSingle ? model.narrows!(input, seen) : model.observes(input, seen)) && after !== before)
       return `${context} changes the state, although observes() says it does not`;
     if (!model.step(state, input, undefined).legal) {
       return `${context} is legal with its response, but illegal when the response is unknown`;

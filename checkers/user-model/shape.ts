@@ -1,5 +1,11 @@
+import { type CustomModel, toModel } from '../models/custom-model.ts';
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { isRecord } from '../models/record.ts';
+
+const optionalFunction = {
+  expected: 'a function or undefined',
+  ok: (member: unknown) => member === undefined || isFunction(member),
+};
 
 /** The expected type of every member of `Model`. */
 const members: Readonly<Record<string, { readonly expected: string; readonly ok: (member: unknown) => boolean }>> = {
@@ -9,7 +15,10 @@ const members: Readonly<Record<string, { readonly expected: string; readonly ok:
     expected: 'a list of strings or undefined',
     ok: (member) => member === undefined || (Array.isArray(member) && member.every((f) => typeof f === 'string')),
   },
-  partition: { expected: "'key' or 'whole'", ok: (member) => member === 'key' || member === 'whole' },
+  partition: {
+    expected: "'key', 'whole' or a function",
+    ok: (member) => member === 'key' || member === 'whole' || isFunction(member),
+  },
   timed: { expected: 'true or false', ok: (member) => typeof member === 'boolean' },
   initial: { expected: 'the initial state', ok: (member) => member !== undefined },
   startingFrom: { expected: 'a function of a value', ok: isFunction },
@@ -20,7 +29,9 @@ const members: Readonly<Record<string, { readonly expected: string; readonly ok:
   observes: { expected: 'a function of an input and a response', ok: isFunction },
   cell: { expected: 'an object or undefined', ok: (member) => member === undefined || isRecord(member) },
   growth: { expected: 'an object or undefined', ok: (member) => member === undefined || isRecord(member) },
-  effect: { expected: 'a function or undefined', ok: (member) => member === undefined || isFunction(member) },
+  effect: optionalFunction,
+  orderHint: optionalFunction,
+  showOperation: optionalFunction,
 };
 
 function isFunction(member: unknown): boolean {
@@ -37,7 +48,7 @@ export function asModel(candidate: unknown): { readonly kind: 'model'; readonly 
     return [`${name} is ${member === undefined ? 'missing' : typeOf(member)} (expected ${expected})`];
   });
   if (wrong.length > 0) return refused(`the model is incomplete: ${wrong.join('; ')}`);
-  return { kind: 'model', model: candidate as unknown as AnyModel };
+  return { kind: 'model', model: toModel(candidate as unknown as CustomModel) };
 }
 
 function typeOf(value: unknown): string {

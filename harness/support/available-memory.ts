@@ -1,3 +1,4 @@
+// Not execa: every user of host.ts would have to load it, for one call on macOS.
 import { spawnSync } from 'node:child_process';
 
 /** The bytes that new processes can use. On macOS, most versions of Node omit the pages that the kernel can reclaim. */

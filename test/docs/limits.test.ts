@@ -63,7 +63,7 @@ const inSource = (): Record<string, number> => ({
   'log line length in a report': constant('harness/report/logs/read-logs.ts', 'maxLineLength'),
   'value nesting': constant('checkers/history/event.ts', 'MAX_DEPTH'),
   'EDN nesting': constant('checkers/history/formats/edn-reader.ts', 'MAX_DEPTH'),
-  'event size': constant('checkers/history/formats/json-reader.ts', 'maxEventLength'),
+  'event size': constant('checkers/history/formats/jsonl.ts', 'maxEventLength'),
   'CSV row size': constant('checkers/history/formats/csv-reader.ts', 'maxRowLength'),
   'CSV header position': constant('checkers/history/formats/csv-header.ts', 'maxHeaderLine'),
   'process and event numbers': constant('checkers/history/event.ts', 'MAX_EVENT_NUMBER'),

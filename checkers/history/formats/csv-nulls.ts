@@ -1,3 +1,4 @@
+import { MAX_DEPTH } from '../event.ts';
 import type { HistoryEvent, Value } from '../operation.ts';
 import { isPlaceholder, saysApplied } from '../placeholders.ts';
 import { previewJson } from '../record-error.ts';
@@ -31,9 +32,10 @@ export class NullSpellings {
     return this.doubtful.size > 0;
   }
 
-  noteWritten(value: Value): void {
+  noteWritten(value: Value, depth = 0): void {
+    if (depth > MAX_DEPTH) return; // the event is refused
     this.hasWrites = true;
-    if (isList(value)) for (const part of value) this.noteWritten(part);
+    if (isList(value)) for (const part of value) this.noteWritten(part, depth + 1);
     else if ((typeof value === 'string' && isPlaceholder(value)) || saysApplied(value) !== undefined)
       this.written.add(value);
   }

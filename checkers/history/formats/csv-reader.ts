@@ -39,9 +39,9 @@ export class CsvReader implements EventReader {
     this.pending += (this.endedWithReturn ? text.replace(/^\n/, '') : text).replace(/\r\n?/g, '\n');
     this.endedWithReturn = text.endsWith('\r');
     if (this.pending.length < this.parseAt) return;
-    this.readPending(false);
+    if (this.pending.indexOf('\n') <= maxRowLength) this.readPending(false);
     // Doubling keeps the time linear if one row spans many chunks.
-    this.parseAt = Math.max(batchLength, 2 * this.pending.length);
+    this.parseAt = Math.min(maxRowLength + 1, Math.max(batchLength, 2 * this.pending.length));
     if (this.pending.length > maxRowLength)
       this.stop(this.line, `the row has more than ${maxRowLength} characters`, 'is a closing quote missing?');
   }

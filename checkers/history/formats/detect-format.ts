@@ -31,6 +31,8 @@ export function detectFormat(prefix: string, name = ''): Format | undefined {
   if (isArray || /^\{\s*\n\s*"/.test(json)) return 'json';
   if (/^\{\s*"/.test(json)) return isRecordedOperation(firstLine(json)) ? 'json' : 'jsonl';
   if (/^(?:[[(]\s*(?:;.*\n\s*)*)?(?:#:?[\w./-]+\s*)?\{\s*:/.test(text) || /^#_/.test(text)) return 'edn';
+  // Looking for a header would take a third as long as reading such a log.
+  if (/^\w+ +jepsen\.util - \d+\s+:invoke\s/.test(text)) return 'jepsen-log';
   if (findHeader(prefix) !== undefined) return 'csv';
   if (/^.*(?:^|\s)(?:\d+|:[\w-]+)\s+:(?:invoke|ok|fail|info)\s+:/m.test(text)) return 'jepsen-log';
   if (isSpaceAligned(text) || /^"?\w+"?(?:[,;\t|]"?\w*"?){2,}\s*\n/.test(text)) return 'csv';

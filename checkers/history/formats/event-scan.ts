@@ -59,15 +59,19 @@ const PHASE_6 = word('e":"');
  * Allocation-free fast path that parses a client event from the bytes of a line in the exact format of
  * `serializeEvent`: the same field order, with `index`, `time`, `process`, `type` and `f` present, no whitespace, plain
  * ASCII strings, and only values that the cell scanner supports. For any other line, valid or not, the reader falls
- * back to the full JSON parser. Every line that the fast path accepts, the full parser accepts with the same result.
+ * back to `AnyLayoutScan`, and then to the full JSON parser. Every line that the fast path accepts, the full parser accepts with the same result.
  *
  * The fields hold the event until the next scan. Strings are ids in `strings`.
  */
 export class EventScan {
   readonly strings = new ByteStrings();
   readonly cells = new Cells(this.strings);
+  /** False if `index` or `time` is `ABSENT`, or if the time is too large for a number. */
+  isRegular = true;
   index = 0;
   time = 0;
+  /** Only if the event is not regular: whole seconds that must be added to `time`. */
+  seconds = 0;
   process = 0;
   type = INVOKE;
   f = 0;
@@ -89,6 +93,7 @@ export class EventScan {
    * next line, or `ABSENT` if the line is not recognised, in which case the fields are invalid.
    */
   scan(from: number): number {
+    this.isRegular = true;
     const at = this.head(from);
     return at === ABSENT ? ABSENT : this.tail(at);
   }
@@ -121,7 +126,8 @@ export class EventScan {
     return at === start + 1 ? ABSENT : at; // the slow path rejects an empty name
   }
 
-  private typeAt(at: number): number {
+  /** Scans the type, without its quotes. */
+  typeAt(at: number): number {
     switch (this.view.getInt32(at, true)) {
       case INVOKE_0:
         this.type = INVOKE;

@@ -1,9 +1,7 @@
 import { JsonSplitter } from './json-splitter.ts';
-import { type EventReader, type EventSink, JsonLineParser } from './jsonl.ts';
+import { type EventReader, type EventSink, JsonLineParser, maxEventLength } from './jsonl.ts';
 import { isCommentLine } from './loose-json.ts';
 import { isRecordedOperation, OperationsReader } from './operations-reader.ts';
-
-const maxEventLength = 2 ** 28;
 
 /**
  * Reads a history that is one JSON array of events, as `elle-cli` uses, or a sequence of multi-line events. Values mean
@@ -17,10 +15,12 @@ export class JsonReader implements EventReader {
   private readonly events: JsonLineParser;
   private readonly values = new JsonSplitter((text, line) => this.read(text, line));
   private operations: OperationsReader | undefined;
+  private readonly rawPayloads: boolean;
   private count = 0;
   private stopped = false;
 
-  constructor(sink: EventSink) {
+  constructor(sink: EventSink, rawPayloads = false) {
+    this.rawPayloads = rawPayloads;
     this.sink = sink;
     this.events = new JsonLineParser(sink);
   }
@@ -56,7 +56,8 @@ export class JsonReader implements EventReader {
       this.events.read(text, line, true);
       return;
     }
-    if (this.count++ === 0 && isRecordedOperation(text)) this.operations = new OperationsReader(this.sink);
+    if (this.count++ === 0 && isRecordedOperation(text))
+      this.operations = new OperationsReader(this.sink, this.rawPayloads);
     const location = line === 1 ? this.count : line;
     if (this.operations === undefined) this.events.read(text, location, true);
     else this.operations.read(text, location);

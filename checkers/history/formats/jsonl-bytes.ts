@@ -1,7 +1,8 @@
 import { ABSENT } from '../absent.ts';
 import { notUtf8 } from '../problem.ts';
+import { AnyLayoutScan } from './any-layout-scan.ts';
 import { EventScan, SLACK } from './event-scan.ts';
-import { type EventSink, JsonLineParser } from './jsonl.ts';
+import { type EventSink, JsonLineParser, lineTooLong, maxEventLength } from './jsonl.ts';
 import { scannedEvent } from './scanned-event.ts';
 
 /** A sink that accepts events in numeric form, which avoids allocating objects. */
@@ -19,7 +20,7 @@ const NEWLINE = 10;
  * Reads JSON Lines from UTF-8 bytes in chunks split at arbitrary offsets, for files with millions of lines and files
  * that are still being written. Produces exactly the same events, errors and warnings as `JsonLinesReader`.
  *
- * Lines in the recorder's format are scanned in place, without allocation if the sink is a `ScanSink`. Every other line
+ * Lines with plain values are scanned in place, without allocation if the sink is a `ScanSink`. Every other line
  * is decoded and takes the slow path through `JSON.parse`. Invalid UTF-8 is rejected, and the rest of the input is then
  * ignored. Only one line is held in memory.
  */
@@ -28,6 +29,7 @@ export class JsonBytesReader {
   private readonly scanned: ScanSink;
   private readonly slowPath: JsonLineParser;
   private readonly scan = new EventScan();
+  private readonly anyLayout: AnyLayoutScan;
   private readonly decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   /** Buffer for an incomplete line. The last lines of a chunk are also copied here. */
   private rest = new Uint8Array(1024);
@@ -38,6 +40,7 @@ export class JsonBytesReader {
   constructor(sink: EventSink & Partial<ScanSink>) {
     this.sink = sink;
     this.slowPath = new JsonLineParser(sink);
+    this.anyLayout = new AnyLayoutScan(this.scan, this.slowPath.unknownFields.canSkip);
     this.scanned = takesScanned(sink) ? sink : new ObjectSinkAdapter(sink);
   }
 
@@ -59,11 +62,11 @@ export class JsonBytesReader {
   /** Reads the lines from `from` to the newline at `last` in place. Returns the offset of the next line. */
   private readLines(chunk: Uint8Array, from: number, last: number): number {
     const { scan, scanned } = this;
-    scan.setBuffer(chunk);
+    this.anyLayout.setBuffer(chunk);
     let at = from;
     while (at <= last) {
       this.line++;
-      const next = scan.scan(at);
+      const next = this.scanLine(at);
       if (next !== ABSENT && scanned.takeScanned(scan, this.line)) at = next;
       else {
         const newline = chunk.indexOf(NEWLINE, at);
@@ -81,10 +84,20 @@ export class JsonBytesReader {
   private bufferLine(chunk: Uint8Array, from: number): number {
     const newline = chunk.indexOf(NEWLINE, from);
     const to = newline === -1 ? chunk.length : newline;
+    if (this.restLength + to - from > maxEventLength) {
+      this.sink.refuse({ line: this.line + 1, ...lineTooLong });
+      this.stopped = true;
+      return chunk.length;
+    }
     this.keep(chunk, from, to);
     if (newline === -1) return to;
     this.readBuffered(true);
     return to + 1;
+  }
+
+  private scanLine(from: number): number {
+    const next = this.scan.scan(from);
+    return next === ABSENT ? this.anyLayout.scan(from) : next;
   }
 
   private keep(chunk: Uint8Array, from: number, to: number): void {
@@ -94,7 +107,7 @@ export class JsonBytesReader {
       rest.set(this.rest.subarray(0, this.restLength));
       this.rest = rest;
     }
-    for (let i = from, end = this.restLength; i < to; i++, end++) this.rest[end] = chunk[i]!;
+    this.rest.set(chunk.subarray(from, to), this.restLength);
     this.restLength = length;
   }
 
@@ -104,8 +117,8 @@ export class JsonBytesReader {
     this.restLength = 0;
     this.line++;
     rest[restLength] = NEWLINE;
-    scan.setBuffer(rest);
-    if (scan.scan(0) !== ABSENT && this.scanned.takeScanned(scan, this.line)) return;
+    this.anyLayout.setBuffer(rest);
+    if (this.scanLine(0) !== ABSENT && this.scanned.takeScanned(scan, this.line)) return;
     this.readSlow(rest.subarray(0, restLength), ended);
   }
 

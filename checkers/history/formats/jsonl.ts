@@ -1,4 +1,5 @@
 import { asEvent, type LooseEvent, NotAnOperation, RecordError } from '../event.ts';
+import { isKafkaField } from '../kafka-fields.ts';
 import { misspelledName } from '../misspelling.ts';
 import type { HistoryEvent, Value } from '../operation.ts';
 import type { Problem } from '../problem.ts';
@@ -50,10 +51,17 @@ export class JsonLinesReader implements EventReader {
   }
 }
 
+export const maxEventLength = 2 ** 28;
+
+export const lineTooLong = {
+  what: `the line has more than ${maxEventLength} bytes (the limit on the size of an event)`,
+  right: 'expected one small JSON object per line',
+};
+
 /** Parses one line into an event, an error, or nothing. */
 export class JsonLineParser {
   private readonly sink: EventSink;
-  private readonly unknownFields: UnknownFields;
+  readonly unknownFields: UnknownFields;
 
   constructor(sink: EventSink) {
     this.sink = sink;
@@ -62,7 +70,8 @@ export class JsonLineParser {
 
   /** `ended` is false for a last line without its newline. */
   read(text: string, line: number, ended: boolean): void {
-    if (text.trim() === '') return;
+    if (text.length > maxEventLength) this.sink.refuse({ line, ...lineTooLong });
+    if (text.length > maxEventLength || text.trim() === '') return;
     let record: unknown;
     try {
       record = parseLoosely(text);
@@ -104,6 +113,10 @@ export class UnknownFields {
     this.line = line;
     return this.note;
   }
+
+  /** Whether the field has no meaning in any event, and its warning has been given. */
+  readonly canSkip = (field: string): boolean =>
+    this.seen.has(field) && !field.startsWith('final') && !isKafkaField(field, 'poll');
 
   private readonly note = (field: string): void => {
     if (this.seen.has(field)) return;

@@ -7,13 +7,18 @@ import { clientOf } from './interval-events.ts';
 import { type EventSink, reportRecordError } from './jsonl.ts';
 import { parseLoosely } from './loose-json.ts';
 import { normalizedName } from './operation-names.ts';
+import { isPorcupineEvent, PorcupineEvents, withoutTimes } from './porcupine-events.ts';
 import { emitPorcupineHistory, type RecordedOperation } from './porcupine-operations.ts';
 
-/** Whether a JSON value is one of Porcupine's operations. */
+/** Whether a JSON value is one of Porcupine's operations or events. */
 export function isRecordedOperation(text: string): boolean {
-  if (!/"input"\s*:/i.test(text)) return false;
+  if (!/"(?:input|kind)"\s*:/i.test(text)) return false;
   const fields = fieldsOf(text);
-  return fields instanceof Map && fields.has('input') && fields.has('call') && !fields.has('type');
+  return (
+    fields instanceof Map &&
+    ((fields.has('input') && fields.has('call')) || isPorcupineEvent(fields)) &&
+    !fields.has('type')
+  );
 }
 
 /**
@@ -24,18 +29,20 @@ export function isRecordedOperation(text: string): boolean {
 export class OperationsReader {
   private readonly sink: EventSink;
   private readonly operations: RecordedOperation[] = [];
+  private readonly rawPayloads: boolean;
+  private events: PorcupineEvents | undefined;
   /** Also those that have caused a warning. Porcupine uses `Metadata` only for its visualization. */
   private readonly knownFields = new Set(['clientid', 'client', 'input', 'call', 'output', 'return', 'metadata']);
 
-  constructor(sink: EventSink) {
+  constructor(sink: EventSink, rawPayloads: boolean) {
+    this.rawPayloads = rawPayloads;
     this.sink = sink;
   }
 
   read(text: string, line: number): void {
     const fields = fieldsOf(text);
-    const operation = fields instanceof RecordError ? fields : operationOf(fields, line);
-    if (operation instanceof RecordError) reportRecordError(this.sink, operation, line);
-    else this.operations.push(operation);
+    const error = fields instanceof RecordError ? fields : this.take(fields, line);
+    if (error !== undefined) reportRecordError(this.sink, error, line);
     if (fields instanceof RecordError) return;
     for (const name of fields.keys()) {
       if (this.knownFields.has(name)) continue;
@@ -44,14 +51,27 @@ export class OperationsReader {
     }
   }
 
+  private take(fields: ReadonlyMap<string, Value>, line: number): RecordError | undefined {
+    if (this.operations.length === 0 && isPorcupineEvent(fields)) {
+      this.events = new PorcupineEvents(this.operations);
+      for (const name of ['kind', 'value', 'id']) this.knownFields.add(name);
+    }
+    if (this.events !== undefined) return this.events.take(fields, line);
+    const operation = operationOf(fields, line);
+    if (operation instanceof RecordError) return operation;
+    this.operations.push(operation);
+    return undefined;
+  }
+
   end(): void {
-    const { operations, sink } = this;
-    if (isEtcdRequest(operations[0]?.input))
+    const { operations, rawPayloads } = this;
+    const sink = this.events === undefined ? this.sink : withoutTimes(this.sink);
+    if (!rawPayloads && isEtcdRequest(operations[0]?.input))
       emitEtcdHistory(
         operations.flatMap((operation) => this.exchangeOf(operation) ?? []),
         sink,
       );
-    else emitPorcupineHistory(operations, sink);
+    else emitPorcupineHistory(operations, sink, rawPayloads);
   }
 
   private exchangeOf({ client = 0, input, output, ...span }: RecordedOperation): Exchange | undefined {

@@ -58,13 +58,64 @@ function fieldsOf<Name extends string>(object: Readonly<Record<string, Value>>, 
   return { ...known, rest } as Fields<Name>;
 }
 
+const withMeanings = (
+  object: Readonly<Record<string, Value>>,
+  meanings: ReadonlyMap<string, string>,
+  wanted: readonly string[],
+) =>
+  wanted.length === 0
+    ? {}
+    : Object.fromEntries(
+        Object.entries(object).filter(([name]) => wanted.includes(meanings.get(normalizedName(name)) ?? '')),
+      );
+
+/** What an update returned beyond whether it applied, such as the previous value. */
+function unusedInOutput(
+  f: string,
+  input: Value | undefined,
+  { value = null, ok, result }: Fields<'value' | 'ok' | 'result'>,
+): string[] {
+  if (!isUpdate(f)) return [];
+  const isResult = (f === 'cas' && (ok ?? result) === undefined) || f === 'propose';
+  const isEcho = typeof value !== 'object' && value === input;
+  return [...(isResult || isEcho ? [] : ['value']), ...(f === 'delete' ? [] : ['exists'])];
+}
+
 /** Emits the events of Porcupine's operations, whose `Input` and `Output` are whatever the author of the test chose. */
-export function emitPorcupineHistory(operations: readonly RecordedOperation[], sink: EventSink): void {
-  const translation = new Translation(operations, sink);
-  const intervals = operations.flatMap((operation) => translation.intervalOf(operation) ?? []);
+export function emitPorcupineHistory(
+  operations: readonly RecordedOperation[],
+  sink: EventSink,
+  rawPayloads: boolean,
+): void {
+  const translation = rawPayloads ? undefined : new Translation(operations, sink);
+  const intervals = operations
+    .map((operation) => translation?.intervalOf(operation) ?? rawInterval(operation))
+    .filter((interval) => isValid(interval, sink));
   warnOfUnits(intervals, sink);
   warnOfOverlaps(emitIntervals(intervals, sink), sink);
 }
+
+function rawInterval({ input, output = null, ...span }: RecordedOperation): Interval {
+  const key = isObject(input) ? (fieldsOf(input, inputFields).key ?? null) : null;
+  const call = { f: nameOf(input) ?? 'call', ...(key === null ? {} : { key }), value: input };
+  return { ...span, call, completion: span.to === undefined ? { type: 'info' } : { type: 'ok', value: output } };
+}
+
+function isValid({ call, completion, line }: Interval, sink: EventSink): boolean {
+  const invalid = [
+    { ...call, type: 'invoke' },
+    { f: call.f, ...completion },
+  ]
+    .map((event) => asEvent(event, () => undefined))
+    .find((event) => event instanceof RecordError);
+  if (invalid !== undefined) sink.refuse({ line, what: invalid.what, right: invalid.right });
+  return invalid === undefined;
+}
+
+/** Other errors may be answers, such as "no such key" or "wrong version". */
+const lostResponse = /time[d ]*out|deadline|cancel|connection|broken pipe|\bEOF\b/i;
+const maxWarnedErrors = 5;
+const rawAdvice = 'a custom model with rawPayloads: true can check it';
 
 function nameOf(input: Value): string | undefined {
   const name = isObject(input) ? fieldsOf(input, inputFields).f : typeof input === 'string' ? input : undefined;
@@ -74,6 +125,7 @@ function nameOf(input: Value): string | undefined {
 class Translation {
   private readonly sink: EventSink;
   private readonly warned = new Set<string>();
+  private readonly warnedErrors = new Set<string>();
   private readonly spellChecked = new Set<string>();
   /** Go writes every field of a struct, so an `Ok` that only `cas` sets is false in all other operations. */
   private readonly isOkOfCas: boolean;
@@ -90,18 +142,10 @@ class Translation {
     this.returningTrue = new Set(operations.filter(isTrue).map(({ input }) => nameOf(input)));
   }
 
-  intervalOf({ input, output, ...span }: RecordedOperation): Interval | undefined {
+  intervalOf({ input, output, ...span }: RecordedOperation): Interval {
     const call = this.callOf(input, span.line);
     const completion = span.to === undefined ? ({ type: 'info' } as const) : this.completionOf(call, output, span.line);
-    const invalid = [
-      { ...call, type: 'invoke' },
-      { f: call.f, ...completion },
-    ]
-      .map((event) => asEvent(event, () => undefined))
-      .find((event) => event instanceof RecordError);
-    if (invalid === undefined) return { ...span, call, completion };
-    this.sink.refuse({ line: span.line, what: invalid.what, right: invalid.right });
-    return undefined;
+    return { ...span, call, completion };
   }
 
   private callOf(input: Value, line: number): Interval['call'] {
@@ -119,7 +163,8 @@ class Translation {
     const argument =
       f === 'cas' && from !== undefined && to !== undefined && !Array.isArray(value) ? [from, to] : value;
     if (argument !== undefined || isQuery(f)) {
-      this.warnOfUnread('Input', rest, line);
+      const unused = isQuery(f) ? ['value', 'from', 'to'] : f === 'cas' ? [] : ['from', 'to'];
+      this.warnOfUnread('Input', { ...rest, ...withMeanings(input, inputFields, unused) }, line);
       return argument === undefined || isQuery(f) ? call : { ...call, value: argument };
     }
     const others = Object.entries(input).filter(
@@ -143,13 +188,7 @@ class Translation {
     const status = typeof fields.status === 'string' && isPlaceholder(fields.status) ? null : fields.status;
     const stated = typeof status === 'string' ? eventTypeOf(status) : undefined;
     const hasError = !isNoError(error);
-    if (hasError && !isObject(error) && stated !== 'fail' && stated !== 'info' && !describesError(String(error)))
-      this.warn(
-        line,
-        `the Error ${previewJson(error)} makes the outcome unknown`,
-        'use null if there was no error',
-        'error',
-      );
+    if (hasError && stated !== 'fail' && stated !== 'info' && unknown !== true) this.warnOfError(error, line);
     const reason = hasError ? { error } : {};
     if (stated === 'fail') return { type: 'fail', ...reason };
     if (stated === 'info' || unknown === true || hasError) return { type: 'info', ...reason };
@@ -159,6 +198,7 @@ class Translation {
       this.warn(line, `${unclear ?? 'Ok: false'} in the Output of ${f} does not say whether it took effect`, right);
       return { type: 'info' };
     }
+    this.warnOfUnread('Output', withMeanings(output, outputFields, unusedInOutput(f, input, fields)), line);
     const applied = f === 'cas' ? (ok ?? result ?? value) : f === 'delete' ? (result ?? exists) : result;
     if (value === undefined && applied === undefined && exists !== false) {
       if (isUpdate(f)) this.warnOfUnread('Output', rest, line);
@@ -191,6 +231,18 @@ class Translation {
     return { type: 'ok', ...responseOf(f, input, returnsNothing && (output === 0 || output === '') ? null : output) };
   }
 
+  private warnOfError(error: Value, line: number): void {
+    const text = previewJson(error);
+    if (lostResponse.test(typeof error === 'string' ? error : text) || this.warnedErrors.size >= maxWarnedErrors)
+      return;
+    this.warnedErrors.add(text);
+    const right =
+      isObject(error) || describesError(text)
+        ? `this can hide a violation. If the error is an answer, ${rawAdvice}; if the operation had no effect, set Status to fail`
+        : 'use null if there was no error';
+    this.warn(line, `the Error ${text} makes the outcome unknown`, right);
+  }
+
   /** A misspelled field matters even if it holds a zero value, or becomes part of the argument. */
   private warnOfMisspelled(part: string, rest: object, known: ReadonlyMap<string, string>, line: number): void {
     for (const name of Object.keys(rest)) {
@@ -208,13 +260,13 @@ class Translation {
         this.warn(
           line,
           `the field ${JSON.stringify(name)} of ${part} is not read`,
-          'put what the model needs into Value',
+          `put what the model needs into Value, or ${rawAdvice}`,
         );
   }
 
-  private warn(line: number, what: string, right: string, kind = what): void {
-    if (this.warned.has(kind)) return;
-    this.warned.add(kind);
+  private warn(line: number, what: string, right: string): void {
+    if (this.warned.has(what)) return;
+    this.warned.add(what);
     this.sink.warn({ line, what, right });
   }
 }

@@ -5,12 +5,12 @@ import { JepsenLogReader } from './jepsen-log.ts';
 import { JsonReader } from './json-reader.ts';
 import { type EventReader, type EventSink, JsonLinesReader } from './jsonl.ts';
 
-export function readerOf(format: Format, sink: EventSink): EventReader {
+export function readerOf(format: Format, sink: EventSink, rawPayloads = false): EventReader {
   switch (format) {
     case 'jsonl':
       return new JsonLinesReader(sink);
     case 'json':
-      return new JsonReader(sink);
+      return new JsonReader(sink, rawPayloads);
     case 'edn':
       return new EdnReader(sink);
     case 'jepsen-log':

@@ -17,6 +17,11 @@ export function scannedEvent(scan: EventScan): LooseEvent {
     type: types[scan.type]!,
     f: strings.text(scan.f),
   };
+  if (!scan.isRegular) {
+    if (scan.index === ABSENT) delete event.index;
+    if (scan.time === ABSENT) delete event.time;
+    else if (scan.seconds > 0) event.time = BigInt(scan.seconds) * 1_000_000_000n + BigInt(scan.time);
+  }
   const key = cells.field(KEY);
   const value = cells.field(VALUE);
   const result = cells.field(RESULT);

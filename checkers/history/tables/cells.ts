@@ -27,6 +27,8 @@ const MAX_DEPTH = 8;
 /** Longer strings take the slow path, because they are not worth comparing and copying. */
 const MAX_TEXT_LENGTH = 256;
 
+const TAB = 9;
+const SPACE = 32;
 const QUOTE = 34;
 const COMMA = 44;
 const MINUS = 45;
@@ -36,7 +38,7 @@ const OPEN = 91;
 const BACKSLASH = 92;
 const CLOSE = 93;
 /** `null`, `true` and the `alse` of `false`, as `DataView.getInt32` reads them. */
-const NULL_WORD = 0x6c6c756e;
+export const NULL_WORD = 0x6c6c756e;
 const TRUE_WORD = 0x65757274;
 const ALSE_WORD = 0x65736c61;
 
@@ -260,7 +262,7 @@ export class Cells {
   private list(cell: number, from: number, depth: number): number {
     const { bytes } = this;
     const first = this.used;
-    let at = from;
+    let at = skipSpaces(bytes, from);
     if (bytes[at] !== CLOSE) {
       for (;;) {
         if (this.used === this.kinds.length) this.grow();
@@ -268,9 +270,10 @@ export class Cells {
         if (bytes[at] !== OPEN) at = this.atom(item, at);
         else at = depth === MAX_DEPTH ? ABSENT : this.list(item, at + 1, depth + 1);
         if (at === ABSENT) return ABSENT;
+        at = skipSpaces(bytes, at);
         if (bytes[at] === CLOSE) break;
         if (bytes[at] !== COMMA) return ABSENT;
-        at++;
+        at = skipSpaces(bytes, at + 1);
       }
     }
     this.kinds[cell] = LIST;
@@ -319,6 +322,12 @@ export class Cells {
       items.push(this.toValue(item));
     return items;
   }
+}
+
+export function skipSpaces(bytes: Uint8Array, from: number): number {
+  let at = from;
+  while (bytes[at] === SPACE || bytes[at] === TAB) at++;
+  return at;
 }
 
 const powers = Int32Array.from([1, 10, 100, 1000, 10_000]);

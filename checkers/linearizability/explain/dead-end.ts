@@ -42,7 +42,7 @@ export interface Attempt {
 /** Caps the states described, since there can be thousands. */
 const maxStates = 8;
 /** Caps the pending operations tried in each state. The most recently invoked are kept. */
-const maxPending = 100;
+export const maxPending = 100;
 /** The largest part for which a linearization of the prefix is searched for. */
 const maxOpsForPrefix = 200_000;
 

@@ -1,9 +1,12 @@
 import { FAILED, type History, OK } from '../../history/history.ts';
 import { show } from '../../models/value.ts';
 import type { Attempt } from '../attempt.ts';
+import { likelyOrder } from '../likely-order/likely-order.ts';
 import type { Limits } from '../limits.ts';
 import type { Subproblem } from '../procedure.ts';
+import { isOpaque } from '../procedures.ts';
 import type { InSteps } from '../turns.ts';
+import { explainBlocked } from './blocked.ts';
 import { type DeadEnd, deadEndOf } from './dead-end.ts';
 import { Decider } from './decider.ts';
 import { capitalised, describe, describeWithTimes } from './describe.ts';
@@ -13,7 +16,7 @@ import { lawsOf } from './laws/registry.ts';
 import { likeliestWriters } from './likeliest-writers.ts';
 import { locateViolation, type ViolationLocation } from './locate.ts';
 import { maxOpsForWhole, misreported, misreportedClause } from './misreported.ts';
-import { describeContradiction } from './paragraph.ts';
+import { describeContradiction, maxDescribed } from './paragraph.ts';
 import { type Shrunk, shrink } from './shrink.ts';
 import { type Source, sourcesOf } from './sources.ts';
 import { outdatedObservation, staleAnomaly } from './value-reason.ts';
@@ -27,6 +30,8 @@ const stepsPerDecidingStep = 32;
 
 /** Locating usually takes one or two tests. Its budget is large, because the verdict cites its result. */
 const locatingSteps = 40_000_000;
+
+const maxOpaqueOps = 8;
 
 export interface FullExplanationOptions {
   readonly limits: Limits;
@@ -42,9 +47,17 @@ export function* explainFully(
   core: readonly number[],
   { limits, ms, textOnly }: FullExplanationOptions,
 ): InSteps<Explanation> {
-  const { subproblem, procedures } = attempt;
+  const { subproblem } = attempt;
+  // It proves nothing illegal, and has no step budget.
+  const procedures = attempt.procedures.filter((procedure) => procedure !== likelyOrder);
   const budget = baseSteps + stepsPerDecidingStep * (attempt.length + attempt.configurations);
   const newDecider = (steps = budget) => new Decider(subproblem, procedures, limits, { steps, ms });
+  const { model } = subproblem;
+  // Without laws, shrinking can only make operations indeterminate, which leaves a history long and makes it hard.
+  if ((isOpaque(model) && attempt.length > maxOpaqueOps) || model.showOperation !== undefined) {
+    const blocked = yield* explainBlocked(subproblem, isOpaque(model) ? attempt.stuck : undefined, newDecider());
+    if (blocked !== undefined) return blocked;
+  }
   const startedMs = limits.now?.();
   const location = yield* locateViolation(attempt, core, newDecider(locatingSteps));
   const { illegalPrefix } = location;
@@ -66,6 +79,10 @@ export function* explainFully(
   if (proof !== undefined) {
     const whole = textOnly ? undefined : yield* deadEndOf(illegalPrefix, laws, newDecider());
     return { ...byProof(location, proof, failures), ...deadEndFields(whole), ...shrunkFields };
+  }
+  if ((shrunkHistory?.core.length ?? maxInvolved) > maxDescribed && failures.length === 0) {
+    const blocked = yield* explainBlocked(illegalPrefix, undefined, newDecider(baseSteps));
+    if (blocked?.operation === location.operation) return { ...blocked, shrunk: shrunkHistory };
   }
   const keepsLast = !isSmall || lastIn(shrunk.subproblem) === lastIn(illegalPrefix);
   const small = isSmall ? yield* deadEndOf(shrunk.subproblem, laws, newDecider()) : undefined;

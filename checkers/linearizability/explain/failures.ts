@@ -26,7 +26,8 @@ export function failuresBefore(subproblem: Subproblem, moment: number): number[]
   const { outcome, invokedAt } = history;
   for (let op = outcome.indexOf(FAILED); op >= 0 && invokedAt[op]! < moment; op = outcome.indexOf(FAILED, op + 1)) {
     if (indexInPart(part, op) >= 0) continue;
-    if (model.partition === 'whole' || history.key[op] === part.key) found.push(op);
+    if ((model.partition === 'whole' && history.part === undefined) || (history.part ?? history.key)[op] === part.key)
+      found.push(op);
   }
   return mutating(subproblem, found);
 }

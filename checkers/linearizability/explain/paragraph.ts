@@ -8,7 +8,7 @@ import type { Shrunk } from './shrink.ts';
 import type { Source } from './sources.ts';
 
 /** If a shrunk history has more definite operations than this, only the last ones are described. */
-const maxDescribed = 12;
+export const maxDescribed = 12;
 
 /** From this length on, operations that do not overlap are listed in one sentence. */
 const minSequence = 4;

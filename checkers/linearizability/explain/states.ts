@@ -13,7 +13,7 @@ export interface StatesAtEnd {
 }
 
 /** Preserves every state in which an operation can be blocked, except those produced by unobserved operations. */
-const withoutLookAhead: Reductions = {
+export const withoutLookAhead: Reductions = {
   ...allReductions,
   lookAhead: false,
   growth: false,

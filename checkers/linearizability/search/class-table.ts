@@ -30,6 +30,8 @@ export class ClassTable {
   readonly seen: unknown[] = [];
   /** 1 for a pure observer: no step with this class ever changes a state (the law of `Model.observes`). */
   readonly observer: number[] = [];
+  /** See `Model.narrows`. Empty for a deterministic model. */
+  readonly narrowing: boolean[] = [];
   /** The value that each class needs and writes, if the model declares it. */
   readonly effects = new EffectColumns();
   private readonly history: History;
@@ -39,14 +41,14 @@ export class ClassTable {
   /** Recordings whose class depends on the process, with the process. */
   private readonly ofProcesses = new TupleTable(2);
   private readonly classOfProcess: number[] = [];
-  private readonly silent = new TupleTable(3);
+  private readonly silent = new TupleTable(4);
   private readonly classOfSilent: number[] = [];
 
   constructor(model: AnyModel, history: History) {
     this.model = model;
     this.history = history;
     this.watch = new ProcessAccessTracker(model);
-    this.recordings = new TupleTable(model.timed ? 6 : 5);
+    this.recordings = new TupleTable(this.watch.isBuiltIn ? (model.timed ? 6 : 5) : 7);
   }
 
   /** The given table if it is for this model and history, or else a new one. */
@@ -93,6 +95,11 @@ export class ClassTable {
     probe[2] = outcome === UNKNOWN ? ABSENT : history.output[op]!;
     probe[3] = outcome === UNKNOWN ? ABSENT : history.result[op]!;
     probe[4] = outcome;
+    if (!this.watch.isBuiltIn) {
+      const error = history.error(op);
+      probe[5] = history.key[op]!;
+      probe[6] = error === undefined ? ABSENT : history.values.find(error);
+    }
     if (this.model.timed) probe[5] = op;
     return this.recordings.intern();
   }
@@ -115,13 +122,14 @@ export class ClassTable {
     if (understood.kind === 'refused') return refused(refusalMessage(history, op, understood.why));
     const { input, seen } = understood;
     const observes = model.observes(input, seen);
-    if (observes && outcome === UNKNOWN) return DROPPED;
+    if (outcome === UNKNOWN && (observes || model.narrows?.(input, seen))) return DROPPED;
     if (seen !== undefined || model.timed) return this.append(input, seen, observes);
-    // An input depends on f, value and process alone, so an acknowledged write and an indeterminate one are the same
+    // An input depends on f, key, value and process alone, so an acknowledged write and an indeterminate one are the same
     // class.
     this.silent.probe[0] = history.f[op]!;
     this.silent.probe[1] = inputOf(history, op);
     this.silent.probe[2] = watch.didReadProcess ? history.process[op]! : ANY_PROCESS;
+    this.silent.probe[3] = watch.isBuiltIn ? ABSENT : history.key[op]!;
     const id = this.silent.intern();
     this.classOfSilent[id] ??= this.append(input, seen, observes);
     return this.classOfSilent[id]!;
@@ -130,6 +138,7 @@ export class ClassTable {
   private append(input: unknown, seen: unknown, observes: boolean): number {
     this.inputs.push(input);
     this.seen.push(seen);
+    if (this.model.narrows !== undefined) this.narrowing.push(this.model.narrows(input, seen));
     this.effects.push(this.model.effect?.(input, seen));
     return this.observer.push(observes ? 1 : 0) - 1;
   }

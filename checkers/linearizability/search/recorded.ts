@@ -20,7 +20,7 @@ export function inputOf(history: History, op: number): number {
 export function recorded(history: History, op: number, outcome: number): Recorded {
   const value = (id: number) => (id === ABSENT ? undefined : history.values.get(id));
   const asserts = outcome === FAILED;
-  return {
+  const operation: { -readonly [Field in keyof Recorded]: Recorded[Field] } = {
     f: history.names.get(history.f[op]!),
     process: history.processName(op),
     outcome: asserts ? 'ok' : outcomes[outcome]!,
@@ -30,6 +30,11 @@ export function recorded(history: History, op: number, outcome: number): Recorde
     invokedNs: history.timed ? history.invokedNs[op]! : Number.NEGATIVE_INFINITY,
     returnedNs: history.timed && outcome !== UNKNOWN ? history.completedNs[op]! : Number.POSITIVE_INFINITY,
   };
+  if (history.key[op] !== ABSENT) operation.key = history.keys.get(history.key[op]!);
+  // An operation that is only treated as indeterminate has no response at all.
+  const error = outcome === history.outcome[op] ? history.error(op) : undefined;
+  if (error !== undefined) operation.error = error;
+  return operation;
 }
 
 /**

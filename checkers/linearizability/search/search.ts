@@ -6,6 +6,7 @@ import { SearchContext } from './context.ts';
 import { FailureCache } from './failures.ts';
 import { Frames } from './frames.ts';
 import { Moves } from './moves.ts';
+import { NO_OPERATION } from './pending.ts';
 import { allReductions, type Reductions } from './reductions.ts';
 import { Refuter, type Span } from './refuter.ts';
 import type { Transitions } from './transitions.ts';
@@ -199,6 +200,7 @@ export class Search {
     for (;;) {
       switch (frames.stage) {
         case FRESH:
+          if (this.goHarmless()) return true;
           frames.stage = TRIED_FIRST;
           if (this.goFirst(blocked)) return true;
           break;
@@ -218,6 +220,20 @@ export class Search {
         }
       }
     }
+  }
+
+  /** R1 for sets of states: an observer that every state of the set allows is the frame's only move. */
+  private goHarmless(): boolean {
+    const { classes, part, steps } = this.setting;
+    if (classes.narrowing.length === 0) return false;
+    const { pending, state } = this.configuration;
+    for (const op of pending.ops) {
+      if (op === NO_OPERATION || !classes.narrowing[part.classOf[op]!] || pending.has(pending.linearized, op)) continue;
+      if (steps.step(state, op) !== state) continue;
+      this.frames.stage = LISTED;
+      return this.configuration.make(op, state);
+    }
+    return false;
   }
 
   private goFirst(blocked: number): boolean {

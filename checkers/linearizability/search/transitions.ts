@@ -1,4 +1,5 @@
 import type { AnyModel, Key } from '../../models/model.ts';
+import { severalStates } from '../../models/model.ts';
 import type { ClassTable } from './class-table.ts';
 import { TupleTable } from './tuple-table.ts';
 
@@ -98,7 +99,9 @@ export class Transitions {
   private callModel(state: number, opClass: number): number {
     this.modelCalls++;
     const step = this.model.step(this.states[state], this.classes.inputs[opClass], this.classes.seen[opClass]);
-    return step.legal ? this.numberOf(step.state) : REFUSED;
+    if (!step.legal) return REFUSED;
+    if (step.state === undefined && 'states' in step) throw new TypeError(severalStates);
+    return this.numberOf(step.state);
   }
 
   private numberOf(state: unknown): number {

@@ -1,3 +1,4 @@
+import { printable } from '../../support/printable.ts';
 import type { CiCase, CiResults } from './results.ts';
 
 /**
@@ -70,7 +71,7 @@ const attributes = (values: Readonly<Record<string, string>>): string =>
  * surrogates.
  */
 const escapeXml = (text: string): string =>
-  text
+  printable(text)
     .toWellFormed()
     .replaceAll(/[^\t\n\r\u{20}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu, '\u{FFFD}')
     .replaceAll('&', '&amp;')

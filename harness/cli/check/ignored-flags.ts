@@ -20,7 +20,7 @@ export function warnIgnoredChecks(args: Args, file: string, properties: readonly
     ignore('nil-reads', `${model.name} has no read operation`);
 }
 
-function modelOf(property: PropertyCheck): AnyModel | undefined {
+export function modelOf(property: PropertyCheck): AnyModel | undefined {
   if (property.kind === 'linearizable') return property.checker.asks.model;
   return property.kind === 'sequential' ? property.model : undefined;
 }

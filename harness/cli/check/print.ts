@@ -114,14 +114,14 @@ function jsonOfExplanation(explanation: Explanation, history: History): object {
 }
 
 function textOf(
-  { file, verdict, results, history, checkMs }: CheckedFile,
+  { file, verdict, results, history, parseMs, checkMs }: CheckedFile,
   perKey: boolean,
   diagnosis: Diagnosis | undefined,
 ): string {
   const invariants = invariantsIn(results);
   const objects =
     invariants.length > 0 ? counted(invariants.length, 'invariant') : counted(keysOf(history, results), 'key');
-  const counts = `${counted(history?.length ?? 0, 'operation')}, ${objects}, ${Math.round(checkMs)} ms`;
+  const counts = `${counted(history?.length ?? 0, 'operation')}, ${objects}, ${Math.round(parseMs + checkMs)} ms`;
   const statistics = results.length === 0 ? [] : [`${counts}  (${proceduresOf(results)})`];
   const lines = [[verdict.kind, file, ...statistics].join('  ')];
   if (verdict.kind === 'undecided') lines.push('', `  ${verdict.why}`);

@@ -3,6 +3,7 @@ import { type Format, formats } from '../../../checkers/history/format.ts';
 import type { ReadOptions } from '../../../checkers/history/read-options.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type Args, text } from '../command.ts';
+import { modelOf } from './ignored-flags.ts';
 import type { PropertyCheck } from './property-check.ts';
 import type { ReadSettings } from './read.ts';
 
@@ -53,6 +54,7 @@ export function readingOf(args: Args, property: PropertyCheck | undefined): Read
     ...given,
     ...(isUserModel ? {} : { plainNames: true }),
     ...(operations === undefined ? {} : { operations }),
+    ...(modelOf(property)?.rawPayloads === true && { rawPayloads: true }),
     reuse: dependsOnSessions(property) ? 'refuse' : 'accept',
   };
 }

@@ -1,5 +1,6 @@
 // Makes a clone use the machine's Node if that is new enough. `prepare` runs this again with the machine's Node if the
 // pinned one cannot start, as on Alpine. It is CommonJS without types, so that any Node can load it.
+// Not execa: it needs a newer Node.
 const { execFileSync } = require('node:child_process');
 const { realpathSync, rmSync, symlinkSync } = require('node:fs');
 const { join } = require('node:path');
@@ -27,6 +28,8 @@ function isLinked() {
 
 function requirePinned() {
   if (compare(process.versions.node, oldestPinned) >= 0) return;
-  console.error(`the Node that faultline pins does not run here: install Node ${oldestPinned} or later (this is ${version})`);
+  console.error(
+    `the Node that faultline pins does not run here: install Node ${oldestPinned} or later (this is ${version})`,
+  );
   process.exitCode = 1;
 }

@@ -28,17 +28,19 @@ export async function compareCorpus(set: keyof typeof sets, options: HistoryOpti
   const check = ['check', ...flags, '--json'];
   const commands = new Map(builds.map(({ name, launcher }) => [name, [process.execPath, launcher, ...check]]));
   commands.set('now --no-explain', [...commands.get('now')!, '--no-explain']);
+  for (const [version, node] of [...options.nodes].slice(1))
+    commands.set(`now on ${version}`, commands.get('now')!.with(0, node));
   if (checker !== undefined) commands.set('other', ['sh', '-c', `${checker} "$@"`, 'sh']);
 
   async function run(contender: string, command: readonly string[]) {
-    const { stdout, wallMs } = await measure([...command, ...names.map((name) => join(corpus!, name))]);
+    const { stdout, wallMs, cpuMs } = await measure([...command, ...names.map((name) => join(corpus!, name))]);
     const answers = stdout.split('\n').flatMap((line): Answer[] => (line === '' ? [] : [JSON.parse(line)]));
     for (const [at, name] of names.entries()) {
       const expected = known[name]!.linearizable ? 'pass' : 'violation';
       const found = answers[at]?.verdict;
       if (found !== expected) throw new Error(`${contender}: expected ${expected} for ${name}, got ${found}`);
     }
-    return { wallMs, checkMs: answers.reduce((sum, { checkMs }) => sum + checkMs, 0) };
+    return { wallMs, cpuMs, checkMs: answers.reduce((sum, { checkMs }) => sum + checkMs, 0) };
   }
 
   const results = await alternate(
@@ -53,16 +55,19 @@ export async function compareCorpus(set: keyof typeof sets, options: HistoryOpti
   const medians = Array.from(commands.keys(), (name, at) => ({
     name,
     checkMs: medianOf(results[at]!, ({ checkMs }) => checkMs),
+    cpuMs: medianOf(results[at]!, ({ cpuMs }) => cpuMs),
     wallMs: medianOf(results[at]!, ({ wallMs }) => wallMs),
   }));
   const other = medians.find(({ name }) => name === 'other');
   print(
     `${names.length} ${set} histories in one process, ms; every verdict of every checker matches verdicts.json`,
-    medians.map(({ name, checkMs, wallMs }) => ({
+    medians.map(({ name, checkMs, wallMs, cpuMs }) => ({
       checker: name,
       checking: rounded(checkMs),
       'whole process': rounded(wallMs),
+      CPU: rounded(cpuMs),
       ...(other && {
+        'other / CPU': rounded(other.cpuMs / cpuMs),
         'other / checking': rounded(other.checkMs / checkMs),
         'other / whole process': rounded(other.wallMs / wallMs),
       }),

@@ -9,6 +9,8 @@ import { alternate, type Measurement, measure, medianOf, rounded } from './measu
 
 export interface HistoryOptions {
   readonly builds: readonly Build[];
+  /** The programs of Node by their versions, the running one first. */
+  readonly nodes: ReadonlyMap<string, string>;
   readonly scratch: string;
   readonly rounds: number;
   readonly small: boolean;

@@ -2,6 +2,7 @@
  * `npm run bench -- compare [PART…]`: measures the package built from this checkout beside those of earlier commits,
  * and beside another checker. See `--help`.
  */
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,12 +10,24 @@ import yargs from 'yargs';
 import { buildOfCommit, currentBuild } from './builds.ts';
 import { compareCampaign } from './campaign.ts';
 import { compareCorpus } from './corpus.ts';
+import { compareCustomModels } from './custom-models.ts';
 import { compareDeciding, compareReading } from './histories.ts';
+import { compareLayouts } from './layouts.ts';
 import { compareSimulation } from './simulation.ts';
 import { compareStartup } from './startup.ts';
 
-const partNames = ['deciding', 'etcd', 'kv', 'reading', 'startup', 'simulation', 'campaign'] as const;
-const onlyWhenNamed: readonly string[] = ['etcd', 'kv', 'campaign'];
+const partNames = [
+  'deciding',
+  'etcd',
+  'kv',
+  'models',
+  'layouts',
+  'reading',
+  'startup',
+  'simulation',
+  'campaign',
+] as const;
+const onlyWhenNamed: readonly string[] = ['etcd', 'kv', 'models', 'layouts', 'campaign'];
 
 const options = yargs(process.argv.slice(2))
   .scriptName('npm run bench -- compare')
@@ -28,6 +41,12 @@ const options = yargs(process.argv.slice(2))
   .option('checker', {
     type: 'string',
     describe: 'another checker: a shell command that takes history files and prints {"verdict":…,"checkMs":…} for each',
+  })
+  .option('node', {
+    type: 'string',
+    array: true,
+    nargs: 1,
+    describe: 'for etcd, kv, models and layouts: another Node to run on',
   })
   .option('row', {
     type: 'string',
@@ -62,11 +81,15 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 
 const builds = [await currentBuild(scratch)];
 for (const revision of baseline) builds.push(await buildOfCommit(revision, scratch));
-const historyOptions = { builds, scratch, rounds, small, histories, checker, rows };
+const versionOf = (node: string): string => execFileSync(node, ['--version'], { encoding: 'utf8' }).trim();
+const nodes = new Map([process.execPath, ...(options.node ?? [])].map((node) => [versionOf(node), node]));
+const historyOptions = { builds, nodes, scratch, rounds, small, histories, checker, rows };
 const parts: Record<(typeof partNames)[number], () => Promise<void>> = {
   deciding: () => compareDeciding(historyOptions),
   etcd: () => compareCorpus('etcd', historyOptions, corpus),
   kv: () => compareCorpus('kv', historyOptions, corpus),
+  models: () => compareCustomModels(historyOptions),
+  layouts: () => compareLayouts(historyOptions),
   reading: () => compareReading(historyOptions),
   // Short runs vary more.
   startup: () => compareStartup(builds, scratch, 5 * rounds),

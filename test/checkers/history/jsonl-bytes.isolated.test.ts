@@ -21,7 +21,7 @@ const rounds = 800;
 class Log implements EventSink {
   readonly said: [string, LooseEvent | Problem, number?][] = [];
   take(event: LooseEvent, line: number): void {
-    this.said.push(['event', event, line]);
+    this.said.push(['event', { ...event, extra: undefined } as LooseEvent, line]);
   }
   refuse(problem: Problem): void {
     this.said.push(['refused', problem]);

@@ -62,7 +62,7 @@ describe('a user-defined model', () => {
     expect(asModel({ ...maxRegister, observes: undefined, partition: 'keys', step: 7 })).toEqual({
       kind: 'refused',
       why:
-        "the model is incomplete: partition is a string (expected 'key' or 'whole'); step is a number (expected a function " +
+        "the model is incomplete: partition is a string (expected 'key', 'whole' or a function); step is a number (expected a function " +
         'of a state, an input and a response); observes is missing (expected a function of an input and a response)',
     });
     expect(asModel(null)).toMatchObject({ kind: 'refused' });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { memoryPages, validateXML } from 'xmllint-wasm';
 import { junitOf } from '../../../../harness/campaign/ci/junit.ts';
+import { printable } from '../../../../harness/support/printable.ts';
 import { hostileTexts, resultsWith } from './hostile.ts';
 
 const schema = readFileSync(join(import.meta.dirname, 'junit.xsd'), 'utf8');
@@ -32,10 +33,17 @@ describe('JUnit XML', () => {
   test.each(hostileTexts.map((text, i) => [i, text] as const))('is valid for hostile text %i', async (_, text) => {
     const xml = junitOf(resultsWith(text));
     expect(await problemsOf(xml)).toEqual([]);
-    const shown = unwritable.reduce((shown, character) => shown.replaceAll(character, '\ufffd'), text.toWellFormed());
+    const shown = unwritable.reduce(
+      (shown, character) => shown.replaceAll(character, '\ufffd'),
+      printable(text).toWellFormed(),
+    );
     const [, message, content] = /<failure type="violation" message="([^"]*)">([^<]*)<\/failure>/.exec(xml)!;
     expect(read(message!)).toBe(shown);
     expect(read(content!)).toBe([shown, shown, shown].join('\n'));
+  });
+
+  test('escapes characters that control a terminal or reorder text', () => {
+    expect(junitOf(resultsWith('\u009b\u202e'))).not.toMatch(/[\u009b\u202e]/);
   });
 
   test('counts violations as failures and undecided cases as errors', async () => {

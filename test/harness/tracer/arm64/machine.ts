@@ -14,6 +14,9 @@ export const hasProgram = (name: string): boolean => spawnSync(name, ['--version
 
 const run = execa({ cwd: root });
 
+/** The packages come without Python's bytecode, which each test would otherwise compile again. */
+const prelude = "export CI=true; python3 -c 'import ctypes, mmap, select, signal, socket, subprocess, threading'";
+
 /** It is static, as in containers. */
 export async function crossCompileTracer(output: string): Promise<void> {
   const sources = globSync('harness/tracer/native/*.c', { cwd: root });
@@ -37,7 +40,7 @@ export async function runOnArm64(script: string, scratch: string, cancelSignal: 
   await buildClockPrograms(built, crossCompiler, { GOARCH: 'arm64' });
   // faultline runs `cc -o OUTPUT …`, which would take minutes under emulation.
   writeFileSync(join(built, 'cc'), '#!/bin/sh\nexec cp /built/tracer "$2"\n', { mode: 0o755 });
-  writeFileSync(join(built, 'script'), `export CI=true\n${script}`);
+  writeFileSync(join(built, 'script'), `${prelude}\n${script}`);
 
   const archive = join(scratch, 'files.tar');
   const { stdout: files } = await run`git ls-files -z --cached --others --exclude-standard`;
