@@ -338,7 +338,7 @@ export interface Roles {
 /** Why an injection does not count, although the fault's own measurement may have succeeded. */
 export interface Miss {
   /**
-   * - `bypassed`: the system worked around the fault. One such injection refutes all others;
+   * - `bypassed`: the system worked around the fault. After one such injection, none of the others counts;
    * - `unconfirmed`: nothing of the system was seen to meet the fault, and it may have a way around it;
    * - `inapplicable`: the system had nothing that the fault could act on.
    */

@@ -58,8 +58,8 @@ export interface TargetingContext {
   readonly random: RandomSource;
   /** Draws kinds of target and variants in a shuffled order that is private to this fault. */
   readonly draw: Draw;
-  /** Spare the leader and a majority. Does not apply to a fault restricted to one variant. */
-  readonly gentle: boolean;
+  /** A solo turn spares the leader and a majority. Does not apply to a fault restricted to one variant. */
+  readonly solo: boolean;
   /** The node that logged a trigger's line, if the fault must hit that node. */
   readonly logger?: NodeName | undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * The final liveness test: a minority stays broken until the end, and the healthy, connected majority must make
+ * The final progress test: a minority stays broken until the end, and the healthy, connected majority must make
  * progress without it (the liveness phase of TigerBeetle's simulator).
  */
 import { capabilityOf } from './capability.ts';
@@ -13,13 +13,13 @@ import { intBetween, shuffled } from './random.ts';
  * `new`: the first node is a server that is being added, and is partitioned before it has caught up; the others are
  * killed. It must not count towards the quorum yet, or too few nodes remain (Raft dissertation 4.2.1).
  */
-export type Outage = 'dead' | 'stopped' | 'cut-off' | 'deaf' | 'mute' | 'new';
+export type MinorityFault = 'dead' | 'stopped' | 'cut-off' | 'deaf' | 'mute' | 'new';
 
 /**
- * Consecutive seeds cycle through this list, so a few seeds cover every outage. `new` takes every other slot, because
- * it is the only outage specific to the clusters that support it.
+ * Consecutive seeds cycle through this list, so a few seeds cover every fault. `new` takes every other slot, because
+ * it is the only fault specific to the clusters that support it.
  */
-const outageCycle: readonly Outage[] = [
+const faultCycle: readonly MinorityFault[] = [
   'dead',
   'new',
   'deaf',
@@ -32,11 +32,11 @@ const outageCycle: readonly Outage[] = [
   'new',
 ];
 
-export type Minority = { readonly outage: Outage; readonly nodes: readonly NodeName[] };
+export type Minority = { readonly outage: MinorityFault; readonly nodes: readonly NodeName[] };
 
 /**
  * Usually includes the leader, since losing a follower tests little. Returns undefined if the cluster is too small to
- * lose a node, or the environment supports no outage.
+ * lose a node, or the environment supports no fault.
  */
 export function drawMinority(
   cluster: Cluster,
@@ -46,7 +46,7 @@ export function drawMinority(
 ): Minority | undefined {
   const { nodes } = cluster;
   const maxLost = Math.floor((nodes.length - 1) / 2);
-  const possible = outageCycle.filter((outage) => isPossible(outage, cluster));
+  const possible = faultCycle.filter((outage) => isPossible(outage, cluster));
   if (maxLost === 0 || possible.length === 0) return undefined;
   const outage = possible[seed % possible.length]!;
   const drawn = shuffled(random, nodes);
@@ -58,7 +58,7 @@ export function drawMinority(
   return { outage, nodes: lost.slice(0, intBetween(random, 1, maxLost)) };
 }
 
-function isPossible(outage: Outage, cluster: Cluster): boolean {
+function isPossible(outage: MinorityFault, cluster: Cluster): boolean {
   const { nodes, processes, partitioning, disks, membership } = cluster;
   switch (outage) {
     case 'dead':
@@ -77,8 +77,8 @@ function isPossible(outage: Outage, cluster: Cluster): boolean {
 const newcomerSyncMs = 600;
 export const preparationMs = 1500;
 
-/** Sets up the preconditions of the outage. */
-export async function prepareOutage(cluster: Cluster, { outage, nodes }: Minority, time: Time): Promise<void> {
+/** Sets up the preconditions of the fault. */
+export async function prepareMinorityFault(cluster: Cluster, { outage, nodes }: Minority, time: Time): Promise<void> {
   if (outage !== 'new') return;
   const [node] = nodes as [NodeName];
   await capabilityOf(cluster, 'membership').replace(node);
@@ -89,8 +89,11 @@ export async function prepareOutage(cluster: Cluster, { outage, nodes }: Minorit
   await time.sleep(preparationMs);
 }
 
-/** Injects the outage. `healAll` undoes it. */
-export async function injectOutage({ nodes, processes, partitioning }: Cluster, minority: Minority): Promise<void> {
+/** Injects the fault. `healAll` undoes it. */
+export async function injectMinorityFault(
+  { nodes, processes, partitioning }: Cluster,
+  minority: Minority,
+): Promise<void> {
   const { outage } = minority;
   const lost = (node: NodeName): boolean => minority.nodes.includes(node);
   const cut = (links: (link: Link) => boolean): Promise<void> => partitioning!.cut(allLinks(nodes).filter(links));

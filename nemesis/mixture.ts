@@ -1,6 +1,6 @@
 import { faultKindNamed } from './faults/catalogue.ts';
 import type { Features } from './faults/kind.ts';
-import { faultVariants } from './nemeses.ts';
+import { faultVariants } from './parse-nemesis.ts';
 import type { RandomSource } from './random.ts';
 import { between, pick } from './random.ts';
 

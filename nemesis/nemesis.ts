@@ -21,7 +21,7 @@ import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger }
 
 export interface NemesisOptions {
   readonly cluster: Cluster;
-  /** All are possible on this cluster; `choose` in nemeses.ts ensures that. */
+  /** All are possible on this cluster; `choose` in parse-nemesis.ts ensures that. */
   readonly faults: readonly Fault[];
   readonly schedule: readonly Turn[];
   readonly time: Time;
@@ -125,7 +125,7 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
         const track = tracks.get(turn.fault)!;
         if (signal.aborted || isRuledOut(track, turn)) track.skipped++;
         else if (track.fault.trigger !== undefined) await runTriggered(track, track.fault.trigger, turn);
-        else await (turn.gentle ? runSoloTurns : takeTurn)(track, { ...turn, atMs: turn.atMs + lateMs });
+        else await (turn.solo ? runSoloTurns : takeTurn)(track, { ...turn, atMs: turn.atMs + lateMs });
       }
     } catch (error) {
       errors.push(error);
@@ -134,13 +134,13 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   };
   const isTriggered = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.trigger !== undefined;
   const triggered = schedule.filter(isTriggered).map((turn) => take([turn], 0));
-  const soloTurns = schedule.filter(({ gentle }) => gentle);
+  const soloTurns = schedule.filter(({ solo }) => solo);
   await take(soloTurns, 0);
   // If the solo phase ends late, shift the remaining turns, so that they do not all start at once.
   const lateMs = Math.max(0, time.nowMs() - startMs - endOf(soloTurns));
   end.atMs += Math.min(lateMs, maxExtensionMs) - maxExtensionMs;
   options.onSoloPhaseEnd?.(Math.min(lateMs, maxExtensionMs));
-  const free = schedule.filter((turn) => !turn.gentle && !isTriggered(turn));
+  const free = schedule.filter((turn) => !turn.solo && !isTriggered(turn));
   const isExclusive = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.rhythm.exclusive === true;
   await take(free.filter(isExclusive), lateMs);
   const mixed = free.filter((turn) => !isExclusive(turn));
@@ -157,8 +157,8 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
 }
 
 /** A fault that found nothing to act on when it was alone could not be proven during a walk either. */
-const isRuledOut = ({ context, evidence }: FaultTrack, { gentle }: Turn): boolean =>
-  !gentle &&
+const isRuledOut = ({ context, evidence }: FaultTrack, { solo }: Turn): boolean =>
+  !solo &&
   evidence[0]?.inject.miss?.kind === 'inapplicable' &&
   context.faults.some(({ drives }) => drives !== undefined);
 
@@ -194,18 +194,18 @@ interface FaultTrack {
   hasSeenLeader?: true;
 }
 
-async function takeTurn(track: FaultTrack, { atMs, forMs, gentle }: Turn): Promise<void> {
+async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise<void> {
   const { fault, context } = track;
   const dueMs = context.startMs + atMs;
   // Solo turns wait for each other, and keep their full duration if they start late. So do exclusive turns, unless
   // more than half of their time has passed.
-  const waits = gentle || (fault.rhythm.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
+  const waits = solo || (fault.rhythm.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
   const fromMs = waits ? Math.max(dueMs, context.time.nowMs() + restMs) : dueMs;
   await sleepUntil(context, fromMs);
   const untilMs = Math.min(context.end.atMs, fromMs + forMs);
-  const target = await findTarget(track, gentle, untilMs);
+  const target = await findTarget(track, solo, untilMs);
   if (target === undefined) track.skipped++;
-  else track.evidence.push(await injectAndHold(track, target, { untilMs, gentle }));
+  else track.evidence.push(await injectAndHold(track, target, { untilMs, solo }));
 }
 
 /** A walk measures nothing, so each of the user's actions needs a solo turn before it. */
@@ -254,7 +254,7 @@ async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn
     }
     const untilMs = Math.min(end.atMs, time.nowMs() + lengthMs);
     const triggered = { ...track, context: { ...context, cluster } };
-    track.evidence.push(await injectAndHold(triggered, target, { untilMs, gentle: false, firing }));
+    track.evidence.push(await injectAndHold(triggered, target, { untilMs, solo: false, firing }));
     await sleepUntil(context, Math.min(lastLineMs(), time.nowMs() + between(random, ...gapMs)));
   }
   if (!hasFired && !signal.aborted) context.note(missedTriggerNote, { fault: fault.name, pattern });
@@ -265,10 +265,10 @@ const withUrgentHits = (cluster: Cluster): Cluster =>
 
 /** Queries no node, which would delay the fault. If the logger has stopped meanwhile, the injection reports that. */
 const aimAtLogger = ({ fault, context: { cluster, random, draw } }: FaultTrack, logger: NodeName): Json | undefined =>
-  fault.aim({ cluster, random, draw, logger, leader: undefined, inRole: [], running: cluster.nodes, gentle: false });
+  fault.aim({ cluster, random, draw, logger, leader: undefined, inRole: [], running: cluster.nodes, solo: false });
 
 /** Returns undefined if no target appears before the turn ends or the run is aborted. */
-async function findTarget(track: FaultTrack, gentle: boolean, untilMs: number): Promise<Json | undefined> {
+async function findTarget(track: FaultTrack, solo: boolean, untilMs: number): Promise<Json | undefined> {
   const { fault, context } = track;
   while (!context.signal.aborted && context.time.nowMs() < untilMs) {
     const leader = fault.trigger?.aim === 'others' ? undefined : await context.cluster.leader().catch(() => undefined);
@@ -281,7 +281,7 @@ async function findTarget(track: FaultTrack, gentle: boolean, untilMs: number): 
       running: await runningNodes(context.cluster),
       random: context.random,
       draw: context.draw,
-      gentle,
+      solo,
     });
     if (target !== undefined) return target;
     await context.time.sleep(targetRetryMs, context.signal);
@@ -302,7 +302,7 @@ async function runningNodes({ nodes, processes }: Cluster): Promise<readonly Nod
 async function injectAndHold(
   track: FaultTrack,
   target: Json,
-  { untilMs, gentle, firing }: { readonly untilMs: number; readonly gentle: boolean; readonly firing?: Firing },
+  { untilMs, solo, firing }: { readonly untilMs: number; readonly solo: boolean; readonly firing?: Firing },
 ): Promise<Injection> {
   const { fault, context } = track;
   const { cluster, time, signal, note, journal, watchLoad } = context;
@@ -310,8 +310,8 @@ async function injectAndHold(
   const stage: Stage = { cluster, time, signal, journal, watchLoad };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.faults.some(({ drives }) => drives !== undefined);
-  const isDuringWalk = hasWalk && !gentle && track.isExercised;
-  const isOnlyProof = hasWalk && gentle;
+  const isDuringWalk = hasWalk && !solo && track.isExercised;
+  const isOnlyProof = hasWalk && solo;
   const observation = isDuringWalk ? undefined : fault.observe?.(cluster, target);
   const check = observation && (await startObserving(observation));
   note(`${fault.name}-start`, { target, ...(firing && { trigger: notedTrigger(firing) }) });
@@ -326,7 +326,7 @@ async function injectAndHold(
   if (check !== undefined && isOnlyProof) passed = time.sleep(holdMs, signal);
   note(`${fault.name}-start`, { target, evidence: evidenceAsJson(inject) });
   const isExercised =
-    gentle && inject.proven ? waitForOverlap(context, lossOf(fault.name, target)) : Promise.resolve(false);
+    solo && inject.proven ? waitForOverlap(context, lossOf(fault.name, target)) : Promise.resolve(false);
   await hold(fault, target, Promise.all([passed, isExercised]), stage);
   track.isExercised ||= await isExercised;
   // A node may fall back to another route only after a timeout.

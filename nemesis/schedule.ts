@@ -1,7 +1,7 @@
 /**
  * Plans when each fault acts, as a pure function of the seed. A schedule starts and ends with a fault-free period.
  *
- * In the solo phase, each fault runs once, alone and gently (sparing the leader and a majority), so that every run has
+ * In the solo phase, each fault runs once, alone and sparing the leader and a majority, so that every run has
  * operations that overlap with each fault. After that, each fault follows its own rhythm (gap, inject, hold, heal),
  * seeded by its name, and faults overlap freely. However short the run, every fault gets at least two turns (a rigid
  * one at least one, if it fits at all). If the solo phase overruns, later turns are shifted or dropped. Exclusive
@@ -18,8 +18,8 @@ export interface Turn {
   readonly fault: string;
   readonly atMs: number;
   readonly forMs: number;
-  /** Spares the leader and a majority, and waits until the previous turn has healed. */
-  readonly gentle: boolean;
+  /** A turn of the solo phase: spares the leader and a majority, and waits until the previous turn has healed. */
+  readonly solo: boolean;
   /** In a very long run: the fault's later turns, drawn lazily, and the time by which they end. */
   readonly following?: { readonly turns: Iterable<Turn>; readonly untilMs: number };
 }
@@ -54,7 +54,7 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
   const timed = faults.filter((fault) => fault.trigger === undefined && fault !== walk);
   const armed = faults
     .filter(({ trigger }) => trigger !== undefined)
-    .map(({ name }): Turn => ({ fault: name, atMs: 0, forMs: whole.untilMs, gentle: false }));
+    .map(({ name }): Turn => ({ fault: name, atMs: 0, forMs: whole.untilMs, solo: false }));
   const exclusive = timed.filter(({ rhythm }) => rhythm.exclusive);
   const mixing = timed.filter(({ rhythm }) => !rhythm.exclusive);
   const first = soloTurns(
@@ -78,7 +78,7 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
   });
   const independent = mixing.filter(({ name }) => !walk?.drives?.includes(name));
   const free = fromMs < whole.untilMs ? independent.flatMap((fault) => within(fault, { ...whole, fromMs })) : [];
-  if (walk !== undefined) free.push({ fault: walk.name, atMs: fromMs, forMs: whole.untilMs - fromMs, gentle: false });
+  if (walk !== undefined) free.push({ fault: walk.name, atMs: fromMs, forMs: whole.untilMs - fromMs, solo: false });
   return [...armed, ...first, ...exclusiveTurns, ...free].sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -102,7 +102,7 @@ function soloTurns(faults: readonly SchedulableFault[], { fromMs, untilMs }: Win
   return fitting.map(({ name, rhythm }): Turn => {
     atMs += rhythm.rigid ? minGapMs : soloGapMs * scale;
     const forMs = rhythm.rigid ? rhythm.holdMs[0] : soloHoldMs * scale;
-    const turn = { fault: name, atMs, forMs, gentle: true };
+    const turn = { fault: name, atMs, forMs, solo: true };
     atMs += forMs;
     return turn;
   });
@@ -125,7 +125,7 @@ function* drawTurns(fault: SchedulableFault, { fromMs, untilMs }: Window, random
     const beginMs = atMs + between(random, gapMs[0], gapMs[1]);
     const endMs = beginMs + between(random, holdMs[0], holdMs[1]);
     if (endMs > untilMs) return;
-    yield { fault: fault.name, atMs: beginMs, forMs: endMs - beginMs, gentle: false };
+    yield { fault: fault.name, atMs: beginMs, forMs: endMs - beginMs, solo: false };
     atMs = endMs;
   }
 }

@@ -20,7 +20,7 @@ import {
 } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
-import { workloadsFor } from '../workloads/catalogue.ts';
+import { workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import { jobOf, type RaceJob } from './races/jobs.ts';
 
@@ -65,7 +65,7 @@ const matrix = fields({
 
 export type Matrix = z.output<typeof matrix> & Pick<RunRequest, 'hasDrawnFaults'>;
 
-const campaignWorkloads = ['register', 'set', 'counter', 'lock', 'fenced-lock'];
+const campaignWorkloads = workloadNamesWith('inDefaultCampaign');
 
 /** The fields of a matrix that the flags of `run` set. Those without a flag are absent. */
 export type RunSettings = Pick<

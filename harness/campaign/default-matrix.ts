@@ -4,6 +4,7 @@ import { systemNamed } from '../config/systems.ts';
 import { outlivesRun } from '../environments/catalogue.ts';
 import { failoverSeconds, toleratesAnyMinority, withProgressBound } from '../run/availability/needs.ts';
 import { defaults } from '../run/plan.ts';
+import { workloadNamesWith } from '../workloads/catalogue.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import {
   type CampaignOverrides,
@@ -32,8 +33,7 @@ const staleLeader: Matrix = { nemeses: ['stale-leader'], concurrency: '4n', 'tim
 /** Many clients, because most of them soon wait for a write that the isolated leader cannot commit. */
 const skewedLeader: Matrix = { nemeses: ['skewed-leader'], concurrency: '4n', 'time-limit': '30s' };
 
-/** Workloads in which a leader may respond from local state without going through its log. */
-const staleLeaderWorkloads = ['register', 'lock'];
+const staleLeaderWorkloads = workloadNamesWith('exposesStaleLeader');
 /** Without a bound, a failover that takes longer than this counts as none. */
 const defaultFailoverSeconds = 30;
 

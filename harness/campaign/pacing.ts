@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuTimes } from '../support/cpu-times.ts';
 
-/** A run waits for much of its time. This bound also holds where the measurement misses a limit, as with a CPU quota. */
+/** Two runs per core, because runs often wait. The cap protects a machine that only appears idle, as under a CPU quota. */
 export const maxPacedRuns = (coresOfNodes = Infinity): number => 2 * Math.min(availableParallelism(), coresOfNodes);
 
 /** Half of the CPU that one run needs. Runs need less on a busy machine, so a higher threshold would leave it partly idle. */

@@ -11,7 +11,7 @@ import { outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { defaults } from '../run/plan.ts';
 import { durationMs } from '../support/units.ts';
-import { workloadNamed, workloadsFor } from '../workloads/catalogue.ts';
+import { workloadNamed, workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
 import { exceededLimit, withinLimits } from '../workloads/known-limits.ts';
 import {
   type CampaignOverrides,
@@ -117,8 +117,7 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
   }
 }
 
-/** Scenarios end in lost writes or stale reads, which these two show best. */
-const basicWorkloads = ['register', 'set'];
+const basicWorkloads = workloadNamesWith('isBasic');
 
 /**
  * Requests hang during a failover, and a new leader gets none unless clients are still idle by then. So the basic workloads

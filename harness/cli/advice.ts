@@ -1,7 +1,7 @@
 import yargs from 'yargs';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
-import { nemesisNames } from '../../nemesis/nemeses.ts';
+import { nemesisNames } from '../../nemesis/parse-nemesis.ts';
 import { systemNames } from '../config/systems.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { workloads } from '../workloads/catalogue.ts';

@@ -2,7 +2,7 @@ import type { Argv } from 'yargs';
 import { models as modelCatalogue } from '../../checkers/index.ts';
 import { properties } from '../../checkers/properties/catalogue.ts';
 import { isolationNamed, isolationNames } from '../../checkers/transactions/isolation.ts';
-import { faultSummaries, scenarioSummaries } from '../../nemesis/nemeses.ts';
+import { faultSummaries, scenarioSummaries } from '../../nemesis/parse-nemesis.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { printable } from '../support/terminal.ts';

@@ -104,6 +104,8 @@ export interface Environment {
   readonly name: string;
   /** Time 0 is the creation of the environment. */
   readonly time: Time;
+  /** Whether `time` is simulated. Virtual time advances only during `drive`. */
+  readonly isVirtualTime: boolean;
   /**
    * Starts every process and resolves once all have announced themselves. There may be no leader yet.
    *

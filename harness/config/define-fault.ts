@@ -3,7 +3,7 @@ import { defaultRhythm, type Fault, type Stage, type Time, unmeasurable } from '
 import { atRole } from '../../nemesis/faults/role.ts';
 import { chooseTargets, type TargetSet, targetSets } from '../../nemesis/faults/targets.ts';
 import type { ActiveFault } from '../../nemesis/journal.ts';
-import type { OwnFault } from '../../nemesis/nemeses.ts';
+import type { OwnFault } from '../../nemesis/parse-nemesis.ts';
 import type { Awaitable } from '../../system-under-test/define/awaitable.ts';
 import { guarded } from '../../system-under-test/define/uncaught-errors.ts';
 import { asList } from '../support/one-or-more.ts';

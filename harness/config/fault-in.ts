@@ -1,4 +1,4 @@
-import type { OwnFault } from '../../nemesis/nemeses.ts';
+import type { OwnFault } from '../../nemesis/parse-nemesis.ts';
 import type { DefinedFault } from './fault-definition.ts';
 
 /**

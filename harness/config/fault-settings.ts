@@ -4,7 +4,7 @@ import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkName } from '../../nemesis/fault-list.ts';
 import { faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
-import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/nemeses.ts';
+import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/parse-nemesis.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { registerOwnFaults } from '../../nemesis/nemeses.ts';
+import { registerOwnFaults } from '../../nemesis/parse-nemesis.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { systemIn } from '../../system-under-test/define/system-in.ts';

@@ -1,5 +1,5 @@
 import { actionKinds } from '../../nemesis/actions/action.ts';
-import { faultVariants, scenarioNames } from '../../nemesis/nemeses.ts';
+import { faultVariants, scenarioNames } from '../../nemesis/parse-nemesis.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import type { Config } from './config.ts';

@@ -3,7 +3,7 @@ import type { Json } from '../../nemesis/fault.ts';
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { perNode } from '../../nemesis/faults/kind.ts';
 import { allLinks, split } from '../../nemesis/faults/partition-shapes.ts';
-import type { Outage } from '../../nemesis/minority.ts';
+import type { MinorityFault } from '../../nemesis/minority.ts';
 import type { Injection, NoteValue } from '../schedule/notes.ts';
 import { replayedEvidence } from '../schedule/replayed-faults.ts';
 import { nsPerMs } from '../support/time.ts';
@@ -37,14 +37,14 @@ function actionsOfInjection({ fault, startNotes }: Injection, nodes: readonly st
   return faultKindNamed(fault)?.actionsOf?.(target) ?? [];
 }
 
-/** The actions of the liveness test; see `nemesis/minority.ts`. */
+/** The actions of the progress test; see `nemesis/minority.ts`. */
 function minorityOutageActions({ plight, nodes: some }: Fields, nodes: readonly string[]): readonly UntimedAction[] {
   if (!Array.isArray(some)) return [];
   const names = some as readonly string[];
   const cut = (links: ReturnType<typeof allLinks>): readonly UntimedAction[] => [
     { kind: 'cut', links: links.map(({ from, to }) => [from, to] as const) },
   ];
-  switch (plight as Outage) {
+  switch (plight as MinorityFault) {
     case 'dead':
       return perNode(some, (node) => ({ kind: 'kill', node }));
     case 'stopped':

@@ -87,8 +87,8 @@ function subjectOf(
 }
 
 /** ` (figure-8)`, or empty for a simple fault. */
-export const scenarioSuffix = ({ isScenario, isLivenessTest, fault }: FaultEpisode): string =>
-  isScenario ? ` (${fault})` : isLivenessTest ? ' (liveness test)' : '';
+export const scenarioSuffix = ({ isScenario, isProgressTest, fault }: FaultEpisode): string =>
+  isScenario ? ` (${fault})` : isProgressTest ? ' (liveness test)' : '';
 
 /** `n1 and n2`, `all 5 nodes`. */
 export const describeNodes = (some: readonly string[], nodes: readonly string[]): string =>

@@ -14,7 +14,7 @@ import { diagnoseInvariant } from './invariant.ts';
 import { nearbyFaults } from './nearby-faults.ts';
 import { opAt } from './operation-index.ts';
 import type { RunFacts } from './run-facts.ts';
-import { livenessSentence, sentenceOf } from './sentence.ts';
+import { progressSentence, sentenceOf } from './sentence.ts';
 import { withStoredStatements } from './statements.ts';
 import { storyOf } from './story.ts';
 import { histogramOf, windowOf } from './window.ts';
@@ -39,10 +39,10 @@ export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | u
 function diagnoseFailure({ failure, finding }: FoundFailure, history: History, facts: RunFacts): Diagnosis {
   const { kind, headline, what, affected, operations, proof, remarks = [] } = failure;
   const all = faultEpisodesOf(facts);
-  const outages = all.filter(({ isLivenessTest }) => isLivenessTest);
-  const ofLiveness = proof === undefined ? livenessSentence(kind, outages, facts) : undefined;
+  const testFaults = all.filter(({ isProgressTest }) => isProgressTest);
+  const ofProgress = proof === undefined ? progressSentence(kind, testFaults, facts) : undefined;
   const episodes =
-    ofLiveness === undefined ? nearbyFaults(proof ?? endOfRun(finding, facts), all, facts.nodes.length) : outages;
+    ofProgress === undefined ? nearbyFaults(proof ?? endOfRun(finding, facts), all, facts.nodes.length) : testFaults;
   const story = storyOf({ failure, episodes, all }, history, facts);
   const when = proof ? sentenceOf(proof, all, story.faults, facts) : 'The failure was detected at the end of the run.';
   const anchorNs = proof?.toNs ?? story.faults[0]?.fromNs ?? facts.endNs;
@@ -54,7 +54,7 @@ function diagnoseFailure({ failure, finding }: FoundFailure, history: History, f
     checker: finding.checker,
     kind,
     headline,
-    sentence: [failure.sentence ?? ofLiveness ?? when, describeDifferingReplica(failure, history) ?? [], remarks]
+    sentence: [failure.sentence ?? ofProgress ?? when, describeDifferingReplica(failure, history) ?? [], remarks]
       .flat()
       .join(' '),
     ...(association && { association }),
@@ -74,7 +74,7 @@ function endOfRun({ why }: Finding, { nodes, endNs }: RunFacts): Proof {
 
 function associationOf({ proof, affected }: Failure, episodes: readonly FaultEpisode[]): Association | undefined {
   if (proof === undefined || proof.nodes.length === 0 || affected.length === 0) return undefined;
-  const requested = episodes.filter(({ isLivenessTest }) => !isLivenessTest);
+  const requested = episodes.filter(({ isProgressTest }) => !isProgressTest);
   const fault = requested.find(({ firstNs }) => firstNs <= proof.toNs)?.fault;
   return {
     ...(fault !== undefined && requested.every((episode) => episode.fault === fault) && { fault }),

@@ -24,7 +24,7 @@ export interface FaultEpisode {
    * Applied to a minority after all faults have healed, to test that the majority makes progress
    * (`nemesis/minority.ts`).
    */
-  readonly isLivenessTest: boolean;
+  readonly isProgressTest: boolean;
   /** All of one kind. */
   readonly actions: readonly Action[];
   /** The target nodes; for a partition, the isolated ones. */
@@ -52,8 +52,8 @@ export interface Healed {
   readonly clients: readonly number[];
 }
 
-/** The fault name under which the notes record the liveness test. */
-const livenessFault = 'minority';
+/** The fault name under which the notes record the progress test. */
+const progressTestFault = 'minority';
 
 const isSimple = (fault: string): boolean => kindsOf(fault).length > 0;
 const performs = (fault: string, kind: ActionKind): boolean =>
@@ -86,12 +86,12 @@ export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunF
   const episodes = intervals.map((interval): FaultEpisode => {
     const action = interval.actions[0]!;
     const fault = faultAt(action);
-    const isLivenessTest = fault === livenessFault;
+    const isProgressTest = fault === progressTestFault;
     const victims = victimsOf(joined(interval.actions), nodes);
     return {
-      fault: isLivenessTest ? usualFaultOf(action.kind) : fault,
-      isScenario: !isSimple(fault) && !isLivenessTest,
-      isLivenessTest,
+      fault: isProgressTest ? usualFaultOf(action.kind) : fault,
+      isScenario: !isSimple(fault) && !isProgressTest,
+      isProgressTest,
       actions: interval.actions,
       nodes: nodes.filter((node) => victims.includes(node)),
       clients: interval.actions.flatMap(clientsOf),
@@ -108,7 +108,8 @@ export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunF
 /** Injections of faults that leave no action in the schedule, as the faults of a config file may. */
 export const unrecordedOf = ({ notes }: Pick<RunFacts, 'notes'>, episodes: readonly FaultEpisode[]): Injection[] =>
   injectionsOf(notes).filter(
-    ({ fault }) => isScenario(fault) && fault !== livenessFault && !episodes.some((episode) => episode.fault === fault),
+    ({ fault }) =>
+      isScenario(fault) && fault !== progressTestFault && !episodes.some((episode) => episode.fault === fault),
   );
 
 const isScenario = (fault: string): boolean => !isSimple(fault) && !Object.hasOwn(actionKinds, fault);

@@ -20,12 +20,12 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   const hits = ({ nodes }: FaultEpisode): boolean =>
     nodes.length === 0 || nodes.some((node) => proof.nodes.includes(node));
   const priority = (episode: FaultEpisode): number => {
-    if (episode.isLivenessTest) return 3;
+    if (episode.isProgressTest) return 3;
     if (2 * episode.nodes.length > nodeCount) return 0;
     return hits(episode) ? 1 : 2;
   };
   const during = faultsDuring(proof, episodes).sort((a, b) => priority(a) - priority(b));
-  const requested = during.filter(({ isLivenessTest }) => !isLivenessTest);
+  const requested = during.filter(({ isProgressTest }) => !isProgressTest);
   const earlier = episodes
     .filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1)
     .sort((a, b) => b.lastNs - a.lastNs);

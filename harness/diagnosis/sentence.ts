@@ -34,19 +34,19 @@ export function sentenceOf(
   return `${seen}. Faults ${when}: ${names.join('; ') || 'none'}.${rest}`;
 }
 
-/** For a failure of the liveness test, whose faults are `outages`. Undefined for other kinds. */
-export function livenessSentence(
+/** For a failure of the progress test, whose faults are `testFaults`. Undefined for other kinds. */
+export function progressSentence(
   kind: string,
-  outages: readonly FaultEpisode[],
+  testFaults: readonly FaultEpisode[],
   { nodes }: RunFacts,
 ): string | undefined {
-  const last = outages.at(-1);
+  const last = testFaults.at(-1);
   if (last === undefined) return undefined;
   if (kind === 'no progress') {
-    const without = formatList(outages.map((episode) => describeActiveFault(episode, nodes)));
+    const without = formatList(testFaults.map((episode) => describeActiveFault(episode, nodes)));
     return `There was no progress while ${without}, from ${formatTime(last.fromNs)} on.`;
   }
   if (kind !== 'needless election') return undefined;
-  const returned = formatList(outages.flatMap((episode) => describeFaultEnd(episode, nodes, 'then') ?? []));
-  return `The election happened when ${returned} at ${formatTime(Math.max(...outages.map(({ lastNs }) => lastNs)))}.`;
+  const returned = formatList(testFaults.flatMap((episode) => describeFaultEnd(episode, nodes, 'then') ?? []));
+  return `The election happened when ${returned} at ${formatTime(Math.max(...testFaults.map(({ lastNs }) => lastNs)))}.`;
 }

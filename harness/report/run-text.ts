@@ -156,7 +156,7 @@ function describePass(run: RunRecord, verdict: VerdictRecord): string {
   return `${counted(totalOf(run).ok, 'operation')} succeeded${meanwhile}. No violation found by ${checkers}.`;
 }
 
-/** The findings that the headline does not cover, most severe first, and the unmet vacuity checks. */
+/** The findings that the headline does not cover, most severe first, and the unmet coverage checks. */
 function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
   if (verdict === undefined) return [];
   const findings = verdict.findings.filter(

@@ -11,9 +11,9 @@ import { exceededLimit } from '../workloads/known-limits.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
 import { faultsIn } from './record-run.ts';
 import type { RunState } from './run-state.ts';
-import type { Evidence } from './verdict/evidence.ts';
 import { evidenceOf } from './verdict/finding-kinds.ts';
 import { latenciesOf } from './verdict/latencies.ts';
+import type { RecordedRun } from './verdict/recorded-run.ts';
 import { verdictOf } from './verdict/verdict.ts';
 
 /** A run's history is short, so a checker that exceeds these limits is stuck. */
@@ -23,13 +23,13 @@ const interruptedCheckMs = 2000;
 /** The history is read back from its file, so that `faultline check` later sees the same evidence. */
 export function checkRun(
   state: RunState,
-  records: Omit<Evidence, 'history' | 'workload'>,
+  records: Omit<RecordedRun, 'history' | 'workload'>,
   statements: readonly RecordedStatement[] | undefined,
 ): VerdictRecord {
   const { history: file, plan, signal, nowMs, verdictOnly } = state.options;
   const read = readHistory(file.readBack(), { format: 'jsonl' });
   if (read.kind !== 'history') throw new Error(`the recorded history is malformed: ${read.problems[0]?.what}`);
-  const evidence = { ...records, history: read.history, workload: plan.workload };
+  const recordedRun = { ...records, history: read.history, workload: plan.workload };
   const limits = { ...checkLimits, ...(signal.aborted && { timeMs: interruptedCheckMs }), now: nowMs };
   const startMs = nowMs();
   const findings = plan.workload
@@ -40,8 +40,8 @@ export function checkRun(
       ),
     );
   const checkMs = Math.round((nowMs() - startMs) * 1000) / 1000;
-  const { version, verdict, why, ...rest } = verdictOf(evidence, findings);
-  const analysis = verdictOnly ? {} : analysisOf(state, evidence, rest.findings, statements);
+  const { version, verdict, why, ...rest } = verdictOf(recordedRun, findings);
+  const analysis = verdictOnly ? {} : analysisOf(state, recordedRun, rest.findings, statements);
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
   return { version, verdict, why, ...analysis, ...rest, checkMs };
 }
@@ -49,12 +49,12 @@ export function checkRun(
 /** The diagnosis of a failure, the responses that may have been misinterpreted, and the latencies. */
 function analysisOf(
   state: RunState,
-  evidence: Evidence,
+  recordedRun: RecordedRun,
   findings: Finding[],
   all: readonly RecordedStatement[] | undefined,
 ): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers'> {
-  const { history } = evidence;
-  const facts = factsOf(history, evidence);
+  const { history } = recordedRun;
+  const facts = factsOf(history, recordedRun);
   const redactor = state.options.plan.system.application?.redactor;
   const statements = redactor && all && { all, redactor };
   const found = diagnose({ history, findings, facts: { ...facts, statements } });

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Stage } from '../../nemesis/fault.ts';
 import { type ActiveFault, describeFault, type Journal } from '../../nemesis/journal.ts';
-import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
+import { defaultFaultSettings } from '../../nemesis/parse-nemesis.ts';
 import { faultIn } from '../config/fault-in.ts';
 import { configInUse } from '../config/in-use.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';

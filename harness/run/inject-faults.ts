@@ -42,7 +42,7 @@ export function injectFaults(
     time: faultTime(time),
     note: (f: string, value: Json) => recorder.note(f, value as Value),
     signal: stop,
-    earlyMs: environment.drive === undefined ? earlyLineMs : 0,
+    earlyMs: environment.isVirtualTime ? 0 : earlyLineMs,
     logs: logsOf(options, running),
     triggeredBy: (firing: Firing) => recording!.triggeredBy(firing),
   };

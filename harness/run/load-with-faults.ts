@@ -15,8 +15,8 @@ import type { Workload } from '../workloads/workload.ts';
 import { toleratesAnyMinority } from './availability/needs.ts';
 import type { CrashScript } from './crash/crash-stage.ts';
 import { faultTime, injectFaults, type Overtime } from './inject-faults.ts';
-import { type LivenessResult, testLiveness } from './liveness.ts';
 import { inspectStatuses, sampleStatuses } from './observe/sample-statuses.ts';
+import { type ProgressTestResult, testProgress } from './progress-test.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import { sampleClocks } from './sample-clocks.ts';
@@ -40,7 +40,7 @@ export async function loadWithFaults(
   running: RunningCluster,
   faults: readonly Fault[],
   script?: CrashScript,
-): Promise<LivenessResult | undefined> {
+): Promise<ProgressTestResult | undefined> {
   const { plan, schedule, environment, signal, stopEarly: onViolation } = state.options;
   const { time } = environment;
   const clients = state.activeClients;
@@ -74,8 +74,8 @@ export async function loadWithFaults(
   const checkMs = limits === undefined ? 0 : limits.healthyMs + preparationMs + limits.servedMs;
 
   const recordStop = (): void => {
-    // A simulated replay stops at the same crash or invariant by itself, and its liveness test follows the time limit.
-    const keepsLimit = environment.drive !== undefined && (found.signal.aborted || time.nowNs() >= endNs);
+    // A simulated replay stops at the same crash or invariant by itself, and its progress test follows the time limit.
+    const keepsLimit = environment.isVirtualTime && (found.signal.aborted || time.nowNs() >= endNs);
     // The time limit of a script is only how long it waits.
     if (script === undefined && !keepsLimit) recording.loadStopped();
   };
@@ -86,7 +86,7 @@ export async function loadWithFaults(
   const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs);
   const load = clients.work('load', generator, stopLoad);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
-  const injectAndCheck = async (): Promise<LivenessResult | undefined> => {
+  const injectAndCheck = async (): Promise<ProgressTestResult | undefined> => {
     state.nemesis = await injectFaults(state, running, faults, {
       stop: stopFaults,
       overtime: allowsOvertime ? overtime : undefined,
@@ -109,7 +109,7 @@ export async function loadWithFaults(
   inspectStatuses(state, running, over.signal);
   if (state.options.watchesLeader) void watchLeader(recording.cluster, time, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
-  if (environment.drive === undefined && serviceRoles(plan.system.topology).length > 0)
+  if (!environment.isVirtualTime && serviceRoles(plan.system.topology).length > 0)
     void abortAtFailure(running, time, broken, over.signal);
   const checking = state.invariants?.duringLoad(clients.gate, AbortSignal.any([early, over.signal]));
   void checking?.then((reason) => reason && found.abort(reason.what));
@@ -119,7 +119,7 @@ export async function loadWithFaults(
   if (delayMs > 0 && !early.aborted) recording.loadEnded(plan.timeLimitMs + delayMs);
   const ofInvariants = checking && (await checking);
   recording.end();
-  const [, liveness] = await Promise.all(all);
+  const [, progressTest] = await Promise.all(all);
   if (broken.signal.aborted) state.observer.report('stopped-early', String(broken.signal.reason));
   if (stopEarly?.aborted)
     state.observer.incidents.push({
@@ -127,13 +127,13 @@ export async function loadWithFaults(
       what: String(stopEarly.reason),
       cause: ofInvariants?.cause,
     });
-  return liveness;
+  return progressTest;
 }
 
 /** A simulated replay repeats the recorded elections, so it swaps only the first leader. */
 function roleTrackerOf({ options, recording }: RunState): RoleTracker | undefined {
   const { plan, schedule, environment } = options;
-  if (schedule === undefined || environment.drive !== undefined) return undefined;
+  if (schedule === undefined || environment.isVirtualTime) return undefined;
   const { cluster, leader } = recording!;
   const { topology } = plan.system;
   const peersOf = (node: string): readonly string[] =>
@@ -238,7 +238,7 @@ async function loseMinority(
   state: RunState,
   running: RunningCluster,
   { endNs, limits, stop }: MinorityPlan,
-): Promise<LivenessResult | undefined> {
+): Promise<ProgressTestResult | undefined> {
   const { plan, environment } = state.options;
   const { time } = environment;
   const { health } = plan.system;
@@ -261,7 +261,7 @@ async function loseMinority(
     state.observer.report('not-converged', `the nodes did not reach the same state after healing: ${ready.missing}`);
     return undefined;
   }
-  return await testLiveness({
+  return await testProgress({
     cluster: state.activeRecording.cluster,
     time,
     seed: plan.seed,

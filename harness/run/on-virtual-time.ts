@@ -9,7 +9,7 @@ import type { RunOptions } from './run-state.ts';
  */
 export function separateFromHost(options: RunOptions, finished: AbortSignal): RunOptions {
   const { plan, environment, history, signal, stopEarly, onPhase, onEvent } = options;
-  if (environment.drive === undefined || plan.system.simulation !== undefined) return options;
+  if (!environment.isVirtualTime || plan.system.simulation !== undefined) return options;
   return {
     ...options,
     signal: asEvent(signal, environment.time, finished),

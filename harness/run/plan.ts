@@ -1,7 +1,7 @@
 import type { Isolation } from '../../checkers/transactions/isolation.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkIn } from '../../nemesis/fault-list.ts';
-import { nemesisNames, parseNemesis } from '../../nemesis/nemeses.ts';
+import { nemesisNames, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { fitsTimeLimit } from '../../nemesis/schedule.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';

@@ -54,7 +54,7 @@ export function recordOf(state: RunState): RunRecord {
     opsPerSecond: opsPerSecond(state),
     faults: faultsIn(state),
     ...(skippedFaults.length > 0 && { skippedFaults }),
-    ...(state.crash && { crash: state.crash }),
+    ...(state.crashPoint && { crash: state.crashPoint }),
     schedule: state.nemesis === undefined ? [...state.plannedFaults.steps] : stepsOf(state.nemesis),
     ...(lag === undefined ? {} : { loopLag: lag }),
     clocks: state.clocks,

@@ -105,7 +105,7 @@ export class RunState {
   skippedFaults: readonly SkippedFault[] = [];
   nemesis: NemesisReport | undefined;
   /** Only for a run with `--at`. */
-  crash: CrashRecord | undefined;
+  crashPoint: CrashRecord | undefined;
   readonly clocks: ClockSample[] = [];
   /** The statuses that the nodes reported after the faults. */
   statuses: Statuses = new Map();
@@ -132,7 +132,7 @@ export class RunState {
   };
 
   get isVirtualTime(): boolean {
-    return this.options.environment.drive !== undefined;
+    return this.options.environment.isVirtualTime;
   }
 
   get activeClients(): Clients {

@@ -22,13 +22,13 @@ import { notListeningNote } from './failed-start.ts';
 import { finalOperations } from './final-phase.ts';
 import { healJournal } from './heal-journal.ts';
 import { InvariantChecks } from './invariant-checks.ts';
-import { disrupted, type LivenessResult } from './liveness.ts';
 import { loadWithFaults } from './load-with-faults.ts';
 import { observeExits } from './observe/exits.ts';
 import { HostMonitor } from './observe/host-monitor.ts';
 import { observationsOf } from './observe/observations-of.ts';
 import { findOldData } from './observe/old-data.ts';
 import { separateFromHost } from './on-virtual-time.ts';
+import { disrupted, type ProgressTestResult } from './progress-test.ts';
 import { leaderIn, serverIn } from './readiness.ts';
 import { recordOf } from './record-run.ts';
 import { recover } from './recover.ts';
@@ -42,7 +42,7 @@ import { stayedDown } from './stayed-down.ts';
 import { tracedCallsOf } from './tracing.ts';
 import { blameOfTracer } from './untraced-start.ts';
 import { crashesIn, infrastructureErrorIn } from './verdict/crashes.ts';
-import { whyNotRecovered } from './verdict/evidence.ts';
+import { whyNotRecovered } from './verdict/recorded-run.ts';
 import { loggingPowerLosses } from './violation/power-log.ts';
 
 export interface RunOutcome {
@@ -194,18 +194,18 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
 
   state.phase('load');
   state.recording = recordingOf(state, running, leader);
-  let liveness: LivenessResult | undefined;
+  let progressTest: ProgressTestResult | undefined;
   try {
-    liveness = await loadWithFaults(state, running, faults, script);
+    progressTest = await loadWithFaults(state, running, faults, script);
   } finally {
     await healRemaining(state, running);
   }
   if (script !== undefined && !state.endsEarly) await script.afterLoad?.();
   if (!state.endsEarly) await recover(state, started);
-  if (liveness !== undefined) {
-    const { before: _, ...test } = liveness;
+  if (progressTest !== undefined) {
+    const { before: _, ...test } = progressTest;
     observer.minorityTest = test;
-    observer.report('needless-election', disrupted(liveness, state.statuses, health));
+    observer.report('needless-election', disrupted(progressTest, state.statuses, health));
   }
   // Run these even if the cluster did not recover: the nodes that respond may reveal lost data.
   if (!state.endsEarly && (schedule?.final ?? true))

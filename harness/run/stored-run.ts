@@ -184,7 +184,7 @@ async function execute(
     tracerObstacle,
     nowMs: monotonicMs,
     loopLag: watchLoopLag(ended.signal),
-    ...(environment.drive === undefined && {
+    ...(!environment.isVirtualTime && {
       hostGauges: hostGauges(),
       watchLogs: () => watchLogFiles(directory, plan.system, plan.nodes, environment.time),
     }),
@@ -194,7 +194,7 @@ async function execute(
       pendingWrite = writeRunRecord(directory, record);
       pendingWrite.catch(() => undefined); // the final write of the record reports any error
       // Virtual time must not depend on real disk I/O.
-      return environment.drive === undefined ? pendingWrite : Promise.resolve();
+      return environment.isVirtualTime ? Promise.resolve() : pendingWrite;
     },
   });
   const unchecked = await (environment.drive?.(work) ?? work)

@@ -79,7 +79,7 @@ export function drawnFaultNotes({ options: { plan }, nemesis }: RunState): strin
 export function clockSkewNotes({ options: { plan, environment }, nemesis }: RunState): string[] {
   const isImplied = faultNameIn(plan.nemesis) === 'all' && plan.system.clocks?.hooks === undefined;
   const wasSkewed = nemesis?.faults.some(({ name, evidence }) => name === 'clock' && evidence.length > 0);
-  return isImplied && wasSkewed && environment.drive === undefined
+  return isImplied && wasSkewed && !environment.isVirtualTime
     ? [
         `'all' also skewed the nodes' clocks; if the system assumes correct clocks, name the other faults in ${setting('nemesis')}`,
       ]

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stuckDisk } from '../../nemesis/faults/stuck-disk.ts';
-import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
 import { runFaults } from '../../nemesis/nemesis.ts';
+import { choose, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
@@ -57,7 +57,7 @@ async function injectAll(running: RunningCluster, { time }: Environment): Promis
   const report = await runFaults({
     cluster,
     faults,
-    schedule: schedule(faults, scheduleMs, seed).filter(({ gentle }) => gentle),
+    schedule: schedule(faults, scheduleMs, seed).filter(({ solo }) => solo),
     maxExtensionMs: scheduleMs, // otherwise a busy host runs out of time before the last fault
     time: { nowMs: () => time.nowNs() / nsPerMs, sleep: (ms, signal) => sleep(time, ms, signal) },
     random: stream(seed, 'doctor'),

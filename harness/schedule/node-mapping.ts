@@ -1,4 +1,4 @@
-import { type Action, type ActionKind, renameNodes } from '../../nemesis/actions/action.ts';
+import { type Action, type ActionKind, definitionOf, renameNodes } from '../../nemesis/actions/action.ts';
 import { reachesMajority } from '../../nemesis/quorum.ts';
 
 /**
@@ -8,9 +8,6 @@ import { reachesMajority } from '../../nemesis/quorum.ts';
  * - `fixed`: the two nodes cannot replace each other.
  */
 export type Alignment = 'found' | 'deposed' | 'electing' | 'fixed';
-
-/** Faults limit these to a minority, and damage the same nodes again. More victims could make a correct system fail. */
-const lastingDamage: readonly ActionKind[] = ['destroy-data', 'damage-files', 'rot-data', 'forge-data'];
 
 export interface AlignmentRequest {
   /** The recorded leader. */
@@ -67,7 +64,9 @@ export class NodeMapping {
 
   /** Whether the recorded node is damaged both before this time and from then on. */
   #isDamagedAgain(node: string, atMs: number): boolean {
-    const damages = this.#actions.filter((action) => nodesOf([action], lastingDamage).includes(node));
+    const damages = this.#actions.filter(
+      (action) => definitionOf(action.kind).damagesData && 'node' in action && action.node === node,
+    );
     return damages.some((action) => action.atMs < atMs) && damages.some((action) => action.atMs >= atMs);
   }
 }

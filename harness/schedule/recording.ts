@@ -86,7 +86,7 @@ export class ScheduleRecording {
     this.#request = { ...this.#request, timeLimit: `${Math.max(1, toNanosecond(atMs))}ms` };
   }
 
-  /** Makes a replay end now too, without the liveness test. */
+  /** Makes a replay end now too, without the progress test. */
   loadStopped(): void {
     this.loadEnded();
     // A duration that does not fit into the time limit is refused.

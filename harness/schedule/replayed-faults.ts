@@ -1,7 +1,7 @@
 import type { NamedEvent } from '../../checkers/history/history.ts';
 import { type ActionKind, actionKinds, type DirectedLink, definitionOf } from '../../nemesis/actions/action.ts';
 import { kindsOf } from '../../nemesis/faults/catalogue.ts';
-import { isOwnFault } from '../../nemesis/nemeses.ts';
+import { isOwnFault } from '../../nemesis/parse-nemesis.ts';
 import { hasQuorum, type Loss } from '../../nemesis/quorum.ts';
 import type { FaultWindow } from './fault-windows.ts';
 import { type NoteValue, noteOf } from './notes.ts';

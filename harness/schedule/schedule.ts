@@ -37,7 +37,7 @@ export interface Schedule {
    */
   readonly leaders: readonly Leadership[];
   /**
-   * Whether the liveness test follows: on virtual time, a majority must make progress under load without the other
+   * Whether the progress test follows: on virtual time, a majority must make progress under load without the other
    * nodes. Its actions and operations are recorded too, but a replay derives them from the seed again.
    */
   readonly majority: boolean;

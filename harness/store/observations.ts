@@ -140,7 +140,7 @@ const incident = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('slow-recovery'), what, ...interval, stopped: list(z.object(nodeAt)) }),
 ]);
 
-/** See `testLiveness`. */
+/** See `testProgress`. */
 const minorityTest = z.object({
   minority: z
     .object({ outage: z.enum(['dead', 'stopped', 'cut-off', 'deaf', 'mute', 'new']), nodes: names })

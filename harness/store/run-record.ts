@@ -218,6 +218,7 @@ export const verdictRecordSchema = z.object({
   /** Most frequent first. Absent if every operation succeeded. */
   errors: z.array(frequentError).exactOptional(),
   findings: z.array(finding),
+  /** The coverage checks, under their released name. */
   vacuity: z.array(coverageCheckSchema),
   checkMs: z.number(),
 });

@@ -1,7 +1,7 @@
 /** The guarantees and faults that neither the check nor a run can try on a system as it is defined. */
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
-import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
+import { defaultFaultSettings } from '../../nemesis/parse-nemesis.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { notInAll, type SkipReason } from '../cluster/tracing.ts';

@@ -2,6 +2,7 @@ import { linearizable } from '../../checkers/index.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
+import { weakRegisterCheckers } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
 /** A new register is started after this many operations. */
@@ -17,6 +18,7 @@ export const archive: Workload = {
   name: 'archive',
   summary: 'write many registers, rarely update them and read them much later; linearizable per key',
   operations: ['read', 'write'],
+  traits: { weakReadCheckers: weakRegisterCheckers },
   clients: 'in-process',
   sessions: false,
   attempts: 1,

@@ -14,7 +14,10 @@ import type { WorkloadDefinition } from './workload-file.ts';
  */
 export function builtInWorkload(name: string): WorkloadDefinition {
   const found = workloads.find((workload) => workload.name === name);
-  if (found !== undefined) return { ...found };
+  if (found !== undefined) {
+    const { traits: _, ...definition } = found;
+    return definition;
+  }
   throw unknownName(
     'workload',
     name,

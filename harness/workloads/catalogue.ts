@@ -13,6 +13,10 @@ import { loadWorkloadFile } from './workload-file.ts';
 
 export { workloads };
 
+/** The names of the built-in workloads with this trait, in catalogue order. */
+export const workloadNamesWith = (trait: keyof NonNullable<Workload['traits']>): readonly string[] =>
+  workloads.filter(({ traits }) => traits?.[trait]).map(({ name }) => name);
+
 let userWorkloads: readonly Workload[] = [];
 
 /** Registers the workloads from the user's config file in this process. */

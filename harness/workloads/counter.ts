@@ -4,6 +4,7 @@ import { withAdditionRaces } from './addition-contests.ts';
 import { finalReads } from './final-reads.ts';
 import { each, perKey } from './generator/combinators.ts';
 import { overlapping } from './situations/overlaps.ts';
+import { finalReadCheckers } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
 const activeCounters = 2;
@@ -17,6 +18,7 @@ export const counter: Workload = {
   name: 'counter',
   summary: 'add to rotating counters, retrying after a lost response with the same request id, and read; linearizable',
   operations: ['add', 'read'],
+  traits: { inDefaultCampaign: true, weakReadCheckers: finalReadCheckers },
   object: 'counter',
   clients: 'in-process',
   sessions: true,

@@ -6,7 +6,7 @@ import { withContests } from './generator/contests.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { type RegisterFeatures, registerContests, valueAfter } from './register-contests.ts';
 import { registerSituations } from './situations/registers.ts';
-import { areWeak } from './weak-reads.ts';
+import { areWeak, weakRegisterCheckers } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
 /** Keys are few, so that clients contend, and short-lived, so that indeterminate operations do not accumulate. */
@@ -20,6 +20,7 @@ export const register: Workload = {
   summary:
     'read, write, compare-and-set and delete registers, with clients that race for each condition; linearizable per key',
   operations: ['read', 'write', 'cas'],
+  traits: { inDefaultCampaign: true, exposesStaleLeader: true, isBasic: true, weakReadCheckers: weakRegisterCheckers },
   optional: ['cas'],
   occasional: ['delete', 'compare-and-delete'],
   clients: 'in-process',

@@ -18,6 +18,7 @@ export const sessions: Workload = {
   summary:
     'add to rotating sets and read them, each time on another node; clients keep seeing what they read and wrote',
   operations: ['add', 'read'],
+  traits: { unsuitableReads: ['eventual'] },
   object: 'set',
   clients: 'in-process',
   roaming: true,

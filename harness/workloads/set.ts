@@ -4,6 +4,7 @@ import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';
 import { overlapping } from './situations/overlaps.ts';
+import { weakSetCheckers } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
 const activeSets = 2;
@@ -15,6 +16,7 @@ export const set: Workload = {
   summary:
     'add unique elements to rotating sets and read them whole; no lost, stale, duplicate, phantom or reordered elements',
   operations: ['add', 'read'],
+  traits: { inDefaultCampaign: true, isBasic: true, weakReadCheckers: weakSetCheckers },
   object: 'set',
   clients: 'in-process',
   sessions: false,

@@ -6,45 +6,34 @@ import { orderedReads, writtenValues } from '../../checkers/properties/sessions/
 import type { ReadGuarantee } from '../../system-under-test/contract/system.ts';
 import { UsageError } from '../support/errors.ts';
 import { convergenceMs } from './lost-keys.ts';
-import type { Workload } from './workload.ts';
-
-type WeakReads = Exclude<ReadGuarantee, 'linearizable'>;
+import type { WeakReads, Workload } from './workload.ts';
 
 export const areWeak = (reads: ReadGuarantee | undefined): reads is WeakReads =>
   reads !== undefined && reads !== 'linearizable';
 
-const finalOnly = (workload: Workload, reads: WeakReads): Checker[] =>
+export const finalReadCheckers = (workload: Workload, reads: WeakReads): Checker[] =>
   workload.checkers().map((checker) => withoutLoadReads(checker, reads));
 
-const ofRegisters = (workload: Workload, reads: WeakReads): Checker[] => [
-  ...finalOnly(workload, reads),
+export const weakRegisterCheckers = (workload: Workload, reads: WeakReads): Checker[] => [
+  ...finalReadCheckers(workload, reads),
   writtenValues(),
   ...(reads === 'sequential' ? [orderedReads()] : []),
 ];
 
-const weakerCheckers: Readonly<Record<string, (workload: Workload, reads: WeakReads) => Checker[]>> = {
-  register: ofRegisters,
-  archive: ofRegisters,
-  counter: finalOnly,
-  'write-once': finalOnly,
-  set: (_, reads) => [
-    setFull({ linearizable: false }),
-    ...(reads === 'sequential' ? [readYourWrites(), monotonicReads(), causalReverse()] : []),
-  ],
-};
+export const weakSetCheckers = (_: Workload, reads: WeakReads): Checker[] => [
+  setFull({ linearizable: false }),
+  ...(reads === 'sequential' ? [readYourWrites(), monotonicReads(), causalReverse()] : []),
+];
 
-const isAdaptable = ({ name, isOwn, maelstrom }: Workload): boolean =>
-  !isOwn && maelstrom === undefined && Object.hasOwn(weakerCheckers, name);
-
-/** The workloads that can check nothing without stronger reads. The others allow stale reads, or use transactions. */
-const unsuitable: Readonly<Record<WeakReads, readonly string[]>> = {
-  sequential: ['fenced-lock', 'unfenced-lock'],
-  eventual: ['fenced-lock', 'unfenced-lock', 'sessions'],
-};
+const weakReadCheckersOf = ({ isOwn, maelstrom, traits }: Workload) =>
+  isOwn || maelstrom !== undefined ? undefined : traits?.weakReadCheckers;
 
 /** Why the workload cannot test a system with these reads; undefined if it can. */
-export const whyUnsuitable = ({ name, isOwn }: Workload, reads: ReadGuarantee | undefined): string | undefined =>
-  areWeak(reads) && !isOwn && unsuitable[reads].includes(name)
+export const whyUnsuitable = (
+  { name, isOwn, traits }: Workload,
+  reads: ReadGuarantee | undefined,
+): string | undefined =>
+  areWeak(reads) && !isOwn && traits?.unsuitableReads?.includes(reads)
     ? `workload '${name}' needs stronger reads than the system's 'reads: ${reads}'`
     : undefined;
 
@@ -55,18 +44,19 @@ export const whyUnsuitable = ({ name, isOwn }: Workload, reads: ReadGuarantee | 
 export function atReads(workload: Workload, reads: ReadGuarantee | undefined, settleMs = convergenceMs): Workload {
   const why = whyUnsuitable(workload, reads);
   if (why !== undefined) throw new UsageError(why);
-  if (!areWeak(reads) || !isAdaptable(workload)) return workload;
+  const weakReadCheckers = weakReadCheckersOf(workload);
+  if (!areWeak(reads) || weakReadCheckers === undefined) return workload;
   return {
     ...workload,
     settleMs,
     alwaysSettles: true,
-    checkers: () => weakerCheckers[workload.name]!(workload, reads),
+    checkers: () => weakReadCheckers(workload, reads),
   };
 }
 
-/** What a pass leaves open. */
+/** Notes on the guarantees that a passing run has not checked. */
 export const weakReadNotes = (workload: Workload, reads: ReadGuarantee | undefined): string[] =>
-  reads === 'sequential' && isAdaptable(workload)
+  reads === 'sequential' && weakReadCheckersOf(workload) !== undefined
     ? [
         "'reads: sequential' was checked only in part: clients may have seen concurrent writes, or writes to different keys, in different orders",
       ]

@@ -64,7 +64,7 @@ const keepingReplacements =
     );
   };
 
-type Field = Exclude<keyof Workload, 'isOwn' | 'finalDeadlineMs'>;
+type Field = Exclude<keyof Workload, 'isOwn' | 'finalDeadlineMs' | 'traits'>;
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
 const text: Rule = ['a string', (value) => typeof value === 'string'];

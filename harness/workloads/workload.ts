@@ -2,7 +2,7 @@ import type { Checker } from '../../checkers/checker.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
+import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { MaelstromProtocol } from './maelstrom/rpc.ts';
 import type { Situation } from './situations/situation.ts';
@@ -10,6 +10,21 @@ import type { Situation } from './situations/situation.ts';
 export interface Generators {
   load?(series?: string, nodes?: readonly string[]): Generator;
   final?(nodes: readonly string[], keys: readonly Value[]): Generator;
+}
+
+export type WeakReads = Exclude<ReadGuarantee, 'linearizable'>;
+
+/** How the harness selects and adapts a built-in workload. */
+interface WorkloadTraits {
+  readonly inDefaultCampaign?: true;
+  /** A leader may respond from local state without going through its log, so campaigns add `stale-leader` runs. */
+  readonly exposesStaleLeader?: true;
+  /** It is best at showing lost writes and stale reads, which scenarios cause, so a search prefers it. */
+  readonly isBasic?: true;
+  /** It can check nothing on a system with these reads. */
+  readonly unsuitableReads?: readonly WeakReads[];
+  /** Replaces `checkers` on a system whose reads may be stale. */
+  readonly weakReadCheckers?: (workload: Workload, reads: WeakReads) => Checker[];
 }
 
 /** What clients do, and how the history is checked. */
@@ -85,6 +100,8 @@ export interface Workload {
   readonly adapt?: Adapt;
   /** The user defined it, so a failure of its operations may be its own mistake. @internal */
   readonly isOwn?: true;
+  /** Only for built-in workloads. A user's copy does not inherit them. @internal */
+  readonly traits?: WorkloadTraits;
   /** The messages of a workload for Maelstrom nodes. @internal */
   readonly maelstrom?: MaelstromProtocol;
   /** Returns the checkers for the history. */

@@ -3,6 +3,7 @@ import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { overlapping } from './situations/overlaps.ts';
+import { finalReadCheckers } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
 /** A register is decided once, by its first operations, so a new one is started after this many. */
@@ -15,6 +16,7 @@ export const writeOnce: Workload = {
   summary:
     'clients race to set each new register, which keeps its first value, and read it later; linearizable per key',
   operations: ['propose', 'get'],
+  traits: { weakReadCheckers: finalReadCheckers },
   situations: [overlapping('concurrent proposals for one key', ['propose'])],
   clients: 'in-process',
   sessions: false,

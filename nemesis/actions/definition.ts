@@ -31,6 +31,11 @@ export interface ActionDefinition<Fields, Capability extends CapabilityName, Rec
   /** The node is unavailable while the action is active. */
   readonly stopsNode?: true;
   /**
+   * The action permanently damages the node's data. Faults repeat it on the same minority, and so must a replay, because
+   * more damaged nodes could make a correct system fail.
+   */
+  readonly damagesData?: true;
+  /**
    * Which nodes need not serve clients because of the action. Default: its `targets`, while it is active.
    * - `permanently`: also afterwards, since only the system knows whether they have recovered.
    * - `until restarted`: from its start, and again from its end, until the target has a new process.

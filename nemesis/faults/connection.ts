@@ -36,7 +36,7 @@ const lostReply = (scope?: LinkScope, outcome?: ReplyLoss['outcome']): Fault<Con
     links: chooseRoutes(context, scope),
     // Low enough that handshakes and transactions of several round trips often get through to their last reply.
     share: Math.round(between(context.random, 0.05, 0.25) * 100) / 100,
-    outcome: outcome ?? (context.gentle || context.random() < 0.6 ? 'reset' : 'hang'),
+    outcome: outcome ?? (context.solo || context.random() < 0.6 ? 'reset' : 'hang'),
   }),
 });
 

@@ -72,7 +72,7 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
         ? chooseTargets(context, candidates, undefined, minorityTargetSets)
         : chooseTargets(context, candidates, trouble === 'flip' ? 'minority' : undefined);
     // Programs most often mishandle a failed sync, so the first injection tests that.
-    const calls = trouble === 'error' && { calls: context.gentle ? diskCalls[0] : context.draw(diskCalls) };
+    const calls = trouble === 'error' && { calls: context.solo ? diskCalls[0] : context.draw(diskCalls) };
     return target.nodes.length > 0 ? { trouble, ...target, ...calls, share: context.random() } : undefined;
   },
 

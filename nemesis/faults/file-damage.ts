@@ -58,7 +58,7 @@ function aim(context: TargetingContext, how: DamageKind, only: TargetSet | undef
   const nodes: NodeName[] = [];
   for (const node of drawn.nodes) if (fileDamage.candidates(how, nodes).includes(node)) nodes.push(node);
   if (nodes.length === 0) return undefined;
-  const bits = context.gentle ? bitCounts[0] : pick(context.random, bitCounts);
+  const bits = context.solo ? bitCounts[0] : pick(context.random, bitCounts);
   const damage = { how, bits: how === 'flip' ? bits : 0, seed: intBetween(context.random, 0, 2 ** 31) };
   return { crowd: drawn.crowd, nodes, damage };
 }

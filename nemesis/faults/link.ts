@@ -43,12 +43,12 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
   },
 
   aim(context: TargetingContext) {
-    const { cluster, random, gentle } = context;
+    const { cluster, random, solo } = context;
     const links = scope === undefined ? randomLinks(context) : linksIn(cluster).filter(scope.includes);
     if (links.length === 0) return undefined;
     const pairs = links.map(({ from, to }) => [from, to] as const);
     if (delayMs !== undefined) return { trouble: 'delay', delayMs, links: pairs };
-    if (gentle && only === undefined) return { ...plainDelay(random), links: pairs };
+    if (solo && only === undefined) return { ...plainDelay(random), links: pairs };
     return {
       ...drawQuality(only ?? context.draw(supportedDefects(capabilityOf(cluster, 'linkQualities'))), random),
       links: pairs,
@@ -80,10 +80,10 @@ const linksAt = (cluster: Cluster, some: readonly NodeName[]): Link[] =>
   linksIn(cluster).filter(({ from, to }) => some.includes(from) || some.includes(to));
 
 function randomLinks(context: TargetingContext): readonly Link[] {
-  const { cluster, leader, random, gentle } = context;
+  const { cluster, leader, random, solo } = context;
   const { nodes } = cluster;
   if (context.logger !== undefined) return linksAt(cluster, [context.logger]);
-  if (gentle) return linksAt(cluster, followerMinority(context, nodes));
+  if (solo) return linksAt(cluster, followerMinority(context, nodes));
   const links = linksIn(cluster);
   switch (pickWeighted(random, { all: 3, one: 3, some: 2 })) {
     case 'all':

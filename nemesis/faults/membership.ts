@@ -47,14 +47,14 @@ export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
     return nodes.length > 2 || 'it needs at least three nodes';
   },
 
-  aim({ cluster, running, leader, random, draw, gentle, logger }: TargetingContext) {
+  aim({ cluster, running, leader, random, draw, solo, logger }: TargetingContext) {
     const others = running.filter((node) => node !== leader);
     if (others.length === 0) return undefined;
     const known = memberChanges.filter((change) => capabilityOf(cluster, 'membership')[methods[change]] !== undefined);
-    const change = only ?? draw(gentle || logger !== undefined ? known.filter((one) => one !== 'transfer') : known);
+    const change = only ?? draw(solo || logger !== undefined ? known.filter((one) => one !== 'transfer') : known);
     if (change === 'transfer') return { change, nodes: shuffled(random, others) };
     if (logger !== undefined) return { change, nodes: [logger] };
-    const leaderToo = !gentle && leader !== undefined && draw(['leader', 'other', 'other']) === 'leader';
+    const leaderToo = !solo && leader !== undefined && draw(['leader', 'other', 'other']) === 'leader';
     return { change, nodes: [leaderToo ? leader : pick(random, others)] };
   },
 

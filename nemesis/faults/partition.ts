@@ -51,7 +51,7 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
     const { cluster } = context;
     const nodes = linkEndsIn(cluster);
     if (context.logger !== undefined) return target(cluster, 'isolate-one', split(nodes, [context.logger]));
-    if (context.gentle && only === undefined)
+    if (context.solo && only === undefined)
       return target(cluster, 'minority', split(nodes, followerMinority(context, nodes)));
     const choices = shapeNames
       .filter((name) => shapes[name].minNodes <= nodes.length)

@@ -16,7 +16,7 @@ export function chooseTargets(
 ): { crowd: TargetSet; nodes: NodeName[] } {
   if (context.logger !== undefined)
     return { crowd: 'one', nodes: candidates.filter((node) => node === context.logger) };
-  if (context.gentle && only === undefined) return { crowd: 'minority', nodes: followerMinority(context, candidates) };
+  if (context.solo && only === undefined) return { crowd: 'minority', nodes: followerMinority(context, candidates) };
   const crowd = only ?? context.draw(choices);
   return { crowd, nodes: members(crowd, context, candidates) };
 }

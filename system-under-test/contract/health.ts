@@ -56,7 +56,7 @@ export interface Health {
 /** The nodes that must be healthy and connected for a system to serve. A list has names of nodes or roles. */
 export type Needs = 'majority' | 'all' | 'any' | 'leader' | readonly string[];
 
-/** A system's liveness guarantee. */
+/** A system's progress guarantee. */
 export interface Progress {
   /**
    * Recovery bound for these options: operations succeed again within this time once the nodes in `needs` are healthy and

@@ -12,7 +12,7 @@ import { properties } from '../../checkers/properties/catalogue.ts';
 import { systemNamed, systemNames } from '../../harness/config/systems.ts';
 import { operationNames, requiredOperations, workloads } from '../../harness/workloads/catalogue.ts';
 import type { Workload } from '../../harness/workloads/workload.ts';
-import { faultSummaries, partitionShapes, scenarioSummaries } from '../../nemesis/nemeses.ts';
+import { faultSummaries, partitionShapes, scenarioSummaries } from '../../nemesis/parse-nemesis.ts';
 import { formOf, type OperationName, operationForms } from '../../system-under-test/define/operation-forms.ts';
 import { commandLinePage } from './command-line-page.ts';
 import { code, table } from './markdown.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Miss } from '../../nemesis/cluster.ts';
 import type { Fault } from '../../nemesis/fault.ts';
-import { parseNemesis } from '../../nemesis/nemeses.ts';
 import { runFaults } from '../../nemesis/nemesis.ts';
+import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { FakeCluster } from './fake-cluster.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseNemesis } from '../../nemesis/nemeses.ts';
+import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { fitsTimeLimit, schedule } from '../../nemesis/schedule.ts';
 
 const faultsOf = (text: string) => {

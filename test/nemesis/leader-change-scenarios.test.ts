@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import type { Cluster, NodeName } from '../../nemesis/cluster.ts';
 import { stream } from '../../nemesis/random.ts';
 import { compactedSuccessor } from '../../nemesis/scenarios/compacted-successor.ts';
+import { concurrentConfigChanges } from '../../nemesis/scenarios/concurrent-config-changes.ts';
 import { ScenarioContext, ScenarioMissed } from '../../nemesis/scenarios/context.ts';
 import { interruptedTransfer } from '../../nemesis/scenarios/interrupted-transfer.ts';
 import { lingeringLeader } from '../../nemesis/scenarios/lingering-leader.ts';
 import { faultOf, type Scenario } from '../../nemesis/scenarios/scenario.ts';
-import { twoOrders } from '../../nemesis/scenarios/two-orders.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { VirtualTime } from './virtual-time.ts';
 
@@ -70,7 +70,9 @@ describe('interrupted-transfer', () => {
     });
     expect(faultOf(interruptedTransfer).possible(withTransfers({ handOver, order }))).toBe(true);
     expect(faultOf(interruptedTransfer).possible(withTransfers({}))).toContain('members.transfer');
-    expect(faultOf(twoOrders).possible(withTransfers({ handOver, order }))).toContain('membership commands');
+    expect(faultOf(concurrentConfigChanges).possible(withTransfers({ handOver, order }))).toContain(
+      'membership commands',
+    );
   });
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../nemesis/cluster.ts';
-import { parseNemesis } from '../../nemesis/nemeses.ts';
+import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { shuffledChoices } from '../../nemesis/shuffled-choices.ts';
 
@@ -24,7 +24,7 @@ function faultOf(text: string) {
 
 function targetOf(text: string, seed = 1) {
   const random = stream(seed, 'test');
-  const context = { cluster, leader: undefined, inRole: [], running: nodes, random, gentle: false };
+  const context = { cluster, leader: undefined, inRole: [], running: nodes, random, solo: false };
   const target = faultOf(text).aim({ ...context, draw: shuffledChoices(random) }) as Record<string, string[][]>;
   return target && { ...target, links: (target.links ?? target.cut)!.map((link) => link.join('>')) };
 }

@@ -9,8 +9,8 @@ import { membership } from '../../nemesis/faults/membership.ts';
 import { partition } from '../../nemesis/faults/partition.ts';
 import { pause } from '../../nemesis/faults/pause.ts';
 import { healAll } from '../../nemesis/heal-all.ts';
-import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
 import { type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
+import { choose, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { FakeCluster, type Lies } from './fake-cluster.ts';
@@ -171,10 +171,10 @@ describe('a nemesis', () => {
     expect(report.healing.troubles.join()).toContain('is still down');
   });
 
-  test('targets the only node of a cluster, even in a gentle turn', () => {
+  test('targets the only node of a cluster, even in a solo turn', () => {
     const cluster = new FakeCluster(new VirtualTime(), 1);
-    for (const gentle of [true, false])
-      expect(kill().aim(targetingContext(cluster, stream(1, 'kill'), { gentle }))?.nodes).toEqual(['n1']);
+    for (const solo of [true, false])
+      expect(kill().aim(targetingContext(cluster, stream(1, 'kill'), { solo }))?.nodes).toEqual(['n1']);
   });
 
   test('waits for a target, and skips the turn if none appears', async () => {
@@ -228,7 +228,7 @@ describe('a nemesis', () => {
     const work = runFaults({
       cluster: new FakeCluster(time),
       faults: [partition()],
-      schedule: schedule([partition()], 60_000, 3).filter(({ gentle }) => gentle),
+      schedule: schedule([partition()], 60_000, 3).filter(({ solo }) => solo),
       time,
       random: stream(3, 'nemesis'),
       note: () => undefined,
@@ -332,8 +332,8 @@ describe('a nemesis spec', () => {
     const cluster = new FakeCluster(time);
     const fault = nemesis.kind === 'faults' ? nemesis.faults[0]! : undefined;
     for (let seed = 0; seed < 20; seed++) {
-      for (const gentle of [true, false]) {
-        expect(fault!.aim(targetingContext(cluster, stream(seed, 'x'), { gentle }))).toMatchObject({ shape: 'bridge' });
+      for (const solo of [true, false]) {
+        expect(fault!.aim(targetingContext(cluster, stream(seed, 'x'), { solo }))).toMatchObject({ shape: 'bridge' });
       }
     }
   });
@@ -386,7 +386,7 @@ describe('a nemesis spec', () => {
     expect(membership('transfer').possible(some)).toContain("does not support 'transfer'");
     expect(membership().possible(some)).toBe(true);
     const drawn = Array.from({ length: 9 }, (_, seed) =>
-      membership().aim(targetingContext(some, stream(seed, 'members'), { gentle: seed % 2 === 0 })),
+      membership().aim(targetingContext(some, stream(seed, 'members'), { solo: seed % 2 === 0 })),
     );
     expect(new Set(drawn.map((target) => target?.change))).toEqual(new Set(['replace']));
     const scenario = parseNemesis('two-orders');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Cluster, Processes } from '../../nemesis/cluster.ts';
 import { drawMinority } from '../../nemesis/minority.ts';
-import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
+import { choose, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 
 const cluster: Cluster = {
   nodes: ['n1', 'n2', 'n3'],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../nemesis/cluster.ts';
-import { parseNemesis } from '../../nemesis/nemeses.ts';
 import { runFaults } from '../../nemesis/nemesis.ts';
+import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { FakeCluster } from './fake-cluster.ts';

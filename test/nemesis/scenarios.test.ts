@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseNemesis, scenarioSummaries } from '../../nemesis/nemeses.ts';
 import { runFaults } from '../../nemesis/nemesis.ts';
+import { parseNemesis, scenarioSummaries } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { faultOf, type Scenario } from '../../nemesis/scenarios/scenario.ts';
 import { schedule } from '../../nemesis/schedule.ts';

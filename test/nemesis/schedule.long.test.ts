@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { clientPause } from '../../nemesis/faults/client-pause.ts';
-import { parseNemesis } from '../../nemesis/nemeses.ts';
+import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 
 const nemesis = parseNemesis('all');
@@ -83,14 +83,14 @@ describe('a schedule', () => {
     );
   });
 
-  test('starts with one gentle solo turn of every fault', () => {
+  test('starts with one solo turn of every fault', () => {
     check(
       fc.property(fc.integer({ min: 12_000, max: 120_000 }), fc.integer(), (limitMs, seed) => {
         const turns = schedule(faults, limitMs, seed);
         const alone = turns.slice(0, faults.length);
         expect(new Set(alone.map(({ fault }) => fault)).size).toBe(faults.length);
-        expect(alone.every(({ gentle }) => gentle)).toBe(true);
-        expect(turns.slice(faults.length).some(({ gentle }) => gentle)).toBe(false);
+        expect(alone.every(({ solo }) => solo)).toBe(true);
+        expect(turns.slice(faults.length).some(({ solo }) => solo)).toBe(false);
         turns.slice(1).forEach((turn, index) => {
           if (index >= faults.length) return;
           const before = turns[index]!;
@@ -100,9 +100,9 @@ describe('a schedule', () => {
     );
   });
 
-  test('of a single fault has a gentle first turn and no other', () => {
+  test('of a single fault has a solo first turn and no other', () => {
     for (const fault of ordinary) {
-      expect(schedule([fault], 20_000, 3).map(({ gentle }) => gentle)).toEqual(
+      expect(schedule([fault], 20_000, 3).map(({ solo }) => solo)).toEqual(
         schedule([fault], 20_000, 3).map((_, index) => index === 0),
       );
     }

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type StaleLeaderTarget, staleLeader } from '../../nemesis/faults/stale-leader.ts';
-import { defaultFaultSettings, parseNemesis } from '../../nemesis/nemeses.ts';
+import { defaultFaultSettings, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { FakeCluster, type Lies } from './fake-cluster.ts';

@@ -15,6 +15,6 @@ export const targetingContext = (
   running: cluster.nodes,
   random,
   draw: shuffledChoices(random),
-  gentle: false,
+  solo: false,
   ...more,
 });

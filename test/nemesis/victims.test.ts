@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../nemesis/fault.ts';
 import { targetSets } from '../../nemesis/faults/targets.ts';
-import { parseNemesis } from '../../nemesis/nemeses.ts';
+import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { shuffledChoices } from '../../nemesis/shuffled-choices.ts';
 import { FakeCluster } from './fake-cluster.ts';
@@ -13,14 +13,14 @@ const nemesis = parseNemesis('all');
 if (nemesis.kind !== 'all') throw new Error('all is a nemesis');
 const onNodes = nemesis.faults.filter(({ name }) => name !== 'client-pause' && name !== 'admin');
 
-describe('a gentle fault', () => {
+describe('a solo fault', () => {
   test.each(onNodes.map((fault) => [fault.name, fault] as const))(
     '%s spares the leader and a majority',
     (_name, fault: Fault) => {
       fc.assert(
         fc.property(fc.integer(), fc.integer({ min: 3, max: 7 }), (seed, size) => {
           const cluster = new FakeCluster(new VirtualTime(), size);
-          const target = fault.aim(targetingContext(cluster, stream(seed, 'x'), { gentle: true }));
+          const target = fault.aim(targetingContext(cluster, stream(seed, 'x'), { solo: true }));
           const { nodes, cut, links } = target as { nodes?: string[]; cut?: string[][]; links?: string[][] };
           if (nodes !== undefined) {
             expect(nodes.length).toBeGreaterThan(0);

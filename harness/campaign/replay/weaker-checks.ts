@@ -1,6 +1,6 @@
 /** A replay that checks less than the run that failed says nothing about a fix. */
 import { isDeepStrictEqual } from 'node:util';
-import { livenessChecker } from '../../run/verdict/witnesses.ts';
+import { progressChecker } from '../../run/verdict/witnesses.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 
@@ -20,7 +20,7 @@ export function weakerChecks(replay: CheckedRun, failed: CheckedRun): string[] {
   const checkers = replay.verdict.findings.map(({ checker }) => checker);
   // Without a bound, this checker appears only when it fails.
   const violated = failed.verdict.findings.filter(
-    ({ verdict, checker }) => verdict === 'violation' && checker !== livenessChecker,
+    ({ verdict, checker }) => verdict === 'violation' && checker !== progressChecker,
   );
   const now = replay.observations;
   const then = failed.observations;

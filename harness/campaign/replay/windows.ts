@@ -3,7 +3,7 @@ import { withActionLeaders } from '../../schedule/action-leaders.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { cutOut, limitMs, withoutLivenessTest } from '../shrinking/times.ts';
+import { cutOut, limitMs, withoutProgressTest } from '../shrinking/times.ts';
 
 /** The time that each window keeps before and after the events that explain the violation. */
 const margins = [
@@ -19,7 +19,7 @@ const toleranceMs = 250;
 /** Shortest first. The last is the whole run. `loadNs` is the time of the story at which the schedule begins. */
 export function windowsOf(given: Schedule, diagnosis: Pick<Diagnosis, 'story' | 'window'>, loadNs: number): Schedule[] {
   const { story, window } = diagnosis;
-  const whole = withActionLeaders(given.majority ? withoutLivenessTest(given) : given);
+  const whole = withActionLeaders(given.majority ? withoutProgressTest(given) : given);
   const msOf = (ns: number): number => (ns - loadNs) / nsPerMs;
   // A story begins with the leader, which may have been elected long before.
   const events = given.leaders.length > 0 ? story.slice(1) : story;

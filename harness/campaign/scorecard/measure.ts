@@ -1,4 +1,4 @@
-import { scenarioSummaries } from '../../../nemesis/nemeses.ts';
+import { scenarioSummaries } from '../../../nemesis/parse-nemesis.ts';
 import type { PlantedBug } from '../../../system-under-test/contract/planted-bug.ts';
 import { systemNamed } from '../../config/systems.ts';
 import type { RunRequest } from '../../run/plan.ts';

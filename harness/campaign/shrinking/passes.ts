@@ -6,7 +6,7 @@ import type { Action } from '../../../nemesis/actions/action.ts';
 import type { Schedule, ScheduledOperation } from '../../schedule/schedule.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { fewerClients, fewerNodes, hasNumberedNodes } from './cluster-size.ts';
-import { cutOut, evenPauses, limitMs, rounded, shorterPauses, timesOf, withoutLivenessTest } from './times.ts';
+import { cutOut, evenPauses, limitMs, rounded, shorterPauses, timesOf, withoutProgressTest } from './times.ts';
 
 export interface ShrinkPass {
   readonly name: string;
@@ -20,10 +20,10 @@ export interface ShrinkPass {
 
 const sliceMs = 250;
 
-const livenessTest: ShrinkPass = {
+const progressTest: ShrinkPass = {
   name: 'demand',
   size: ({ majority }) => (majority ? 1 : 0),
-  without: withoutLivenessTest,
+  without: withoutProgressTest,
 };
 
 const final: ShrinkPass = {
@@ -164,13 +164,13 @@ const pauses = (name: string, without: ShrinkPass['without']): ShrinkPass => ({
 const longPauses = pauses('long pauses', shorterPauses);
 
 /** Passes that remove events after the failure; `prefixPasses` remove those before it. */
-export const suffixPasses: readonly ShrinkPass[] = [livenessTest, final, end];
+export const suffixPasses: readonly ShrinkPass[] = [progressTest, final, end];
 export const prefixPasses: readonly ShrinkPass[] = [beginning];
 
 export const removals: readonly ShrinkPass[] = [beginning, slices(sliceMs), actions, operations, nodes, clients, links];
 
 /** The passes that remove most per run. */
-export const coarseRemovals: readonly ShrinkPass[] = [livenessTest, final, keys, slices(3000)];
+export const coarseRemovals: readonly ShrinkPass[] = [progressTest, final, keys, slices(3000)];
 export const eventRemovals: readonly ShrinkPass[] = [operations, actions];
 export const clusterRemovals: readonly ShrinkPass[] = [longPauses, nodes, allClientsButOne, clients, links];
 

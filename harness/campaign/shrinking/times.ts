@@ -41,15 +41,15 @@ export function cutOut(schedule: Schedule, fromMs: number, toMs: number): Schedu
   return mapTimes(rest, (ms) => toNanosecond(ms < fromMs ? ms : Math.max(fromMs, ms - (until - fromMs))));
 }
 
-/** Drops the liveness test, and treats its actions and operations as part of the ordinary load. */
-export function withoutLivenessTest(schedule: Schedule): Schedule {
+/** Drops the progress test, and treats its actions and operations as part of the ordinary load. */
+export function withoutProgressTest(schedule: Schedule): Schedule {
   const endMs = Math.floor(timesOf(schedule).at(-1)!) + 1;
   return { ...schedule, majority: false, endedMs: endMs, request: { ...schedule.request, timeLimit: `${endMs}ms` } };
 }
 
 /** Ends the load shortly after a time. Undefined if it has ended by then. */
 export function endingAt(schedule: Schedule, ms: number): Schedule | undefined {
-  const load = withoutLivenessTest(schedule);
+  const load = withoutProgressTest(schedule);
   const endMs = Math.max(0, Math.ceil(ms)) + paceMs;
   return endMs < limitMs(load) ? cutOut(load, endMs, limitMs(load)) : undefined;
 }

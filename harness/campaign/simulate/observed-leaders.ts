@@ -8,7 +8,7 @@ import { simulatedRun } from './one-run.ts';
  */
 export async function withObservedLeaders(schedule: Schedule): Promise<Schedule> {
   const { request, leaders, actions, endedMs } = schedule;
-  // The liveness test queries the leader after the faults.
+  // The progress test queries the leader after the faults.
   const isDuringFaults = (ms: number): boolean => ms > 0 && ms < endedMs;
   const hasOnlyFirstLeader =
     leaders.length > 0 && !leaders.some(({ atMs, untilMs }) => isDuringFaults(atMs) || isDuringFaults(untilMs));

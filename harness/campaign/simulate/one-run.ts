@@ -7,7 +7,7 @@ import { HistoryBuffer } from '../../run/history-buffer.ts';
 import { plan, type RunRequest } from '../../run/plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
 import { crashesIn } from '../../run/verdict/crashes.ts';
-import { livenessChecker } from '../../run/verdict/witnesses.ts';
+import { progressChecker } from '../../run/verdict/witnesses.ts';
 import { StartLog } from '../../run/violation/start-log.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
@@ -30,7 +30,7 @@ export interface SimulatedRun extends RunOutcome, Trace {
 /** The result of one seed. Plain data, because it is sent between threads. */
 export interface SeedReport {
   readonly seed: number;
-  /** The run's overall verdict, covering safety and liveness. */
+  /** The run's overall verdict, covering safety and progress. */
   readonly verdict: VerdictKind;
   readonly why: string;
   /** The explanation of a failure: see `Diagnosis`. */
@@ -171,8 +171,8 @@ export const historyDigest = (history: string): string => createHash('sha256').u
 
 function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedReport {
   const { verdict, history, events, virtualSeconds, reached } = run;
-  const { liveness = [], safety = [] } = Object.groupBy(verdict.findings, ({ checker }) =>
-    checker === livenessChecker ? 'liveness' : 'safety',
+  const { progress = [], safety = [] } = Object.groupBy(verdict.findings, ({ checker }) =>
+    checker === progressChecker ? 'progress' : 'safety',
   );
   // A run that ended at its violation had no chance to meet the requirements.
   const hasEndedEarly = verdict.vacuity.some(({ kind, ok }) => kind === 'completed' && !ok);
@@ -185,7 +185,7 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     why: verdict.why,
     ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
     safety: worstVerdict(safety),
-    liveness: hasMissedBound ? 'undecided' : worstVerdict(liveness),
+    liveness: hasMissedBound ? 'undecided' : worstVerdict(progress),
     shown: Object.fromEntries(coverage.map(({ name, ok }) => [name, ok])),
     events,
     virtualSeconds,

@@ -24,7 +24,7 @@ export interface SeedsOptions {
 
 const noLeftovers: Leftovers = { violations: new Map() };
 
-/** True for a safety or a liveness violation. */
+/** True for a safety or a progress violation. */
 export const isViolation = ({ verdict }: SeedReport): boolean => verdict === 'violation';
 
 export const isShrinkable = (report: SeedReport): boolean =>

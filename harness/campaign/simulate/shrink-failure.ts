@@ -128,7 +128,7 @@ async function causeOf(
   replay: (candidate: Schedule) => Promise<Trial>,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  // The liveness test injects faults of its own.
+  // The progress test injects faults of its own.
   if (schedule.majority) return undefined;
   if (schedule.actions.length === 0) return 'It needs no fault.';
   const needed: string[] = [];

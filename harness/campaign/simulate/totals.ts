@@ -7,7 +7,7 @@ import type { SeedReport } from './one-run.ts';
 
 export const totalsSchema = z.object({
   seeds: z.number(),
-  /** Seeds with a safety or a liveness violation. */
+  /** Seeds with a safety or a progress violation. */
   failed: z.number(),
   undecided: z.number(),
   nondeterministic: z.number(),

@@ -22,13 +22,13 @@ export async function checksWithoutModel(path: string, args: Args): Promise<read
 }
 
 async function checksOfWorkload(name: string, isolation: string | undefined): Promise<readonly PropertyCheck[]> {
-  const [{ workloadNamed }, { atIsolation }, { workloadEvidence }] = await Promise.all([
+  const [{ workloadNamed }, { atIsolation }, { workloadCoverage }] = await Promise.all([
     import('../../workloads/catalogue.ts'),
     import('../../workloads/isolation.ts'),
-    import('../../run/verdict/workload-evidence.ts'),
+    import('../../run/verdict/workload-coverage.ts'),
   ]);
   const workload = atIsolation(workloadNamed(name), isolation);
-  return await checksOf(workload, [workloadEvidence(workload)]);
+  return await checksOf(workload, [workloadCoverage(workload)]);
 }
 
 /**
@@ -75,7 +75,7 @@ async function runCheckOf(directory: string, run: RunRecord, workload: Workload)
   };
 }
 
-async function checksOf(workload: Workload, evidence: readonly Checker[]): Promise<readonly PropertyCheck[]> {
+async function checksOf(workload: Workload, coverage: readonly Checker[]): Promise<readonly PropertyCheck[]> {
   const { isOwnChecker } = await import('../../workloads/own-checkers.ts');
   const ofWorkload = workload
     .checkers()
@@ -83,7 +83,7 @@ async function checksOf(workload: Workload, evidence: readonly Checker[]): Promi
       (checker): PropertyCheck =>
         isOwnChecker(checker) ? { kind: 'other', checker, own: true } : toPropertyCheck(checker),
     );
-  return [...ofWorkload, ...evidence.map(toPropertyCheck)];
+  return [...ofWorkload, ...coverage.map(toPropertyCheck)];
 }
 
 /** Loads the workload of a stored run. @throws UsageError if its module no longer exists */

@@ -1,4 +1,4 @@
-/** Kinds of failure, most severe first: permanent data loss, impossible values, stale values, and finally liveness. */
+/** Kinds of failure, most severe first: permanent data loss, impossible values, stale values, and finally progress. */
 const kinds = [
   ['lost write', 'lost update', 'lost element', 'undelivered message', 'lost effect', 'lost job'],
   [

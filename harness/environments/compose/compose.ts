@@ -56,6 +56,7 @@ export function composeEnvironment(notify: (line: string) => void): Environment 
   return {
     name: 'compose',
     time,
+    isVirtualTime: false,
     async start(plan, signal) {
       if (plan.basePort !== undefined)
         throw new UsageError('--base-port does not apply to --environment compose: set the ports in the Compose file');

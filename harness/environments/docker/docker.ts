@@ -24,6 +24,7 @@ export function dockerEnvironment(notify: (line: string) => void): Environment {
   return {
     name: 'docker',
     time,
+    isVirtualTime: false,
     async start(requested, signal) {
       const [service] = unmanagedNodes(requested.system.topology);
       if (service !== undefined)

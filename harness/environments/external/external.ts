@@ -45,6 +45,7 @@ export function externalEnvironment(): Environment {
   return {
     name: 'external',
     time,
+    isVirtualTime: false,
     async start(plan, signal) {
       const external = defined(plan.system.external, 'this environment runs only systems with external nodes');
       return startOrStop(new ExternalCluster(plan, external, time, signal), signal);

@@ -47,7 +47,7 @@ export interface LocalOptions {
 
 export function localEnvironment(options: LocalOptions = {}): Environment {
   const time = realTime();
-  return { name: 'local', time, start: (plan, signal) => start(plan, time, options, signal) };
+  return { name: 'local', time, isVirtualTime: false, start: (plan, signal) => start(plan, time, options, signal) };
 }
 
 async function start(

@@ -35,6 +35,7 @@ export function simulatedEnvironment(wire: Wire = (value) => value, callbackTime
     reached,
     name: 'simulated',
     time: simulation,
+    isVirtualTime: true,
     drive: (work) => simulation.drive(work),
     async start(plan, signal) {
       if (plan.system.maelstrom !== undefined) {

@@ -37,7 +37,12 @@ type ProcessObstacles = { -readonly [Name in 'killObstacle' | 'pauseObstacle']?:
 
 export function sshEnvironment(notify: (line: string) => void): Environment {
   const time = realTime();
-  return { name: 'ssh', time, start: (plan, signal) => startOrStop(new SshCluster(plan, time, notify), signal) };
+  return {
+    name: 'ssh',
+    time,
+    isVirtualTime: false,
+    start: (plan, signal) => startOrStop(new SshCluster(plan, time, notify), signal),
+  };
 }
 
 async function rejectDataAccess(): Promise<never> {

@@ -13,7 +13,7 @@ export interface UndecidedReasons {
   readonly advice: readonly string[];
 }
 
-/** Explains an undecided run: first the unmet vacuity checks, then the undecided checkers. */
+/** Explains an undecided run: first the unmet coverage checks, then the undecided checkers. */
 export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?: CrashRecord): UndecidedReasons {
   const unmet = (verdict?.vacuity ?? []).filter(({ ok }) => !ok);
   const undecided = (verdict?.findings ?? []).filter((finding) => finding.verdict === 'undecided');

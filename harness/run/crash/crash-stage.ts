@@ -49,7 +49,7 @@ export class CrashStage {
     this.stop = signal;
     this.record = { at: plan.request.at!, crashes: [], points: [] };
     this.#fault = faultNameIn(plan.nemesis);
-    state.crash = this.record;
+    state.crashPoint = this.record;
     state.plannedFaults = { names: this.#fault === 'none' ? [] : [this.#fault], steps: [] };
   }
 

@@ -18,8 +18,8 @@ export function observeExits(state: RunState, running: RunningCluster | undefine
  * A child leaves the harness's process group only after its fork. So a Ctrl-C in between also kills the node, tracer or
  * supervisor that is starting, which is no failure of that process.
  */
-function withoutInterrupted({ crash, observer }: RunState, crashes: readonly Crash[]): Crash[] {
-  if (crash?.failure !== undefined && namesInterruptSignal(crash.failure.why)) delete crash.failure;
+function withoutInterrupted({ crashPoint, observer }: RunState, crashes: readonly Crash[]): Crash[] {
+  if (crashPoint?.failure !== undefined && namesInterruptSignal(crashPoint.failure.why)) delete crashPoint.failure;
   observer.incidents = observer.incidents.filter(
     ({ kind, what }) => kind !== 'infrastructure-error' || !namesInterruptSignal(what),
   );
@@ -30,7 +30,7 @@ function withoutInterrupted({ crash, observer }: RunState, crashes: readonly Cra
 function failedStart(state: RunState, [crash]: readonly Crash[]): string | undefined {
   const { plan, runDirectory } = state.options;
   const isReference = state.isVirtualTime && plan.system.simulation !== undefined;
-  if (!state.observer.has('not-ready') || crash === undefined || isReference || state.crash?.failure !== undefined)
+  if (!state.observer.has('not-ready') || crash === undefined || isReference || state.crashPoint?.failure !== undefined)
     return undefined;
   const { node, how, logTail } = crash;
   const log = `its log ${runDirectory && `${runDirectory}/${node}.log `}ends with: ${exitMessage(logTail)}`;

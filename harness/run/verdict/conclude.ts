@@ -4,9 +4,9 @@ import type { History } from '../../../checkers/history/history.ts';
 import { type ConditionKind, type CoverageCheck, condition } from '../../store/conditions.ts';
 import type { Finding, RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { count } from '../../support/format.ts';
-import type { Evidence } from './evidence.ts';
 import { failedFinalOperations, finalChecker } from './final-operations.ts';
 import { isWitness } from './finding-kinds.ts';
+import type { RecordedRun } from './recorded-run.ts';
 
 export function conclude(findings: readonly Finding[], coverage: readonly CoverageCheck[]): VerdictRecord {
   const whyFirst = (kind: Finding['verdict']): string | undefined =>
@@ -26,7 +26,7 @@ export function conclude(findings: readonly Finding[], coverage: readonly Covera
 
 /** For a run without observations: one of an earlier release keeps its conditions and its findings about the nodes. */
 export function concludeFromRecords(
-  { run, history, workload }: Pick<Evidence, 'run' | 'history' | 'workload'>,
+  { run, history, workload }: Pick<RecordedRun, 'run' | 'history' | 'workload'>,
   verdict: VerdictRecord | undefined,
   ofWorkload: readonly Finding[],
 ): VerdictRecord {

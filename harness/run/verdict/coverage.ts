@@ -2,7 +2,7 @@ import type { History } from '../../../checkers/history/history.ts';
 import { OK } from '../../../checkers/history/history.ts';
 import { walkName } from '../../../nemesis/fault-list.ts';
 import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
-import { isOwnFault } from '../../../nemesis/nemeses.ts';
+import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import { injectionsOf, noteOf } from '../../schedule/notes.ts';
 import type { Availability } from '../../store/availability.ts';

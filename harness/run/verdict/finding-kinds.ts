@@ -3,16 +3,16 @@ import { assertionsChecker } from './assertions.ts';
 import { limitsChecker } from './figures.ts';
 import { finalChecker } from './final-operations.ts';
 import { logsChecker } from './logs.ts';
-import { crashChecker, leadersChecker, livenessChecker, replicasChecker, wellFormedChecker } from './witnesses.ts';
+import { crashChecker, leadersChecker, progressChecker, replicasChecker, wellFormedChecker } from './witnesses.ts';
 
 const stateCheckers = [replicasChecker, leadersChecker, crashChecker, assertionsChecker, logsChecker];
 
 /** True if the checker's finding comes from the harness's own observations instead of the history. */
 export const isWitness = (checker: string): boolean =>
-  [livenessChecker, ...stateCheckers, wellFormedChecker, limitsChecker, finalChecker].includes(checker);
+  [progressChecker, ...stateCheckers, wellFormedChecker, limitsChecker, finalChecker].includes(checker);
 
 /** The kind of evidence behind a checker's finding: the client history, node state (white-box), or lack of progress. */
 export function evidenceOf(checker: string): 'history' | 'state' | 'liveness' {
-  if (checker === livenessChecker) return 'liveness';
+  if (checker === progressChecker) return 'liveness';
   return stateCheckers.includes(checker) ? 'state' : 'history';
 }

@@ -9,7 +9,7 @@ import { type Grant, grantsIn } from '../../workloads/grants.ts';
 import { isContestedLock } from '../../workloads/lease-contests.ts';
 import { minAttempts } from '../availability/outages.ts';
 import type { Interval } from '../availability/periods.ts';
-import type { Evidence } from './evidence.ts';
+import type { RecordedRun } from './recorded-run.ts';
 
 /** Expiry is lazy in many services. Consul documents twice the requested time. */
 const leaseFactor = 2;
@@ -74,7 +74,7 @@ function describe(history: History, { acquire, renewals, leaseNs }: Grant, fromN
 }
 
 /** A service that silently shortens a long lease looks like one that loses it. */
-export function leaseNotes({ history, observations }: Evidence, findings: readonly Finding[]): string[] {
+export function leaseNotes({ history, observations }: RecordedRun, findings: readonly Finding[]): string[] {
   const { leaseMs } = observations.guarantees;
   if (leaseMs === undefined) return [];
   const cited = new Set(

@@ -49,7 +49,7 @@ export interface MeasuredLoad {
   readonly concurrency: number;
   readonly hasFaults: boolean;
   /** A condition for a pass is unmet. */
-  readonly lacksEvidence?: boolean;
+  readonly lacksCoverage?: boolean;
 }
 
 const minRateShare = 0.8;
@@ -102,8 +102,8 @@ function stallsOf({ stalledMs, maxDelayMs, durationMs }: HostLoad): string | und
 }
 
 /** A saturated machine can keep the rate, and still delay the probes of a fault or the restart of a node. */
-function saturationOf({ host, lacksEvidence }: MeasuredLoad): string | undefined {
-  if (!lacksEvidence) return undefined;
+function saturationOf({ host, lacksCoverage }: MeasuredLoad): string | undefined {
+  if (!lacksCoverage) return undefined;
   if (host.bindingQuota !== undefined) return `${describeQuota(host.bindingQuota)} throttled the run`;
   return host.hostCpuShare >= saturatedShare
     ? `the machine's CPUs were ${percent(host.hostCpuShare)} busy during the load`

@@ -1,7 +1,7 @@
 /** Checks a run against the system's progress bound. */
 
 import type { Checker } from '../../../checkers/checker.ts';
-import { isOwnFault } from '../../../nemesis/nemeses.ts';
+import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import type { Availability } from '../../store/availability.ts';
@@ -15,19 +15,19 @@ import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts
 import { failoverSeconds } from '../availability/needs.ts';
 import { describeOutage } from '../availability/outages.ts';
 import { type Interval, lengthOf, type Period, periodsOf } from '../availability/periods.ts';
-import { type LivenessFailure, stalled } from '../liveness.ts';
+import { type ProgressFailure, stalled } from '../progress-test.ts';
 import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';
-import { type Evidence, phaseOf, requestTimeoutOf } from './evidence.ts';
 import { lostTimeIn } from './host-load.ts';
 import { stuckLock } from './leases.ts';
+import { phaseOf, type RecordedRun, requestTimeoutOf } from './recorded-run.ts';
 import { divergenceIn } from './replicas.ts';
 import { makesProgress } from './witnesses.ts';
 
 export interface ProgressResult {
   /** Undefined if the load never started. */
   readonly availability: Availability | undefined;
-  readonly failure?: LivenessFailure | undefined;
+  readonly failure?: ProgressFailure | undefined;
   /** Empty if there is no bound, or if `checks` has an unmet condition instead. */
   readonly checkers: readonly Checker[];
   /** Unmet if the bound was missed, but the system may not be to blame. */
@@ -38,17 +38,21 @@ export interface ProgressResult {
 
 /** A missed bound, and the reason that it is no violation, if any. */
 interface Suspicion {
-  readonly failure: LivenessFailure;
+  readonly failure: ProgressFailure;
   readonly doubt?: { readonly cause: 'busy' | 'unproven' | 'no bound'; readonly what: string } | undefined;
 }
 
-export function checkProgress(evidence: Evidence, facts: RunFacts, windows: readonly FaultWindow[]): ProgressResult {
-  const { observations } = evidence;
-  const { availability, missed = [], notes = [] } = measure(evidence, facts, windows) ?? {};
+export function checkProgress(
+  recordedRun: RecordedRun,
+  facts: RunFacts,
+  windows: readonly FaultWindow[],
+): ProgressResult {
+  const { observations } = recordedRun;
+  const { availability, missed = [], notes = [] } = measure(recordedRun, facts, windows) ?? {};
   const suspicions = [
-    ...unexpiredLease(evidence, facts),
-    ...missed.map((outage) => suspicionOf(outage, evidence)),
-    ...afterFaults(evidence),
+    ...unexpiredLease(recordedRun, facts),
+    ...missed.map((outage) => suspicionOf(outage, recordedRun)),
+    ...afterFaults(recordedRun),
   ];
   const failure = suspicions.find(({ doubt }) => doubt === undefined)?.failure;
   if (failure !== undefined)
@@ -98,10 +102,10 @@ function overloadDuring(
   return isExplained ? { cause: 'busy', what: `${cause} for ${(ms / 1000).toFixed(2)} s of that time` } : undefined;
 }
 
-function suspicionOf(outage: MissedBound, { history, observations }: Evidence): Suspicion {
+function suspicionOf(outage: MissedBound, { history, observations }: RecordedRun): Suspicion {
   const { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs, proof, doubt } = outage;
   const cited = new Set([...proof.slice(0, 1), ...proof.slice(-1)]);
-  const failure: LivenessFailure = {
+  const failure: ProgressFailure = {
     problem: 'no progress',
     why: `${describeOutage(outage)}; the bound is ${withinMs / 1000} s`,
     missed: { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs },
@@ -112,7 +116,7 @@ function suspicionOf(outage: MissedBound, { history, observations }: Evidence): 
 }
 
 /** Without a bound, a lock is suspect only if the final operations gave up on it. */
-function unexpiredLease({ history, run, observations }: Evidence, facts: RunFacts): Suspicion[] {
+function unexpiredLease({ history, run, observations }: RecordedRun, facts: RunFacts): Suspicion[] {
   const { guarantees, crashes, processes, recoveredNs } = observations;
   const bound = guarantees.progress?.isDeclared ? guarantees.progress : undefined;
   if (guarantees.leaseMs === undefined || recoveredNs === undefined) return [];
@@ -128,7 +132,7 @@ function unexpiredLease({ history, run, observations }: Evidence, facts: RunFact
     }));
   const stuck = stuckLock(history, bound === undefined ? calm.slice(-1) : calm, bound?.withinMs ?? 0);
   if (stuck === undefined) return [];
-  const failure: LivenessFailure = {
+  const failure: ProgressFailure = {
     problem: 'no progress',
     why: stuck.what,
     lock: stuck.lock,
@@ -140,23 +144,23 @@ function unexpiredLease({ history, run, observations }: Evidence, facts: RunFact
 }
 
 /** The failures to recover, and those of the test with a lost minority. The best explanation comes first. */
-function afterFaults(evidence: Evidence): Suspicion[] {
-  const { run, observations } = evidence;
+function afterFaults(recordedRun: RecordedRun): Suspicion[] {
+  const { run, observations } = recordedRun;
   const { progress } = observations.guarantees;
   if (run.crash?.failure !== undefined && observations.crashes.length === 0)
     return [{ failure: { problem: 'no recovery', why: run.crash.failure.why } }];
   if (progress === undefined || incidentIn(observations, 'interrupted', 'stopped-early')) return [];
   // A cluster that never started is more likely misconfigured than buggy.
   if (progress.isDeclared && (incidentIn(observations, 'not-ready') ?? infrastructureErrorIn(observations))) return [];
-  const slow = slowRecovery(evidence);
+  const slow = slowRecovery(recordedRun);
   // A replica that stays behind also explains a stall in the test with a lost minority.
   const isBehind = progress.isDeclared && slow?.failure.stopped !== undefined;
   if (!observations.isVirtualTime || progress.hasShortTimeout || isBehind) return slow === undefined ? [] : [slow];
-  const failure = failureOnVirtualTime(evidence, slow?.failure);
+  const failure = failureOnVirtualTime(recordedRun, slow?.failure);
   return failure === undefined ? [] : [{ failure }];
 }
 
-function slowRecovery({ run, observations }: Evidence): Suspicion | undefined {
+function slowRecovery({ run, observations }: RecordedRun): Suspicion | undefined {
   const slow = incidentIn(observations, 'slow-recovery');
   // A divergence or a crash may end the wait early, and is the better explanation.
   if (slow === undefined || crashesIn(observations).length > 0 || divergenceIn(observations.statuses)) return undefined;
@@ -169,9 +173,9 @@ function slowRecovery({ run, observations }: Evidence): Suspicion | undefined {
 
 /** No host can cause these, so every step of the run counts. */
 function failureOnVirtualTime(
-  { run, observations, workload }: Evidence,
-  slow: LivenessFailure | undefined,
-): LivenessFailure | undefined {
+  { run, observations, workload }: RecordedRun,
+  slow: ProgressFailure | undefined,
+): ProgressFailure | undefined {
   const { minorityTest, guarantees } = observations;
   const unready = incidentIn(observations, 'not-converged', 'not-ready');
   if (unready !== undefined) return { ...slow, problem: 'no recovery', why: unready.what };
@@ -194,7 +198,7 @@ function failureOnVirtualTime(
     : { ...slow, problem: 'no recovery', why: last.what };
 }
 
-function assumptionsOf({ missed, lock }: LivenessFailure, { host }: Observations): string[] {
+function assumptionsOf({ missed, lock }: ProgressFailure, { host }: Observations): string[] {
   const ownFaults = missed?.fault.split(',').filter(isOwnFault) ?? [];
   return [
     ...(lock === undefined ? [] : ["if the service grants longer leases than requested, declare 'leases.min'"]),
@@ -211,8 +215,8 @@ interface Measurement {
   readonly notes?: readonly string[];
 }
 
-function measure(evidence: Evidence, facts: RunFacts, windows: readonly FaultWindow[]): Measurement | undefined {
-  const { history, run, observations, workload } = evidence;
+function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly FaultWindow[]): Measurement | undefined {
+  const { history, run, observations, workload } = recordedRun;
   const { guarantees, recoveredNs, crashes, processes } = observations;
   const [load, recover, final] = ['load', 'recover', 'final'].map((name) => phaseOf(run, name));
   if (load === undefined) return undefined;
@@ -237,7 +241,7 @@ function measure(evidence: Evidence, facts: RunFacts, windows: readonly FaultWin
   if (bound === undefined || isBroken) return { availability };
   const rules = {
     ...bound,
-    requestTimeoutMs: requestTimeoutOf(evidence),
+    requestTimeoutMs: requestTimeoutOf(recordedRun),
     operations: guarantees.operations,
     leaseMs: guarantees.leaseMs ?? workload.leaseMs,
     nodes: availability.nodes,

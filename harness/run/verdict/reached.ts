@@ -2,11 +2,11 @@ import type { Action } from '../../../nemesis/actions/action.ts';
 import type { Availability } from '../../store/availability.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import type { Reached } from '../../store/reached.ts';
-import type { Evidence } from './evidence.ts';
+import type { RecordedRun } from './recorded-run.ts';
 import { restartsIn } from './situations.ts';
 
 export function reachedIn(
-  { observations, schedule }: Evidence,
+  { observations, schedule }: RecordedRun,
   { leaderChanges }: Availability,
   checks: readonly CoverageCheck[],
 ): Reached {

@@ -4,9 +4,9 @@ import type { ProcessEvent } from '../../store/observations.ts';
 import { count as formatCount } from '../../support/format.ts';
 import { setting } from '../../support/settings.ts';
 import type { Restart } from '../../workloads/situations/situation.ts';
-import { type Evidence, phaseOf } from './evidence.ts';
+import { phaseOf, type RecordedRun } from './recorded-run.ts';
 
-export function situationChecks({ history, run, observations, workload }: Evidence): CoverageCheck[] {
+export function situationChecks({ history, run, observations, workload }: RecordedRun): CoverageCheck[] {
   const load = phaseOf(run, 'load');
   if (load === undefined) return [];
   const restarts = restartsIn(observations.processes).filter(

@@ -1,4 +1,4 @@
-/** Names the request timeout where it explains missing evidence. */
+/** Names the request timeout where it explains missing coverage. */
 import { isTimeout, withTimeoutHint } from '../../client/request-timeout.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import type { FrequentError, VerdictRecord } from '../../store/run-record.ts';

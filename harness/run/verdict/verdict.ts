@@ -11,7 +11,6 @@ import { claimsOf } from './claimed-faults.ts';
 import { conclude, excusing, lostHistory } from './conclude.ts';
 import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn, oomNotes } from './crashes.ts';
-import { type Evidence, phaseOf, requestTimeoutOf, whyNotRecovered } from './evidence.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
@@ -20,33 +19,34 @@ import { leaseNotes } from './leases.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { checkProgress } from './progress.ts';
 import { reachedIn } from './reached.ts';
+import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { walkNotes } from './walk-notes.ts';
-import { loadStatsOf, weaknesses } from './weak-evidence.ts';
+import { loadStatsOf, weaknesses } from './weak-coverage.ts';
 import { mayHaveLooped, stayedUp, wellFormed } from './witnesses.ts';
 
 /** The checks of observations do no search. */
 const noLimits = { timeMs: Number.POSITIVE_INFINITY, memoryBytes: Number.POSITIVE_INFINITY, now: () => 0 };
 
 /** `ofWorkload` are the findings of the workload's checkers, which the caller runs within its own limits. */
-export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): VerdictRecord {
-  const { history, run, observations, workload } = evidence;
+export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding[]): VerdictRecord {
+  const { history, run, observations, workload } = recordedRun;
   const { operations, limits } = observations.guarantees;
   const findingsOf = (checkers: readonly Checker[]): Finding[] => judge(checkers, history, noLimits).map(findingRecord);
   const loop = incidentIn(observations, 'unconfirmed-loop');
   // The node was killed in the middle of a callback, which could explain any other violation.
   if (loop !== undefined) return conclude(findingsOf([mayHaveLooped(loop.what)]), []);
 
-  const facts = factsOf(history, evidence);
+  const facts = factsOf(history, recordedRun);
   const claims = claimsOf(run, history.named, facts.endNs);
-  const progress = checkProgress(evidence, facts, claims.windows);
+  const progress = checkProgress(recordedRun, facts, claims.windows);
   const { availability } = progress;
   const errors = frequentErrors(history);
-  const timeoutMs = requestTimeoutOf(evidence);
-  const earlyEnd = earlyEndOf(evidence);
+  const timeoutMs = requestTimeoutOf(recordedRun);
+  const earlyEnd = earlyEndOf(recordedRun);
   const notRecovered = whyNotRecovered(observations);
   const finalTargets = nodeByOperation(observations.finalTargets);
   const failedFinal = earlyEnd ? undefined : failedFinalOperations(history, workload, finalTargets);
@@ -70,9 +70,9 @@ export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): V
       earlyEnd,
     }),
     ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
-    ...(earlyEnd === undefined ? situationChecks(evidence) : []),
+    ...(earlyEnd === undefined ? situationChecks(recordedRun) : []),
   ];
-  checks.push(...weaknesses(loadStatsOf(evidence, checks)));
+  checks.push(...weaknesses(loadStatsOf(recordedRun, checks)));
 
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
@@ -80,22 +80,22 @@ export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): V
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
     ...excusing(incidentIn(observations, 'old-data')?.what, ofWorkload),
-    ...findingsOf(nodeCheckers(evidence, progress.checkers)),
+    ...findingsOf(nodeCheckers(recordedRun, progress.checkers)),
   ]);
   const figures = limits && figuresOf(history, run.messages, findings);
   if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
 
   const verdict = conclude(findings, checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
-    ...notesOf(evidence, verdict),
+    ...notesOf(recordedRun, verdict),
     ...(verdict.verdict === 'pass'
       ? [...situationNotes(checks), ...walkNotes(history.named)]
-      : leaseNotes(evidence, findings)),
+      : leaseNotes(recordedRun, findings)),
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
   ];
   return {
-    ...(availability && { availability, reached: reachedIn(evidence, availability, checks) }),
+    ...(availability && { availability, reached: reachedIn(recordedRun, availability, checks) }),
     ...(figures && { figures }),
     ...(errors.length > 0 && { errors: listedErrors(errors) }),
     ...(notes.length > 0 && { notes }),
@@ -103,7 +103,7 @@ export function verdictOf(evidence: Evidence, ofWorkload: readonly Finding[]): V
   };
 }
 
-function earlyEndOf({ run, history, observations }: Evidence): Pick<CoverageCheck, 'what' | 'cause'> | undefined {
+function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageCheck, 'what' | 'cause'> | undefined {
   const what =
     infrastructureErrorIn(observations) ?? incidentIn(observations, 'interrupted')?.what ?? lostHistory(run, history);
   if (what !== undefined) return { what };
@@ -111,7 +111,7 @@ function earlyEndOf({ run, history, observations }: Evidence): Pick<CoverageChec
   return stop && { what: `stopped early: ${stop.what}`, ...(stop.cause && { cause: stop.cause }) };
 }
 
-function nodeCheckers({ history, run, observations }: Evidence, ofProgress: readonly Checker[]): Checker[] {
+function nodeCheckers({ history, run, observations }: RecordedRun, ofProgress: readonly Checker[]): Checker[] {
   const { assertions, statuses, hasLoadSamples, protocolErrors, guarantees } = observations;
   return [
     ...assertionCheckers(assertions),
@@ -124,7 +124,7 @@ function nodeCheckers({ history, run, observations }: Evidence, ofProgress: read
   ];
 }
 
-function notesOf({ run, observations, workload }: Evidence, { verdict }: VerdictRecord): string[] {
+function notesOf({ run, observations, workload }: RecordedRun, { verdict }: VerdictRecord): string[] {
   const { notes, incidents, statuses } = observations;
   return [
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),

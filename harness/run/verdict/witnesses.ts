@@ -6,10 +6,10 @@ import type { ProtocolError } from '../../client/client.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
 import { counted, seconds } from '../../support/format.ts';
-import type { LivenessFailure } from '../liveness.ts';
+import type { ProgressFailure } from '../progress-test.ts';
 
-/** The checker of liveness; all others check safety. */
-export const livenessChecker = 'makes progress';
+/** The checker of progress; all others check safety. */
+export const progressChecker = 'makes progress';
 export const crashChecker = 'nodes stayed up';
 export const replicasChecker = 'replicas agree';
 export const leadersChecker = 'one leader per term';
@@ -28,9 +28,9 @@ export const witness = (
       : { checker: name, verdict: violation(why, operations), details },
 });
 
-export function makesProgress(failure: LivenessFailure | undefined): Checker {
+export function makesProgress(failure: ProgressFailure | undefined): Checker {
   const { why, operations, ...details } = failure ?? {};
-  return witness(livenessChecker, why, details, operations);
+  return witness(progressChecker, why, details, operations);
 }
 
 const maxCrashDetails = 20;

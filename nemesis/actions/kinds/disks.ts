@@ -124,6 +124,7 @@ export const tearLog = define({
 export const rotData = define({
   fields: { node, share },
   capability: 'diskDamage',
+  damagesData: true,
   impairs: 'permanently',
   begin: (damage, { node, share }) => damage.rot!(node, share),
   recorders: { 'diskDamage.rot': (log, node, share) => log.instant({ node, share }) },
@@ -136,6 +137,7 @@ export const rotData = define({
 export const forgeData = define({
   fields: { node, share },
   capability: 'diskDamage',
+  damagesData: true,
   impairs: 'permanently',
   begin: (damage, { node, share }) => damage.forge!(node, share),
   recorders: { 'diskDamage.forge': (log, node, share) => log.instant({ node, share }) },
@@ -173,6 +175,7 @@ export const flipBit = define({
 export const destroyData = define({
   fields: { node },
   capability: 'dataLoss',
+  damagesData: true,
   impairs: 'permanently',
   begin: (loss, { node }) => loss.destroy(node),
   recorders: { 'dataLoss.destroy': (log, node) => log.instant({ node }) },
@@ -185,6 +188,7 @@ const damageWords = { flip: 'flipped bits', truncate: 'truncated files', wipe: '
 export const damageFiles = define({
   fields: { node, how: z.enum(damageKinds), bits: z.int().min(0).max(1024), seed: z.int() },
   capability: 'fileDamage',
+  damagesData: true,
   impairs: 'permanently',
   stopsNode: true,
   begin: (files, { node, how, bits, seed }) => files.damage(node, { how, bits, seed }),

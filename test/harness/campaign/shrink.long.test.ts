@@ -112,7 +112,7 @@ describe('a correct system stays correct, under any reduction', () => {
   });
 });
 
-test('operations of the liveness test use separate keys', () => {
+test('operations of the progress test use separate keys', () => {
   const context = { nowNs: 0, free: [0, 1], workers: 2, processOf: () => 0, random: () => 0.5 };
   // Ids and ledger transactions have no key, and all clients share a node's balance. Watchers outlast the load,
   // so its keys stay, and its values differ.

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { documentedOptionName } from '../../../harness/config/option-aliases.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { errorFields } from '../../../harness/store/run-summary.ts';
-import { parseNemesis, scenarioNames, scenarioSummaries } from '../../../nemesis/nemeses.ts';
+import { parseNemesis, scenarioNames, scenarioSummaries } from '../../../nemesis/parse-nemesis.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';

@@ -3,7 +3,7 @@ import { defineFault } from '../../../harness/config/define-fault.ts';
 import type { FaultDefinition } from '../../../harness/config/fault-definition.ts';
 import { faultIn } from '../../../harness/config/fault-in.ts';
 import type { Evidence, Fault, Stage } from '../../../nemesis/fault.ts';
-import { defaultFaultSettings } from '../../../nemesis/nemeses.ts';
+import { defaultFaultSettings } from '../../../nemesis/parse-nemesis.ts';
 import { stream } from '../../../nemesis/random.ts';
 import { FakeCluster } from '../../nemesis/fake-cluster.ts';
 import { targetingContext } from '../../nemesis/targeting-context.ts';

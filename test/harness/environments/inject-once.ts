@@ -4,7 +4,7 @@ import { realTime } from '../../../harness/support/real-time.ts';
 import { sleep } from '../../../harness/support/time.ts';
 import type { Cluster } from '../../../nemesis/cluster.ts';
 import type { Evidence, Json } from '../../../nemesis/fault.ts';
-import { parseNemesis } from '../../../nemesis/nemeses.ts';
+import { parseNemesis } from '../../../nemesis/parse-nemesis.ts';
 import { stream } from '../../../nemesis/random.ts';
 import { targetingContext } from '../../nemesis/targeting-context.ts';
 

@@ -49,7 +49,7 @@ const ackBeforeFsync: Bug = {
     replaces: 'the disk: sync resolves immediately, and a background flush follows',
     options: {},
     shownBy: 'history',
-    // Allows time for the gentle kill and every kind of target after it: data is lost only when all nodes are killed at
+    // Allows time for the solo kill and every kind of target after it: data is lost only when all nodes are killed at
     // once.
     caughtBy: { workload: 'set', nemesis: 'kill', checker: 'set-full', timeLimit: '30s' },
   },

@@ -58,7 +58,7 @@ describe('the summary of many seeds', () => {
     expect(formatSeedsSummary(of([{}], 2))).toMatch(/^undecided .* failures, but not all requested seeds/m);
   });
 
-  test('reports safety and liveness separately, and either as a violation', () => {
+  test('reports safety and progress separately, and either as a violation', () => {
     const unsafe = of([{ verdict: 'violation', safety: 'violation', why: 'stale' }]);
     expect(unsafe).toMatchObject({
       verdict: 'violation',

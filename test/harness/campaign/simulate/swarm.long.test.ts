@@ -3,7 +3,7 @@ import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../../harness/campaign/simulate/swarm.ts';
 import { plan, type RunRequest } from '../../../../harness/run/plan.ts';
 import { workloadsFor } from '../../../../harness/workloads/catalogue.ts';
-import { parseNemesis } from '../../../../nemesis/nemeses.ts';
+import { parseNemesis } from '../../../../nemesis/parse-nemesis.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
 
 const requests = Array.from({ length: 300 }, (_, seed) => swarmRequest({ system: 'raft-kv' }, seed));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nemesisFor } from '../../../../harness/cli/maelstrom/faults.ts';
-import { parseNemesis } from '../../../../nemesis/nemeses.ts';
+import { parseNemesis } from '../../../../nemesis/parse-nemesis.ts';
 import { schedule } from '../../../../nemesis/schedule.ts';
 
 const translated = (faults: string, seconds: number, interval: number): string =>
@@ -25,7 +25,7 @@ test('20 s with the default interval have two partitions of about 5 s', () => {
 test.each(['partition', 'kill,pause', 'partition:one-way,kill,pause,link:loss'])('each of %s runs alone', (faults) => {
   for (const seconds of [3, 5, 20, 60, 600])
     for (const interval of [0.1, 1, 10, 1000]) {
-      const alone = turnsOf(faults, seconds, interval, seconds).filter(({ gentle }) => gentle);
+      const alone = turnsOf(faults, seconds, interval, seconds).filter(({ solo }) => solo);
       expect(alone).toHaveLength(faults.split(',').length);
     }
 });

@@ -35,7 +35,7 @@ export async function judgeStory(name: string, seed: number) {
     const smaller = { ...schedule!, actions, majority: false };
     return isCaught((await simulatedRun(request, { schedule: smaller, verdictOnly: true })).verdict);
   }
-  // If all faults together do not suffice, only the liveness test has shown the bug.
+  // If all faults together do not suffice, only the progress test has shown the bug.
   const needsFault = !(await failsWith([])) && (await failsWith(kinds));
   const needed: string[] = [];
   for (const kind of needsFault ? kinds : [])

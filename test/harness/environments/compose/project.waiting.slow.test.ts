@@ -12,7 +12,7 @@ import { composeEnvironment } from '../../../../harness/environments/compose/com
 import { baseImage } from '../../../../harness/environments/engine/base-image.ts';
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
-import { choose, parseNemesis } from '../../../../nemesis/nemeses.ts';
+import { choose, parseNemesis } from '../../../../nemesis/parse-nemesis.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
 const image = `faultline-test-no-shell-${randomBytes(4).toString('hex')}`;

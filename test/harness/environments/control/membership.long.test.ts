@@ -49,7 +49,7 @@ async function withCluster(
     }
   };
   try {
-    await (environment.drive === undefined ? whole() : environment.drive(whole()));
+    await (environment.drive?.(whole()) ?? whole());
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

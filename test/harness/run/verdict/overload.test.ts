@@ -124,7 +124,7 @@ test.each([
   [1, true, "the machine's CPUs were 100% busy during the load"],
   [1, false, undefined],
   [0.7, true, undefined],
-])('with a CPU share of %d and missing evidence (%s), the overload is: %s', (hostCpuShare, lacksEvidence, what) => {
-  const load = { rate: 1000, opsPerSecond: 990, concurrency: 10, hasFaults: true, lacksEvidence };
+])('with a CPU share of %d and missing evidence (%s), the overload is: %s', (hostCpuShare, lacksCoverage, what) => {
+  const load = { rate: 1000, opsPerSecond: 990, concurrency: 10, hasFaults: true, lacksCoverage };
   expect(overloadCheck({ ...load, host: { ...idle, hostCpuShare } })?.what).toBe(what);
 });

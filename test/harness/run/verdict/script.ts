@@ -15,8 +15,8 @@
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
 import { StatusLog } from '../../../../harness/run/observe/status-log.ts';
-import type { Evidence } from '../../../../harness/run/verdict/evidence.ts';
 import { sumOfSamples } from '../../../../harness/run/verdict/host-load.ts';
+import type { RecordedRun } from '../../../../harness/run/verdict/recorded-run.ts';
 import type { Incident, Observations } from '../../../../harness/store/observations.ts';
 import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
 import type { Action } from '../../../../nemesis/actions/action.ts';
@@ -89,7 +89,7 @@ function hostSamplesOf(line: Line, nodes: string[]) {
   }));
 }
 
-export function evidenceOf(script: string): Evidence {
+export function evidenceOf(script: string): RecordedRun {
   const lines = script.trim().split('\n').map(parse);
   const {
     run = [],

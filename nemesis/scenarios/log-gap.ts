@@ -10,7 +10,7 @@ const syncMs = 60;
  * Messages to a dead node are lost, so a leader may get a later entry chosen before an earlier one. It must not execute
  * that entry yet (Paxos Made Simple, 3): the next leader knows only the later one.
  */
-export const missedEntry: Scenario = {
+export const logGap: Scenario = {
   name: 'missed-entry',
   summary: 'the followers restart and miss entries, and the leader is partitioned before they catch up',
   sizes: [3],

@@ -5,7 +5,7 @@ import type { Scenario } from './scenario.ts';
  * A coordinator has collected all votes and is slowly writing its decision to disk. At that moment one participant is
  * isolated, so it misses the commit that the others receive (Skeen and Stonebraker 1983).
  */
-export const cutOffVoter: Scenario = {
+export const partitionedParticipant: Scenario = {
   name: 'cut-off-voter',
   summary: 'a participant that has voted in transactions is partitioned before it learns their outcome',
   sizes: [3],

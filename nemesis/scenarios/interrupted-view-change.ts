@@ -8,7 +8,7 @@ const syncMs = 500;
  * learns of the new term, but receives nothing more. If it discards its entries before it has their replacements, the
  * writes remain on only one disk.
  */
-export const halfInformed: Scenario = {
+export const interruptedViewChange: Scenario = {
   name: 'half-informed',
   summary: 'a deposed leader learns of its successor, which crashes before sending its log',
   sizes: [3],

@@ -10,7 +10,7 @@ const laterMs = 250;
  * A new leader has uncommitted entries. They may commit once it has replicated them again, but until then it must not
  * expose them, not even from its own state (Paxos Made Simple, 2.3).
  */
-export const shortReign: Scenario = {
+export const shortLivedLeader: Scenario = {
   name: 'short-reign',
   summary: 'a node with uncommitted entries is elected, and is partitioned before any other node has persisted them',
   sizes: [3],

@@ -6,7 +6,7 @@ import type { Scenario } from './scenario.ts';
  * leader in between are queued ahead of the retry, so late responses to the first request's heartbeats appear to
  * confirm them too, although a successor has since acknowledged writes (etcd issue 20418).
  */
-export const secondAcks: Scenario = {
+export const readIndexRetry: Scenario = {
   name: 'second-acks',
   summary: 'a deposed leader gets a retried ReadIndex request, and counts late responses to the first one',
   sizes: [5],

@@ -4,7 +4,7 @@ import type { Scenario } from './scenario.ts';
  * A node crashes after voting, and the others continue without it. Then they crash too, and it recovers alone, with
  * state that is older than their decisions.
  */
-export const earlyReturn: Scenario = {
+export const staleParticipantRecovery: Scenario = {
   name: 'early-return',
   summary: 'a node crashes, then all others do; it recovers first and runs alone for a while',
   sizes: [3],

@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import type { SimulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { runAndStore } from '../../../harness/run/stored-run.ts';
-import { livenessChecker } from '../../../harness/run/verdict/witnesses.ts';
+import { progressChecker } from '../../../harness/run/verdict/witnesses.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { simulate } from '../environments/simulation.ts';
 
-const findingOf = ({ verdict }: SimulatedRun) => verdict.findings.find(({ checker }) => checker === livenessChecker);
+const findingOf = ({ verdict }: SimulatedRun) => verdict.findings.find(({ checker }) => checker === progressChecker);
 
-describe('the liveness phase', () => {
+describe('the progress test', () => {
   test('a healthy majority makes progress regardless of the minority', async () => {
     const outages = new Set<string>();
     for (let seed = 1; seed <= 12; seed++) {
@@ -38,7 +38,7 @@ describe('the liveness phase', () => {
     });
   });
 
-  test('a cluster that stalls without its leader violates liveness', async () => {
+  test('a cluster that stalls without its leader violates progress', async () => {
     const found: (string | undefined)[] = [];
     for (let seed = 1; seed <= 5; seed++) {
       const run = await simulate({ bugs: ['no-check-quorum'], timeLimit: '3s', seed });
@@ -49,7 +49,7 @@ describe('the liveness phase', () => {
     expect(found).toContainEqual(expect.stringMatching(/^no progress: with only .*n\d unable to receive/));
   });
 
-  test('a cluster that stalls with all nodes up and rejects membership changes violates liveness', async () => {
+  test('a cluster that stalls with all nodes up and rejects membership changes violates progress', async () => {
     const asked = { workload: 'fenced-lock', nemesis: 'disk', nodes: 4, rate: 80, timeLimit: '8s', seed: 23 };
     const run = await simulate({ ...asked, bugs: ['ack-before-fsync'] });
     expect(findingOf(run)).toMatchObject({

@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
  * 4.1). A leader that accepts two removals at once continues with one follower, while the other three are a majority of
  * the configuration they know.
  */
-export const twoOrders: Scenario = {
+export const concurrentConfigChanges: Scenario = {
   name: 'two-orders',
   summary: 'a leader with one follower is asked to remove two of the others, which elect their own leader',
   sizes: [5],

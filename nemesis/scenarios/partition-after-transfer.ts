@@ -9,7 +9,7 @@ const syncMs = 60;
  * dissertation 6.4.1), so the transfer must end that lease. A leader that is partitioned right afterwards never learns
  * of its successor.
  */
-export const abdication: Scenario = {
+export const partitionAfterTransfer: Scenario = {
   name: 'abdication',
   summary: 'a leader is partitioned right after starting a leadership transfer',
   sizes: [3, 5],

@@ -11,7 +11,7 @@ const electionWaitMs = 3000;
  * An entry is stored on a majority, but was accepted under different ballots. It is therefore not chosen, and a later
  * leader may find another value in its slot, from an intermediate ballot (Paxos Made Simple, 2.3).
  */
-export const sameEntry: Scenario = {
+export const mixedBallotMajority: Scenario = {
   name: 'same-entry',
   summary: 'a majority has accepted an entry under different ballots, and a node with a conflicting entry is elected',
   sizes: [5],

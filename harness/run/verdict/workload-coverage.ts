@@ -11,7 +11,7 @@ const name = 'workload evidence';
  * The coverage that a history must have without the records of its run. A workload's checkers rely on coverage: they pass a
  * history without reads, and leave operations that they do not know to each other.
  */
-export const workloadEvidence = (workload: Workload): Checker => ({
+export const workloadCoverage = (workload: Workload): Checker => ({
   name,
   check(history) {
     const why =

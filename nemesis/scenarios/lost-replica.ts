@@ -5,7 +5,7 @@ import type { Scenario } from './scenario.ts';
  * Some writes are on two of three disks. One of those disks is lost and the other is unreachable. The remaining nodes
  * must not make progress, since neither has the writes (VR Revisited 4.3).
  */
-export const lostWitness: Scenario = {
+export const lostReplica: Scenario = {
   name: 'lost-witness',
   summary: 'of the two nodes with the latest writes, one loses its data and the other crashes',
   sizes: [3],

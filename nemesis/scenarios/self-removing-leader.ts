@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
  * remaining nodes receive its removal and nothing after it. The third receives everything, but one of three is not a
  * majority.
  */
-export const leaderOnLeave: Scenario = {
+export const selfRemovingLeader: Scenario = {
   name: 'leader-on-leave',
   summary: 'a leader removes itself and continues with one follower, while the other two already form a majority',
   sizes: [4],

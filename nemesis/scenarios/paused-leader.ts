@@ -8,7 +8,7 @@ const roundsMs = 120;
  * A leader is paused while a successor is elected and acknowledges writes. It then resumes and receives responses that
  * were sent before the pause. They do not prove that it is still the leader (Raft dissertation 6.4; etcd issue 20418).
  */
-export const sleepingLeader: Scenario = {
+export const pausedLeader: Scenario = {
   name: 'sleeping-leader',
   summary: 'a leader is paused while its successor is elected, and then gets late responses to its old requests',
   sizes: [3],

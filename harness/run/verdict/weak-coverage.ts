@@ -1,4 +1,4 @@
-/** A pass on weak evidence is still a pass, but is reported as weak. */
+/** A run with weak coverage still passes, and is reported as a pass "on weak evidence". */
 
 import type { History } from '../../../checkers/history/history.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
@@ -7,8 +7,8 @@ import type { OutcomeCounts } from '../../store/run-record.ts';
 import { count } from '../../support/format.ts';
 import { lengthOf } from '../availability/periods.ts';
 import { defaults } from '../plan.ts';
-import { type Evidence, phaseOf } from './evidence.ts';
 import { hostLoadIn, overloadCheck } from './overload.ts';
+import { phaseOf, type RecordedRun } from './recorded-run.ts';
 
 export interface LoadStats {
   /** By kind of operation. */
@@ -23,12 +23,12 @@ export interface LoadStats {
 }
 
 /** `checks` are the run's other conditions. */
-export function loadStatsOf({ run, history, observations }: Evidence, checks: readonly CoverageCheck[]): LoadStats {
+export function loadStatsOf({ run, history, observations }: RecordedRun, checks: readonly CoverageCheck[]): LoadStats {
   const { rate = 0, concurrency, opsPerSecond } = run;
   const load = phaseOf(run, 'load');
   const host = load && observations.host && hostLoadIn(observations.host, load);
-  const lacksEvidence = checks.some(({ ok }) => !ok);
-  const measured = host && { host, rate, concurrency, opsPerSecond, hasFaults: run.faults.length > 0, lacksEvidence };
+  const lacksCoverage = checks.some(({ ok }) => !ok);
+  const measured = host && { host, rate, concurrency, opsPerSecond, hasFaults: run.faults.length > 0, lacksCoverage };
   const isKnown = checks.some(({ cause }) => cause === 'overload');
   return {
     overload: measured && !isKnown ? overloadCheck(measured) : undefined,
@@ -55,7 +55,7 @@ const maxIndeterminateShare = 2 / 3;
 /** Users request very high rates to get maximum throughput, so this rate is sufficient regardless of the request. */
 const enoughPerSecond = 100;
 
-/** The ways in which a run provides less evidence than its duration suggests. */
+/** The ways in which a run provides less coverage than its duration suggests. */
 export function weaknesses({
   counts,
   requestedRate = 0,

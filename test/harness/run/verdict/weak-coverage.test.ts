@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { conclude } from '../../../../harness/run/verdict/conclude.ts';
-import { type LoadStats, weaknesses } from '../../../../harness/run/verdict/weak-evidence.ts';
+import { type LoadStats, weaknesses } from '../../../../harness/run/verdict/weak-coverage.ts';
 
 const load: LoadStats = {
   counts: { read: { ok: 90, failed: 5, unknown: 5 } },

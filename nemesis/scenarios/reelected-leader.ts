@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
  * term, and those responses must not count as fresh acknowledgements. The leader is then partitioned, and has only such
  * responses to rely on.
  */
-export const doubleReign: Scenario = {
+export const reelectedLeader: Scenario = {
   name: 'double-reign',
   summary: 'a re-elected leader gets late responses to messages from its first term, and is then partitioned',
   sizes: [3],

@@ -9,7 +9,7 @@ const syncMs = 150;
  * The bug in single-server membership changes as originally published (Ongaro, raft-dev 2015): two successive leaders
  * change the same configuration, and disjoint majorities accept their changes.
  */
-export const rivalOrders: Scenario = {
+export const crossTermConfigChanges: Scenario = {
   name: 'rival-orders',
   summary:
     'a leader adds a server but replicates the change only to it; the next leader removes the first before committing anything',

@@ -2,7 +2,7 @@ import { star } from './context.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The old leader can learn of its successor only from the responses to its own requests (Raft 5.1). */
-export const deafLeader: Scenario = {
+export const unawareLeader: Scenario = {
   name: 'deaf-leader',
   summary: 'a deposed leader is partitioned from its successor, but gets responses from a follower in the new term',
   sizes: [3],

@@ -10,7 +10,7 @@ const syncMs = 3000;
  * A voter restarts just after acknowledging the leader's lease, while a candidate is already requesting its vote. It
  * must assume that the lease may still be valid, and refuse (Raft dissertation 6.4.1).
  */
-export const forgetfulVoter: Scenario = {
+export const restartedVoter: Scenario = {
   name: 'forgetful-voter',
   summary: 'the leader is partitioned just as a voter restarts, while a candidate is requesting its vote',
   sizes: [3],

@@ -1,7 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { healAll } from '../../nemesis/heal-all.ts';
-import { drawMinority, injectOutage, type Minority, prepareOutage } from '../../nemesis/minority.ts';
+import { drawMinority, injectMinorityFault, type Minority, prepareMinorityFault } from '../../nemesis/minority.ts';
 import type { Health, Statuses } from '../../system-under-test/contract/health.ts';
 import type { MinorityTest, NodeSighting } from '../store/observations.ts';
 import { randomFrom } from '../support/random.ts';
@@ -32,7 +32,7 @@ const refusedShare = 0.5;
 const minActiveCount = 40;
 const maxTimeLimitFactor = 10;
 
-export interface LivenessOptions {
+export interface ProgressTestOptions {
   readonly cluster: Cluster;
   readonly time: Time;
   readonly seed: number;
@@ -55,7 +55,7 @@ export interface LivenessOptions {
 }
 
 /** How the load fared while a minority was lost. */
-export interface LivenessResult extends MinorityTest {
+export interface ProgressTestResult extends MinorityTest {
   /** Status of every node just before the minority returned. */
   readonly before: Statuses;
 }
@@ -65,7 +65,7 @@ export interface LivenessResult extends MinorityTest {
  * time limit expires. Then heals everything. Used only on virtual time, because a busy host would make a healthy
  * cluster look slow.
  */
-export async function testLiveness(options: LivenessOptions): Promise<LivenessResult> {
+export async function testProgress(options: ProgressTestOptions): Promise<ProgressTestResult> {
   const { cluster, time, seed, withinMs, needsAllNodes, begin, queryStatuses, avoid, note, signal, respondsAfterMs } =
     options;
   const random = randomFrom(seed, 'minority');
@@ -76,7 +76,7 @@ export async function testLiveness(options: LivenessOptions): Promise<LivenessRe
   // it.
   const minority =
     drawn &&
-    (await prepareOutage(cluster, drawn, clock).then(
+    (await prepareMinorityFault(cluster, drawn, clock).then(
       async () => unlessCaughtUp(drawn, before, await queryStatuses()),
       () => undefined,
     ));
@@ -85,7 +85,7 @@ export async function testLiveness(options: LivenessOptions): Promise<LivenessRe
   const elapsedMs = (): number => (time.nowNs() - startNs) / nsPerMs;
   note('minority-start', minority === undefined ? {} : { plight: minority.outage, nodes: minority.nodes });
   avoid(minority?.nodes ?? []);
-  if (minority !== undefined) await injectOutage(cluster, minority);
+  if (minority !== undefined) await injectMinorityFault(cluster, minority);
   let early = unserved();
   const kinds = early.size;
   const isRefused = (): boolean => [...unserved()].some(([f, active]) => active > (early.get(f) ?? 0));
@@ -120,7 +120,7 @@ const lacksResponses = ({ missing, completed }: ResponseCounts): boolean =>
  */
 async function countResponsesAfter(
   waitMs: number,
-  { time, signal, watchResponses }: LivenessOptions,
+  { time, signal, watchResponses }: ProgressTestOptions,
 ): Promise<ResponseCounts> {
   const sample = async (): Promise<ResponseCounts> => {
     const responses = watchResponses();
@@ -164,7 +164,7 @@ function describeMinority({ outage, nodes }: Minority): string {
 }
 
 /** How a cluster missed its progress bound. */
-export interface LivenessFailure {
+export interface ProgressFailure {
   readonly problem: 'no progress' | 'needless election' | 'no recovery';
   /** For `no progress`, the state of the nodes: `only n3 dead`. */
   readonly outage?: string;
@@ -180,7 +180,7 @@ export interface LivenessFailure {
 }
 
 /** Undefined if the cluster made progress, or if clients stopped attempting the operations. */
-export function stalled(result: MinorityTest): LivenessFailure | undefined {
+export function stalled(result: MinorityTest): ProgressFailure | undefined {
   const { minority, afterMs, refused, withinMs, responses } = result;
   const outage = minority === undefined ? 'all nodes healthy' : `only ${describeMinority(minority)}`;
   const failure = (what: string) =>
@@ -193,7 +193,7 @@ export function stalled(result: MinorityTest): LivenessFailure | undefined {
 
 /** Undefined unless the minority's return disrupted the other nodes, according to the system's own check. */
 export function disrupted(
-  { minority, before }: LivenessResult,
+  { minority, before }: ProgressTestResult,
   now: Statuses,
   { progress }: Health,
 ): string | undefined {

@@ -6,7 +6,7 @@ import type { Workload } from '../../workloads/workload.ts';
 import type { Interval } from '../availability/periods.ts';
 
 /** Everything that a verdict depends on: the files of a run, and its workload. */
-export interface Evidence {
+export interface RecordedRun {
   readonly history: History;
   readonly run: RunRecord;
   readonly observations: Observations;
@@ -20,7 +20,7 @@ export function phaseOf({ phases }: RunRecord, name: string): Interval | undefin
   return phase && { fromNs: phase.startNs, toNs: phase.endNs ?? phase.startNs };
 }
 
-export const requestTimeoutOf = ({ run, workload }: Evidence): number => run.requestTimeoutMs ?? workload.timeoutMs;
+export const requestTimeoutOf = ({ run, workload }: RecordedRun): number => run.requestTimeoutMs ?? workload.timeoutMs;
 
 /** Undefined if the cluster served again after the faults. */
 export function whyNotRecovered(observations: Pick<Observations, 'incidents'>): string | undefined {

@@ -4,7 +4,7 @@ import type { Scenario } from './scenario.ts';
  * A coordinator has collected all votes and is slowly writing its decision to disk. At that moment it is paused until
  * the participants have timed out. Its clients are still waiting when it resumes (Skeen 1981).
  */
-export const sleepingCoordinator: Scenario = {
+export const pausedCoordinator: Scenario = {
   name: 'sleeping-coordinator',
   summary: 'a coordinator is paused after the participants have voted, and resumes after they have timed out',
   sizes: [3],
