@@ -36,7 +36,10 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
   }
   const fields = record as Record<string, unknown>;
   if (isNonOperation(fields))
-    return new NotAnOperation(`${previewJson(record)} is not an operation`, requiredFieldsHint);
+    return new NotAnOperation(
+      `${previewJson(record)} is not an operation`,
+      `${requiredFieldsHint}${'Type' in fields ? ', in lower case' : ''}`,
+    );
   let normalized: Record<string, unknown> | undefined;
   for (const field in fields) {
     const content = fields[field];

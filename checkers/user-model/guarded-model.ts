@@ -40,7 +40,8 @@ export function guardModel(model: AnyModel): AnyModel {
       });
     }
     if (isValid(returned)) return returned;
-    const advice = isRecord(returned) && 'states' in returned ? `: ${severalStates}` : '';
+    const expected = member === 'partition' ? ': expected a JSON value that names the part' : '';
+    const advice = isRecord(returned) && 'states' in returned ? `: ${severalStates}` : expected;
     throw new ModelFailure(
       `the model ${model.name} returned an invalid value from ${member}${about(recorded)}${advice}`,
       { recorded },

@@ -25,18 +25,36 @@ export function findLawViolation(model: AnyModel, history: History, failedCas: F
     .slice(0, maxClasses)
     .map((input, opClass) => new OperationClass(model, input, classes.seen[opClass]));
   const states = [model.initial];
-  const known = new Set<Key>([model.key(model.initial)]);
+  const known = new Map<Key, unknown>([[model.key(model.initial), model.initial]]);
+  const twins: [unknown, unknown][] = [];
   for (const state of states) {
     for (const operation of tried) {
       const next = operation.try(state);
       if (typeof next === 'string') return `the model ${model.name} breaks a law: ${next}`;
-      if (!next.legal || states.length >= maxStates || known.has(model.key(next.state))) continue;
-      known.add(model.key(next.state));
+      if (!next.legal) continue;
+      const key = model.key(next.state);
+      if (known.has(key) && known.get(key) !== next.state) twins.push([known.get(key), next.state]);
+      if (states.length >= maxStates || known.has(key)) continue;
+      known.set(key, next.state);
       states.push(next.state);
     }
   }
-  const cell = findCellViolation(model, history);
-  return cell && `the model ${model.name} breaks a law: ${cell}`;
+  const broken = findCellViolation(model, history) ?? findKeyViolation(model, twins.slice(0, maxStates), tried);
+  return broken && `the model ${model.name} breaks a law: ${broken}`;
+}
+
+/** The search takes states with one key for the same state. */
+function findKeyViolation(
+  model: AnyModel,
+  twins: readonly [unknown, unknown][],
+  tried: readonly OperationClass[],
+): string | undefined {
+  for (const [a, b] of twins) {
+    const telling = tried.find((operation) => operation.isLegal(a) !== operation.isLegal(b));
+    if (telling !== undefined)
+      return `the states ${model.show(a)} and ${model.show(b)} have the same key, but only one allows ${telling.describe()}`;
+  }
+  return undefined;
 }
 
 /** One operation of the history in the model's terms. */
@@ -97,7 +115,11 @@ class OperationClass {
       : `${context} produces a different state than its effect declares`;
   }
 
-  private describe(): string {
+  isLegal(state: unknown): boolean {
+    return this.model.step(state, this.input, this.seen).legal;
+  }
+
+  describe(): string {
     const text = JSON.stringify(this.input) ?? String(this.input);
     return this.seen === undefined ? text : `${text} returning ${JSON.stringify(this.seen)}`;
   }

@@ -1,6 +1,6 @@
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { models } from '../models/models.ts';
-import { asModel } from './shape.ts';
+import { asModel, misspelledMembers } from './shape.ts';
 
 /**
  * Loads a model from a module: its default export, or its only export.
@@ -8,6 +8,7 @@ import { asModel } from './shape.ts';
  * The module is TypeScript that Node can strip, or JavaScript.
  *
  * @param url of the module, `file://` and so on
+ * @param warn called for each member that seems to be misspelled
  *
  * @example
  * import { pathToFileURL } from 'node:url';
@@ -16,7 +17,10 @@ import { asModel } from './shape.ts';
  * const loaded = await loadModel(pathToFileURL('no-such-model.ts').href);
  * console.log(loaded.kind); // refused
  */
-export async function loadModel(url: string): Promise<{ readonly kind: 'model'; readonly model: AnyModel } | Refusal> {
+export async function loadModel(
+  url: string,
+  warn?: (message: string) => void,
+): Promise<{ readonly kind: 'model'; readonly model: AnyModel } | Refusal> {
   let module: Readonly<Record<string, unknown>>;
   try {
     module = await import(url);
@@ -35,6 +39,7 @@ export async function loadModel(url: string): Promise<{ readonly kind: 'model'; 
   }
   const found = asModel(module[name]);
   if (found.kind === 'refused') return found;
+  for (const message of misspelledMembers(module[name] as object)) warn?.(message);
   if (models.has(found.model.name)) {
     return refused(`"${found.model.name}" is the name of a built-in model; choose another name`);
   }

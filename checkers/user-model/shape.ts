@@ -1,3 +1,4 @@
+import { misspelledName } from '../history/misspelling.ts';
 import { type CustomModel, toModel } from '../models/custom-model.ts';
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { isRecord } from '../models/record.ts';
@@ -54,4 +55,15 @@ export function asModel(candidate: unknown): { readonly kind: 'model'; readonly 
 function typeOf(value: unknown): string {
   if (value === null || value === undefined) return String(value);
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+}
+
+/** A model may have members of its own, so only those that resemble a missing one are reported. */
+export function misspelledMembers(model: object): string[] {
+  const missing = [...Object.keys(members), 'nondeterministic', 'equals', 'rawPayloads'].filter(
+    (name) => !(name in model),
+  );
+  return Object.keys(model).flatMap((name) => {
+    const meant = missing.find((known) => misspelledName(name, [known.toLowerCase()]));
+    return meant === undefined ? [] : `the member ${name} is not read; did you mean ${meant}?`;
+  });
 }

@@ -25,7 +25,7 @@ export const commandGroups: readonly CommandGroup[] = [
     commands: [
       {
         usage: 'campaign [file]',
-        summary: 'run a matrix of tests: the default one, or one from a YAML file',
+        summary: 'search for bugs with many runs, or run those of a YAML file',
         examples: [
           'campaign --environment docker',
           'campaign --system my-db.yaml --nodes 3',

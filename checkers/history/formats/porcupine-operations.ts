@@ -91,6 +91,15 @@ export function emitPorcupineHistory(
   const intervals = operations
     .map((operation) => translation?.intervalOf(operation) ?? rawInterval(operation))
     .filter((interval) => isValid(interval, sink));
+  const answered = operations.find(
+    ({ to, output }) => to === undefined && (isObject(output) ? fieldsOf(output, outputFields).value : output),
+  );
+  if (answered !== undefined)
+    sink.warn({
+      line: answered.line,
+      what: 'the Output of an operation that never returned is not read',
+      right: 'to check it, give it a Return after all others',
+    });
   warnOfUnits(intervals, sink);
   warnOfOverlaps(emitIntervals(intervals, sink), sink);
 }

@@ -6,6 +6,7 @@ import type { AnyModel } from '../../../checkers/models/model.ts';
 import { models } from '../../../checkers/models/models.ts';
 import { loadModel } from '../../../checkers/user-model/load.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
+import { logToStderr } from '../command.ts';
 
 /** The model that `--model` names, with its URL if it is user-defined. */
 export interface ResolvedModel {
@@ -31,7 +32,7 @@ export async function resolveModel(given: string, others: readonly string[]): Pr
     throw new UsageError(`--model: ${given}: the file is UTF-16, which Node cannot load; save it as UTF-8`);
   }
   const url = pathToFileURL(path).href;
-  const loaded = await loadModel(url);
+  const loaded = await loadModel(url, (message) => logToStderr(`${given}: warning: ${message}`));
   if (loaded.kind === 'refused') throw new UsageError(`--model: ${given}: ${oneLine(loaded.why)}`);
   return { model: loaded.model, url };
 }

@@ -239,9 +239,7 @@ export const bindingSchema = fields({
     milliseconds: expression.describe('the time in the response, in milliseconds since 1970'),
   })
     .optional()
-    .describe(
-      'the request that reads the clock of a node; clock faults need it only in containers without the tracer, as on arm64',
-    ),
+    .describe('the request that reads the clock of a node; clock faults need it only in containers without the tracer'),
   probe: fields({
     send: z.string().describe('text to send to the peer port'),
     expect: z.string().describe('text that the response must contain'),

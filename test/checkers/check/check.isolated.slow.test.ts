@@ -138,7 +138,7 @@ describe('worker threads', () => {
       seen: sumOf(inputs),
       unknown: true,
     }));
-    const options = { ...helped, workers: 1, helpAfterMs: 5, linearizations: true };
+    const options = { ...helped, workers: 1, helpAfterMs: 5, linearizations: true, searchOnly: true };
     const { verdict, perKey, stats } = await check(switches, rooms(unknown), options);
     expect(verdict).toEqual({ kind: 'pass' });
     expect(stats.workers).toBe(1);

@@ -9,6 +9,7 @@ import {
   type Recorded,
   readHistory,
 } from '../../../checkers/index.ts';
+import { misspelledMembers } from '../../../checkers/user-model/shape.ts';
 import { eventsOf } from '../../bench/compare/models/histories.ts';
 import { modelOf } from '../../bench/compare/models/objects.ts';
 
@@ -133,4 +134,16 @@ test('several next states without the declaration give no verdict', async () => 
   const model = { ...modelOf('lossy'), nondeterministic: false };
   expect((await check(model, history)).refusal).toContain('nondeterministic: true');
   expect(() => checkLinearizability(model, history)).toThrow('nondeterministic: true');
+});
+
+test('a misspelled equals is pointed out, and a key that merges states gives no verdict', async () => {
+  const history = historyOf(eventsOf({ object: 'stream', clients: 1, operations: 10, unknown: 0, isStale: false }));
+  const model = { ...modelOf('stream'), key: () => 0, equal: Object.is };
+  expect(misspelledMembers(model)).toEqual(['the member equal is not read; did you mean equals?']);
+  expect((await check(model, history)).refusal).toContain('have the same key, but only one allows');
+});
+
+test('the response of an operation that never returned is not dropped silently', () => {
+  const { warnings } = read([{ Input: { Op: 'get' }, Output: { Value: 7 }, Call: 1, Return: -1 }]);
+  expect(warnings).toMatchObject([{ what: expect.stringContaining('never returned') }]);
 });
