@@ -180,7 +180,12 @@ function briefFindingLines(verdict: VerdictRecord): string[] {
   const ofHistory = (one: Finding): boolean =>
     one.verdict === 'violation' && !one.own && !Object.hasOwn(runCheckExplainers, one.checker);
   const checkers = others.filter(ofHistory).map(({ checker }) => checker);
+  // A run stops at the first violated invariant by design.
+  const earlyEnds = verdict.vacuity.filter(
+    ({ kind, ok }) => kind === 'completed' && !ok && !verdict.diagnosis?.invariant,
+  );
   return [
+    ...earlyEnds.map(({ what }) => briefLine('note       ', what, 'report')),
     ...(checkers.length > 0 ? [briefLine('also       ', `violated: ${checkers.join(', ')}`, 'report')] : []),
     ...others
       .filter((one) => !ofHistory(one))

@@ -10,6 +10,7 @@ import { undecidedReasonsOf } from '../../../harness/report/data/undecided.ts';
 import { conclude } from '../../../harness/run/verdict/conclude.ts';
 import { finalCheckers } from '../../../harness/run/verdict/final-operations.ts';
 import { adviseFor, flagsOf, type SettingName, setting, settings } from '../../../harness/support/settings.ts';
+import { builtInWorkload } from '../../../harness/workloads/built-in-workload.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
 import { bindingSchema } from '../../../system-under-test/define/yaml/format.ts';
@@ -177,7 +178,7 @@ describe('fields', () => {
 
   test.each([
     ['built-in', workloadNamed('register'), false],
-    ['own', parseWorkload({ ...workloadNamed('register'), name: 'mine' }, 'mine.ts'), true],
+    ['own', parseWorkload({ ...builtInWorkload('register'), name: 'mine' }, 'mine.ts'), true],
   ])('only the author of a workload is advised to change its generator: %s', (_, workload, expected) => {
     const read = readHistory('{"process":0,"type":"invoke","f":"read"}', { format: 'jsonl' });
     if (read.kind !== 'history') throw new Error('the history is malformed');

@@ -6,7 +6,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { runSummary } from '../../../harness/report/run-text.ts';
 import { parseSchedule } from '../../../harness/schedule/schedule.ts';
 import { summarise } from '../../../harness/store/run-summary.ts';
-import { registerUserWorkloads, workloadNamed } from '../../../harness/workloads/catalogue.ts';
+import { builtInWorkload } from '../../../harness/workloads/built-in-workload.ts';
+import { registerUserWorkloads } from '../../../harness/workloads/catalogue.ts';
 import { each } from '../../../harness/workloads/generator/combinators.ts';
 import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
 import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
@@ -94,7 +95,7 @@ test('the summary and the JSON output state the size of a sample', async () => {
   let key = 0;
   const load = () => each(() => ({ f: 'write', key: `k${key++}`, value: 1 }));
   registerUserWorkloads([
-    parseWorkload({ ...workloadNamed('archive'), name: 'wide', operations: ['write'], load }, 'it'),
+    parseWorkload({ ...builtInWorkload('archive'), name: 'wide', operations: ['write'], load }, 'it'),
   ]);
   onTestFinished(() => registerUserWorkloads([]));
   const { verdict, record } = await simulate({ workload: 'wide', nodes: 1, concurrency: '30', rate: 1100 });

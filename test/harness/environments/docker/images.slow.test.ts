@@ -111,7 +111,9 @@ test('a node can read a private directory, and its peer port need not respond', 
   writeFileSync(join(cwd, 'silent.cjs'), server, { mode: 0o600 });
   const command = ['node', 'silent.cjs', '{{clientPort}}', '{{peerPort}}', '{{nodes[0].peer}}'];
   const withoutImage = { command, build: undefined, clientPort: undefined, directory: undefined };
-  const { output } = await run('--environment docker --nemesis partition --time-limit 4s', { start: withoutImage });
+  const { output } = await run('--environment docker --nemesis partition --time-limit 4s --details', {
+    start: withoutImage,
+  });
   expect(output).toMatch(/partition [1-9]\d* of \d+ injections? proven/);
 });
 

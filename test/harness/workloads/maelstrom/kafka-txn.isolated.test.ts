@@ -36,7 +36,7 @@ describe('kafka', () => {
   test.each([
     ['unshared', /^Two records had the same offset/, /offset \d+ of key "\d+" held both/],
     ['hides-last', /records were lost/, /but no poll returned it, although final polls on every node waited/],
-    ['exclusive', /records were lost/, /is missing from the final log/],
+    ['exclusive', /^A poll skipped a record/, /is missing from the final log/],
     ['ignores-offset', /^The offsets of a poll went backwards/, /went back to 0/],
     ['lists-end', /^A committed offset was beyond an unprocessed record/, /a consumer that starts there misses/],
   ])('finds the bug %s', async (variant, headline, why) => {
