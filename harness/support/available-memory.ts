@@ -1,9 +1,9 @@
-// Not execa: every user of host.ts would have to load it, for one call on macOS.
-import { spawnSync } from 'node:child_process';
-
 /** The bytes that new processes can use. On macOS, most versions of Node omit the pages that the kernel can reclaim. */
 export function availableMemory(): number {
-  const statistics = process.platform === 'darwin' ? spawnSync('vm_stat', { encoding: 'utf8' }).stdout : undefined;
+  if (process.platform !== 'darwin') return process.availableMemory();
+  // Not execa: `faultline check` loads this file, and must start quickly.
+  const { spawnSync } = process.getBuiltinModule('node:child_process');
+  const statistics = spawnSync('vm_stat', { encoding: 'utf8' }).stdout;
   return Math.max(process.availableMemory(), reclaimableBytes(statistics ?? ''));
 }
 

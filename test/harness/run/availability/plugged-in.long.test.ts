@@ -58,7 +58,7 @@ describe('a declared bound', () => {
     const { diagnosis, faults } = await run(bounded, '--option bug=no-catch-up --nemesis kill:one=3s --time-limit 5s');
     const [victim] = faults[0].evidence[0].target.nodes;
     expect(diagnosis.headline).toMatch(`${victim} never caught up: its index is the same as at`);
-    expect(diagnosis.sentence).toMatch(`${victim} was killed at`);
+    expect(JSON.stringify(diagnosis.story)).toMatch(`${victim} is killed`);
   });
 });
 
@@ -145,8 +145,8 @@ describe('followers that read locally', () => {
   test('show a replica that stays behind in the final reads, without any index', async () => {
     const system = variant({ top: 'reads: eventual', hasReplicas: false });
     const { diagnosis } = await run(system, `${flags} --option bug=no-catch-up`);
-    const [, node] = /^The final reads differ on .* at (n\d)\./.exec(diagnosis.sentence) ?? [];
-    expect(diagnosis.sentence).toContain(`Its faults: ${node} was partitioned`);
+    const [, node] = /The final reads differ on .* at (n\d)\./.exec(diagnosis.sentence) ?? [];
+    expect(diagnosis.sentence).toMatch(new RegExp(`on ${node}\\. Faults between .*: partition`));
   });
 });
 
