@@ -44,6 +44,7 @@ export const parts: Readonly<Record<string, readonly string[]>> = {
   arm64: ['test/harness/tracer/arm64/'],
   'third-party': [
     'test/harness/package/applications.',
+    'test/harness/package/package-managers.',
     'test/harness/package/peers.',
     'test/harness/race/derive/tests/npm-frameworks.',
     'test/harness/race/jobs/libraries.',

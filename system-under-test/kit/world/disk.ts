@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import type { Disk, IsIntact } from '../../contract/world.ts';
 import { DamagedLogError, encodeRecord, scanRecords } from './record.ts';
 
@@ -257,7 +258,8 @@ async function replaceFile(file: string, bytes: Buffer): Promise<void> {
   const handle = await fs.promises.open(temporary, 'w', 0o644);
   try {
     await handle.writeFile(bytes);
-    await handle.sync();
+    // The file handles of Yarn's Plug'n'Play cannot sync.
+    await promisify(fs.fsync)(handle.fd);
   } finally {
     await handle.close();
   }
