@@ -6,6 +6,7 @@ import zlib from 'node:zlib';
 import type { HttpResponse } from '../../system-under-test/contract/http.ts';
 import { isJsonNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
 import { parseExactJson } from '../support/exact-json.ts';
+import { zstdFrames } from './zstd-frames.ts';
 
 type Headers = Readonly<Record<string, string | readonly string[] | undefined>>;
 export type Content = Pick<HttpResponse, 'body' | 'text' | 'binary'>;
@@ -36,26 +37,18 @@ type Decompress = (bytes: Buffer, options: { maxOutputLength: number }) => Buffe
 const inflate: Decompress = (bytes, options) =>
   (bytes[0]! & 0x0f) === 8 ? zlib.inflateSync(bytes, options) : zlib.inflateRawSync(bytes, options);
 
-const maxEmptyZstdBytes = 13;
-
-/** Node stops after the first frame, and returns nothing for a truncated block. Neither is reported as an error. */
-const unzstd: Decompress = (bytes, { maxOutputLength }) => {
+/** Node stops after the first frame, and some versions accept a truncated one. Neither is reported as an error. */
+const unzstd: Decompress = (bytes, options) => {
   if (zlib.zstdDecompressSync === undefined) throw new Error('it needs Node 22.15 or later');
-  const options = { maxOutputLength, info: true };
-  const frames: Buffer[] = [];
-  for (let rest = bytes, length = 0; rest.length > 0; ) {
-    const { buffer, engine } = zlib.zstdDecompressSync(rest, options) as unknown as {
-      buffer: Buffer;
-      engine: zlib.Zlib;
-    };
-    if (engine.bytesWritten === 0 || (buffer.length === 0 && engine.bytesWritten > maxEmptyZstdBytes))
-      throw new Error('a frame is incomplete');
-    length += buffer.length;
-    if (length > maxOutputLength) throw tooLarge();
-    frames.push(Buffer.from(buffer));
-    rest = rest.subarray(engine.bytesWritten);
+  const contents: Buffer[] = [];
+  let length = 0;
+  for (const frame of zstdFrames(bytes)) {
+    const content = zlib.zstdDecompressSync(frame, options);
+    length += content.length;
+    if (length > options.maxOutputLength) throw tooLarge();
+    contents.push(Buffer.from(content));
   }
-  return Buffer.concat(frames);
+  return Buffer.concat(contents);
 };
 
 const decompressors = new Map<string, Decompress>([

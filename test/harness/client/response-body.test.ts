@@ -1,6 +1,6 @@
-import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
+import zlib, { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { decodeResponse, maxResponseBytes } from '../../../harness/client/response-body.ts';
+import { decodeResponse, decompressed, maxResponseBytes } from '../../../harness/client/response-body.ts';
 
 const json = '{"granted":true,"by":"Zoë"}';
 const decode = (bytes: Buffer | string, encoding?: string | string[], type?: string) =>
@@ -64,4 +64,12 @@ test('nesting is limited, but brackets in text are not', () => {
   expect(JSON.stringify(decode(nested(500)).body)).toBe(nested(500));
   expect(decode(JSON.stringify([`"${nested(501)}`])).body).toEqual([`"${nested(501)}`]);
   expect(decode(`[log] ${nested(501)}`).text).toBe(`[log] ${nested(501)}`);
+});
+
+test.each([0, 10, 300, 400_000])('two zstd frames of %i bytes with checksums are read whole', (length) => {
+  const text = 'a'.repeat(length);
+  const frame = zlib.zstdCompressSync(text, { params: { [zlib.constants.ZSTD_c_checksumFlag]: 1 } });
+  const headers = { 'content-encoding': 'zstd' };
+  expect(String(decompressed(Buffer.concat([frame, frame]), headers))).toBe(text + text);
+  expect(() => decompressed(frame.subarray(0, -1), headers)).toThrow('a frame is incomplete');
 });

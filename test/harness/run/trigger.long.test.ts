@@ -50,7 +50,7 @@ test.each(['pause', 'pause:leader'])('%s hits each new leader, and replays exact
 });
 
 test('the story of a violation quotes the line', async () => {
-  const { diagnosis } = await run('kill:leader=1s,partition=3s@/elected/', '--option', 'followers=read-locally');
+  const { diagnosis } = await run('kill:leader=1s,partition=3s@/elected/', '--option', 'bug=no-catch-up');
   const text = expect.stringMatching(/^(n\d) is partitioned from .* after \1 logs "elected: term \d+"$/);
   expect(diagnosis.story).toContainEqual(expect.objectContaining({ text }));
 });
