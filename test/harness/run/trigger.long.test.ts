@@ -50,7 +50,9 @@ test.each(['pause', 'pause:leader'])('%s hits each new leader, and replays exact
 });
 
 test('the story of a violation quotes the line', async () => {
-  const { diagnosis } = await run('kill:leader=1s,partition=3s@/elected/', '--option', 'bug=no-catch-up');
+  // With more clients, the first stale read precedes every fault.
+  const flags = ['--option', 'followers=read-locally', '--concurrency', '1'];
+  const { diagnosis } = await run('kill:leader=1s,partition=3s@/elected/', ...flags);
   const text = expect.stringMatching(/^(n\d) is partitioned from .* after \1 logs "elected: term \d+"$/);
   expect(diagnosis.story).toContainEqual(expect.objectContaining({ text }));
 });
