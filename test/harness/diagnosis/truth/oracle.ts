@@ -84,7 +84,7 @@ export class Oracle {
     if (rest === '. No fault was injected.') return actions.length === 0;
     if (rest === ', before any fault.') return actions.every(({ atMs }) => atMs > seen.endMs);
     const [, since = at, names = ''] = parse(
-      /^\. Faults active (?:then|since (\S+) s): ([^.]*)\.( The story omits \d+ of these \d+ faults\.)?$/,
+      /^\. Faults (?:active then|between (\S+) s and then): ([^.]*)\.( The story omits \d+ of these \d+ faults\.)?$/,
       rest,
     );
     const sinceMs = this.#msOf(Number(since) * 1e9);

@@ -34,7 +34,7 @@ test('every line of a story, and its sentence, agrees with the schedule and the 
     seen.faultLines += story.filter(
       ({ operation, text }) => operation === undefined && !/ready|leads/.test(text),
     ).length;
-    if (/Faults active.*: (?!none)/.test(sentence)) seen.sentencesWithFault++;
+    if (/Faults .*: (?!none)/.test(sentence)) seen.sentencesWithFault++;
   }
   if (process.env.FAULTLINE_SWEEP) console.log(seen, `${untrue.length} untrue`);
   expect(untrue).toEqual([]);
