@@ -50,9 +50,9 @@ function findKeyViolation(
   tried: readonly OperationClass[],
 ): string | undefined {
   for (const [a, b] of twins) {
-    const telling = tried.find((operation) => operation.isLegal(a) !== operation.isLegal(b));
-    if (telling !== undefined)
-      return `the states ${model.show(a)} and ${model.show(b)} have the same key, but only one allows ${telling.describe()}`;
+    const differing = tried.find((operation) => operation.isLegal(a) !== operation.isLegal(b));
+    if (differing !== undefined)
+      return `the states ${model.show(a)} and ${model.show(b)} have the same key, but only one allows ${differing.describe()}`;
   }
   return undefined;
 }

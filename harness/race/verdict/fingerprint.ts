@@ -1,4 +1,4 @@
-/** Tells apart findings with the same title. */
+/** Distinguishes findings with the same title. */
 import { createHash } from 'node:crypto';
 
 /** Independent of their order and number. The first letter keeps YAML from reading it as a number. */

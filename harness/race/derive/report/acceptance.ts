@@ -2,7 +2,7 @@
 
 import { formatList } from '../../../diagnosis/grammar.ts';
 import type { AcceptedFinding, DerivedRace, RaceFinding } from '../../../store/race-record.ts';
-import { fullTitle } from '../../verdict/fingerprint.ts';
+import { fingerprintOf, fullTitle } from '../../verdict/fingerprint.ts';
 
 const distinct = (routes: readonly string[]): string[] => [...new Set(routes)].sort();
 
@@ -68,7 +68,9 @@ export const acceptanceNotes = (accept: readonly AcceptedFinding[], races: reado
     .filter((entry) => !races.some(({ routes }) => appliesTo(entry, routes)))
     .map((entry) => `accepted, but this audit has no race on its routes: ${describe(entry)}`),
   ...acceptedIn(races).map((found) => {
-    const isByTitle = accept.some((entry) => entry.fingerprint === undefined && covers(entry, found));
+    const hasNoStatements = found.fingerprint === fingerprintOf([]);
+    const isByTitle =
+      hasNoStatements || accept.some((entry) => entry.fingerprint === undefined && covers(entry, found));
     return `accepted: ${describe(found)}${isByTitle ? '; this also hides any other bug that has the same title there' : ''}`;
   }),
 ];

@@ -36,7 +36,10 @@ export async function recordCommand(command: string, redactor: Redactor, options
   if (first.mayNeedFreePort) {
     process.stderr.write('faultline: running the command again, in case it needs the fixed port to be free\n');
     const second = await recordOnce(command, redactor, options, 'closed');
-    if (!(second.result instanceof UsageError)) result = second.result;
+    if (!(second.result instanceof UsageError)) {
+      result = second.result;
+      result.notes.push('the command ran twice; only its second run, with the fixed port free, was recorded');
+    }
   }
   if (result instanceof UsageError) throw result;
   return result;

@@ -8,6 +8,7 @@ import type { SurveyedRequest } from '../../../../harness/race/derive/replay/sur
 import { acceptanceNotes, obsoleteIn, titlesFor } from '../../../../harness/race/derive/report/acceptance.ts';
 import { addAccepted, withAccepted } from '../../../../harness/race/derive/report/accepted-file.ts';
 import { undecidedRace } from '../../../../harness/race/run-races.ts';
+import { fingerprintOf } from '../../../../harness/race/verdict/fingerprint.ts';
 import { racePage } from '../../../../harness/report/race/page.ts';
 import { readAuditProgress, saveAuditProgress } from '../../../../harness/store/audit-progress.ts';
 import type { DerivedRace, RaceRecord, RaceVerdict } from '../../../../harness/store/race-record.ts';
@@ -188,4 +189,17 @@ describe('an audit that the time limit ends', () => {
     writeFileSync(join(own, '.audits', name!), '{"version":1,"expl');
     expect((await readAuditProgress(own, gitea)).size).toBe(0);
   });
+});
+
+test.each([
+  [[], true],
+  [['update cards'], false],
+])('the fingerprint of the statements %j is noted as hiding other bugs: %s', (statements, hidesOthers) => {
+  const fingerprint = fingerprintOf(statements);
+  const race = raceOf('1', { accepted: [title], fingerprints: { [title]: [fingerprint] } });
+  expect(
+    acceptanceNotes([{ ...known, fingerprint }], [race])
+      .join()
+      .includes('also hides'),
+  ).toBe(hidesOthers);
 });

@@ -143,7 +143,8 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     "%s do not reach the developer's server there",
     async (name) => {
       const { onConnection, options } = await takenPort();
-      const { titles, explanation } = await audit(suite(name), options);
+      const { titles, explanation, summary } = await audit(suite(name), options);
+      expect(summary.notes.join().includes('ran twice')).toBe(name === 'that need a free port');
       expect(titles, explanation).toEqual(['lost update in cards.balance']);
       expect(onConnection).not.toHaveBeenCalled();
     },
