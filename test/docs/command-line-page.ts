@@ -40,7 +40,7 @@ const globalOptions: Readonly<Record<string, Options>> = {
 const exitMeanings: Readonly<Record<keyof typeof exitCodes, string>> = {
   pass: 'the test passed, or a command without a verdict succeeded',
   violation: 'the system violated a guarantee',
-  undecided: 'there is too little evidence for either verdict',
+  undecided: 'neither a violation nor a pass is proven',
   error: 'faultline or its environment failed',
   usage: 'the command line or an input file is invalid',
 };

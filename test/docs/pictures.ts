@@ -15,7 +15,7 @@ import { root } from './commands.ts';
 
 export const recordedTextPath = join(import.meta.dirname, 'pictures.json');
 
-/** The run of the tutorial's first chapters. */
+/** The run of the tutorial's third chapter. */
 const run = '--system raft-kv --workload set --nemesis kill --bug ack-before-fsync --environment simulated --seed 1';
 
 const campaign = `

@@ -22,8 +22,8 @@ const hasPostgres =
 function shortened(line: string, isOutputShown: boolean): string {
   if (isOutputShown) return line;
   const command = line.replace(/\s+#.*/, '');
-  if (/ run --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --rate 100 --time-limit 6s`;
-  if (/ simulate --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
+  if (/ campaign --system carts\.yaml /.test(line)) return `${command} --seed 1 --stop-on-violation`;
+  if (/ simulate --system carts\.yaml /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
   if (/ run --system tickets\S+ .*# pass/.test(line)) return `${command} --rate 50`;
   return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;
 }
