@@ -311,7 +311,7 @@ export interface Membership {
   order?(to: NodeName, order: MemberOrder, node: NodeName): Promise<void>;
 }
 
-/** System-specific admin commands that an operator may run while clients are active. */
+/** System-specific admin actions that an operator may run while clients are active. */
 export interface Administration {
   /** A user wrote the commands, so a run must prove each of them. @internal */
   isUserDefined?(): boolean;
@@ -424,7 +424,7 @@ export interface Cluster {
   readonly power?: Power;
   /** Changes the cluster's membership. */
   readonly membership?: Membership;
-  /** Runs admin commands. */
+  /** Runs admin actions. */
   readonly administration?: Administration;
   /** Corrupts the files of a node that is down. */
   readonly diskDamage?: DiskDamage;

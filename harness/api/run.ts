@@ -57,7 +57,7 @@ export interface RunResult {
   readonly dir: string;
   /** The run's HTML report. */
   readonly report: string;
-  /** The verdict. `undecided` means that there is not enough evidence for a `pass`. */
+  /** The verdict. `undecided` means that the run proves neither a violation nor a pass. */
   readonly verdict: 'pass' | 'violation' | 'undecided';
   /** The reason for the verdict, in one line. */
   readonly why: string;

@@ -2,7 +2,9 @@
  * The default campaign: a search that varies the workload, the cluster size, the options and the faults. Each is dealt
  * from a shuffled deck, so that a few runs cover every choice, and more runs cover more combinations.
  */
+
 import { walkName } from '../../nemesis/fault-list.ts';
+import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { stream } from '../../nemesis/random.ts';
 import { type Draw, shuffledChoices } from '../../nemesis/shuffled-choices.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
@@ -138,11 +140,10 @@ const isFailover = ({ nemeses }: Matrix): boolean => String(nemeses).startsWith(
 
 /** The runs of the matrix that keep a leader away for longer than a walk does. */
 function leaderRuns(overrides: CampaignOverrides): Matrix[] {
-  const shorter: Readonly<Record<string, string>> = { 'stale-leader': '1m', 'skewed-leader': '15s' };
   return defaultMatrix(overrides).flatMap((matrix) => {
     const [nemesis = ''] = matrix.nemeses ?? [];
-    const limit = overrides.settings?.['time-limit'] ?? shorter[nemesis];
-    if (Object.hasOwn(shorter, nemesis)) return { ...matrix, 'time-limit': limit };
+    const limit = faultKindNamed(nemesis)?.searchTimeLimit;
+    if (limit !== undefined) return { ...matrix, 'time-limit': overrides.settings?.['time-limit'] ?? limit };
     return isFailover(matrix) ? matrix : [];
   });
 }

@@ -14,8 +14,6 @@ import { runOptions, runRequest, withSystem } from './run-options.ts';
 
 const crashDefaults = { nodes: 3, rate: 200, timeLimit: '3s' };
 const defaultFaults = 'kill,power';
-/** In these, no later write can hide a lost one. */
-const preferredWorkloads = ['set', 'list-append', 'counter', 'queue'];
 
 export const crashOptions = (argv: Argv): Argv =>
   runOptions(argv)
@@ -77,8 +75,10 @@ export function searchSettingsOf(given: Args, seed: number): SearchSettings {
 }
 
 function defaultWorkload(system: string): string | undefined {
-  const supported = workloadsFor(systemNamed(system)).map(({ name }) => name);
-  return defaultsFor(system).workload ?? preferredWorkloads.find((name) => supported.includes(name)) ?? supported[0];
+  const supported = workloadsFor(systemNamed(system));
+  const suitable = supported.filter(({ traits }) => traits?.showsEveryLoss);
+  const preferred = suitable.find(({ traits }) => traits?.isBasic) ?? suitable[0] ?? supported[0];
+  return defaultsFor(system).workload ?? preferred?.name;
 }
 
 function faultsIn(nemesis: string): CrashFault[] {

@@ -69,7 +69,7 @@ export const describeNodeState = (episode: FaultEpisode, node: string): string =
   return sentence.of === undefined ? text : `${sentence.of}${sentence.of === 'link' ? 's' : ''} ${text}`;
 };
 
-/** The subject is empty for an action without a target, such as an admin command, whose phrase is a whole clause. */
+/** The subject is empty for an action without a target, such as an admin action, whose phrase is a whole clause. */
 function subjectOf(
   episode: FaultEpisode,
   nodes: readonly string[],
@@ -88,7 +88,7 @@ function subjectOf(
 
 /** ` (figure-8)`, or empty for a simple fault. */
 export const scenarioSuffix = ({ isScenario, isProgressTest, fault }: FaultEpisode): string =>
-  isScenario ? ` (${fault})` : isProgressTest ? ' (liveness test)' : '';
+  isScenario ? ` (${fault})` : isProgressTest ? ' (progress test)' : '';
 
 /** `n1 and n2`, `all 5 nodes`. */
 export const describeNodes = (some: readonly string[], nodes: readonly string[]): string =>

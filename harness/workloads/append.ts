@@ -6,6 +6,7 @@ import type { Workload } from './workload.ts';
 export const append: Workload = {
   ...transactional,
   name: 'append',
+  traits: { showsEveryLoss: true },
   summary: 'transactions that append to lists and read them, over any keys; strictly serializable',
   object: 'list',
   load: (series = '') => transactions({ write: 'append', maxSteps: 4, activeKeys: 5, writesPerKey: 32 }, `l${series}`),

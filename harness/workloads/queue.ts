@@ -31,6 +31,7 @@ const adapt: Adapt = (operation, _process, seen) => {
 
 export const queueWorkload: Workload = {
   name: 'queue',
+  traits: { showsEveryLoss: true },
   summary: 'enqueue and dequeue elements, and finally drain the queues; no lost, repeated or phantom elements',
   operations: ['enqueue', 'dequeue', 'acknowledge'],
   optional: ['acknowledge'],

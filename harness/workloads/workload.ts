@@ -21,6 +21,8 @@ interface WorkloadTraits {
   readonly exposesStaleLeader?: true;
   /** It is best at showing lost writes and stale reads, which scenarios cause, so a search prefers it. */
   readonly isBasic?: true;
+  /** No later write can hide a lost one, so a search for crash points prefers it. */
+  readonly showsEveryLoss?: true;
   /** It can check nothing on a system with these reads. */
   readonly unsuitableReads?: readonly WeakReads[];
   /** Replaces `checkers` on a system whose reads may be stale. */

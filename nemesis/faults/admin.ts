@@ -1,5 +1,5 @@
 /**
- * Runs the admin commands that the system declares, such as moving data to a new replica group, while clients are
+ * Runs the admin actions that the system declares, such as moving data to a new replica group, while clients are
  * active. Evidence: the system's response that the command succeeded.
  */
 
@@ -15,10 +15,10 @@ export type AdminTarget = {
 
 export const admin = (): Fault<AdminTarget> => ({
   name: 'admin',
-  summary: 'runs the admin commands that the system declares, such as a compaction',
+  summary: 'runs the admin actions that the system declares, such as a compaction',
   rhythm: defaultRhythm,
 
-  possible: ({ administration }) => administration !== undefined || 'this cluster has no admin commands',
+  possible: ({ administration }) => administration !== undefined || 'this cluster has no admin actions',
 
   aim: ({ cluster, draw, random }) => ({
     order: draw(capabilityOf(cluster, 'administration').orders()),

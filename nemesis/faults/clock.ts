@@ -199,6 +199,7 @@ const round = (value: number, digits = 1): number => Number(value.toFixed(digits
 
 export const clockKind: FaultKind<ClockTarget, ClockChange['kind']> = {
   name: 'clock',
+  traces: 'clock',
   variants: clockChanges,
   make: clock,
   inAll: 'always',

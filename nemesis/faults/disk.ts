@@ -227,6 +227,7 @@ function makeVariant(only: Variant | undefined): Fault<DiskTarget | DamageTarget
 
 export const diskKind: FaultKind<DiskTarget | DamageTarget, Variant> = {
   name: 'disk',
+  traces: 'storage',
   variants,
   make: makeVariant,
   inAll: 'always',

@@ -59,6 +59,10 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
   readonly byNameIfPluggedIn?: true;
   /** The default campaign also runs the fault alone. */
   readonly inDefaultCampaign?: true;
+  /** In a search, the fault gets runs of its own with this time limit, because it lasts longer than a step of a walk. */
+  readonly searchTimeLimit?: string;
+  /** The system calls that the tracer must intercept to inject the fault into a user's program. */
+  readonly traces?: 'clock' | 'storage';
   /** The faults that this one combines, repeats or varies. Their requirements and documented limits apply to it. */
   readonly combines?: readonly string[];
   /** Swarms and the default campaign choose their faults by this, because they have no cluster for `possible` yet. */

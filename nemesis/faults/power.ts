@@ -46,6 +46,7 @@ function describeLosses(nodes: readonly NodeName[], left: readonly TracedRemains
 
 export const powerKind: FaultKind<KillTarget, TargetSet> = {
   name: 'power',
+  traces: 'storage',
   ...byTargetSet(power),
   inAll: 'always',
   needs: 'power',

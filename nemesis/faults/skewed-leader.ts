@@ -67,6 +67,7 @@ function both(ofLinks: Evidence, ofClock: Evidence): Evidence {
 
 export const skewedLeaderKind: FaultKind<SkewedLeaderTarget> = {
   name: 'skewed-leader',
+  searchTimeLimit: '15s',
   variants: [],
   hasOwnTarget: true,
   make: skewedLeader,

@@ -97,6 +97,7 @@ async function syncs(capability: Disks, nodes: readonly NodeName[]): Promise<Syn
 
 export const slowDiskKind: FaultKind<SlowDiskTarget, TargetSet> = {
   name: 'slow-disk',
+  traces: 'storage',
   ...byTargetSet(slowDisk),
   inAll: 'always',
   needs: 'disks',

@@ -130,6 +130,7 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
 
 export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
   name: 'stale-leader',
+  searchTimeLimit: '1m',
   variants: [],
   hasOwnTarget: true,
   make: staleLeader,

@@ -60,6 +60,7 @@ const waits = async (stalls: Stalls, nodes: readonly NodeName[]): Promise<Record
 
 export const stuckDiskKind: FaultKind<StuckDiskTarget, TargetSet> = {
   name: 'stuck-disk',
+  traces: 'storage',
   ...byTargetSet(stuckDisk),
   inAll: 'plugged-in',
   needs: 'stalls',

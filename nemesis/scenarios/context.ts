@@ -116,7 +116,7 @@ export class ScenarioContext {
     });
   }
 
-  /** Runs every admin command. Those of a user's system go to this node first. */
+  /** Runs every admin action. Those of a user's system go to this node first. */
   async administer(node: NodeName): Promise<void> {
     const administration = capabilityOf(this.#cluster, 'administration');
     const { nodes } = this.#cluster;
@@ -125,7 +125,7 @@ export class ScenarioContext {
       this.#throwIfAborted();
       const outcome = await untilAborted(administration.carryOut(order, choice), this.#stage.signal).catch(
         (error: Error) => {
-          throw new ScenarioMissed(`the admin command ${order} failed: ${error.message}`);
+          throw new ScenarioMissed(`the admin action ${order} failed: ${error.message}`);
         },
       );
       this.#log(outcome);

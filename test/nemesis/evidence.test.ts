@@ -114,7 +114,7 @@ describe('an upgrade', () => {
   });
 });
 
-describe('admin commands', () => {
+describe('admin actions', () => {
   test("are drawn in turn, and are proven by the system's response", async () => {
     const { inject, target } = await injectAndHeal(admin());
     expect(inject).toMatchObject({ proven: true, what: `${(target as AdminTarget).order} done` });

@@ -2,7 +2,7 @@ import type { Administration, NodeName } from '../../../nemesis/cluster.ts';
 import type { AdminCommand } from '../../../system-under-test/contract/admin.ts';
 import { type CommandContext, withConnections } from './leader-commands.ts';
 
-/** Admin commands may move data, so they take longer than ordinary requests. */
+/** Admin actions may move data, so they take longer than ordinary requests. */
 const commandTimeoutMs = 10_000;
 
 export const administrationOf = (

@@ -192,7 +192,7 @@ export class NodeControl {
     return this.dataLoss?.guard(operator) ?? operator;
   }
 
-  /** The system's admin commands, to be spread into a `Cluster`. */
+  /** The system's admin actions, to be spread into a `Cluster`. */
   get administration(): { readonly administration?: Administration } {
     const { admin } = this.#env.system;
     return admin === undefined ? {} : { administration: administrationOf(this.#adminContext, admin) };

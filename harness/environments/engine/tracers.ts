@@ -1,6 +1,7 @@
 /** The harness's side of the tracers that give a user's program in containers its clock and disk faults. */
 
 import type { ClockReading, Clocks, Cluster, HitCheck, HitObserver, NodeName } from '../../../nemesis/cluster.ts';
+import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { noDataWritten, observeClockReads } from '../../cluster/misses.ts';
 import { notInAll, type OptionalTracer, type SkipReason } from '../../cluster/tracing.ts';
@@ -23,8 +24,6 @@ export interface ContainerTracersOptions {
   readonly remedy: string;
   tracerOf(node: NodeName): TracerCalls;
 }
-
-const diskFaults = ['power', 'disk', 'slow-disk', 'stuck-disk'];
 
 export class ContainerTracers {
   /** Describes the first failure of a tracer. */
@@ -97,7 +96,8 @@ export class ContainerTracers {
 
   whySkipped(fault: string): SkipReason | undefined {
     const { directoryField, remedy } = this.#options;
-    if (fault !== 'clock' && (directoryField === undefined || !diskFaults.includes(fault))) return undefined;
+    const traces = faultKindNamed(fault)?.traces;
+    if (traces === undefined || (traces === 'storage' && directoryField === undefined)) return undefined;
     return this.#obstacle === undefined ? notInAll() : { reason: `it needs the tracer, but ${this.#obstacle}`, remedy };
   }
 

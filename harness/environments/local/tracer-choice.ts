@@ -1,5 +1,7 @@
 /** Finds the tracer for local processes, and explains the faults that are missing without it. */
+
 import type { NodeName } from '../../../nemesis/cluster.ts';
+import { faultKinds } from '../../../nemesis/faults/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { mockRoles, type Role, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
@@ -18,7 +20,7 @@ export interface TracerChoice {
   readonly obstacle?: string | undefined;
 }
 
-const tracedFaults = ['clock', 'power', 'slow-disk', 'stuck-disk', 'disk'];
+const tracedFaults = faultKinds.filter(({ traces }) => traces !== undefined).map(({ name }) => name);
 const alternative = (): string => `use ${setting('environment', 'docker')}`;
 
 const containedRoles = ({ topology }: System): Role[] =>

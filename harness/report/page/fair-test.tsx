@@ -2,7 +2,7 @@ import { counted } from '../../support/format.ts';
 import type { Report } from '../data/report.ts';
 import { Evidence } from './evidence.tsx';
 
-/** Shows whether the run was vacuous: a one-line summary and the checks behind it. */
+/** Shows the run's coverage: a one-line summary and the checks behind it. */
 export function FairTest({ report }: { readonly report: Report }) {
   const checks = report.verdict?.vacuity ?? [];
   if (checks.length === 0) return null;

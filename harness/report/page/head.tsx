@@ -86,7 +86,7 @@ function headlineOf({ verdict }: Report): string {
     case 'pass':
       return 'No violation found';
     case 'undecided':
-      return 'Not enough evidence for a pass';
+      return 'Neither a violation nor a pass is proven';
     case 'violation':
       return 'A violation was found';
   }

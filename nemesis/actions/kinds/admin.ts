@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { define, share } from '../definition.ts';
 
-/** An instantaneous admin command. */
+/** An instantaneous admin action. */
 export const administer = define({
   fields: { order: z.string(), choice: share },
   capability: 'administration',
