@@ -94,6 +94,11 @@ const maxSoloAttempts = 3;
 const restMs = 50;
 /** In the solo phase, a fault is held at most this much longer, until the workload has overlapped with it. */
 const overlapTimeoutMs = 5000;
+/**
+ * The same before a walk, for a fault's first turn. Some systems need a failure detector's timeout and an election to
+ * continue without a follower, so short turns would all fail, however often they were repeated.
+ */
+const slowOverlapTimeoutMs = 20_000;
 const overlapPollMs = 50;
 /** A turn without a target retries at this interval until it ends. */
 const targetRetryMs = 100;
@@ -110,10 +115,11 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   const seed = Math.floor(random() * 2 ** 32);
   const failed = new AbortController();
   const signal = AbortSignal.any([options.signal, failed.signal]);
+  const walk = faults.some(({ drives }) => drives !== undefined) ? { isServiceLost: false } : undefined;
   const tracks = new Map(
     faults.map((fault): [string, FaultTrack] => {
       const random = stream(seed, `victims of ${fault.name}`);
-      const context = { ...options, signal, random, draw: shuffledChoices(random), startMs, end };
+      const context = { ...options, signal, random, draw: shuffledChoices(random), startMs, end, walk };
       return [fault.name, { fault, context, evidence: [], skipped: 0, isExercised: false }];
     }),
   );
@@ -158,9 +164,7 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
 
 /** A fault that found nothing to act on when it was alone could not be proven during a walk either. */
 const isRuledOut = ({ context, evidence }: FaultTrack, { solo }: Turn): boolean =>
-  !solo &&
-  evidence[0]?.inject.miss?.kind === 'inapplicable' &&
-  context.faults.some(({ drives }) => drives !== undefined);
+  !solo && evidence[0]?.inject.miss?.kind === 'inapplicable' && context.walk !== undefined;
 
 /** The end time of the last turn. */
 const endOf = (turns: readonly Turn[]): number =>
@@ -181,6 +185,8 @@ interface TrackContext extends NemesisOptions {
   readonly startMs: number;
   /** No turn runs past this time. */
   readonly end: { readonly atMs: number };
+  /** In a run with a walk. Once all solo turns of a fault were without service, the others do not delay the walk. */
+  readonly walk: { isServiceLost: boolean } | undefined;
 }
 
 /** One fault and its injections so far. */
@@ -218,12 +224,16 @@ async function runSoloTurns(track: FaultTrack, turn: Turn): Promise<void> {
 
 /** Runs a fault alone, and repeats it if its effect was not observed or the workload did not overlap with it. */
 async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
+  const { walk } = track.context;
+  const lackedService = (): boolean => !track.isExercised && track.evidence.at(-1)?.inject.proven === true;
   for (let times = 0; times < maxSoloAttempts && !track.isExercised; times++) {
     await takeTurn(track, turn);
     // A repetition would miss again, and take time from the other faults.
     const miss = track.evidence.at(-1)?.inject.miss;
     if (miss !== undefined && miss.kind !== 'unconfirmed') return;
+    if (walk?.isServiceLost && lackedService()) return;
   }
+  if (walk !== undefined && lackedService()) walk.isServiceLost = true;
 }
 
 /** Injects the fault at each matching line, except those during an injection and the gap after it. */
@@ -309,7 +319,7 @@ async function injectAndHold(
   const startedAtMs = time.nowMs();
   const stage: Stage = { cluster, time, signal, journal, watchLoad };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
-  const hasWalk = context.faults.some(({ drives }) => drives !== undefined);
+  const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;
   const isOnlyProof = hasWalk && solo;
   const observation = isDuringWalk ? undefined : fault.observe?.(cluster, target);
@@ -326,7 +336,7 @@ async function injectAndHold(
   if (check !== undefined && isOnlyProof) passed = time.sleep(holdMs, signal);
   note(`${fault.name}-start`, { target, evidence: evidenceAsJson(inject) });
   const isExercised =
-    solo && inject.proven ? waitForOverlap(context, lossOf(fault.name, target)) : Promise.resolve(false);
+    solo && inject.proven ? waitForOverlap(track, lossOf(fault.name, target)) : Promise.resolve(false);
   await hold(fault, target, Promise.all([passed, isExercised]), stage);
   track.isExercised ||= await isExercised;
   // A node may fall back to another route only after a timeout.
@@ -339,10 +349,12 @@ async function injectAndHold(
 }
 
 /** Waits until enough operations have overlapped with the active fault. Returns false on timeout or abort. */
-async function waitForOverlap({ cluster, watchLoad, time, signal, end }: TrackContext, loss: Loss): Promise<boolean> {
+async function waitForOverlap({ context, evidence }: FaultTrack, loss: Loss): Promise<boolean> {
+  const { cluster, watchLoad, time, signal, end, walk } = context;
   if (!hasQuorum(cluster.nodes, loss)) return true; // no operation can succeed now
   const hasOverlap = watchLoad?.() ?? (() => true);
-  const deadlineMs = Math.min(end.atMs, time.nowMs() + overlapTimeoutMs);
+  const mayBeSlow = walk?.isServiceLost === false && evidence.length === 0;
+  const deadlineMs = Math.min(end.atMs, time.nowMs() + (mayBeSlow ? slowOverlapTimeoutMs : overlapTimeoutMs));
   while (!hasOverlap()) {
     if (signal.aborted || time.nowMs() >= deadlineMs) return false;
     await time.sleep(overlapPollMs, signal);

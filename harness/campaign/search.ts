@@ -206,7 +206,9 @@ function isWorthTrying(fault: string, system: System, setting: Setting): boolean
   if (exceededLimit(system, { ...setting, faults: [fault] }) !== undefined) return false;
   const isReference = system.simulation !== undefined;
   switch (fault) {
+    // The tracer can cut direct links, but cannot slow down UDP.
     case 'partition':
+      return hasLinksToCut(system, setting) || (system.processes?.direct === true && setting.nodes > 1);
     case 'link':
       return hasLinksToCut(system, setting);
     // The kill of a reference system is a power loss already.

@@ -151,8 +151,8 @@ export const campaign: Command = {
     interrupt.done();
     const errors: ExitOutcome[] = (infrastructureError ?? unproven) === undefined ? [] : ['error'];
     const verdict = mostSevere([...ended.map(verdictOf), ...missing, ...errors, ciOutcome]);
-    const isDefault = text(args, 'file') === undefined && configInUse().campaign === undefined;
-    const advice = isDefault && done.overview.groups.length === 0 ? sampleOfViolation : [];
+    const isDefault = (text(args, 'file') ?? text(args, 'system') ?? configInUse().campaign) === undefined;
+    const advice = isDefault && verdict === 'pass' ? sampleOfViolation : [];
     if (!json) process.stdout.write(formatCampaign(done, { colour: wantsColour(process.stdout), verdict, advice }));
     return exitCodes[verdict];
   },

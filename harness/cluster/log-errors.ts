@@ -36,6 +36,10 @@ export const plainLine = (raw: string): string =>
 export const withoutSecrets = (line: string, system: Pick<System, 'redact'>): string =>
   withoutPasswords(system.redact?.(line) ?? line).trim();
 
+/** Matches within this time are stored as one. The verdict needs the later ones if a fault explains the first. */
+const matchGroupNs = 1e9;
+const maxMatchGroups = 1000;
+
 export const maxArrivals = 10_000;
 
 /** The times at which a log reached each size. In a long run, the older ones become sparser. */
@@ -60,7 +64,7 @@ export class LogScanner {
   #lineNumber = 0;
   #lastNs = 0;
   #isCut = false;
-  #match: LogMatch | undefined;
+  readonly #matches: LogMatch[] = [];
 
   constructor(node: string, system: System) {
     this.#node = node;
@@ -88,16 +92,22 @@ export class LogScanner {
     this.#lineNumber++;
     if (line === gapLine || raw.length > maxLineLength) this.#isCut = true;
     for (const event of this.#events) if (event.pattern.test(line)) event.count++;
-    if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) {
-      const first = this.#match ?? this.#firstMatch(line);
-      this.#match = { ...first, count: first.count + 1 };
-    }
+    if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) this.#record(line);
+  }
+
+  #record(line: string): void {
+    const last = this.#matches.at(-1);
+    const isFull = this.#matches.length === maxMatchGroups;
+    if (last !== undefined && (isFull || this.#lastNs - last.atNs < matchGroupNs)) {
+      last.count++;
+      last.lastNs = Math.round(this.#lastNs);
+    } else this.#matches.push(this.#firstMatch(line));
   }
 
   #firstMatch(line: string): LogMatch {
     const redacted = withoutSecrets(line, this.#system);
     const quoted = redacted.length > maxQuotedLength ? `${redacted.slice(0, maxQuotedLength)}…` : redacted;
-    return { node: this.#node, atNs: Math.round(this.#lastNs), lineNumber: this.#lineNumber, line: quoted, count: 0 };
+    return { node: this.#node, atNs: Math.round(this.#lastNs), lineNumber: this.#lineNumber, line: quoted, count: 1 };
   }
 
   /** Ends the output of these nodes. */
@@ -108,7 +118,7 @@ export class LogScanner {
       events.set(name, (events.get(name) ?? 0) + count);
     return {
       ...(events.size > 0 && { events: Object.fromEntries(events) }),
-      matches: scanners.flatMap((scanner) => scanner.#match ?? []).sort((a, b) => a.atNs - b.atNs),
+      matches: scanners.flatMap((scanner) => scanner.#matches).sort((a, b) => a.atNs - b.atNs),
       nodes: Object.fromEntries(
         scanners.map((one) => [one.#node, { state: one.#state, arrivals: one.#arrivals.points }]),
       ),

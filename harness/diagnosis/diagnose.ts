@@ -3,10 +3,12 @@ import { invariantsChecker } from '../../checkers/properties/applications/invari
 import type { Association } from '../store/diagnosis.ts';
 import { type Diagnosis, diagnosisRevision } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
+import { withLoadReadsFailed } from '../workloads/load-reads.ts';
 import { afterCrashPoint } from './crash-point.ts';
 import { describeDifferingReplica } from './differing-replica.ts';
 import type { Failure, Proof } from './failure.ts';
 import { failureOf } from './failures/failure-of.ts';
+import { fieldsOf } from './failures/fields.ts';
 import { firstFailure } from './failures/first-failure.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { faultEpisodesOf } from './fault-episodes.ts';
@@ -101,7 +103,9 @@ interface FoundFailure {
 }
 
 export function firstFailureOf(findings: readonly Finding[], history: History): FoundFailure | undefined {
-  const failures = findings.map((finding) => failureOf(finding, history));
+  const failures = findings.map((finding) =>
+    failureOf(finding, fieldsOf(finding.details).ignoresLoadReads ? withLoadReadsFailed(history) : history),
+  );
   const failure = firstFailure(failures);
   return failure && { failure, finding: findings[failures.findIndex((one) => one?.affected === failure.affected)]! };
 }

@@ -1,7 +1,7 @@
 /** A process may exit while its disk fails, and shortly afterwards, since an orderly shutdown takes time. */
 import type { NodeName } from '../../nemesis/cluster.ts';
 
-const graceMs = 5000;
+export const graceMs = 5000;
 
 export class ExitExcuse {
   #untilMs = -Infinity;

@@ -60,7 +60,8 @@ export async function loadWithFaults(
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);
 
   const overtime: Overtime = {
-    maxExtensionMs: plan.timeLimitMs,
+    // A walk starts only after up to ten faults have run alone, which takes minutes on a system that recovers slowly.
+    maxExtensionMs: (faults.some(({ drives }) => drives !== undefined) ? 4 : 1) * plan.timeLimitMs,
     onSoloPhaseEnd(lateMs) {
       const leftMs = lateMs + (endNs - time.nowNs()) / nsPerMs;
       void sleep(time, Math.max(0, leftMs), stopLoad).then(() => {

@@ -282,7 +282,9 @@ function splitOptions(request: RunRequest, system: System, workload?: Workload):
 
 const positiveInteger = { pattern: /^[1-9]\d*$/, expected: 'a whole number of at least 1' };
 
-function checkOptionValue(name: string, value: string, { values, format = positiveInteger }: OptionDeclaration): void {
+function checkOptionValue(name: string, value: string, option: OptionDeclaration): void {
+  const { values, format = positiveInteger, worthTrying = [] } = option;
+  if (values === undefined && [option.default, ...worthTrying].includes(value)) return;
   if (values !== undefined && !values.includes(value)) throw unknownName(`value of option '${name}'`, value, values);
   if (values === undefined && !format.pattern.test(value))
     throw new UsageError(`--option ${name}: '${value}' must be ${format.expected}`);

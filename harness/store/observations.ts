@@ -62,8 +62,10 @@ const crash = z.object({ ...nodeAt, how: z.string(), logTail: z.string(), freeBy
 const logs = z.object({
   /** The number of lines for each of the system's `logEvents`. */
   events: z.record(z.string(), z.number()).optional(),
-  /** For each node, its first line that matches an error pattern, and the number of all that do. */
-  matches: list(z.object({ ...nodeAt, lineNumber: z.number(), line: z.string(), count: z.number() })),
+  /** Lines that match an error pattern. `count` includes the node's further matches until `lastNs`, or else all. */
+  matches: list(
+    z.object({ ...nodeAt, lineNumber: z.number(), line: z.string(), count: z.number(), lastNs: z.number().optional() }),
+  ),
   nodes: z.record(
     z.string(),
     z.object({

@@ -97,8 +97,12 @@ export async function checkSystem({
     if (running === undefined) return guaranteeGaps(system);
     const started: RunningCluster = running;
     const elects = system.health.hasLeader && served.length > 1 ? ' and one is the leader' : '';
-    const isReady = await check(nodes.length === 1 ? 'the node becomes ready' : `the nodes become ready${elects}`, () =>
-      becomesReady(system, started, environment, signal),
+    const isReady = await check(
+      nodes.length === 1 ? 'the node becomes ready' : `the nodes become ready${elects}`,
+      async () => {
+        const note = await becomesReady(system, started, environment, signal);
+        return note ?? undeclaredLeaderNote(system, started);
+      },
     );
     // The compose and ssh environments send their own probes.
     const tryProbe = isReady && !isExisting ? linkProbeCheck(system, started.cluster) : undefined;
@@ -137,6 +141,16 @@ function startMaybeTraced(environment: Environment, plan: ClusterPlan, signal: A
       return environment.start({ ...plan, traced: { ...traced, obstacle: error.obstacle } }, signal);
     throw error;
   });
+}
+
+/** A campaign is planned before any `status` function has been called. */
+async function undeclaredLeaderNote(
+  { health, simulation }: System,
+  { cluster }: RunningCluster,
+): Promise<string | undefined> {
+  if (health.hasLeader || simulation !== undefined || cluster.nodes.length < 3) return undefined;
+  const leader = await cluster.leader();
+  return leader && `${leader} leads; add 'hasLeader: true', or campaigns omit the faults and scenarios for a leader`;
 }
 
 async function faultGapsIn({ name }: Environment, plan: ClusterPlan, running: RunningCluster): Promise<Gap[]> {

@@ -1,10 +1,10 @@
 /** Adapts the built-in workloads to a system whose reads may be stale. */
 import type { Checker } from '../../checkers/checker.ts';
-import { FAILED, type History, OK } from '../../checkers/history/history.ts';
 import { causalReverse, monotonicReads, readYourWrites, setFull } from '../../checkers/index.ts';
 import { orderedReads, writtenValues } from '../../checkers/properties/sessions/stale-registers.ts';
 import type { ReadGuarantee } from '../../system-under-test/contract/system.ts';
 import { UsageError } from '../support/errors.ts';
+import { withLoadReadsFailed } from './load-reads.ts';
 import { convergenceMs } from './lost-keys.ts';
 import type { WeakReads, Workload } from './workload.ts';
 
@@ -66,17 +66,11 @@ function withoutLoadReads(checker: Checker, reads: WeakReads): Checker {
   const notes = [`this check covers only writes and final reads, because the system has 'reads: ${reads}'`];
   return {
     name: checker.name,
+    // It is built in, but none of the traits of the whole check holds for it.
+    traits: {},
     check(history, limits) {
       const finding = checker.check(withLoadReadsFailed(history), limits);
-      return { ...finding, details: { ...finding.details, notes } };
+      return { ...finding, details: { ...finding.details, notes, ignoresLoadReads: true } };
     },
   };
-}
-
-function withLoadReadsFailed(history: History): History {
-  const reads = ['read', 'get'].map((name) => history.names.find(name));
-  const outcome = history.outcome.map((own, op) =>
-    own === OK && reads.includes(history.f[op]!) && history.phase(op) !== 'final' ? FAILED : own,
-  );
-  return Object.create(history, { outcome: { value: outcome } });
 }

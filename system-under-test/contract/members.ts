@@ -24,6 +24,8 @@ export interface Candidate {
 export interface Members {
   /** The time limit of one query or command. */
   readonly timeoutMs?: number;
+  /** A new member must be running before `add`. */
+  readonly startsFirst?: boolean;
   /** `peers` maps peer addresses to nodes. @throws Error if the response is not a member list */
   list(
     leader: OperatorContext,

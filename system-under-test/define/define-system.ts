@@ -64,10 +64,11 @@ const httpOnly: ClientParts = {
 };
 
 function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Setting): ClientParts {
-  const { setUp, onlyLeaderServes, external } = definition;
+  const { setUp, hasLeader, members, onlyLeaderServes, external } = definition;
   const client = hasOwnClient(definition) ? (clientSide(definition, setting) as ClientParts) : httpOnly;
   return {
     ...client,
+    ...((hasLeader || members !== undefined) && { health: { ...client.health, hasLeader: true } }),
     ...(onlyLeaderServes && { health: { ...client.health, servedBy: 'leader', hasLeader: true } }),
     ...(external && { external: externalOf(external) }),
     ...(setUp && {

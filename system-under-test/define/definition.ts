@@ -311,6 +311,7 @@ export type ClientField =
   | 'setUp'
   | 'operations'
   | 'ownOperations'
+  | 'hasLeader'
   | 'onlyLeaderServes';
 
 type Nodes<Client, Role extends string> =
@@ -353,6 +354,11 @@ interface SystemParts<Client, Role extends string> {
   readonly directory?: string;
   /** A shell command that installs the system's programs in a Debian container. */
   readonly install?: string;
+  /**
+   * True if `status` reports `leads`. Campaigns then plan the faults and scenarios for a leader. `onlyLeaderServes` and
+   * `members` imply it.
+   */
+  readonly hasLeader?: boolean;
   /** True if only the leader serves clients. They then look for it; `status` must report `leads`. */
   readonly onlyLeaderServes?: boolean;
   /** A Compose project, for `--environment compose`. */

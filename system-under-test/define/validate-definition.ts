@@ -81,6 +81,7 @@ const optionalFields = {
   bootstrap: true,
   directory: true,
   install: true,
+  hasLeader: true,
   onlyLeaderServes: true,
   compose: true,
   ssh: true,

@@ -13,6 +13,7 @@ import { type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
 import { choose, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
+import { randomWalk } from '../../nemesis/walk/random-walk.ts';
 import { FakeCluster, type Lies } from './fake-cluster.ts';
 import { targetingContext } from './targeting-context.ts';
 import { VirtualTime } from './virtual-time.ts';
@@ -240,6 +241,30 @@ describe('a nemesis', () => {
       signal: new AbortController().signal,
     });
     expect((await time.run(work)).faults[0]).toMatchObject({ injections: 2, proven: 2 });
+  });
+
+  test.each([
+    ['holds each fault until a slow system serves', 12_000, [1, 1, 1, 1]],
+    ['repeats only one fault on a system that never serves', Infinity, [1, 1, 1, 3]],
+  ])('before a walk, %s', async (_, outageMs, injections) => {
+    const time = new VirtualTime();
+    const driven = [partition(), kill(), pause()];
+    const faults = [randomWalk(undefined, driven), ...driven];
+    const work = runFaults({
+      cluster: new FakeCluster(time),
+      faults,
+      schedule: schedule(faults, 30_000, 3),
+      time,
+      random: stream(3, 'nemesis'),
+      note: () => undefined,
+      watchLoad: () => {
+        const servedMs = time.nowMs() + outageMs;
+        return () => time.nowMs() >= servedMs;
+      },
+      maxExtensionMs: 120_000,
+      signal: new AbortController().signal,
+    });
+    expect((await time.run(work)).faults.map((fault) => fault.injections).sort()).toEqual(injections);
   });
 
   test('extends the schedule, if allowed, until every fault has run alone, however slow the host is', async () => {

@@ -88,18 +88,22 @@ export class MemberListManager {
     await this.#replace(node);
     let addRequested = false;
     let hasStarted = false;
+    const start = async (members: readonly NodeName[]): Promise<void> => {
+      await this.#context.hosts.join(node, members);
+      hasStarted = true;
+    };
     const join = (): Promise<void> =>
       retryOnLeader(this.#context, `add ${node}`, async (leader, to) => {
         const members = [...(await this.#voterIds(leader, to(leader.id))).keys()];
         if (!members.includes(node)) {
           addRequested = true;
+          if (this.#context.members.startsFirst) await start([...members, node]);
           await this.#context.members.add(to(leader.id), this.#candidate(node));
           return `${leader.id} does not list ${node} yet`;
         }
         // Joining from a stale list would reuse the old member id, and the node would vote without its earlier promises.
         if (!addRequested) return `${leader.id} has not seen the removal of ${node}`;
-        await this.#context.hosts.join(node, members);
-        hasStarted = true;
+        await start(members);
         return (await this.#context.status(node)) === undefined ? `${node} is not ready` : undefined;
       });
     // A new server gets a time limit of its own to catch up.

@@ -87,9 +87,7 @@ function missingCoverage(coverage: readonly CoverageCheck[]): string | undefined
 
 /** Lists only the first two reasons. The coverage table shows all of them. */
 function reasons(missing: readonly CoverageCheck[]): string {
-  const text = missing
-    .slice(0, 2)
-    .map(({ what }) => what)
-    .join('; ');
-  return missing.length > 2 ? `${text}; and ${missing.length - 2} more reason${missing.length === 3 ? '' : 's'}` : text;
+  const all = [...new Set(missing.map(({ what }) => what))];
+  const text = all.slice(0, 2).join('; ');
+  return all.length > 2 ? `${text}; and ${all.length - 2} more reason${all.length === 3 ? '' : 's'}` : text;
 }

@@ -1,19 +1,41 @@
 /** What the search of the nodes' logs means for a verdict. */
+
 import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
+import type { RunFacts } from '../../diagnosis/run-facts.ts';
+import { graceMs } from '../../processes/exit-excuse.ts';
 import { files } from '../../store/names.ts';
 import type { LogMatch, Observations } from '../../store/observations.ts';
 import { seconds } from '../../support/format.ts';
+import { nsPerMs } from '../../support/time.ts';
 
 export const logsChecker = 'no errors in logs';
 
 const describe = ({ node, atNs, lineNumber, line, count }: LogMatch): string =>
   `${node} logged at ${seconds(atNs)} (${files.nodeLog(node)}:${lineNumber}): ${line}${count > 1 ? ` (and ${count - 1} more)` : ''}`;
 
+const firstOfEachNode = (matches: readonly LogMatch[]): LogMatch[] =>
+  [...Map.groupBy(matches, ({ node }) => node).values()].map((own) => ({
+    ...own[0]!,
+    count: own.reduce((sum, { count }) => sum + count, 0),
+  }));
+
+type Faults = Pick<RunFacts, 'schedule' | 'beganNs'>;
+
+/** A node may stop when its disk fails, and many do so with a panic. */
+function isDuringDiskFailure({ node, atNs, count, lastNs }: LogMatch, { schedule, beganNs }: Faults): boolean {
+  const firstMs = (atNs - beganNs) / nsPerMs;
+  const lastMs = count === 1 ? firstMs : ((lastNs ?? Infinity) - beganNs) / nsPerMs;
+  return (schedule?.actions ?? [])
+    .filter((action) => (action.kind === 'fill-disk' || action.kind === 'fail-disk') && action.node === node)
+    .some(({ atMs, untilMs }) => atMs <= firstMs && lastMs < untilMs + graceMs);
+}
+
 /** Empty unless the system lists `logErrors`. */
-export function logCheckers({ guarantees, logs: search }: Observations): Checker[] {
+export function logCheckers({ guarantees, logs: search }: Observations, faults: Faults): Checker[] {
   if (!guarantees.logErrors?.length) return [];
-  const { matches = [], nodes: logs = {} } = search ?? {};
+  const { matches: all = [], nodes: logs = {} } = search ?? {};
+  const matches = firstOfEachNode(all.filter((match) => !isDuringDiskFailure(match, faults)));
   const unread = guarantees.needs.serving.filter((node) => (logs[node]?.state ?? 'missing') === 'missing');
   const findingOf = (): Omit<Finding, 'checker'> => {
     if (matches.length > 0) return { verdict: violation(describe(matches[0]!), []), details: { matches } };
@@ -25,6 +47,7 @@ export function logCheckers({ guarantees, logs: search }: Observations): Checker
       missing = [],
     } = Object.groupBy(Object.keys(logs), (node) => logs[node]?.state ?? 'missing');
     const notes = [
+      ...firstOfEachNode(all).map((match) => `during a disk fault, which excuses it, ${describe(match)}`),
       ...(read.length + cut.length === 0
         ? ['no node wrote to stdout or stderr, and other log files are not searched']
         : []),
@@ -41,6 +64,6 @@ export function logCheckers({ guarantees, logs: search }: Observations): Checker
 /** The usual signs of a failed assertion prove nothing, because some programs log them in normal operation. */
 export function logNotes({ guarantees, logs, crashes }: Observations): string[] {
   if (guarantees.logErrors !== undefined) return [];
-  const first = logs?.matches.find(({ node }) => !crashes.some((crash) => crash.node === node));
+  const first = firstOfEachNode(logs?.matches ?? []).find(({ node }) => !crashes.some((crash) => crash.node === node));
   return first === undefined ? [] : [`${describe(first)}; to fail a run on such a line, list it in 'logErrors'`];
 }

@@ -1,7 +1,7 @@
 /** The verdict of a run, for every command. It is a pure function of what the run stores. */
 
 import { type Checker, judge } from '../../../checkers/checker.ts';
-import { factsOf } from '../../diagnosis/run-facts.ts';
+import { factsOf, type RunFacts } from '../../diagnosis/run-facts.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import { incidentIn, nodeByOperation } from '../../store/observations.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
@@ -80,7 +80,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
     ...excusing(incidentIn(observations, 'old-data')?.what, ofWorkload),
-    ...findingsOf(nodeCheckers(recordedRun, progress.checkers)),
+    ...findingsOf(nodeCheckers(recordedRun, facts, progress.checkers)),
   ]);
   const figures = limits && figuresOf(history, run.messages, findings);
   if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
@@ -111,7 +111,11 @@ function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageC
   return stop && { what: `stopped early: ${stop.what}`, ...(stop.cause && { cause: stop.cause }) };
 }
 
-function nodeCheckers({ history, run, observations }: RecordedRun, ofProgress: readonly Checker[]): Checker[] {
+function nodeCheckers(
+  { history, run, observations }: RecordedRun,
+  facts: RunFacts,
+  ofProgress: readonly Checker[],
+): Checker[] {
   const { assertions, statuses, hasLoadSamples, protocolErrors, guarantees } = observations;
   return [
     ...assertionCheckers(assertions),
@@ -119,7 +123,7 @@ function nodeCheckers({ history, run, observations }: RecordedRun, ofProgress: r
     ...(hasLoadSamples ? leaderCheckers(statuses, history, phaseOf(run, 'load')?.fromNs ?? 0) : []),
     ...ofProgress,
     stayedUp(crashesIn(observations)),
-    ...logCheckers(observations),
+    ...logCheckers(observations, facts),
     wellFormed(protocolErrors, { quotesNode: guarantees.limits !== undefined }),
   ];
 }

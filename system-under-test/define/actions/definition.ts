@@ -118,8 +118,10 @@ export interface MembersDefinition<Client = unknown> {
   readonly voters?: string;
   /** Removes a member. A function's second argument has the `node`, its `peer` address and its id as `member`. */
   readonly remove: ActionDefinition<Client, MemberChange>;
-  /** Adds a node, which starts afterwards, without data. */
+  /** Adds a node, which has no data. */
   readonly add: ActionDefinition<Client, MemberChange>;
+  /** A new member starts before `add`, as it must if it catches up before it votes. By default, it starts afterwards. */
+  readonly startsFirst?: boolean;
   /** Makes a member the leader. */
   readonly transfer?: ActionDefinition<Client, MemberChange>;
   /** The time limit of each action. Default: `'3s'`. */

@@ -48,7 +48,11 @@ const fieldsWith = <Action extends z.ZodType>(action: Action) => ({
         'all voting members, as an object: the key is the node or its peer address, the value is used as `member` in remove, add and transfer',
       ),
     remove: action.describe('removes {{member}}, which is {{node}} at {{peer}}'),
-    add: action.describe('adds {{node}}, which other nodes reach at {{peer}}; it starts afterwards, without data'),
+    add: action.describe('adds {{node}}, which other nodes reach at {{peer}}; it has no data'),
+    startsFirst: z
+      .boolean()
+      .default(false)
+      .describe('a new member starts before add, as it must if it catches up before it votes; otherwise afterwards'),
     transfer: action.optional().describe('makes {{member}} the leader'),
     timeout: duration.default('3s').describe('time limit of each action'),
   })

@@ -31,6 +31,7 @@ export function compileMembers(
   const transfer = members.transfer && compileChange('transfer');
   return (setting) => ({
     timeoutMs,
+    startsFirst: members.startsFirst,
     async list(leader, _, peers) {
       const { response, description } = await list(leader, {}, setting);
       const given = await voters({ ...responseVariables(response), ...setting.globals });

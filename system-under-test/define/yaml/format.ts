@@ -122,7 +122,11 @@ const together = (given: Readonly<Record<string, unknown>>, names: readonly Hook
 const option = fields({
   summary: z.string().describe('one line that describes the option'),
   default: z.string().describe('the value if --option does not set it'),
-  values: z.array(z.string()).min(1).optional().describe('allowed values; default: any whole number of at least 1'),
+  values: z
+    .array(z.string())
+    .min(1)
+    .optional()
+    .describe('allowed values; default: those of default and worthTrying, and any whole number of at least 1'),
   worthTrying: z
     .array(z.union([z.string(), z.number()]).transform(String))
     .optional()

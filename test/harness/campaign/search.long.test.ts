@@ -44,6 +44,15 @@ test('a plugged-in system gets disk and connection faults, unless its file exclu
   );
 });
 
+test('nodes that advertise their addresses are partitioned too', () => {
+  expect([...faultsOf({ system: 'zookeeper' })]).toContain('partition');
+});
+
+test('an option that is worth trying need not be a number', () => {
+  const system = systemWith('options: { mode: { summary: the mode, default: old, worthTrying: [new] } }');
+  expect(firstOf(6, { system }).map(({ options }) => options.mode)).toContain('new');
+});
+
 const faults = 'partition,kill,pause,link,slow-disk';
 const load = { workload: 'set', nodes: 3, rate: 50, timeLimit: '20s' };
 

@@ -27,6 +27,7 @@ const onlyInTypeScript = {
   connect: 'HTTP',
   direct: 'start.direct',
   directory: 'the directory of the file',
+  hasLeader: 'status.leads',
   nodes: 'start.nodes',
   onlyLeaderServes: 'status.onlyLeaderServes',
   ports: 'start.ports',

@@ -47,9 +47,10 @@ export class NodeProcesses {
   }
 
   async join(node: NodeName, members: readonly NodeName[]): Promise<void> {
-    const { hostOf, commands, onStarted } = this.#options;
+    const { hostOf, commands, stateOf, onStarted } = this.#options;
+    const wasDown = stateOf(node) === 'gone';
     await hostOf(node).join(await commands.rejoin(node, members));
-    onStarted(node);
+    if (wasDown) onStarted(node);
   }
 
   /** `damaged` takes over the starts in a run that damages files. */

@@ -16,7 +16,7 @@ class FakeMemberList {
   joins: () => void = () => undefined;
   readonly registrar: MemberListManager;
 
-  constructor() {
+  constructor(startsFirst = false) {
     const ask =
       (path: string): Members['add'] =>
       async ({ http }, { peer, name }) => {
@@ -29,6 +29,7 @@ class FakeMemberList {
       transport: () => ({ send: async (node, request) => this.#answer(node, request), close: async () => undefined }),
       nodes: ['n1', 'n2', 'n3'],
       members: {
+        startsFirst,
         list: async (_leader, _status, peers) =>
           Object.entries(peers).flatMap(([node, peer]) => {
             const name = this.members[node] ?? this.members[peer];
@@ -76,6 +77,19 @@ describe('membership changes through a member list', () => {
     expect(registrar.isRemoved('n3')).toBe(false);
     await time.run(membership.add('n3'));
     expect(log).toEqual(['remove c', 'empty n3', 'add host-3:7', 'n3 joins n1,n2,n3']);
+  });
+
+  test('with startsFirst, add a node that must catch up before it votes', async () => {
+    async function rejoin(startsFirst: boolean) {
+      const fake = new FakeMemberList(startsFirst);
+      const { membership } = fake.registrar;
+      await fake.time.run(membership.replace('n3'));
+      fake.deliveryOf = () => (fake.log.includes('n3 joins n1,n2,n3') ? 'done' : 'lost');
+      await fake.time.run(membership.add('n3'));
+      return membership.voters();
+    }
+    await expect(rejoin(false)).rejects.toThrow('add n3: did not complete');
+    expect(await rejoin(true)).toEqual(['n1', 'n2', 'n3']);
   });
 
   test('use the list to resolve a command whose response was lost', async () => {

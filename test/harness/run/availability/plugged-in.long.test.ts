@@ -145,6 +145,7 @@ describe('followers that read locally', () => {
   test('show a replica that stays behind in the final reads, without any index', async () => {
     const system = variant({ top: 'reads: eventual', hasReplicas: false });
     const { diagnosis } = await run(system, `${flags} --option bug=no-catch-up`);
+    expect(diagnosis.kind).toBe('stale read');
     const [, node] = /The final reads differ on .* at (n\d)\./.exec(diagnosis.sentence) ?? [];
     expect(diagnosis.sentence).toMatch(new RegExp(`on ${node}\\. Faults between .*: partition`));
   });

@@ -62,6 +62,7 @@ export class HostProcess {
   #command: Command | undefined;
   /** The engine reports OOM kills only once the whole container has exited. */
   readonly #cgroup = new Cgroup();
+  #exitReported: Promise<void> | undefined;
   #oomKillsAtStart = 0;
 
   constructor(options: HostProcessOptions) {
@@ -102,7 +103,8 @@ export class HostProcess {
   }
 
   readonly calls: ProcessCalls = {
-    start: () => this.node.start(),
+    // The harness explains a failed start by the exit, so that must arrive first.
+    start: () => this.node.start().finally(() => this.#exitReported),
     kill: () => this.node.kill(),
     restartWithoutData: () => this.node.restartWithoutData(),
     wipe: () => this.node.wipe(),
@@ -143,7 +145,7 @@ export class HostProcess {
     };
     if (traced === undefined) report(exit);
     else
-      void traced
+      this.#exitReported = traced
         .end()
         .then(traced.calls.tracerReport)
         .then((tracerReport) => report({ ...exit, tracerReport }));
