@@ -208,7 +208,9 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise
   const waits = solo || (fault.rhythm.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
   const fromMs = waits ? Math.max(dueMs, context.time.nowMs() + restMs) : dueMs;
   await sleepUntil(context, fromMs);
-  const untilMs = Math.min(context.end.atMs, fromMs + forMs);
+  // A busy host can oversleep the whole turn.
+  const isMissed = solo && context.time.nowMs() >= fromMs + forMs;
+  const untilMs = Math.min(context.end.atMs, (isMissed ? context.time.nowMs() : fromMs) + forMs);
   const target = await findTarget(track, solo, untilMs);
   if (target === undefined) track.skipped++;
   else track.evidence.push(await injectAndHold(track, target, { untilMs, solo }));

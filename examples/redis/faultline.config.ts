@@ -21,7 +21,7 @@ const redis = defineSystem({
   },
   connect: ({ host, port }) => createClient({ url: `redis://${host}:${port}`, disableOfflineQueue: true }).connect(),
   close: (client) => client.destroy(),
-  // Partitions are verified with an HTTP request by default, but Redis closes the connection when it receives one.
+  // Optional: verifies partitions with a request to Redis itself.
   probe: { send: 'PING\r\n', expect: '+PONG' },
   async status(client) {
     const info = await client.info('replication');

@@ -19,7 +19,7 @@ export function skippedInCampaign(runs: readonly CampaignRun[]): SkippedFault[] 
   const partsWithSkips = [...parts.values()].filter((own) => own.some(({ skippedFaults }) => skippedFaults)).length;
   return [...Map.groupBy(skips, ({ fault }) => `${fault.name} ${fault.reason}`).values()].map((same) => {
     const { fault } = same[0]!;
-    if (same.length === partsWithSkips) return fault;
+    if (same.length === partsWithSkips && !runs.some((run) => injects(run, fault.name))) return fault;
     return { ...fault, name: `${fault.name} (with ${same.map(({ part }) => part).join(', ')})` };
   });
 }

@@ -1,5 +1,7 @@
 /** A process may exit while its disk fails, and shortly afterwards, since an orderly shutdown takes time. */
+
 import type { NodeName } from '../../nemesis/cluster.ts';
+import { noSpace } from '../support/disk-errors.ts';
 
 export const graceMs = 5000;
 
@@ -9,6 +11,12 @@ export class ExitExcuse {
 
   get applies(): boolean {
     return this.#nowMs < this.#untilMs;
+  }
+
+  /** A shutdown may outlast the grace period, but then its last error must name the fault as the cause. */
+  coversExit(exitMessage: () => string): boolean {
+    const hasMetFault = this.#untilMs !== -Infinity;
+    return this.applies || (hasMetFault && noSpace.test(exitMessage()));
   }
 
   begin(): void {
@@ -36,5 +44,5 @@ export class ExitExcuse {
 }
 
 export function excusedExitNote(node: NodeName, how: string): string {
-  return `${node} terminated with ${how} during a disk fault or within ${graceMs / 1000} s of its end, which does not count as a crash`;
+  return `${node} terminated with ${how} during a disk fault or in its aftermath, which does not count as a crash`;
 }

@@ -9,7 +9,7 @@ import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
 import type { Command } from '../../system-under-test/contract/nodes.ts';
 import type { Address } from '../client/http-transport.ts';
 import { watchLogSize } from '../cluster/log-limit.ts';
-import { describeExitLog, logSize, type NodeLog, readLog } from '../cluster/node-log.ts';
+import { describeExitLog, exitMessage, logSize, type NodeLog, readLog } from '../cluster/node-log.ts';
 import { allPortsOf, type Ports } from '../cluster/ports.ts';
 import type { OwnedProcess } from '../support/process-scan.ts';
 import { killOrphans, processState, send, signal } from '../support/process-table.ts';
@@ -267,7 +267,8 @@ export class NodeProcess {
       if (child.pid !== undefined) killOrphans(child.pid);
       this.#descendantsKilled = this.#waitForSignal(child, 'SIGKILL').then(this.#options.afterExit);
       this.#descendantsKilled.catch(() => undefined); // reported where it is awaited
-      onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child, this.#exitExcuse.applies);
+      const isExcused = this.#exitExcuse.coversExit(() => exitMessage(this.log.text));
+      onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child, isExcused);
       if (this.#child !== child) return;
       this.#clientAddress = undefined;
       // This fails only if the supervisor has exited, and then there are no links to update.

@@ -20,3 +20,6 @@ export function describeDiskError(error: unknown): string | undefined {
   const refusal = code === 'ERR_SQLITE_ERROR' ? sqliteDiskErrors[errcode & 0xff] : diskErrors[code];
   return refusal && (path === undefined ? refusal : `${refusal} (${path})`);
 }
+
+/** How programs report a full disk. */
+export const noSpace = /ENOSPC|no space left on device/i;

@@ -21,7 +21,7 @@ export const weakRegisterCheckers = (workload: Workload, reads: WeakReads): Chec
 ];
 
 export const weakSetCheckers = (_: Workload, reads: WeakReads): Checker[] => [
-  setFull({ linearizable: false }),
+  allowingStaleReads(setFull({ linearizable: false })),
   ...(reads === 'sequential' ? [readYourWrites(), monotonicReads(), causalReverse()] : []),
 ];
 
@@ -61,6 +61,15 @@ export const weakReadNotes = (workload: Workload, reads: ReadGuarantee | undefin
         "'reads: sequential' was checked only in part: clients may have seen concurrent writes, or writes to different keys, in different orders",
       ]
     : [];
+
+/** Tells the diagnosis that a read under load proves no loss. */
+const allowingStaleReads = (checker: Checker): Checker => ({
+  ...checker,
+  check(history, limits) {
+    const finding = checker.check(history, limits);
+    return { ...finding, details: { ...finding.details, allowsStaleReads: true } };
+  },
+});
 
 function withoutLoadReads(checker: Checker, reads: WeakReads): Checker {
   const notes = [`this check covers only writes and final reads, because the system has 'reads: ${reads}'`];

@@ -9,6 +9,7 @@ import { eventOf } from './first-explanation.ts';
  * are tried in turn. With more, almost any history could be explained.
  */
 const candidateCounts = [1, 2, 4];
+const maxSingleCandidates = 16;
 const maxOperations = 1000;
 const checkOptions = { linearizations: true, vacuous: 'pass', explain: 0, stepLimit: 200_000 } as const;
 
@@ -28,12 +29,19 @@ export function findDuplicatedOperations(model: AnyModel, history: History, key:
   // A duplicate renewal is harmless; its copy would only appear to shorten the lease.
   const changing = own.filter((op) => !['read', 'renew'].includes(history.names.get(history.f[op]!)));
   const longest = changing.toSorted((a, b) => durationNs(b) - durationNs(a) || a - b);
-  for (const count of candidateCounts) {
-    const { copied, originals } = withCopies(history, own, new Set(longest.slice(0, count)));
-    const { perKey } = checkLinearizability(model, copied, checkOptions);
-    const [result] = perKey;
-    if (result?.kind !== 'pass') continue;
+  function neededAmong(candidates: readonly number[]): number[] | undefined {
+    const { copied, originals } = withCopies(history, own, new Set(candidates));
+    const [result] = checkLinearizability(model, copied, checkOptions).perKey;
+    if (result?.kind !== 'pass') return undefined;
     return result.linearization!.flatMap((op) => originals.get(op) ?? []).sort((a, b) => a - b);
+  }
+  for (const count of candidateCounts) {
+    const needed = neededAmong(longest.slice(0, count));
+    if (needed === undefined) continue;
+    // Several duplicates can add up to the effect of one, which is the likelier cause.
+    const single =
+      needed.length > 1 ? longest.slice(0, maxSingleCandidates).find((op) => neededAmong([op])) : undefined;
+    return single === undefined ? needed : [single];
   }
   return [];
 }

@@ -15,6 +15,7 @@ import {
   ofObject,
 } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
+import { fieldsOf } from './fields.ts';
 import { firstFailure } from './first-failure.ts';
 import { elementsOf, firstDisappearance, LastReads } from './last-reads.ts';
 import { undelivered } from './undelivered.ts';
@@ -37,7 +38,8 @@ function lost(evidence: Evidence): Failure | undefined {
   const loss = lostWrites(history, lostAdds);
   const first = firstDisappearance(history, loss.affected);
   if (first === undefined) return buildFailure(history, { ...loss, culprit: loss.affected[0] });
-  const { add, seen, missed: read } = first;
+  const { add, seen } = first;
+  const [read = first.missed] = fieldsOf(evidence.finding.details).allowsStaleReads ? last.readsMissing([add]) : [];
   const element = history.values.get(history.input[add]!);
   return buildFailure(history, {
     ...loss,

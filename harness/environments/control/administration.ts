@@ -14,20 +14,22 @@ export const administrationOf = (
   isUserDefined: () => Object.values(orders).some(({ userDefined }) => userDefined !== undefined),
 });
 
-/** Tries the command on each node in turn until one succeeds. Rejects with the last node's error. */
+/** Tries the command on each node in turn until one succeeds. A user's action fails with the error of every node. */
 const carryOut = (context: CommandContext, command: AdminCommand, choice: number): Promise<string> =>
   withConnections(
     context,
     async (to) => {
-      let lastError: unknown;
+      const errors: Error[] = [];
       for (const node of candidates(context.nodes, command, choice)) {
         try {
           return await command.perform(to(node), choice);
         } catch (error) {
-          lastError = error;
+          errors.push(error as Error);
         }
       }
-      throw lastError;
+      if (command.userDefined === undefined || errors.length === 1) throw errors.at(-1);
+      // Often only the leader's is of interest.
+      throw new AggregateError(errors, [...new Set(errors.map(({ message }) => message))].join('; '));
     },
     command.userDefined?.timeoutMs ?? commandTimeoutMs,
   );

@@ -366,6 +366,10 @@ export class DockerCluster implements RunningCluster {
     return this.#tracers.optional;
   }
 
+  requiredTracer(): ContainerTracers['required'] {
+    return this.#tracers.required;
+  }
+
   whySkipped(fault: string): SkipReason | undefined {
     return this.#tracers.whySkipped(fault) ?? whyDamageSkipped(fault, this.#options.plan);
   }

@@ -4,7 +4,7 @@ import type { ClockReading, Clocks, Cluster, HitCheck, HitObserver, NodeName } f
 import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { noDataWritten, observeClockReads } from '../../cluster/misses.ts';
-import { notInAll, type OptionalTracer, type SkipReason } from '../../cluster/tracing.ts';
+import { notInAll, type OptionalTracer, type SkipReason, type TracerSuspicion } from '../../cluster/tracing.ts';
 import { UsageError } from '../../support/errors.ts';
 import { givenSetting } from '../../support/settings.ts';
 import { nowMs, type Time } from '../../support/time.ts';
@@ -89,9 +89,17 @@ export class ContainerTracers {
     return plan.traced?.isOptional === true || hasFakedClocks;
   }
 
+  get #denied(): string[] {
+    return [...new Set([...this.#reports.values()].flatMap(({ disk }) => disk?.denied ?? []))];
+  }
+
   get optional(): OptionalTracer | undefined {
-    const denied = new Set([...this.#reports.values()].flatMap(({ disk }) => disk?.denied ?? []));
-    return this.isActive && this.#isOptional ? { obstacle: this.failure, denied: [...denied] } : undefined;
+    return this.isActive && this.#isOptional ? { obstacle: this.failure, denied: this.#denied } : undefined;
+  }
+
+  /** A failure of the tracer itself has its own message. */
+  get required(): TracerSuspicion | undefined {
+    return this.isActive && !this.#isOptional && this.failure === undefined ? { denied: this.#denied } : undefined;
   }
 
   whySkipped(fault: string): SkipReason | undefined {

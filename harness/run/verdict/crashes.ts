@@ -1,7 +1,9 @@
 /** Separates the crashes of a system from the exits that a limit of the host caused. */
+
 import type { Crash } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
 import { incidentIn, type Observations } from '../../store/observations.ts';
+import { noSpace } from '../../support/disk-errors.ts';
 import { counted } from '../../support/format.ts';
 import { nsPerSecond } from '../../support/time.ts';
 import { samplesIn, sumOfSamples } from './host-load.ts';
@@ -11,7 +13,6 @@ const mebibyte = 2 ** 20;
 const lowDiskBytes = 128 * mebibyte;
 /** The victim may be a child, whose parent exits a little later. */
 const oomWindowNs = 2 * nsPerSecond;
-const noSpace = /ENOSPC|no space left on device/i;
 
 /** The exits that count against the system. */
 export const crashesIn = (observations: Observations): Crash[] =>

@@ -74,7 +74,7 @@ export const fillDisk = define({
   },
   wording: {
     state: 'bad disk',
-    one: { of: 'disk', started: (be) => `${be} full`, ended: (be) => `${be} emptied` },
+    one: { of: 'disk', started: (be) => `${be} full`, ended: (be) => `${be} no longer full` },
   },
 });
 

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { devNull } from 'node:os';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { ExitExcuse, graceMs } from '../../../harness/processes/exit-excuse.ts';
 import { NodeProcess } from '../../../harness/processes/node-process.ts';
 
 test.each([
@@ -45,4 +46,19 @@ test.each([
   child.stdin.end();
   await once(child, 'exit');
   expect(onExit).toHaveBeenLastCalledWith(child.pid, 'exit code 7', false, isExcused);
+});
+
+test('a late exit is excused only if the process met a full disk and names it as the cause', () => {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
+  const excuse = new ExitExcuse();
+  const covered = () =>
+    ['write /data/log: no space left on device', 'assertion failed'].map((text) => excuse.coversExit(() => text));
+  excuse.end();
+  expect(covered()).toEqual([false, false]);
+  excuse.begin();
+  excuse.end();
+  expect(covered()).toEqual([true, true]);
+  now.mockReturnValue(2 * graceMs);
+  expect(covered()).toEqual([true, false]);
 });

@@ -40,6 +40,14 @@ test.each([
   expect(namesOf(inapplicableFaults(planOf(request), report))).toEqual(expected);
 });
 
+test('a fault that another workload had is not listed as skipped for the whole campaign', () => {
+  const runs = [
+    { workload: 'set', nemesis: 'clock', skippedFaults: [{ name: 'clock', reason: 'unread', remedy: 'none' }] },
+    { workload: 'register', nemesis: 'clock' },
+  ] as CampaignRun[];
+  expect(namesOf(skippedInCampaign(runs))).toEqual(['clock (with set)']);
+});
+
 test('a campaign lists the faults that none of its runs of a workload had', () => {
   const skip = (name: string) => ({ name, reason: `no ${name} here`, remedy: 'go elsewhere' });
   const runs = [

@@ -23,3 +23,17 @@ test('a lock that is lost soon after a renewal is not explained by a duplicated 
   expect(checkLinearizability(model, history).perKey[0]!.kind).toBe('violation');
   expect(findDuplicatedOperations(model, history, ABSENT)).toEqual([]);
 });
+
+test('one duplicate is preferred to two slower ones with the same sum', () => {
+  const calls = [
+    ['add', 1, 0, 900],
+    ['add', 3, 1000, 1800],
+    ['add', 4, 2000, 2100],
+    ['read', 12, 3000, 3010],
+  ] as const;
+  const events = calls.flatMap(([f, value, fromMs, toMs], at): HistoryEvent[] => [
+    { index: 2 * at, time: fromMs * 1e6, process: 0, type: 'invoke', f, value: f === 'add' ? value : null },
+    { index: 2 * at + 1, time: toMs * 1e6, process: 0, type: 'ok', f, value },
+  ]);
+  expect(findDuplicatedOperations(models.get('counter')!, historyOf(events), ABSENT)).toEqual([2]);
+});
