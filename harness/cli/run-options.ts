@@ -75,7 +75,8 @@ export function choiceOptions(argv: Argv): Argv {
     .option('time-limit', {
       type: 'string',
       defaultDescription: defaults.timeLimit,
-      describe: 'duration of the load; up to twice as long if a slow machine needs it to inject each fault',
+      describe:
+        'duration of the load; up to twice as long, or five times with random-walk, if it takes that to inject each fault',
     })
     .option('request-timeout', requestTimeoutOption)
     .option('progress-within', progressWithinOption)

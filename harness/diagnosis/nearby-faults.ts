@@ -29,10 +29,13 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   const earlier = episodes
     .filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1)
     .sort((a, b) => b.lastNs - a.lastNs);
-  const oneOfEach = (some: readonly FaultEpisode[]) =>
-    Array.from(Map.groupBy(some, effectOf).values(), ([first]) => first!);
   // A crash or a stall has no last correct observation.
-  const maxKinds = proof.fromNs === proof.toNs ? Infinity : oneOfEach(requested).length + maxEarlier;
+  const isInstant = proof.fromNs === proof.toNs;
+  // A node that fails at its start is explained by its own last crash, even if another node is still down.
+  const representative = (alike: readonly FaultEpisode[]): FaultEpisode =>
+    (isInstant ? alike.find((one) => priority(one) <= 1) : undefined) ?? alike[0]!;
+  const oneOfEach = (some: readonly FaultEpisode[]) => Array.from(Map.groupBy(some, effectOf).values(), representative);
+  const maxKinds = isInstant ? Infinity : oneOfEach(requested).length + maxEarlier;
   const distinct = oneOfEach([...requested, ...earlier]).slice(0, maxKinds);
   return [...distinct, ...oneOfEach(during.filter((episode) => !distinct.includes(episode)))];
 }

@@ -13,6 +13,11 @@ export class ExitExcuse {
     return this.#nowMs < this.#untilMs;
   }
 
+  /** The fault has been healed, so its heal will not restart a process that exits now. */
+  get isHealed(): boolean {
+    return Number.isFinite(this.#untilMs);
+  }
+
   /** A shutdown may outlast the grace period, but then its last error must name the fault as the cause. */
   coversExit(exitMessage: () => string): boolean {
     const hasMetFault = this.#untilMs !== -Infinity;

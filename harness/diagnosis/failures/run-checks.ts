@@ -149,7 +149,10 @@ function stalled(finding: Finding, history: History): Failure {
     case 'needless election':
       return runFailure(problem, 'A rejoining node deposed a healthy leader', 'unnecessary elections');
     case 'no recovery':
-      return runFailure(problem, 'The cluster did not recover after all faults were healed', 'stalls');
+      return {
+        ...runFailure(problem, 'The cluster did not recover after all faults were healed', 'stalls'),
+        remarks: [`${why.charAt(0).toUpperCase()}${why.slice(1)}.`],
+      };
     default:
       return {
         ...runFailure('no progress', why, 'stalls'),

@@ -81,6 +81,7 @@ export class DockerCluster implements RunningCluster {
       time,
       mayExit: (node) => this.#control.isRemoved(node) || this.#stopped !== undefined,
       isExcusedByDamage: (node, how) => this.#damaged?.excusesExit(node, how) ?? false,
+      restart: (node) => this.#processes.startMember(node),
     });
     this.#hosts = new Hosts({
       plan,

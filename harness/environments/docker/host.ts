@@ -197,6 +197,8 @@ export interface NodeExit {
   readonly expected: boolean;
   /** The node's disk is full, or was until recently. */
   readonly excused?: boolean | undefined;
+  /** See `ExitExcuse.isHealed`. */
+  readonly isHealed?: boolean;
   /** The OOM killer killed the node or one of its processes. */
   readonly oomKilled: boolean;
   /** See `Crash`. */

@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
 import { defaultMatrix } from '../../../harness/campaign/default-matrix.ts';
 import { runInChildProcess } from '../../../harness/campaign/work/child-run.ts';
+import { observationsIn } from '../../../harness/store/observations.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { summaryOfRun } from '../../support/command-line.ts';
 import { canTrace, scratchDirectory } from './traced.ts';
@@ -70,5 +71,20 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
       const { result } = await runInChildProcess(unit, scratchDirectory(), new AbortController().signal);
       expect(result).toMatchObject({ summary: { verdict: 'pass', skippedFaults: [{ name: 'clock' }] } });
     });
+  },
+);
+
+test.skipIf(!canTrace)(
+  'a node that exits after its full disk was healed is restarted',
+  { timeout: 120_000 },
+  async () => {
+    const { dir } = await summaryOfRun(
+      ...'--workload set --rate 50 --seed 1 --nemesis disk:full --time-limit 4s'.split(' '),
+      `--system=${join(import.meta.dirname, 'slow-shutdown/system.yaml')}`,
+      `--store=${scratchDirectory()}`,
+    );
+    const { crashes, recoveredNs, processes } = (await observationsIn(dir))!;
+    expect(processes).toContainEqual(expect.objectContaining({ event: 'exit', how: 'exit code 1' }));
+    expect([crashes, recoveredNs]).toEqual([[], expect.any(Number)]);
   },
 );

@@ -13,6 +13,7 @@ export interface NodeExitsOptions {
   /** Whether the node has been removed, or the cluster is stopping. */
   mayExit(node: NodeName): boolean;
   isExcusedByDamage(node: NodeName, how: string): boolean;
+  restart(node: NodeName): Promise<void>;
 }
 
 export class NodeExits {
@@ -31,6 +32,8 @@ export class NodeExits {
     if (exit.expected || mayExit(node)) return;
     if (exit.excused) {
       this.#notes.add(excusedExitNote(node, how));
+      // A start that fails is reported by its own exit.
+      if (exit.isHealed) this.#options.restart(node).catch(() => undefined);
       return;
     }
     if (isExcusedByDamage(node, how)) return;

@@ -8,7 +8,7 @@ import type { LocalNodes } from './nodes.ts';
 
 export interface NodeExitsOptions {
   readonly time: Pick<Time, 'nowNs'>;
-  readonly nodes: Pick<LocalNodes, 'logOf'>;
+  readonly nodes: Pick<LocalNodes, 'logOf' | 'of' | 'processOf'>;
   /** The directories to which nodes write. */
   readonly directories: readonly string[];
   /** Whether the node may exit now, without a note. */
@@ -31,8 +31,15 @@ export class NodeExits {
   onUnexpectedExit(node: NodeName, how: string, isExcused: boolean): void {
     const { time, nodes, directories, mayExit, isExcusedByDamage } = this.#options;
     if (mayExit(node)) return;
-    if (isExcused) this.#notes.add(excusedExitNote(node, how));
-    else if (!isExcusedByDamage(node, how))
+    if (isExcused) {
+      this.#notes.add(excusedExitNote(node, how));
+      // A start that fails is reported by its own exit.
+      if (nodes.processOf(node).exitExcuse.isHealed)
+        nodes
+          .of(node)
+          .start()
+          .catch(() => undefined);
+    } else if (!isExcusedByDamage(node, how))
       this.#crashes.push({
         node,
         atNs: time.nowNs(),

@@ -139,6 +139,7 @@ export class HostProcess {
       how,
       expected: expected || mayExit(),
       excused,
+      isHealed: this.node.exitExcuse.isHealed,
       oomKilled,
       logTail,
       freeBytes: freeBytesAt('/', this.#options.role.dataDirectory),
