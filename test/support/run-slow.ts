@@ -33,13 +33,14 @@ await import('../../harness/package/build.ts');
 
 const cores = availableParallelism();
 const run = execa({ stdio: 'inherit', preferLocal: true, reject: false });
-const realTime = run`${vitest('real-time', ['slow', 'isolated-slow'], cores)}`;
+// `vite` has the examples of `checkObject`, whose shrinking ends after a time limit.
+const realTime = run`${vitest('real-time', ['slow', 'isolated-slow', 'vite'], cores)}`;
 // These need less than half a core.
 const waiting = run`${vitest('waiting', ['waiting'], Math.ceil(cores / 2))}`;
 
 // Linux divides the CPU among sessions first (see "autogroup" in sched(7)), and nodes have their own. So a low priority
 // must be that of a whole session, which the terminal's signals do not reach.
-const command = vitest('computing', ['long', 'isolated', 'vite'], cores);
+const command = vitest('computing', ['long', 'isolated'], cores);
 const computing = run({ detached: true })`nice -n ${niceness} ${command}`;
 const autogroup = `/proc/${computing.pid}/autogroup`;
 if (existsSync(autogroup)) writeFileSync(autogroup, niceness);
