@@ -62,7 +62,7 @@ export const weakReadNotes = (workload: Workload, reads: ReadGuarantee | undefin
       ]
     : [];
 
-/** Tells the diagnosis that a read under load proves no loss. */
+/** A read under load may be stale, so the diagnosis must cite a final read as proof of a loss. */
 const allowingStaleReads = (checker: Checker): Checker => ({
   ...checker,
   check(history, limits) {
