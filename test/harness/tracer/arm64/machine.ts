@@ -59,7 +59,10 @@ export async function runOnArm64(script: string, scratch: string, cancelSignal: 
     '-append',
     'root=/dev/nvme0n1 rootwait rw init=/init panic=-1 quiet mitigations=off cryptomgr.notests',
   ];
-  await run({ cancelSignal })`qemu-system-aarch64 -M virt -cpu cortex-a72 -smp 2 -m 3072 -nic none -display none
-    -no-reboot -serial file:${log} -device nvme,serial=1 ${drives} ${kernel}`;
+  // One host thread runs both CPUs, which rules out races in the emulator while V8 patches code that is running.
+  await run({
+    cancelSignal,
+  })`qemu-system-aarch64 -accel tcg,thread=single -M virt -cpu cortex-a72 -smp 2 -m 3072 -nic none
+    -display none -no-reboot -serial file:${log} -device nvme,serial=1 ${drives} ${kernel}`;
   return readFileSync(log, 'utf8');
 }
