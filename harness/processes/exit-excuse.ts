@@ -48,6 +48,9 @@ export class ExitExcuse {
   }
 }
 
-export function excusedExitNote(node: NodeName, how: string): string {
-  return `${node} terminated with ${how} during a disk fault or in its aftermath, which does not count as a crash`;
+export function excusedExitNote(node: NodeName, how: string, isHealed = false): string {
+  const exit = `${node} terminated with ${how}`;
+  if (!isHealed) return `${exit} during a disk fault, which does not count as a crash`;
+  const rule = `within ${graceMs / 1000} s or with a last error that no space is left`;
+  return `${exit} after a disk fault, ${rule}. The fault is assumed to be the cause, so this does not count as a crash`;
 }

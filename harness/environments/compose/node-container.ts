@@ -1,9 +1,10 @@
 /** One node of a Compose project, controlled only through the engine. */
 
+import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { ProcessState } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { logTail } from '../../cluster/node-log.ts';
+import { exitMessage, logTail } from '../../cluster/node-log.ts';
 import { ExitExcuse } from '../../processes/exit-excuse.ts';
 import type { Route } from './client-route.ts';
 import { ContainerLog } from './container-log.ts';
@@ -17,12 +18,15 @@ export interface NodeContainerOptions {
   /** The start of the run, by the engine's clock. */
   readonly since: string;
   /** Called for an exit that the harness did not cause. */
-  exited(exitCode: number, logTail: () => string, isExcused: boolean): void;
+  exited(exitCode: number, logTail: () => string): void;
+  /** Called instead of `exited` if a disk fault allows the exit. */
+  excused(exitCode: number, isHealed: boolean): void;
   restarted(): Promise<void>;
 }
 
 /** A container that is waiting for its restart policy has no exit to report when it is killed. */
 const exitEventTimeoutMs = 5000;
+const lastLinesTimeoutMs = 2000;
 
 export class NodeContainer {
   readonly #options: NodeContainerOptions;
@@ -126,18 +130,28 @@ export class NodeContainer {
 
   /** For the engine's `die` event. */
   onExit(exitCode: number): void {
-    const isExcused = this.exitExcuse.applies;
+    const excuse = this.exitExcuse;
     this.exitExcuse = new ExitExcuse();
     this.#hasExited = true;
     this.#onExpectedExit?.();
     if (this.#onExpectedExit !== undefined) return;
-    const { logPath, exited } = this.#options;
+    const { logPath, exited, excused } = this.#options;
     // The next incarnation appends to the same log.
     let tail: string | undefined;
-    void this.#log.copied.then(() => {
+    const copied = this.#log.copied.then(() => {
       tail = logTail(logPath);
     });
-    exited(exitCode, () => tail ?? logTail(logPath), isExcused);
+    const lastLines = (): string => tail ?? logTail(logPath);
+    const report = (): void => {
+      if (!excuse.coversExit(() => exitMessage(lastLines()))) return void exited(exitCode, lastLines);
+      excused(exitCode, excuse.isHealed);
+      // A start that fails is reported by its own exit.
+      if (excuse.isHealed) this.start().catch(() => undefined);
+    };
+    // After the grace period, the last error decides, and it may arrive after this event.
+    if (excuse.isHealed && !excuse.applies)
+      void Promise.race([copied, wait(lastLinesTimeoutMs, undefined, { ref: false })]).then(report);
+    else report();
   }
 
   async close(): Promise<void> {

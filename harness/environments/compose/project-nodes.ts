@@ -100,10 +100,9 @@ export class ProjectNodes {
         file: project.file,
         logPath: this.#logOf(node.name),
         since,
-        exited: (exitCode: number, tail: () => string, isExcused: boolean) => {
-          if (isExcused) this.notes.add(excusedExitNote(node.name, `exit code ${exitCode}`));
-          else this.#onExit(node, exitCode, tail);
-        },
+        exited: (exitCode: number, tail: () => string) => this.#onExit(node, exitCode, tail),
+        excused: (exitCode: number, isHealed: boolean) =>
+          this.notes.add(excusedExitNote(node.name, `exit code ${exitCode}`, isHealed)),
         restarted: () => restarted(node.name, container.id),
       };
       this.#containers.set(node.name, new NodeContainer(options, await container.inspect()));

@@ -51,7 +51,7 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
     ])('without a bug passes under %s', async (nemesis, timeLimit) => {
       const summary = await run(nemesis, timeLimit, 'language=go');
       expect(summary.verdict, summary.why).toBe('pass');
-      expect(JSON.stringify(summary)).toMatch(/n1 terminated with exit code \d+ during a disk fault/);
+      expect(JSON.stringify(summary)).toMatch(/n1 terminated with exit code \d+ (during|after) a disk fault/);
     });
 
     test('does not pass if its data is outside its directory', async () => {

@@ -1,5 +1,6 @@
 // A store for an empty image. The first node holds the data, and the others forward requests to it.
 // BUG=wall-clock orders writes by the wall clock, and BUG=no-sync does not sync them.
+// After a failed write, BUG=slow-shutdown exits late, and BUG=late-crash does so with another error.
 package main
 
 import (
@@ -21,6 +22,19 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+func shutDown(file *os.File, bug string, cause error) {
+	if bug == "slow-shutdown" || bug == "late-crash" {
+		for err := cause; err != nil; _, err = file.WriteString(strings.Repeat("\n", 8192)) {
+			time.Sleep(50 * time.Millisecond)
+		}
+		time.Sleep(7 * time.Second)
+	}
+	if bug == "late-crash" {
+		log.Fatal("fatal: assertion failed")
+	}
+	log.Fatal(cause)
+}
+
 func store(directory, bug string) http.HandlerFunc {
 	file := must(os.OpenFile(directory+"/records", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644))
 	must(0, must(os.Open(directory)).Sync())
@@ -38,7 +52,9 @@ func store(directory, bug string) http.HandlerFunc {
 		defer lock.Unlock()
 		key, now := request.URL.Path, time.Now().UnixNano()
 		if request.Method == "PUT" && (bug != "wall-clock" || now > latest) {
-			must(fmt.Fprintf(file, "\n%s %s end\n", key, request.URL.RawQuery))
+			if _, err := fmt.Fprintf(file, "\n%s %s end\n", key, request.URL.RawQuery); err != nil {
+				shutDown(file, bug, err)
+			}
 			if bug != "no-sync" {
 				must(0, file.Sync())
 			}

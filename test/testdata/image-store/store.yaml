@@ -1,7 +1,7 @@
 name: image-store
 summary: a store in an empty image
 options:
-  bug: { summary: the planted bug, default: none, values: [none, wall-clock, no-sync] }
+  bug: { summary: the planted bug, default: none, values: [none, wall-clock, no-sync, slow-shutdown, late-crash] }
 start:
   build: .
   clientPort: 4000

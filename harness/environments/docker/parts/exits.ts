@@ -31,7 +31,7 @@ export class NodeExits {
     const { how } = exit;
     if (exit.expected || mayExit(node)) return;
     if (exit.excused) {
-      this.#notes.add(excusedExitNote(node, how));
+      this.#notes.add(excusedExitNote(node, how, exit.isHealed));
       // A start that fails is reported by its own exit.
       if (exit.isHealed) this.#options.restart(node).catch(() => undefined);
       return;

@@ -32,9 +32,10 @@ export class NodeExits {
     const { time, nodes, directories, mayExit, isExcusedByDamage } = this.#options;
     if (mayExit(node)) return;
     if (isExcused) {
-      this.#notes.add(excusedExitNote(node, how));
+      const { isHealed } = nodes.processOf(node).exitExcuse;
+      this.#notes.add(excusedExitNote(node, how, isHealed));
       // A start that fails is reported by its own exit.
-      if (nodes.processOf(node).exitExcuse.isHealed)
+      if (isHealed)
         nodes
           .of(node)
           .start()

@@ -79,6 +79,19 @@ describe.each(['docker', 'compose'])('in the environment %s', (environment) => {
   });
 });
 
+test.each([
+  ['slow-shutdown', false],
+  ['late-crash', true],
+])('in Compose, the exit of %s long after a full disk is a crash: %s', async (bug, isCrash) => {
+  const services = { n1: { build: '.', environment: { BUG: bug } } };
+  writeFileSync(join(cwd, 'single.yaml'), stringify({ services }));
+  const changes = { compose: { file: 'single.yaml', port: 4000 }, progress: { within: '15s' } };
+  const { output } = await run('--environment compose --nodes 1 --nemesis disk:full --time-limit 4s', changes);
+  const { crashes, recoveredNs } = JSON.parse(read('runs/latest/observations.json'));
+  expect([crashes.length > 0, recoveredNs === undefined], output).toEqual([isCrash, isCrash]);
+  expect(output.includes('The fault is assumed to be the cause'), output).toBe(!isCrash);
+});
+
 test('an image needs no --environment, and gets certificates, files and commands', async () => {
   const { code, output } = await run('--time-limit 4s', {
     tls: { generate: true },
