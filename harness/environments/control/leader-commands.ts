@@ -16,6 +16,8 @@ export interface CommandContext {
   readonly nodes: readonly NodeName[];
   readonly operator?: Operator;
   readonly replyTimeoutMs?: number | undefined;
+  /** For the error of a command that does not complete. */
+  readonly timeoutHint?: string;
   transport(): Transport;
   leaderStatus(): Promise<NodeStatus | undefined>;
 }
@@ -51,7 +53,8 @@ export const retryOnLeader = (
   attempt: (leader: NodeStatus, to: ConnectTo) => Promise<string | undefined>,
 ): Promise<void> =>
   withConnections(context, async (to) => {
-    const { time, leaderStatus, replyTimeoutMs = 0 } = context;
+    const { time, leaderStatus, replyTimeoutMs = 0, timeoutHint } = context;
+    const hint = timeoutHint === undefined ? '' : ` (${timeoutHint})`;
     // Allows for elections, and for new servers on slow disks.
     const commandTimeoutMs = 2 * Math.max(replyTimeoutMs, defaultReplyTimeoutMs);
     const deadlineNs = time.nowNs() + commandTimeoutMs * nsPerMs;
@@ -62,7 +65,7 @@ export const retryOnLeader = (
       if (leader !== undefined) last = await attempt(leader, to).catch(describeError);
       if (last === undefined) return;
       if (time.nowNs() >= deadlineNs)
-        throw new Error(`${description}: did not complete within ${commandTimeoutMs / 1000} s: ${last}`);
+        throw new Error(`${description}: did not complete within ${commandTimeoutMs / 1000} s: ${last}${hint}`);
       await sleep(time, retryDelayMs);
     }
   });

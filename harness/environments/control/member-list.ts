@@ -14,6 +14,7 @@ import { type CommandContext, retryOnLeader, withConnections } from './leader-co
 export interface Hosts {
   /** Each node's peer address. */
   peers(): Readonly<Record<NodeName, string>>;
+  kill(node: NodeName): Promise<void>;
   /** Kills the node's process, if it is running, and deletes its data. */
   wipe(node: NodeName): Promise<void>;
   /** Starts the node, unless it is running, so that it joins a cluster of `members`, which include it. */
@@ -26,6 +27,8 @@ export interface MemberListContext extends CommandContext {
   status(node: NodeName): Promise<NodeStatus | undefined>;
 }
 
+const timeoutHint = "if it is only slow, raise the timeout in 'members'";
+
 export class MemberListManager {
   readonly #context: MemberListContext;
   /**
@@ -35,7 +38,7 @@ export class MemberListManager {
   readonly #removed = new Map<NodeName, 'leaving' | 'gone'>();
 
   constructor(context: MemberListContext) {
-    this.#context = { ...context, replyTimeoutMs: context.members.timeoutMs };
+    this.#context = { ...context, replyTimeoutMs: context.members.timeoutMs, timeoutHint };
   }
 
   /** A removed node may exit on its own, and only this class may start it. */
@@ -84,6 +87,7 @@ export class MemberListManager {
 
   async #add(node: NodeName): Promise<void> {
     if (!this.#removed.has(node)) return;
+    await this.#deposeIfLeading(node);
     // A removal that seemed to fail may still be in flight, so only a new member is certain to stay.
     await this.#replace(node);
     let addRequested = false;
@@ -113,6 +117,15 @@ export class MemberListManager {
       throw error;
     });
     this.#removed.delete(node);
+  }
+
+  /** Some leaders refuse to remove themselves, so a successor must do it. The node keeps its data until then. */
+  async #deposeIfLeading(node: NodeName): Promise<void> {
+    const { leaderStatus, nodes, members, hosts } = this.#context;
+    if (this.#removed.get(node) !== 'leaving' || (await leaderStatus())?.id !== node) return;
+    if (members.transfer === undefined) return hosts.kill(node);
+    // The removal may still succeed, and otherwise reports its own error.
+    await this.#handOver(nodes.find((other) => other !== node)!).catch(() => undefined);
   }
 
   #handOver(node: NodeName): Promise<void> {

@@ -57,7 +57,7 @@ export interface NodeControlContext {
   /** Kills the node's process, if it is running, and deletes its data. */
   wipe(node: NodeName): Promise<void>;
   /** For systems with a member list. Absent if the harness does not start the nodes. */
-  readonly hosts?: Pick<Hosts, 'peers' | 'join'>;
+  readonly hosts?: Omit<Hosts, 'wipe'>;
 }
 
 export class NodeControl {

@@ -146,6 +146,7 @@ export class DockerCluster implements RunningCluster {
       wipe: (node) => hostOf(node).wipe(),
       hosts: {
         peers: () => this.#addresses.peers,
+        kill: (node) => hostOf(node).kill(),
         join: (node, members) => this.#processes.join(node, members),
       },
     });

@@ -154,6 +154,7 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
     wipe: (node) => nodes.processOf(node).wipe(),
     hosts: {
       peers: () => addresses.peersOf(defined(plan.nodes[0], 'a cluster has a node')),
+      kill: (node) => nodes.processOf(node).kill(),
       join: (node, members) => {
         commands.members.set(node, members);
         return nodes.of(node).start();

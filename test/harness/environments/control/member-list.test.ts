@@ -16,7 +16,7 @@ class FakeMemberList {
   joins: () => void = () => undefined;
   readonly registrar: MemberListManager;
 
-  constructor(startsFirst = false) {
+  constructor(startsFirst = false, hasTransfer = true) {
     const ask =
       (path: string): Members['add'] =>
       async ({ http }, { peer, name }) => {
@@ -37,10 +37,14 @@ class FakeMemberList {
           }),
         remove: ask('remove'),
         add: ask('add'),
-        transfer: ask('transfer'),
+        ...(hasTransfer && { transfer: ask('transfer') }),
       },
       hosts: {
         peers: () => ({ n1: 'host-1:7', n2: 'host-2:7', n3: 'host-3:7' }),
+        kill: async (node) => {
+          this.log.push(`kill ${node}`);
+          this.leader = 'n2';
+        },
         wipe: async (node) => void this.log.push(`empty ${node}`),
         join: async (node, members) => {
           this.log.push(`${node} joins ${members.join()}`);
@@ -117,6 +121,22 @@ describe('membership changes through a member list', () => {
     fake.deliveryOf = () => 'done';
     await fake.time.run(membership.add('n2'));
     expect(fake.log).toEqual(['remove b', 'empty n2', 'add host-2:7', 'n2 joins n1,n2,n3']);
+  });
+
+  test.each([
+    [true, 'transfer b'],
+    [false, 'kill n1'],
+  ])('depose a leader that does not remove itself (transfer: %s)', async (hasTransfer, step) => {
+    const fake = new FakeMemberList(false, hasTransfer);
+    const { membership } = fake.registrar;
+    fake.deliveryOf = (order) => {
+      if (order === 'transfer b') fake.leader = 'n2';
+      return fake.leader === 'n1' ? 'lost' : 'done';
+    };
+    await expect(fake.time.run(membership.replace('n1'))).rejects.toThrow("raise the timeout in 'members'");
+    fake.log.length = 0;
+    await fake.time.run(membership.add('n1'));
+    expect(fake.log).toEqual([step, 'remove a', 'empty n1', 'add host-1:7', 'n1 joins n1,n2,n3']);
   });
 
   test('do not remove a second node before the first is back', async () => {
