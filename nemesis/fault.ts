@@ -41,6 +41,8 @@ export interface Stage {
   readonly signal: AbortSignal;
   /** For a fault whose effect may outlive the harness. */
   readonly journal?: Journal | undefined;
+  /** The planned length of this injection. */
+  readonly turnMs?: number;
   /** See `NemesisOptions`. */
   readonly watchLoad?: (() => () => boolean) | undefined;
 }

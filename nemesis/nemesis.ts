@@ -233,7 +233,7 @@ async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
     // A repetition would miss again, and take time from the other faults.
     const miss = track.evidence.at(-1)?.inject.miss;
     if (miss !== undefined && miss.kind !== 'unconfirmed') return;
-    if (walk?.isServiceLost && lackedService()) return;
+    if (walk?.isServiceLost && miss === undefined) return;
   }
   if (walk !== undefined && lackedService()) walk.isServiceLost = true;
 }
@@ -319,7 +319,7 @@ async function injectAndHold(
   const { fault, context } = track;
   const { cluster, time, signal, note, journal, watchLoad } = context;
   const startedAtMs = time.nowMs();
-  const stage: Stage = { cluster, time, signal, journal, watchLoad };
+  const stage: Stage = { cluster, time, signal, journal, watchLoad, turnMs: untilMs - startedAtMs };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;

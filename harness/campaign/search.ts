@@ -100,7 +100,7 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
       nemeses: [nemesis],
       nodes,
       options,
-      ...loadOf(workload, nodes),
+      ...loadOf(workload, nodes, settings.rate),
       'time-limit': `${maxNodes === 1 && system.topology === undefined ? singleNodeSeconds : runSeconds}s`,
       jobs: 'auto',
       hasDrawnFaults: true,
@@ -120,13 +120,15 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
 }
 
 const basicWorkloads = workloadNamesWith('isBasic');
+const basicRate = 75;
 
 /**
  * Requests hang during a failover, and a new leader gets none unless clients are still idle by then. So the basic workloads
  * have enough clients for one second without any response.
  */
-function loadOf(workload: string, nodes: number): Pick<Matrix, 'concurrency' | 'rate'> {
-  if (basicWorkloads.includes(workload) && nodes >= 3) return { concurrency: '75', rate: 75 };
+function loadOf(workload: string, nodes: number, rate = basicRate): Pick<Matrix, 'concurrency' | 'rate'> {
+  const clients = Math.min(basicRate, Math.max(2 * nodes, Math.ceil(rate)));
+  if (basicWorkloads.includes(workload) && nodes >= 3) return { concurrency: String(clients), rate };
   return { concurrency: workloadNamed(workload).clients === 'processes' ? '4' : '6n', rate: 100 };
 }
 

@@ -48,8 +48,8 @@ export const linksNeedTracer = ({ processes, linkProbe }: System): boolean =>
 
 /** Scenarios and user-defined faults may do anything. */
 export function mayUseLinks(fault: string): boolean {
-  if (faultKindNamed(fault) === undefined) return !['none', '', walkName].includes(fault);
-  return ['partition', 'link', 'stale-leader'].includes(fault);
+  const kind = faultKindNamed(fault);
+  return kind === undefined ? !['none', '', walkName].includes(fault) : kind.usesLinks === true;
 }
 
 /** Reference systems know only the addresses of the proxies, and no service or mock advertises its own. */

@@ -63,6 +63,8 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
   readonly searchTimeLimit?: string;
   /** The system calls that the tracer must intercept to inject the fault into a user's program. */
   readonly traces?: 'clock' | 'storage';
+  /** It acts on the links between nodes, which need the tracer where nodes avoid the proxies. */
+  readonly usesLinks?: true;
   /** The faults that this one combines, repeats or varies. Their requirements and documented limits apply to it. */
   readonly combines?: readonly string[];
   /** Swarms and the default campaign choose their faults by this, because they have no cluster for `possible` yet. */

@@ -148,6 +148,7 @@ export const linkKind: FaultKind<LinkTarget, LinkDefect> = {
     },
   },
   inAll: 'always',
+  usesLinks: true,
   needs: 'linkQualities',
   remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['shape'],

@@ -195,6 +195,7 @@ export const partitionKind: FaultKind<PartitionTarget, ShapeName> = {
     },
   },
   inAll: 'always',
+  usesLinks: true,
   needs: 'partitioning',
   remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['cut'],

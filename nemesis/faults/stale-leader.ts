@@ -136,6 +136,7 @@ export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
   make: staleLeader,
   // For reference systems, swarms and scenarios reach such states in far less time.
   inAll: 'plugged-in',
+  usesLinks: true,
   needs: 'leader',
   remedy: "report the leader in 'status', and use three or more nodes that can be partitioned and paused",
   actions: [],

@@ -33,7 +33,9 @@ const ofScenarios: FaultsByCapability = { ...ofSteps, membership: ['membership']
 /** The unit of a system without a leader, and the failover for which the scenarios were written. */
 const usualUnitMs = 500;
 const minUnitMs = 150;
-const maxUnitMs = 5000;
+/** The walk waits for a failover for a third of its time, within these limits. */
+const minFailoverWaitMs = 5000;
+const maxFailoverWaitMs = 30_000;
 const stepsPerEpisode = 6;
 /** After this many units without service, the walk heals the cluster. */
 const maxOutage = 6;
@@ -64,8 +66,9 @@ export function randomWalk(
     aim: ({ random }) => ({ seed: intBetween(random, 0, 2 ** 31) }),
 
     async inject(stage, { seed }) {
-      const failoverMs = await measureFailover(walkerOn(stage, seed));
-      unitMs = Math.round(Math.min(maxUnitMs, Math.max(minUnitMs, failoverMs ?? usualUnitMs)));
+      const waitMs = Math.min(maxFailoverWaitMs, Math.max(minFailoverWaitMs, (stage.turnMs ?? 0) / 3));
+      const failoverMs = await measureFailover(walkerOn(stage, seed), waitMs);
+      unitMs = Math.round(Math.min(waitMs, Math.max(minUnitMs, failoverMs ?? usualUnitMs)));
       const basis = failoverMs === undefined ? 'no failover was seen' : `a failover took ${Math.round(failoverMs)} ms`;
       return proven(`${basis}, so the unit of time is ${unitMs} ms`, { unitMs });
     },
@@ -119,14 +122,14 @@ const applies = (scenario: Scenario, walker: Walker): boolean =>
   faultOf(scenario).possible(walker.stage.cluster) === true;
 
 /** Undefined if the system has no leader, or does not replace it. */
-async function measureFailover(walker: Walker): Promise<number | undefined> {
+async function measureFailover(walker: Walker, waitMs: number): Promise<number | undefined> {
   const { time } = walker.stage;
   if (walker.nodes.length < 3 || !(await walker.until(() => walker.findLeader(), 2))) return undefined;
   if (walker.has('partition')) await walker.split([walker.leader]);
   else if (walker.has('kill')) await walker.context().kill(walker.leader);
   else return undefined;
   const startMs = time.nowMs();
-  return (await walker.untilNewLeader(maxUnitMs / walker.unitMs)) ? time.nowMs() - startMs : undefined;
+  return (await walker.untilNewLeader(waitMs / walker.unitMs)) ? time.nowMs() - startMs : undefined;
 }
 
 /** Waits as long as it takes, so that the next restart does not cure a cluster that is stuck. */

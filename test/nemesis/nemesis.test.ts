@@ -267,6 +267,18 @@ describe('a nemesis', () => {
     expect((await time.run(work)).faults.map((fault) => fault.injections).sort()).toEqual(injections);
   });
 
+  test.each([
+    [15_000, 500],
+    [60_000, 12_000],
+  ])('a walk of %i ms on a system with a failover of 12 s has a unit of %i ms', async (turnMs, unitMs) => {
+    const time = new VirtualTime();
+    const cluster = new FakeCluster(time);
+    cluster.leader = async () => (time.nowMs() < 12_000 ? 'n1' : 'n2');
+    const stage = { cluster, time, turnMs, signal: new AbortController().signal };
+    const { measured } = await time.run(randomWalk(undefined, [partition()]).inject(stage, { seed: 1 }));
+    expect(measured.unitMs).toBeCloseTo(unitMs, -2);
+  });
+
   test('extends the schedule, if allowed, until every fault has run alone, however slow the host is', async () => {
     const slow = (time: VirtualTime, faults: readonly Fault[]): Fault[] =>
       faults.map((fault) => ({

@@ -186,6 +186,12 @@ function missedSystem({ name, proven, evidence = [] }: ClaimedFault): CoverageCh
 export const describeMiss = (subject: string, { what, remedy }: { what: string; remedy?: string }): string =>
   `${subject} is unproven: ${what} (remedy: ${remedy})`;
 
+function hintIfNeverInjected(fault: string): string {
+  if (isOwnFault(fault)) return ' (a replay cannot repeat a fault defined in a config file)';
+  if (fault !== walkName) return '';
+  return ' (it starts after each other fault has run alone; a slow system needs a longer time limit or a lower rate)';
+}
+
 function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
   const { name, injections, proven, unmeasurable = 0 } = fault;
   if (fault.played && injections > 0)
@@ -198,7 +204,7 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
   const measured = injections - unmeasurable;
   const what =
     injections === 0
-      ? `fault '${name}' was never injected${isOwnFault(name) ? ' (a replay cannot repeat a fault defined in a config file)' : ''}`
+      ? `fault '${name}' was never injected${hintIfNeverInjected(name)}`
       : measured === 0
         ? `fault '${name}' is unproven: none of its ${injections} injections could be measured${whyUnmeasured(name, history)}`
         : `fault '${name}' took effect in ${proven} of ${measured} measured injections`;

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { hasLeaderAndFollowers } from '../../../harness/campaign/default-matrix.ts';
 import { planCampaign } from '../../../harness/campaign/planning.ts';
+import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { notesProject, writeProject } from '../../support/project.ts';
 import { simulate } from '../environments/simulation.ts';
 
@@ -42,6 +44,24 @@ test('a plugged-in system gets disk and connection faults, unless its file exclu
   expect(() => planned({ system: systemWith('excludeFaults: [powr]') })).toThrow(
     /notes.yaml:\d+.*did you mean 'power'/,
   );
+});
+
+test('a lower rate needs fewer clients', () => {
+  const runAt = (rate: number) => firstOf(1, { settings: { rate, nodes: 3 } })[0];
+  expect([1, 30, 500].map(runAt)).toMatchObject(['6', '30', '75'].map((concurrency) => ({ concurrency })));
+});
+
+test.each([true, false])('in TypeScript, hasLeader: %s decides on the runs for a leader', (hasLeader) => {
+  const system = defineSystem({
+    name: 'store',
+    summary: 'a store',
+    hasLeader,
+    start: () => ['server'],
+    connect: (address) => address,
+    status: async () => ({ leads: true }),
+    operations: { read: async () => null },
+  });
+  expect(hasLeaderAndFollowers({ system: system as never, nodes: 3 })).toBe(hasLeader);
 });
 
 test('nodes that advertise their addresses are partitioned too', () => {
