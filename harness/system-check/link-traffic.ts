@@ -2,7 +2,7 @@
 
 import { linksIn } from '../../nemesis/faults/link-scope.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
-import { placeIn, SystemFileError, type Trial } from './trial.ts';
+import { NotTried, placeIn, SystemFileError, type Trial } from './trial.ts';
 
 const rounds = 6;
 /** All rounds together outlast a usual heartbeat interval. */
@@ -12,7 +12,7 @@ const roundGapMs = 200;
 export async function observeLinkTraffic(
   trial: Trial,
   running: RunningCluster,
-): Promise<(() => Promise<string | undefined>) | undefined> {
+): Promise<(() => Promise<string | NotTried | undefined>) | undefined> {
   const { cluster } = running;
   const links = linksIn(cluster);
   if (cluster.partitioning === undefined || cluster.hits?.links === undefined || links.length === 0) return undefined;
@@ -28,7 +28,9 @@ export async function observeLinkTraffic(
     const miss = await check();
     if (miss === undefined) return running.notes?.().join('; ') || undefined;
     if (miss.kind !== 'bypassed')
-      return `not shown: no traffic between nodes was seen. If a run has none either, network faults stay unproven: ${miss.remedy}`;
+      return new NotTried(
+        `no traffic between nodes was seen. If a run has none either, network faults stay unproven: ${miss.remedy}`,
+      );
     throw new SystemFileError(
       placeIn(system, system.topology === undefined ? 'start' : 'roles'),
       `${miss.what}. Runs with network faults will be undecided: ${miss.remedy}`,
