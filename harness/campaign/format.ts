@@ -80,7 +80,7 @@ export function failureLines({ groups }: Overview, reportOf: (run: RunDot) => st
       ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
       ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
       ...wrappedCommand(command, '  repeat    '),
-      ...(report === undefined || races || command.includes('--at')
+      ...(report === undefined || races || group.isSecondary || command.includes('--at')
         ? []
         : wrappedCommand([...replayCommand(dirname(report)), '--shrink'], '  shrink    ')),
     ];
@@ -88,8 +88,8 @@ export function failureLines({ groups }: Overview, reportOf: (run: RunDot) => st
 }
 
 /** `lost write, with kill: 2 runs of raft-kv`. */
-export const formatFailureGroup = ({ kind, fault, runs, system }: FailureGroup): string =>
-  `${kind}${fault === undefined ? '' : `, with ${fault}`}: ${counted(runs.length, 'run')} of ${system}`;
+export const formatFailureGroup = ({ kind, fault, runs, system, isSecondary }: FailureGroup): string =>
+  `${isSecondary ? 'also ' : ''}${kind}${fault === undefined ? '' : `, with ${fault}`}: ${counted(runs.length, 'run')} of ${system}`;
 
 /** Lists the undecided and interrupted runs. */
 export function undecidedLines(runs: readonly RunDot[]): string[] {

@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { availabilitySchema } from '../store/availability.ts';
+import { otherFailuresSchema } from '../store/diagnosis.ts';
 import { reachedSchema } from '../store/reached.ts';
 import { skippedFaultSchema } from '../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from './crash/record.ts';
@@ -35,6 +36,7 @@ const campaignRun = z.object({
   /** Set if the run was repeated because an overload had left it undecided. `id` is that of the earlier run. */
   firstAttempt: z.object({ id: z.string(), why: z.string(), overload: z.string() }).exactOptional(),
   kind: z.string(),
+  otherFailures: otherFailuresSchema.exactOptional(),
   fault: z.string().exactOptional(),
   operations: z.number(),
   /** Set if the job is a race. See `RaceHead`. */

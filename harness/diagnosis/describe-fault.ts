@@ -1,4 +1,5 @@
-import { definitionOf } from '../../nemesis/actions/action.ts';
+import { type Action, definitionOf } from '../../nemesis/actions/action.ts';
+import type { Sentence } from '../../nemesis/actions/wording.ts';
 import {
   describeConnections,
   describeDisruptedNode,
@@ -7,12 +8,17 @@ import {
   isOnConnections,
 } from './describe-connections.ts';
 import { describeIsolation, describePartition, describeRestoredLinks, isolationLabel } from './describe-partition.ts';
-import type { FaultEpisode } from './fault-episodes.ts';
+import { type FaultEpisode, isPowerLoss } from './fault-episodes.ts';
 import { formatList, type Tense, toBe } from './grammar.ts';
 
 const phrasesOf = ({ actions }: FaultEpisode) => definitionOf(actions[0]!.kind).wording;
 /** Defined for every kind except cuts, which are described by the sides of the partition. */
-const sentenceOf = (episode: FaultEpisode) => phrasesOf(episode).one!;
+function sentenceOf(episode: FaultEpisode): Sentence<Action> {
+  const usual = phrasesOf(episode).one!;
+  if (!episode.followsCrash) return usual;
+  const state = isPowerLoss(episode) ? 'hit by a power loss' : 'down';
+  return { ...usual, started: (be) => `${be} ${state} after a crash` };
+}
 
 /** `n1, n2 and n3 are killed`; `then`: `n1, n2 and n3 were killed`. */
 export function describeFault(episode: FaultEpisode, nodes: readonly string[], tense: Tense = 'now'): string {
@@ -52,8 +58,9 @@ export function describeFaultEnd(
   return `${subject} ${ended(be)}`;
 }
 
-/** The short form of `describeNodeState` for a fault on links: `cannot receive`. Others use the name of the state. */
-export function labelOf({ actions: [first] }: FaultEpisode, node: string): string | undefined {
+/** The short form of `describeNodeState`, where it is not the name of the state: `cannot receive`. */
+export function labelOf({ actions: [first], followsCrash }: FaultEpisode, node: string): string | undefined {
+  if (followsCrash) return 'crashed';
   if (isOnConnections(first)) return disruptionLabel(first);
   return first?.kind === 'cut' ? isolationLabel(node, first.links) : undefined;
 }

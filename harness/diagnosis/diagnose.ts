@@ -10,8 +10,9 @@ import type { Failure, Proof } from './failure.ts';
 import { failureOf } from './failures/failure-of.ts';
 import { fieldsOf } from './failures/fields.ts';
 import { firstFailure } from './failures/first-failure.ts';
+import { isSeenInNodes } from './failures/rank.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
-import { faultEpisodesOf } from './fault-episodes.ts';
+import { faultEpisodesOf, hasEffect } from './fault-episodes.ts';
 import { diagnoseInvariant } from './invariant.ts';
 import { nearbyFaults } from './nearby-faults.ts';
 import { opAt } from './operation-index.ts';
@@ -38,9 +39,9 @@ export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | u
   return facts.crashed === undefined ? diagnosis : afterCrashPoint(diagnosis, failure, facts.crashed, history);
 }
 
-function diagnoseFailure({ failure, finding }: FoundFailure, history: History, facts: RunFacts): Diagnosis {
+function diagnoseFailure({ failure, finding, others }: FoundFailure, history: History, facts: RunFacts): Diagnosis {
   const { kind, headline, what, affected, operations, proof, remarks = [] } = failure;
-  const all = faultEpisodesOf(facts);
+  const all = faultEpisodesOf(facts).filter(hasEffect);
   const testFaults = all.filter(({ isProgressTest }) => isProgressTest);
   const ofProgress = proof === undefined ? progressSentence(kind, testFaults, facts) : undefined;
   const episodes =
@@ -60,6 +61,7 @@ function diagnoseFailure({ failure, finding }: FoundFailure, history: History, f
       .flat()
       .join(' '),
     ...(association && { association }),
+    ...(others.length > 0 && { otherFailures: others.map(({ kind, headline }) => ({ kind, headline })) }),
     story: story.lines,
     operations: operations.map(({ operation, role }) => ({ operation, role })),
     affected: { what, count: affected.length, histogram: histogramOf(times, window) },
@@ -100,6 +102,8 @@ export function currentDiagnosis(stored: Diagnosis | undefined, failed: FailedRu
 interface FoundFailure {
   readonly failure: Failure;
   readonly finding: Finding;
+  /** See `Diagnosis.otherFailures`. */
+  readonly others: readonly Failure[];
 }
 
 export function firstFailureOf(findings: readonly Finding[], history: History): FoundFailure | undefined {
@@ -107,5 +111,10 @@ export function firstFailureOf(findings: readonly Finding[], history: History): 
     failureOf(finding, fieldsOf(finding.details).ignoresLoadReads ? withLoadReadsFailed(history) : history),
   );
   const failure = firstFailure(failures);
-  return failure && { failure, finding: findings[failures.findIndex((one) => one?.affected === failure.affected)]! };
+  if (failure === undefined) return undefined;
+  const finding = findings[failures.findIndex((one) => one?.affected === failure.affected)]!;
+  const others = failures
+    .filter((one) => one !== undefined)
+    .filter(({ kind }) => kind !== failure.kind && isSeenInNodes(kind));
+  return { failure, finding, others };
 }

@@ -18,6 +18,10 @@ export function describeDifferingReplica({ operations }: Failure, history: Histo
   return `The final reads differ on ${counted(outliers.length, 'key')}${share} at ${node}.`;
 }
 
+/** The nodes with a final read that no majority agrees with. */
+export const differingReplicas = (history: History): ReadonlySet<string | undefined> =>
+  new Set(outliersByKey(history).flatMap((reads) => reads.map((op) => history.node(op))));
+
 const isFinalRead = (history: History, op: number): boolean =>
   history.phase(op) === 'final' &&
   history.outcome[op] === OK &&

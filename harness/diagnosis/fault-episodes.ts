@@ -25,6 +25,8 @@ export interface FaultEpisode {
    * (`nemesis/minority.ts`).
    */
   readonly isProgressTest: boolean;
+  /** The schedule has a kill, but the nodes were down after a crash. A start that fails is recorded in this way. */
+  readonly followsCrash: boolean;
   /** All of one kind. */
   readonly actions: readonly Action[];
   /** The target nodes; for a partition, the isolated ones. */
@@ -63,11 +65,20 @@ export const usualFaultOf = (kind: ActionKind): string =>
   faultKinds.find(({ actions }) => actions.includes(kind))?.name ?? kind;
 
 /** `kill` or `partition`, also for a step of a scenario. */
-export const faultKindOf = ({ isScenario, fault, actions }: FaultEpisode): string =>
-  isScenario ? usualFaultOf(actions[0]!.kind) : fault;
+export function faultKindOf(episode: FaultEpisode): string {
+  if (!episode.isScenario) return episode.fault;
+  return isPowerLoss(episode) ? 'power' : usualFaultOf(episode.actions[0]!.kind);
+}
+
+export const isPowerLoss = ({ fault, actions, followsCrash }: FaultEpisode): boolean =>
+  (fault === 'power' && !followsCrash) || actions.some((action) => 'power' in action);
+
+/** Killing a node that has crashed changes nothing, but a power loss still discards its unsynced writes. */
+export const hasEffect = (episode: FaultEpisode): boolean => !episode.followsCrash || isPowerLoss(episode);
 
 /** All fault episodes of a run, in order of their start. */
-export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunFacts): FaultEpisode[] {
+export function faultEpisodesOf(facts: RunFacts): FaultEpisode[] {
+  const { notes, nodes, beganNs, endNs, schedule } = facts;
   const injections = injectionsOf(notes);
   const performed = schedule?.actions ?? actionsOfNotes(injections, nodes, { beganNs, endNs });
   const at = (ms: number): number => Math.max(0, Math.min(endNs, Math.round(beganNs + ms * nsPerMs)));
@@ -78,9 +89,11 @@ export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunF
     at,
   );
   const faultAt = (action: Action): string => faultOf(action, at(action.atMs), injections);
+  const followsCrash = (action: Action): boolean =>
+    action.kind === 'kill' && isDownAfterCrash(action.node, at(action.atMs), facts);
   const others = actions.filter(({ kind }) => kind !== 'cut');
   const intervals = [
-    ...[...Map.groupBy(others, faultAt).values()].flatMap(intervalsOf),
+    ...[...Map.groupBy(others, (action) => `${faultAt(action)} ${followsCrash(action)}`).values()].flatMap(intervalsOf),
     ...intervalsOfCuts(actions.filter((action) => action.kind === 'cut')),
   ];
   const episodes = intervals.map((interval): FaultEpisode => {
@@ -92,6 +105,7 @@ export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunF
       fault: isProgressTest ? usualFaultOf(action.kind) : fault,
       isScenario: !isSimple(fault) && !isProgressTest,
       isProgressTest,
+      followsCrash: followsCrash(action),
       actions: interval.actions,
       nodes: nodes.filter((node) => victims.includes(node)),
       clients: interval.actions.flatMap(clientsOf),
@@ -103,6 +117,15 @@ export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunF
     };
   });
   return episodes.sort((a, b) => a.fromNs - b.fromNs);
+}
+
+/** False if the environment does not record when processes start. */
+function isDownAfterCrash(node: string, atNs: number, { processes = [], crashes = [] }: RunFacts): boolean {
+  const starts = processes.filter((one) => one.node === node && one.event === 'start').map((one) => one.atNs);
+  const fromNs = starts.findLast((startNs) => startNs <= atNs) ?? Infinity;
+  // A failed start may be noticed before its exit.
+  const untilNs = Math.min(atNs + simultaneousMs * nsPerMs, starts.find((startNs) => startNs > atNs) ?? Infinity);
+  return crashes.some((crash) => crash.node === node && crash.atNs >= fromNs && crash.atNs < untilNs);
 }
 
 /** Injections of faults that leave no action in the schedule, as the faults of a config file may. */

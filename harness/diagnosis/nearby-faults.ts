@@ -1,7 +1,9 @@
 /** Selects faults by their time and their targets. That says nothing about the cause, which only replays can show. */
 import { definitionOf } from '../../nemesis/actions/action.ts';
+import { nsPerMs } from '../support/time.ts';
 import type { Proof } from './failure.ts';
-import type { FaultEpisode } from './fault-episodes.ts';
+import { type FaultEpisode, isPowerLoss } from './fault-episodes.ts';
+import { simultaneousMs } from './fault-intervals.ts';
 
 /** Damage can be older than the last correct observation, so a story also has this many earlier faults of its nodes. */
 const maxEarlier = 2;
@@ -12,6 +14,24 @@ const effectOf = ({ actions: [first] }: FaultEpisode): string => definitionOf(fi
 export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEpisode[]): FaultEpisode[] =>
   episodes.filter(({ firstNs, lastNs }) => firstNs <= toNs && lastNs >= fromNs);
 
+/** The episode, and those that killed or paused other nodes at the same moment, but ended at other times. */
+export function withSimultaneous(episode: FaultEpisode, all: readonly FaultEpisode[]): FaultEpisode[] {
+  const { kind } = episode.actions[0]!;
+  const group = [episode];
+  if (kind !== 'kill' && kind !== 'pause') return group;
+  for (const other of all.filter((one) => one !== episode && startTogether(one, episode))) {
+    const isAlike =
+      other.actions[0]!.kind === kind &&
+      other.followsCrash === episode.followsCrash &&
+      isPowerLoss(other) === isPowerLoss(episode);
+    if (isAlike && group.every((one) => startTogether(one, other))) group.push(other);
+  }
+  return group;
+}
+
+const startTogether = (a: FaultEpisode, b: FaultEpisode): boolean =>
+  Math.abs(a.fromNs - b.fromNs) <= simultaneousMs * nsPerMs && Math.max(a.fromNs, b.fromNs) < Math.min(a.toNs, b.toNs);
+
 /**
  * The faults for a story, in the order in which they get its lines: one of each kind, then a second.
  * Those of a majority precede those of the proof's nodes, and earlier ones precede later ones.
@@ -19,11 +39,14 @@ export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEp
 export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], nodeCount: number): FaultEpisode[] {
   const hits = ({ nodes }: FaultEpisode): boolean =>
     nodes.length === 0 || nodes.some((node) => proof.nodes.includes(node));
-  const priority = (episode: FaultEpisode): number => {
+  const priorityOf = (episode: FaultEpisode): number => {
     if (episode.isProgressTest) return 3;
-    if (2 * episode.nodes.length > nodeCount) return 0;
+    const victims = new Set(withSimultaneous(episode, episodes).flatMap(({ nodes }) => nodes));
+    if (2 * victims.size > nodeCount) return 0;
     return hits(episode) ? 1 : 2;
   };
+  const priorities = new Map(episodes.map((episode) => [episode, priorityOf(episode)]));
+  const priority = (episode: FaultEpisode): number => priorities.get(episode)!;
   const during = faultsDuring(proof, episodes).sort((a, b) => priority(a) - priority(b));
   const requested = during.filter(({ isProgressTest }) => !isProgressTest);
   const earlier = episodes
@@ -37,5 +60,6 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   const oneOfEach = (some: readonly FaultEpisode[]) => Array.from(Map.groupBy(some, effectOf).values(), representative);
   const maxKinds = isInstant ? Infinity : oneOfEach(requested).length + maxEarlier;
   const distinct = oneOfEach([...requested, ...earlier]).slice(0, maxKinds);
-  return [...distinct, ...oneOfEach(during.filter((episode) => !distinct.includes(episode)))];
+  const shown = distinct.flatMap((episode) => withSimultaneous(episode, episodes));
+  return [...distinct, ...oneOfEach(during.filter((episode) => !shown.includes(episode)))];
 }

@@ -23,6 +23,8 @@ export interface RunFacts {
   /** The actions that were performed and the observed leaders. Without it, faults are derived from the notes. */
   readonly schedule: FaultSchedule | undefined;
   readonly statuses?: readonly StatusSample[] | undefined;
+  readonly crashes?: Observations['crashes'] | undefined;
+  readonly processes?: Observations['processes'] | undefined;
   /** Only for a run with `--at`. */
   readonly crashed?: CrashedRun;
   /** Known only to the process that performed the run. */
@@ -33,7 +35,7 @@ export interface RunFacts {
 export interface StoredRunInfo {
   readonly run: (Pick<RunRecord, 'nodes' | 'phases' | 'concurrency'> & Partial<CrashedRun>) | undefined;
   readonly schedule: FaultSchedule | undefined;
-  readonly observations?: Pick<Observations, 'statuses' | 'inspected'> | undefined;
+  readonly observations?: Partial<Pick<Observations, 'statuses' | 'inspected' | 'crashes' | 'processes'>> | undefined;
 }
 
 export function factsOf(history: History, { run, schedule, observations }: StoredRunInfo): RunFacts {
@@ -52,6 +54,8 @@ export function factsOf(history: History, { run, schedule, observations }: Store
     concurrency: run?.concurrency,
     schedule,
     statuses: observations?.inspected ?? observations?.statuses,
+    crashes: observations?.crashes,
+    processes: observations?.processes,
     ...(run?.crash && { crashed: { nemesis: run.nemesis!, crash: run.crash } }),
   };
 }

@@ -6,6 +6,7 @@ import { triggerSuffix } from './describe-trigger.ts';
 import type { Failure } from './failure.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
+import { withSimultaneous } from './nearby-faults.ts';
 import { leaderSpans } from './node-spans.ts';
 import { momentOf, opAt } from './operation-index.ts';
 import type { RunFacts } from './run-facts.ts';
@@ -38,12 +39,15 @@ export function storyOf({ failure, episodes, all }: StoryInput, history: History
   const untilNs = (others === undefined ? failure.proof?.toNs : undefined) ?? facts.endNs;
   const faults: FaultEpisode[] = [];
   for (const episode of others === undefined ? episodes : all) {
-    const more = faultLines(episode, facts, untilNs);
+    if (faults.includes(episode)) continue;
+    const group = withSimultaneous(episode, all).filter((one) => !faults.includes(one));
+    const [start, ...ends] = groupLines(group, facts, untilNs);
+    // The first fault is always shown, with as many of its ends as fit.
+    const more = [start, ...(faults.length > 0 ? ends : ends.slice(0, Math.max(1, maxLines - 2 - lines.length)))];
     if (lines.length + more.length >= maxLines && faults.length > 0) continue;
     lines.push(...more);
-    faults.push(episode);
+    faults.push(...group);
   }
-  const byTime = (a: StoryLine, b: StoryLine): number => a.atNs - b.atNs;
   const leader = leaderAt(lines.sort(byTime)[0]?.atNs ?? 0, facts);
   // An assertion can fail before the cluster is ready.
   return { lines: leader === undefined ? lines : [leader, ...lines].sort(byTime), faults };
@@ -81,6 +85,16 @@ export function faultLines(episode: FaultEpisode, facts: RunFacts, untilNs = fac
   const begun = { atNs: episode.fromNs, text: describeFault(episode, facts.nodes) + triggerSuffix(episode, facts) };
   const ended = episode.lastNs < untilNs ? describeFaultEnd(episode, facts.nodes) : undefined;
   return ended === undefined ? [begun] : [begun, { atNs: episode.lastNs, text: ended }];
+}
+
+const byTime = (a: StoryLine, b: StoryLine): number => a.atNs - b.atNs;
+
+/** One line for the start of simultaneous faults, and one for the end of each. */
+function groupLines(group: readonly FaultEpisode[], facts: RunFacts, untilNs: number): [StoryLine, ...StoryLine[]] {
+  const last = group.reduce((a, b) => (b.fromNs > a.fromNs ? b : a));
+  const nodes = facts.nodes.filter((node) => group.some((one) => one.nodes.includes(node)));
+  const [start] = faultLines({ ...last, nodes }, facts);
+  return [start!, ...group.flatMap((one) => faultLines(one, facts, untilNs).slice(1)).sort(byTime)];
 }
 
 /** The opening line: the last observed leader or, in a leaderless system, the number of nodes. */

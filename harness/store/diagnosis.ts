@@ -59,8 +59,11 @@ const expected = z.object({ why: z.string(), source: z.string() });
 /**
  * Incremented when stored diagnoses may be wrong, so that reports recompute them. Before 2, they could invent a
  * reconnection. Before 3, they could cite a failed addition as missing. Before 4, they named faults by correlation.
+ * Before 5, they could call a failed start a kill, and the writes that a lagging replica missed lost.
  */
-export const diagnosisRevision = 4;
+export const diagnosisRevision = 5;
+
+export const otherFailuresSchema = z.array(z.object({ kind: z.string(), headline: z.string() }));
 
 export const diagnosisSchema = z.object({
   /** See `diagnosisRevision`; missing in revision 1. */
@@ -73,6 +76,8 @@ export const diagnosisSchema = z.object({
   headline: z.string(),
   /** When and on which node it showed, and which faults were active. */
   sentence: z.string(),
+  /** What the nodes' statuses, exits and logs showed besides: these may be other bugs. */
+  otherFailures: otherFailuresSchema.exactOptional(),
   expected: expected.exactOptional(),
   association: association.exactOptional(),
   invariant: violatedInvariant.exactOptional(),

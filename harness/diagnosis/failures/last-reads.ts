@@ -1,6 +1,7 @@
 import { ABSENT, type History, OK } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
+import { differingReplicas } from '../differing-replica.ts';
 import { firstWhere } from '../operation-index.ts';
 import { MajorityCrashes } from './majority-crashes.ts';
 
@@ -11,12 +12,14 @@ import { MajorityCrashes } from './majority-crashes.ts';
 export class LastReads {
   private readonly history: History;
   private readonly crashes: MajorityCrashes;
+  private readonly differing: ReadonlySet<string | undefined>;
   private readonly byKey = new Map<number, number[]>();
   private readonly elementsByRead = new Map<number, ReadonlySet<unknown>>();
 
   constructor(history: History, missed: readonly number[]) {
     this.history = history;
     this.crashes = new MajorityCrashes(history);
+    this.differing = differingReplicas(history);
     const keys = new Set(missed.map((op) => history.key[op]!));
     const read = history.names.find('read');
     const last = new Map<string, number>();
@@ -39,6 +42,8 @@ export class LastReads {
     const all = this.readsAfter(add);
     const hasFinalRead = all.some((read) => (this.history.phase(read) ?? 'final') === 'final');
     const reads = hasFinalRead ? all : all.filter((read) => this.crashes.restartBetween(add, read) !== undefined);
+    // An older set is read on only one node, which says nothing about the others if it differs from them elsewhere.
+    if (reads.length === 1 && this.differing.has(this.history.node(reads[0]!))) return false;
     return reads.length > 0 && !reads.some((read) => this.contains(read, add));
   }
 

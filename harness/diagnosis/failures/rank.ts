@@ -1,3 +1,8 @@
+const seenInNodes = [
+  ['replicas differ', 'two leaders'],
+  ['node crashed', 'error in log'],
+];
+
 /** Kinds of failure, most severe first: permanent data loss, impossible values, stale values, and finally progress. */
 const kinds = [
   ['lost write', 'lost update', 'lost element', 'undelivered message', 'lost effect', 'lost job'],
@@ -15,8 +20,7 @@ const kinds = [
   ['stale read'],
   // All kinds that are not listed.
   [],
-  ['replicas differ', 'two leaders'],
-  ['node crashed', 'error in log'],
+  ...seenInNodes,
   ['malformed answer'],
   ['no progress', 'no recovery', 'needless election'],
   ['limit missed'],
@@ -30,3 +34,4 @@ export function rankOf(kind: string): number {
 }
 
 export const isSeenByClients = (rank: number): boolean => rank <= unknownRank;
+export const isSeenInNodes = (kind: string): boolean => seenInNodes.flat().includes(kind);

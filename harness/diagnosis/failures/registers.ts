@@ -4,6 +4,7 @@ import { canonical, isList } from '../../../checkers/history/tables/values.ts';
 import type { Failure } from '../failure.ts';
 import { buildFailure, earliest, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
+import { fieldsOf } from './fields.ts';
 import { firstFailure } from './first-failure.ts';
 import { findOverwrite, findSourceSwap, isValue, valueRead, valueWritten } from './overwrite.ts';
 import { failedWritesTookEffect, lostWrites, phantomHeadline, staleReadsHeadline } from './sets.ts';
@@ -98,7 +99,8 @@ function stale(evidence: Evidence): Failure | undefined {
     headline: isRead ? staleReadsHeadline(history, affected) : updates,
     what: isRead ? 'stale reads' : 'lost updates',
     affected,
-    since: newer?.cause,
+    // If only final reads count, the replica may have fallen behind at any time.
+    since: fieldsOf(evidence.finding.details).ignoresLoadReads ? 0 : newer?.cause,
     culprit: isRead && answer !== undefined ? { op: culprit, answer } : culprit,
     causes: newer === undefined ? others.filter((op) => history.precedes(op, culprit)) : [newer.cause],
     witnesses: [...(newer === undefined ? others : [newer.witness, newer.write]), findSourceSwap(history, culprit)],

@@ -1,6 +1,6 @@
 import { describeFault, describeFaultEnd, scenarioSuffix } from '../../diagnosis/describe-fault.ts';
 import { triggerSuffix } from '../../diagnosis/describe-trigger.ts';
-import { faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
+import { faultEpisodesOf, hasEffect, isPowerLoss, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
 import type { StoryLine } from '../../store/diagnosis.ts';
 import { seconds } from '../../support/format.ts';
@@ -13,7 +13,8 @@ export function faultEventsOf(facts: RunFacts): StoryLine[] {
   return [
     ...episodes.flatMap((episode) => {
       const end = describeFaultEnd(episode, facts.nodes);
-      const text = describeFault(episode, facts.nodes) + scenarioSuffix(episode) + triggerSuffix(episode, facts);
+      const origin = hasEffect(episode) ? scenarioSuffix(episode) + triggerSuffix(episode, facts) : '';
+      const text = describeFault(episode, facts.nodes) + origin;
       const start = { atNs: episode.fromNs, text };
       return end === undefined ? [start] : [start, { atNs: episode.lastNs, text: end }];
     }),
@@ -36,6 +37,6 @@ export function faultFactsOf(facts: RunFacts): Pick<IssueFacts, 'faults' | 'hadP
   const events = faults.length === 0 ? [] : [...leaders, ...faults].sort((a, b) => a.atNs - b.atNs);
   return {
     faults: events.map(({ atNs, text }) => `${seconds(atNs).padStart(9)}  ${text}`),
-    hadPowerLoss: episodes.some(({ fault, actions }) => fault === 'power' || actions.some((one) => 'power' in one)),
+    hadPowerLoss: episodes.some(isPowerLoss),
   };
 }

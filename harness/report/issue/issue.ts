@@ -41,7 +41,7 @@ export function issueMarkdown(report: Report, diagnosis: Diagnosis): string {
 }
 
 function summaryParts(report: Report, diagnosis: Diagnosis): Part[] {
-  const { headline, sentence, story, invariant, expected } = diagnosis;
+  const { headline, sentence, story, invariant, expected, otherFailures = [] } = diagnosis;
   const rows = rowsOf(report, diagnosis).map(({ row }) => row);
   const times = story.map(({ atNs }) => seconds(atNs));
   const width = Math.max(0, ...times.map((time) => time.length));
@@ -60,7 +60,13 @@ function summaryParts(report: Report, diagnosis: Diagnosis): Part[] {
     { prose: expected === undefined ? '' : `This is expected: ${expected.why} (${expected.source})` },
     { code: (story.length === 0 ? [...lines, ...findings.map(({ why }) => why)] : lines).join('\n'), language: 'text' },
     { code: rows.length === 0 ? '' : barsAsText(rows, (row) => labelOf(row, story)), language: 'text' },
-    { list: [...(report.verdict?.notes ?? []).map((note) => `Note: ${note}`), ...report.problems] },
+    {
+      list: [
+        ...otherFailures.map((other) => `Also in this run: ${other.headline}`),
+        ...(report.verdict?.notes ?? []).map((note) => `Note: ${note}`),
+        ...report.problems,
+      ],
+    },
   ];
 }
 

@@ -22,7 +22,11 @@ export function programParts(run: RunRecord, { record, versionLines }: IssueFact
     ...(record?.isBuiltIn ? [`${run.system} is part of faultline, and has its version`] : []),
     ...(isKnown || record?.isBuiltIn ? [] : ['version: unknown; please add it']),
     ...binaries.map(({ name, sha256 }) => `${name}: SHA-256 begins with ${sha256}`),
-    ...others.map(({ name, digest }) => `${name}: digest ${digest}`),
+    // A script's digest covers the sources around it, so several scripts may share one.
+    ...Array.from(
+      Map.groupBy(others, ({ digest }) => digest),
+      ([digest, alike]) => `${alike.map(({ name }) => name).join(', ')}: digest ${digest}`,
+    ),
     ...(tested.length + binaries.length > 0 || record?.isBuiltIn ? [] : ['digest: unknown']),
     ...(commit === undefined ? [] : [`commit of the project that ran the test: ${commit}`]),
     `faultline ${faultline.version}${faultline.commit === undefined ? '' : ` (${faultline.commit})`}${host}`,

@@ -1,3 +1,4 @@
+import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { RaceHead } from '../../store/head.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { normalizeNemesis } from '../../support/format.ts';
@@ -21,6 +22,7 @@ export interface RunDot {
   readonly headline: string;
   /** The kind of failure, used for grouping; empty if the run did not fail. */
   readonly kind: string;
+  readonly otherFailures?: NonNullable<Diagnosis['otherFailures']>;
   /** The fault that is significantly associated with the failure, if any. */
   readonly fault?: string;
   readonly operations: number;
@@ -54,11 +56,13 @@ export interface FailureGroup {
   readonly runs: readonly RunDot[];
   /** The run with the fewest operations. */
   readonly smallest: RunDot;
+  /** Each of these runs has another failure as its headline, and shrinking would keep that one. */
+  readonly isSecondary?: true;
 }
 
 export interface Overview {
   readonly cells: readonly Cell[];
-  /** Most frequent first. */
+  /** Most frequent first, and secondary ones last. */
   readonly groups: readonly FailureGroup[];
 }
 
@@ -71,6 +75,15 @@ export function overviewOf(runs: readonly RunDot[]): Overview {
     },
   );
   const failures = sorted.filter(({ kind }) => kind !== '');
+  const groups = failureGroups(failures);
+  const hidden = failures
+    .flatMap(({ fault: _, otherFailures = [], ...run }) => otherFailures.map((other) => ({ ...run, ...other })))
+    .filter((run) => !groups.some(({ system, kind }) => system === run.system && kind === run.kind));
+  const secondary = failureGroups(hidden).map((group): FailureGroup => ({ ...group, isSecondary: true }));
+  return { cells, groups: [...groups, ...secondary] };
+}
+
+function failureGroups(failures: readonly RunDot[]): FailureGroup[] {
   const groups = grouped(failures, ({ system, kind, fault }) => [system, kind, fault]).map((own) => {
     const { system, kind, fault } = own[0]!;
     const smallest = own.reduce((smallestSoFar, run) =>
@@ -78,7 +91,7 @@ export function overviewOf(runs: readonly RunDot[]): Overview {
     );
     return { system, kind, fault, runs: own, smallest };
   });
-  return { cells, groups: groups.sort((a, b) => b.runs.length - a.runs.length) };
+  return groups.sort((a, b) => b.runs.length - a.runs.length);
 }
 
 /** Groups runs by key, in order of first occurrence. */

@@ -32,12 +32,14 @@ export function dotOf(id: string, run: RunHead, verdict: VerdictSummary | undefi
 /** The verdict is `interrupted` if the run has none. */
 export function outcomeOf(
   verdict: VerdictSummary | undefined,
-): Pick<RunDot, 'verdict' | 'headline' | 'kind' | 'fault'> {
+): Pick<RunDot, 'verdict' | 'headline' | 'kind' | 'fault' | 'otherFailures'> {
   const fault = verdict?.diagnosis?.association?.fault;
+  const otherFailures = verdict?.diagnosis?.otherFailures;
   return {
     verdict: verdict?.verdict ?? 'interrupted',
     headline: verdict?.diagnosis?.headline ?? verdict?.why ?? '',
     kind: kindOf(verdict),
+    ...(otherFailures && { otherFailures }),
     ...(fault === undefined ? {} : { fault }),
   };
 }

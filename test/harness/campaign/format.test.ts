@@ -83,6 +83,17 @@ describe('failures', () => {
   shrink    npx faultline replay store/small --shrink`);
   });
 
+  test('include a kind that is the headline of no run', () => {
+    const crash = { kind: 'node crashed', headline: 'n1 crashed' };
+    const leaders = { kind: 'two leaders', headline: 'n1 and n2 both led term 3' };
+    const runs = [dot({ ...lost, id: 'both', otherFailures: [crash, leaders] }), dot({ ...lost, ...crash })];
+    const text = failureLines(overviewOf(runs), report).join('\n');
+    expect(text).not.toContain('also node crashed');
+    expect(text).toMatch(
+      /also two leaders: 1 run of raft-kv\n {2}n1 and n2 both.*\n.*\n.*store\/both.*\n {2}repeat.*$/,
+    );
+  });
+
   test('wrap a long command without changing its shell arguments', () => {
     const option = `reads='it"s' $HOME and ${'more '.repeat(12)}`;
     const command = ['printf', '%s|', '--workload', 'set', '--option', option, '--seed', '1', ...Array(20).fill('--x')];

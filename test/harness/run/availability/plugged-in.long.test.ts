@@ -147,7 +147,7 @@ describe('followers that read locally', () => {
     const { diagnosis } = await run(system, `${flags} --option bug=no-catch-up`);
     expect(diagnosis.kind).toBe('stale read');
     const [, node] = /The final reads differ on .* at (n\d)\./.exec(diagnosis.sentence) ?? [];
-    expect(diagnosis.sentence).toContain(`on ${node}.`);
+    expect(diagnosis.sentence).toMatch(new RegExp(`on ${node}\\. Faults between .*: partition`));
     expect(diagnosis.story).toContainEqual(
       expect.objectContaining({ text: expect.stringContaining(`${node} is partitioned`) }),
     );
