@@ -52,5 +52,5 @@ export function excusedExitNote(node: NodeName, how: string, isHealed = false): 
   const exit = `${node} terminated with ${how}`;
   if (!isHealed) return `${exit} during a disk fault, which does not count as a crash`;
   const rule = `within ${graceMs / 1000} s or with a last error that no space is left`;
-  return `${exit} after a disk fault, ${rule}. The fault is assumed to be the cause, so this does not count as a crash`;
+  return `${exit} after a disk fault, the assumed cause: an exit ${rule} does not count as a crash`;
 }

@@ -24,10 +24,12 @@ func must[T any](value T, err error) T {
 
 func shutDown(file *os.File, bug string, cause error) {
 	if bug == "slow-shutdown" || bug == "late-crash" {
-		for err := cause; err != nil; _, err = file.WriteString(strings.Repeat("\n", 8192)) {
-			time.Sleep(50 * time.Millisecond)
+		// The fault may be repeated, so the delay counts from the last write that fails.
+		for failed := time.Now(); time.Since(failed) < 7*time.Second; time.Sleep(50 * time.Millisecond) {
+			if _, err := file.WriteString(strings.Repeat("\n", 8192)); err != nil {
+				failed = time.Now()
+			}
 		}
-		time.Sleep(7 * time.Second)
 	}
 	if bug == "late-crash" {
 		log.Fatal("fatal: assertion failed")

@@ -89,7 +89,7 @@ test.each([
   const { output } = await run('--environment compose --nodes 1 --nemesis disk:full --time-limit 4s', changes);
   const { crashes, recoveredNs } = JSON.parse(read('runs/latest/observations.json'));
   expect([crashes.length > 0, recoveredNs === undefined], output).toEqual([isCrash, isCrash]);
-  expect(output.includes('The fault is assumed to be the cause'), output).toBe(!isCrash);
+  expect(output.includes('the assumed cause'), output).toBe(!isCrash);
 });
 
 test('an image needs no --environment, and gets certificates, files and commands', async () => {
