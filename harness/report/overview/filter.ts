@@ -9,6 +9,7 @@ export const filters = [
   'workload',
   'nemesis',
   'kind',
+  'also',
   'fault',
   'commit',
   'campaign',
@@ -33,6 +34,7 @@ export function filterRuns(runs: readonly RunDot[], filter: Filter): readonly Ru
 
 /** The filter values that a run matches. `failed` covers violations and errors. */
 export function valuesOf(run: RunDot, name: FilterName): readonly string[] {
+  if (name === 'also') return (run.otherFailures ?? []).map(({ kind }) => kind);
   if (name === 'bug') return run.bugs;
   if (name === 'verdict') return isFailure(run) ? [run.verdict, 'failed'] : [run.verdict];
   if (name === 'nemesis') return [normalizeNemesis(run.nemesis)];

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { failureLines, matrixLines, undecidedLines } from '../../../harness/campaign/format.ts';
 import { formatCampaign } from '../../../harness/campaign/summary.ts';
+import { filterRuns } from '../../../harness/report/overview/filter.ts';
 import { overviewOf, type RunDot } from '../../../harness/report/overview/overview.ts';
 import { summarizeCell } from '../../../harness/report/overview/summaries.ts';
 import { painter } from '../../../harness/support/terminal.ts';
@@ -88,6 +89,7 @@ describe('failures', () => {
     const leaders = { kind: 'two leaders', headline: 'n1 and n2 both led term 3' };
     const runs = [dot({ ...lost, id: 'both', otherFailures: [crash, leaders] }), dot({ ...lost, ...crash })];
     const text = failureLines(overviewOf(runs), report).join('\n');
+    expect(filterRuns(runs, { also: 'two leaders' })).toEqual([runs[0]]);
     expect(text).not.toContain('also node crashed');
     expect(text).toMatch(
       /also two leaders: 1 run of raft-kv\n {2}n1 and n2 both.*\n.*\n.*store\/both.*\n {2}repeat.*$/,

@@ -28,15 +28,16 @@ export function Failures({ runs, campaign, overTime = false }: FailuresProps) {
 }
 
 function Group({ group, campaign, overTime }: { readonly group: FailureGroup } & Omit<FailuresProps, 'runs'>) {
-  const { system, kind, fault, runs, smallest } = group;
+  const { system, kind, fault, runs, smallest, isSecondary } = group;
+  const filter = isSecondary ? { also: kind } : { kind, fault };
   return (
     <li>
       <h3>
-        {kind}
+        {isSecondary ? `also ${kind}` : kind}
         {fault && <span class="under"> with {fault}</span>}
       </h3>
       <p class="where">
-        <a href={linkTo('runs', { system, kind, fault, campaign })}>{counted(runs.length, 'run')}</a>
+        <a href={linkTo('runs', { system, ...filter, campaign })}>{counted(runs.length, 'run')}</a>
         {` · ${system} · ${[...new Set(runs.map(({ workload }) => workload))].join(', ')}`}
       </p>
       {overTime && <Seen runs={runs} />}

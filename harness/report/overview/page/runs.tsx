@@ -107,6 +107,7 @@ const labels: Readonly<Record<FilterName, string>> = {
   workload: 'Workload',
   nemesis: 'Faults',
   kind: 'Failure',
+  also: 'Other failure',
   fault: 'Associated fault',
   commit: 'Commit',
   campaign: 'Campaign',
