@@ -1,5 +1,6 @@
 import { ABSENT, type History, UNKNOWN } from '../../history/history.ts';
 import { type AnyModel, type Refusal, refused } from '../../models/model.ts';
+import { multiRegister } from '../../models/multi-register.ts';
 import { ProcessAccessTracker } from '../../models/process-access-tracker.ts';
 import { outcomeIn, type Part } from '../part.ts';
 import { EffectColumns } from './effects.ts';
@@ -7,6 +8,7 @@ import { inputOf, recorded, refusalMessage } from './recorded.ts';
 import { allReductions, type Reductions } from './reductions.ts';
 import { TupleTable } from './tuple-table.ts';
 import { dropUnobservable } from './unobservable.ts';
+import { dropUnreadTransactions } from './unread-transactions.ts';
 
 /** Sentinel class: it is unobservable whether the operation took effect. */
 export const DROPPED = -1;
@@ -84,6 +86,8 @@ export class ClassTable {
       classOf[own] = opClass;
     }
     if (reductions.unobservable) dropUnobservable(part, classOf, this.effects);
+    // Not for a model derived from this one, whose steps may differ.
+    if (reductions.unobservable && this.model === multiRegister) dropUnreadTransactions(part, classOf, this);
     return classOf;
   }
 
