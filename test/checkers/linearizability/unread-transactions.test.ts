@@ -32,7 +32,7 @@ test('histories with mostly indeterminate transactions get the verdict of brute 
   expect(new Set(verdicts)).toEqual(new Set(['pass', 'violation']));
 });
 
-test('a stale read is found among hundreds of indeterminate transactions that nobody read', () => {
+test('a stale read is found among hundreds of unobserved indeterminate transactions', () => {
   const unread = Array.from({ length: 300 }, (_, at) => transaction([['w', at % 10, at]], at, false));
   const known = [transaction([['w', 0, 'new']], 300, true), transaction([['r', 0, null]], 301, true)];
   expect(verdictOf([...unread, ...known])).toBe('violation');
