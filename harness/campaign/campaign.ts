@@ -14,6 +14,8 @@ export interface CampaignOptions {
   readonly maxActive?: ((plan: JobPlan) => number) | undefined;
   /** Asked for another run whenever none is waiting, until it returns undefined. */
   readonly more?: (() => JobPlan | undefined) | undefined;
+  /** Asked once there is room for a run, which may be long after `more`. If false, no further run starts. */
+  readonly admit?: (() => boolean) | undefined;
   readonly onStart: (plan: JobPlan) => void;
   /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
   readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
@@ -97,7 +99,7 @@ export const isExclusive = (plan: JobPlan): boolean =>
 async function dispatch(
   jobs: readonly Job[],
   nextJob: () => readonly Job[],
-  { executor: { capacity }, hasRoom, maxActive = () => capacity, signal }: CampaignOptions,
+  { executor: { capacity }, admit, hasRoom, maxActive = () => capacity, signal }: CampaignOptions,
   work: (job: Job) => Promise<void>,
 ): Promise<void> {
   const waiting = [...jobs];
@@ -127,6 +129,7 @@ async function dispatch(
       active.size === 0 ||
       (await Promise.race([hasRoom(active.size, job.plan, updateRunTime()), ...active.values()]));
     if (mayStart !== true || signal.aborted) continue;
+    if (admit?.() === false) break;
     waiting.splice(waiting.indexOf(job), 1);
     updateRunTime();
     active.set(

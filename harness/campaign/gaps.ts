@@ -1,4 +1,5 @@
 import { count, counted } from '../support/format.ts';
+import { oneLine } from '../support/terminal.ts';
 import type { CampaignRecord } from './record.ts';
 
 /** The number of planned runs that never finished. A run that was executed twice counts once. */
@@ -16,7 +17,18 @@ export function gapsOf(record: CampaignRecord): string[] {
     ...(missing === 0
       ? []
       : [`${count(missing)} of ${counted(planned, 'run')} ${missing === 1 ? 'was' : 'were'} not executed`]),
+    ...neverRan(record),
   ];
+}
+
+const maxNamedRuns = 20;
+
+function neverRan({ required = [], runs }: CampaignRecord): string[] {
+  const done = new Set(runs.map(({ place }) => place));
+  const names = required.filter(({ place }) => !done.has(place)).map(({ name }) => `never ran: ${oneLine(name)}`);
+  if (names.length === 0) return [];
+  const more = names.length > maxNamedRuns ? [`and ${count(names.length - maxNamedRuns)} more`] : [];
+  return [...names.slice(0, maxNamedRuns), ...more, 'a pass needs each of these once: let the campaign run longer'];
 }
 
 /** `missing: shards 3, 5 of 5`, or an empty list. */

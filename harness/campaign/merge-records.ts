@@ -1,5 +1,5 @@
 import { mergeSearches, searchOf } from './crash/record.ts';
-import { type CampaignRecord, type CampaignRun, inPlanOrder } from './record.ts';
+import { type CampaignRecord, type CampaignRun, inPlanOrder, type Sharding, withPlannedByShard } from './record.ts';
 
 /**
  * Merges the shards of each campaign into the record that a single host would have written. Shards belong together if
@@ -15,7 +15,8 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
   const first = records.reduce((earliest, one) => (one.startedAt < earliest.startedAt ? one : earliest));
   const { endedAt: _, sharding, ...beginning } = first;
   const id = first.id.replace(/-shard\d+$/, '');
-  const here = new Set(records.flatMap((record) => record.sharding?.here ?? []));
+  const whole = sharding && mergeSharding(sharding, records);
+  const required = new Map(records.flatMap((record) => record.required ?? []).map((run) => [run.place, run]));
   const ends = records.map(({ endedAt }) => endedAt).filter((end) => end !== undefined);
   const runs = inPlanOrder(distinct(records.flatMap((record) => record.runs))).map((run) => ({ ...run, campaign: id }));
   return {
@@ -23,11 +24,17 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
     id,
     ...(ends.length < records.length ? {} : { endedAt: ends.sort().at(-1)! }),
     runs,
-    ...(sharding === undefined
-      ? {}
-      : { planned: sharding.planned, sharding: { ...sharding, here: [...here].sort((a, b) => a - b) } }),
+    ...(whole && { planned: whole.planned, sharding: whole }),
+    ...(required.size > 0 && { required: [...required.values()].sort((a, b) => a.place - b.place) }),
     ...(first.crash && { planned: runs.length, crash: mergeSearches(records.map(searchOf)) }),
   };
+}
+
+function mergeSharding(first: Sharding, records: readonly CampaignRecord[]): Sharding {
+  const all = records.flatMap(({ sharding }) => sharding ?? []);
+  const merged = { ...first, here: [...new Set(all.flatMap(({ here }) => here))].sort((a, b) => a - b) };
+  if (first.plannedByShard === undefined) return merged;
+  return withPlannedByShard(merged, (at) => Math.max(...all.map(({ plannedByShard }) => plannedByShard?.[at] ?? 0)));
 }
 
 /** A run appears in two records if one of them is the result of an earlier merge. */

@@ -54,6 +54,8 @@ export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'plann
   readonly warnings: readonly string[];
   /** Instead of `runs`, for `--for`: this shard's part of a search that goes on, or of a matrix that is repeated. */
   endless(): Iterator<PlannedRun, undefined>;
+  /** The places in `endless` at which this shard first tests something that the user, or the matrix, has listed. */
+  requiredPlaces(): number[];
 }
 
 interface Entry extends Pick<Matrix, 'jobs'> {
@@ -85,6 +87,8 @@ export function planCampaign({ file, shard, freshSeed, matrix, ...overrides }: C
   if (note) warnings.push(note);
   const jobs = matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1);
   const own = parseShard(shard ?? '1/1');
+  const isOwn = ({ place }: PlannedRun): boolean => place % own.of === own.index - 1;
+  const runs = [...withPlaces(entries, jobs)];
   const common = {
     warnings,
     command: [...commandFor(file, ofRuns, all[0]!.seed, overrides), ...(matrix ? ['--matrix'] : [])],
@@ -92,11 +96,17 @@ export function planCampaign({ file, shard, freshSeed, matrix, ...overrides }: C
       if (ofRuns.length < matrices.length)
         throw new UsageError('--for: races cannot be repeated with other seeds; remove them from the file');
       const source = searches ? searchRuns(overrides, seed) : repeated(ofRuns);
-      for (const run of withPlaces(expandEach(source, all[0]!.seed, overrides), jobs))
-        if (run.place % own.of === own.index - 1) yield run;
+      for (const run of withPlaces(expandEach(source, all[0]!.seed, overrides), jobs)) if (isOwn(run)) yield run;
+    },
+    requiredPlaces(): number[] {
+      if (searches && overrides.settings?.workloads === undefined) return [];
+      const alike = Map.groupBy(runs, ({ plan }) =>
+        searches ? plan.workload.name : JSON.stringify({ ...plan.request, seed: undefined }),
+      );
+      const firsts = [...alike.values()].flatMap((group) => group.slice(0, 1));
+      return firsts.filter(isOwn).map(({ place }) => place);
     },
   };
-  const runs = [...withPlaces(entries, jobs)];
   if (shard === undefined) return { ...common, runs, planned: all.length };
   if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]!.seed === undefined)
     throw new UsageError('--shard: all shards need the same --seed, so that they split the same list of runs');

@@ -11,7 +11,7 @@ import {
 } from './record.ts';
 
 /** The fields of a campaign record that are known before the first run. */
-export type CampaignStart = Pick<CampaignRecord, 'command' | 'planned' | 'sharding' | 'crash'> & {
+export type CampaignStart = Pick<CampaignRecord, 'command' | 'planned' | 'required' | 'sharding' | 'crash'> & {
   readonly startedAt: Date;
 };
 
@@ -59,7 +59,7 @@ export class CampaignRecordWriter {
   }
 
   /** For a campaign that plans further runs from its results. The next write includes the change. */
-  update(fields: Pick<CampaignRecord, 'planned' | 'crash'>): void {
+  update(fields: Pick<CampaignRecord, 'planned' | 'required' | 'sharding' | 'crash'>): void {
     this.#head = { ...this.#head, ...fields };
   }
 

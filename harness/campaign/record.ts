@@ -72,6 +72,8 @@ const sharding = z.object({
   plan: z.string(),
   /** The number of planned runs across all shards. */
   planned: z.number(),
+  /** With `--for`: the runs of each shard. Only a shard itself knows their number; the others assume one. */
+  plannedByShard: z.array(z.number()).exactOptional(),
 });
 
 const campaignRecordSchema = z.object({
@@ -85,6 +87,8 @@ const campaignRecordSchema = z.object({
   command: z.array(z.string()),
   /** The number of planned runs. For a shard, only its own. */
   planned: z.number(),
+  /** With `--for`: the planned runs without which the campaign cannot pass, however little time it has. */
+  required: z.array(z.object({ place: z.number(), name: z.string() })).exactOptional(),
   /** The finished runs, in plan order. */
   runs: z.array(campaignRun),
   sharding: sharding.exactOptional(),
@@ -95,6 +99,13 @@ const campaignRecordSchema = z.object({
 /** A `RunDot` with its position in the campaign. */
 export type CampaignRun = z.infer<typeof campaignRun>;
 export type CampaignRecord = z.infer<typeof campaignRecordSchema>;
+export type Sharding = z.infer<typeof sharding>;
+
+/** The sharding of a timed campaign. `plannedOf` takes the zero-based index of a shard. */
+export function withPlannedByShard(sharding: Sharding, plannedOf: (at: number) => number): Sharding {
+  const plannedByShard = Array.from({ length: sharding.of }, (_, at) => plannedOf(at));
+  return { ...sharding, plannedByShard, planned: plannedByShard.reduce((sum, runs) => sum + runs) };
+}
 
 /** Sorts runs into the order in which a single host would have started them. */
 export const inPlanOrder = (runs: readonly CampaignRun[]): CampaignRun[] =>

@@ -64,9 +64,12 @@ export const campaign: Command = {
       choices.seed === seed
         ? fresh
         : planCampaign({ ...request, freshSeed: Number(choices.seed), matrix: choices.plan === 'matrix' });
-    const { runs, warnings, endless, ...ofPlan } = whole;
-    const timed = forMs === undefined ? undefined : new TimedRuns(endless(), forMs, checkpoint);
-    const beginning = duration === undefined ? ofPlan : { command: [...ofPlan.command, '--for', duration], planned: 1 };
+    const { runs, warnings, command, sharding } = whole;
+    const timed = forMs === undefined ? undefined : new TimedRuns(whole, forMs, checkpoint);
+    const beginning = {
+      command: duration === undefined ? command : [...command, '--for', duration],
+      ...(timed?.recordFields() ?? { planned: whole.planned, ...(sharding && { sharding }) }),
+    };
     for (const line of warnings) warn(line);
     const plans = runs.map(({ plan }) => plan);
     const store = resolve(requiredText(args, 'store'));
@@ -91,10 +94,8 @@ export const campaign: Command = {
     await using executor = await openResumable(args, checkpoint, local, signal);
     const more = (): JobPlan | undefined => {
       const run = timed?.next();
-      if (timed === undefined || run === undefined) return undefined;
-      runsByPlan.set(run.plan, run);
-      writer.update({ planned: timed.runs.length });
-      return run.plan;
+      if (run !== undefined) runsByPlan.set(run.plan, run);
+      return run?.plan;
     };
     // The runs that `--stop-on-violation` cuts short have no result.
     const cutShort = new Set<FinishedRun>();
@@ -103,6 +104,7 @@ export const campaign: Command = {
     let doubt: string | undefined;
     const all = await runCampaign(timed === undefined ? plans : [], {
       more,
+      admit: timed && (() => timed.admit()),
       executor,
       id: writer.id,
       signal,
@@ -112,7 +114,10 @@ export const campaign: Command = {
       }),
       // A queue takes thousands of jobs, and all of them would have to finish.
       ...(timed && !isLocal && { maxActive: () => executor.slots + 2 }),
-      onStart: progress.start,
+      onStart: (plan) => {
+        if (timed !== undefined) writer.update(timed.recordFields());
+        progress.start(plan);
+      },
       // A worker executes the jobs of other commands too, so no run is alone there.
       onOverload: isLocal ? progress.overload : undefined,
       onDoubt: (why) => {
@@ -131,8 +136,8 @@ export const campaign: Command = {
     });
     await writing;
     const ended = all.filter((run) => !cutShort.has(run));
-    const expected = found.signal.aborted ? ended.map(({ plan }) => planned(plan)) : (timed?.runs ?? runs);
-    writer.update({ planned: expected.length });
+    const expected = found.signal.aborted ? ended.map(({ plan }) => planned(plan)) : (timed?.expectedAtEnd() ?? runs);
+    writer.update(timed?.recordFields(expected) ?? { planned: expected.length });
     const { record, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
     const done = await finishCampaign(store, record);

@@ -99,7 +99,7 @@ let lastParsed: { readonly text: string; readonly yaml: LocatedYaml } | undefine
 
 function parsed(text: string, path: string): LocatedYaml {
   if (lastParsed?.text !== text || lastParsed.yaml.path !== path)
-    lastParsed = { text, yaml: LocatedYaml.parse(text, path) };
+    lastParsed = { text, yaml: LocatedYaml.parse(text, path, { textFields: /^options\..+\.worthTrying$/ }) };
   return lastParsed.yaml;
 }
 

@@ -5,6 +5,7 @@ import {
   isCollection,
   isMap,
   isNode,
+  isPair,
   isSeq,
   LineCounter,
   type Node,
@@ -28,6 +29,14 @@ const quoteTemplates = "put quotes around a value that contains {{ }}, as in '{{
 
 const noBreakSpace = 'a no-break space, as in text copied from a web page; use an ordinary one';
 
+/** YAML parses `3.10` as the number 3.1, and `007` as 7 (1.2.2, 10.3.2). These stay strings, since they may be versions. */
+interface TextualNumbers {
+  /** Fractions, and digits that would change, anywhere in the file. */
+  readonly decimalsAsText?: boolean;
+  /** Every number in the fields that match, such as `options.format.worthTrying`. Indexes of lists are omitted. */
+  readonly textFields?: RegExp;
+}
+
 /** A parsed YAML or JSON file that keeps the location of each field for error messages. */
 export class LocatedYaml implements Source {
   readonly path: string;
@@ -44,12 +53,8 @@ export class LocatedYaml implements Source {
     this.content = contentOf(document, path) ?? {};
   }
 
-  /**
-   * YAML parses `3.10` as the number 3.1 (1.2.2, 10.3.2). With `decimalsAsText` it stays a string, for files in which
-   * it may be a version.
-   * @throws FileError
-   */
-  static parse(source: string, path: string, { decimalsAsText = false } = {}): LocatedYaml {
+  /** @throws FileError */
+  static parse(source: string, path: string, textual: TextualNumbers = {}): LocatedYaml {
     if (source.length > maxYamlLength)
       throw new FileError(
         `${path}: expected at most ${maxYamlLength} characters (the YAML size limit), found ${source.length}`,
@@ -61,12 +66,7 @@ export class LocatedYaml implements Source {
       const { line, col } = lines.linePos(problem.offset);
       throw new FileError(`${path}:${line}:${col}: ${problem.what}`);
     }
-    if (decimalsAsText)
-      visit(document, {
-        Scalar: (_, scalar) => {
-          if (typeof scalar.value === 'number' && /^\d+\.\d+$/.test(scalar.source ?? '')) scalar.value = scalar.source;
-        },
-      });
+    keepText(document, textual);
     return new LocatedYaml(path, document, lines);
   }
 
@@ -100,6 +100,18 @@ export class LocatedYaml implements Source {
     if (!this.#targets.has(alias)) this.#targets.set(alias, alias.resolve(this.#document));
     return this.#targets.get(alias);
   }
+}
+
+function keepText(document: Document, { decimalsAsText, textFields }: TextualNumbers): void {
+  visit(document, {
+    Scalar: (_, scalar, ancestors) => {
+      const { value, source = '' } = scalar;
+      if (typeof value !== 'number') return;
+      const isDecimal = /^\d+\.\d+$/.test(source) || (/^\d+$/.test(source) && String(value) !== source);
+      const field = ancestors.filter(isPair).map(({ key }) => String(key));
+      if ((decimalsAsText && isDecimal) || textFields?.test(field.join('.'))) scalar.value = source;
+    },
+  });
 }
 
 interface Problem {
