@@ -353,6 +353,9 @@ export type HitCheck = () => Promise<Miss | undefined>;
 /** Whether links are cut or slowed down, or their connections are disrupted. */
 export type LinkEffect = 'cut' | 'shape' | 'disrupt';
 
+/** What a node does with its files. A node that syncs also counts as one that writes. */
+export type DiskUse = 'writes' | 'syncs';
+
 /**
  * Observes the system's own traffic, processes and files. Each method is called before an injection, and is absent if
  * such a fault cannot miss in this environment.
@@ -367,6 +370,11 @@ export interface HitObserver {
   slowDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
   stuckDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
   upgrade?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  /**
+   * What the node has done during the load; undefined if nothing. Data outside the faulty disk counts too, so that
+   * faults keep reaching that node and expose the bypass.
+   */
+  diskUse?(node: NodeName): Promise<DiskUse | undefined>;
   /** Replacements that do less before the injection, for a fault that must follow a log line at once. */
   readonly urgent?: Pick<HitObserver, 'links' | 'stop'>;
 }

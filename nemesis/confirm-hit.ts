@@ -46,6 +46,14 @@ function missed({ measured }: Evidence, { what, ...miss }: Miss): Evidence {
   return { ...(miss.kind === 'bypassed' ? unproven(what, measured) : unmeasurable(what, measured)), miss };
 }
 
+/** For an injection that was meant for the leader, and hit a random node. */
+export const missedLeader = (evidence: Evidence): Evidence =>
+  missed(evidence, {
+    kind: 'inapplicable',
+    what: 'no node reports being the leader, so it hit random nodes',
+    remedy: "add 'leads' to the 'status' of the system or of a role, or name a node or role as the target",
+  });
+
 /** A bypass that was found late may have existed all along, so it also withdraws the proof of the other injections. */
 export function refutedBy(bypass: Evidence | undefined, evidence: Evidence): Evidence {
   return bypass !== undefined && evidence.proven ? { ...bypass, measured: evidence.measured } : evidence;

@@ -3,7 +3,7 @@
  * never what it requested.
  */
 
-import type { Cluster, HitCheck, Miss, NodeName } from './cluster.ts';
+import type { Cluster, DiskUse, HitCheck, Miss, NodeName } from './cluster.ts';
 import type { Journal } from './journal.ts';
 import type { RandomSource } from './random.ts';
 import type { Draw } from './shuffled-choices.ts';
@@ -57,6 +57,8 @@ export interface TargetingContext {
   readonly inRole: readonly NodeName[];
   /** The nodes that are currently running: neither killed nor paused by another fault. */
   readonly running: readonly NodeName[];
+  /** If set, random targets are drawn only from these nodes, because the fault would miss the others. */
+  readonly susceptible?: readonly NodeName[] | undefined;
   readonly random: RandomSource;
   /** Draws kinds of target and variants in a shuffled order that is private to this fault. */
   readonly draw: Draw;
@@ -87,6 +89,10 @@ export interface Fault<Target extends Json = Json> {
   readonly rhythm: Rhythm;
   /** The role whose nodes the fault targets. */
   readonly role?: string;
+  /** The fault was requested for the leader, so it proves nothing in a cluster whose leader is never known. */
+  readonly needsLeader?: true;
+  /** The fault affects only nodes that use their disks in this way. */
+  readonly needsDiskUse?: DiskUse;
   /** The fault waits for a log line instead of following a schedule. */
   readonly trigger?: Trigger;
   /** For a random walk: the faults that it takes over once each has been proven. */

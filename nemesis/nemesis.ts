@@ -8,13 +8,14 @@
  */
 
 import { waitForLine } from './actions/wait-for-line.ts';
-import type { Cluster, Miss, NodeName } from './cluster.ts';
-import { confirmHit, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
+import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
+import { confirmHit, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
 import { type Evidence, type Fault, type Json, type Stage, type Time, unproven } from './fault.ts';
+import { diskUsers, nodesOfTarget, susceptibleNodes } from './faults/disk-users.ts';
 import { type HealResult, healAll } from './heal-all.ts';
 import type { Journal } from './journal.ts';
 import { hasQuorum, type Loss, lossOf } from './quorum.ts';
-import { between, type RandomSource, stream } from './random.ts';
+import { between, pick, type RandomSource, stream } from './random.ts';
 import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
 import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
@@ -36,6 +37,8 @@ export interface NemesisOptions {
    * succeeded.
    */
   watchLoad?(): () => boolean;
+  /** A node reported being the leader before the faults began. */
+  readonly hadLeader?: boolean;
   /** How far the solo phase may extend the schedule. */
   readonly maxExtensionMs?: number;
   /** Called after the solo phase, with the time by which it extended the schedule. */
@@ -156,15 +159,13 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   const healing: HealResult =
     faults.length > 0 ? await healAll(cluster, [...tracks.keys()]) : { healed: true, troubles: [] };
   if (errors.length > 0) throw errors[0];
-  const reports = [...tracks.values()].map(({ fault, evidence, skipped }) =>
-    reportOfFault(fault.name, evidence, skipped),
-  );
+  const reports = [...tracks.values()].map(reportOfTrack);
   return { faults: reports, faultProven: reports.every((report) => report.faultProven), endedAtMs, healing };
 }
 
 /** A fault that found nothing to act on when it was alone could not be proven during a walk either. */
-const isRuledOut = ({ context, evidence }: FaultTrack, { solo }: Turn): boolean =>
-  !solo && evidence[0]?.inject.miss?.kind === 'inapplicable' && context.walk !== undefined;
+const isRuledOut = ({ context, isInapplicable }: FaultTrack, { solo }: Turn): boolean =>
+  !solo && isInapplicable === true && context.walk !== undefined;
 
 /** The end time of the last turn. */
 const endOf = (turns: readonly Turn[]): number =>
@@ -198,6 +199,10 @@ interface FaultTrack {
   /** The fault took effect on its own, and enough operations overlapped with it. */
   isExercised: boolean;
   hasSeenLeader?: true;
+  /** Its solo turns found nothing to act on. */
+  isInapplicable?: boolean;
+  /** See `TargetingContext`. */
+  susceptible?: readonly NodeName[];
 }
 
 async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise<void> {
@@ -206,14 +211,37 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise
   // Solo turns wait for each other, and keep their full duration if they start late. So do exclusive turns, unless
   // more than half of their time has passed.
   const waits = solo || (fault.rhythm.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
-  const fromMs = waits ? Math.max(dueMs, context.time.nowMs() + restMs) : dueMs;
+  let fromMs = waits ? Math.max(dueMs, context.time.nowMs() + restMs) : dueMs;
   await sleepUntil(context, fromMs);
+  const needed = diskUseToObserve(track);
+  if (needed !== undefined) fromMs += await findSusceptible(track, needed, solo);
   // A busy host can oversleep the whole turn.
   const isMissed = solo && context.time.nowMs() >= fromMs + forMs;
   const untilMs = Math.min(context.end.atMs, (isMissed ? context.time.nowMs() : fromMs) + forMs);
   const target = await findTarget(track, solo, untilMs);
   if (target === undefined) track.skipped++;
   else track.evidence.push(await injectAndHold(track, target, { untilMs, solo }));
+}
+
+/** Undefined unless the fault needs a disk that the nodes may leave unused. */
+const diskUseToObserve = ({ fault, context: { cluster } }: FaultTrack): DiskUse | undefined =>
+  cluster.nodes.length > 1 && (cluster.hits?.diskUse ?? cluster.fileDamage) ? fault.needsDiskUse : undefined;
+
+/** Returns the time that it took, which must not shorten the turn. */
+async function findSusceptible(track: FaultTrack, needed: DiskUse, solo: boolean): Promise<number> {
+  const { cluster, time } = track.context;
+  const startMs = time.nowMs();
+  const missed = solo && !track.evidence.some(({ inject }) => inject.proven) ? targetedNodes(track) : [];
+  track.susceptible = susceptibleNodes(cluster, await diskUsers(cluster, needed), missed);
+  return time.nowMs() - startMs;
+}
+
+const targetedNodes = ({ evidence }: FaultTrack): NodeName[] => evidence.flatMap(({ target }) => nodesOfTarget(target));
+
+/** The first turn may begin before any node has written. */
+async function hasMissedDiskUsers(track: FaultTrack, needed: DiskUse): Promise<boolean> {
+  const users = await diskUsers(track.context.cluster, needed);
+  return users.length > 0 && !targetedNodes(track).some((node) => users.includes(node));
 }
 
 /** A walk measures nothing, so each of the user's actions needs a solo turn before it. */
@@ -230,8 +258,12 @@ async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
   const lackedService = (): boolean => !track.isExercised && track.evidence.at(-1)?.inject.proven === true;
   for (let times = 0; times < maxSoloAttempts && !track.isExercised; times++) {
     await takeTurn(track, turn);
-    // A repetition would miss again, and take time from the other faults.
     const miss = track.evidence.at(-1)?.inject.miss;
+    track.isInapplicable =
+      miss !== undefined && track.evidence.every(({ inject }) => inject.miss?.kind === 'inapplicable');
+    const needed = diskUseToObserve(track);
+    if (miss?.kind === 'inapplicable' && needed !== undefined && (await hasMissedDiskUsers(track, needed))) continue;
+    // A repetition would miss again, and take time from the other faults.
     if (miss !== undefined && miss.kind !== 'unconfirmed') return;
     if (walk?.isServiceLost && miss === undefined) return;
   }
@@ -285,12 +317,17 @@ async function findTarget(track: FaultTrack, solo: boolean, untilMs: number): Pr
   while (!context.signal.aborted && context.time.nowMs() < untilMs) {
     const leader = fault.trigger?.aim === 'others' ? undefined : await context.cluster.leader().catch(() => undefined);
     if (leader !== undefined) track.hasSeenLeader = true;
+    if (lacksLeader(track) && context.hadLeader) {
+      await context.time.sleep(targetRetryMs, context.signal);
+      continue;
+    }
     const target = fault.aim({
       cluster: context.cluster,
       leader,
       isBetweenLeaders: leader === undefined && track.hasSeenLeader === true,
-      inRole: fault.role === undefined ? [] : await nodesIn(fault.role, context.cluster),
+      inRole: fault.role === undefined ? [] : await nodesIn(fault.role, track),
       running: await runningNodes(context.cluster),
+      susceptible: track.susceptible,
       random: context.random,
       draw: context.draw,
       solo,
@@ -301,9 +338,16 @@ async function findTarget(track: FaultTrack, solo: boolean, untilMs: number): Pr
   return undefined;
 }
 
-/** A node's name is a role with one member. */
-const nodesIn = async (role: string, { roles, nodes }: Cluster): Promise<readonly NodeName[]> =>
-  nodes.includes(role) ? [role] : ((await roles?.nodesIn(role).catch(() => [])) ?? []);
+/** A single node is its own leader. */
+const lacksLeader = ({ fault, context, hasSeenLeader }: FaultTrack): boolean =>
+  fault.needsLeader === true && context.cluster.nodes.length > 1 && !hasSeenLeader;
+
+/** A node's name is a role with one member. A random node stands in for an unknown leader; see `reportOfTrack`. */
+async function nodesIn(role: string, track: FaultTrack): Promise<readonly NodeName[]> {
+  const { roles, nodes } = track.context.cluster;
+  if (lacksLeader(track)) return [pick(track.context.random, nodes)];
+  return nodes.includes(role) ? [role] : ((await roles?.nodesIn(role).catch(() => [])) ?? []);
+}
 
 async function runningNodes({ nodes, processes }: Cluster): Promise<readonly NodeName[]> {
   if (processes === undefined) return nodes;
@@ -406,6 +450,15 @@ export const evidenceAsJson = ({ proven, unmeasurable, what, measured }: Evidenc
 async function sleepUntil({ time, signal }: TrackContext, atMs: number): Promise<void> {
   const leftMs = atMs - time.nowMs();
   if (leftMs > 0) await time.sleep(leftMs, signal);
+}
+
+/** Without a leader, a fault for the leader is still injected, since it may expose a violation. */
+function reportOfTrack(track: FaultTrack): FaultReport {
+  const { fault, evidence, skipped } = track;
+  const report = reportOfFault(fault.name, evidence, skipped);
+  if (!report.faultProven || !lacksLeader(track)) return report;
+  const missed = evidence.map((injection) => ({ ...injection, inject: missedLeader(injection.inject) }));
+  return reportOfFault(fault.name, missed, skipped);
 }
 
 export function reportOfFault(name: string, observed: readonly Injection[], skipped = 0): FaultReport {

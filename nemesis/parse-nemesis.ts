@@ -13,6 +13,7 @@ import { splitDuration, withDuration } from './fault-length.ts';
 import { compilePattern, splitFaults, splitTrigger, walkName } from './fault-list.ts';
 import { faultKindNamed, faultKinds } from './faults/catalogue.ts';
 import type { FaultFactory, FaultSettings } from './faults/kind.ts';
+import { withNeedOfLeader } from './faults/leader-variant.ts';
 import { shapeNames, shapes } from './faults/partition-shapes.ts';
 import { aimOfTrigger } from './faults/trigger-aim.ts';
 import { documentedScenarioName } from './scenario-aliases.ts';
@@ -131,8 +132,9 @@ export function parseNemesis(text: string, settings: FaultSettings = defaultFaul
     const [kind = '', ...args] = name.split(':');
     const factory = factoryOf(kind);
     if (factory === undefined) return { kind: 'unknown', why: `unknown fault "${name}"; ${expectedNames()}` };
-    const fault = makeFault(factory, args, settings);
-    if (fault === undefined) return { kind: 'unknown', why: invalidArguments(kind, args, factory, settings) };
+    const made = makeFault(factory, args, settings);
+    if (made === undefined) return { kind: 'unknown', why: invalidArguments(kind, args, factory, settings) };
+    const fault = withNeedOfLeader(made, args, settings);
     if (faults.some((fault) => fault.name === kind))
       return {
         kind: 'unknown',

@@ -50,16 +50,20 @@ const redactorOf =
 
 async function roleFailure({ system, node, endpoint }: UnreadyNode): Promise<string | undefined> {
   const role = roleOf(system.topology, node);
-  if (role?.isReady === undefined || endpoint === undefined) return undefined;
-  let reason = "'ready' did not return true";
-  const isReady = await role.isReady(node, endpoint, async (address, request) => {
-    const response = await sendOnce(address, request);
-    reason = response
-      ? rejection("the request of 'ready'", response, system)
-      : "the request of 'ready' got no response";
-    return response;
-  });
-  return isReady ? undefined : reason;
+  if (role === undefined || endpoint === undefined) return undefined;
+  for (const [field, check] of Object.entries({ ready: role.isReady, status: role.status })) {
+    if (check === undefined) continue;
+    let reason = `'${field}' did not return true`;
+    const result = await check(node, endpoint, async (address, request) => {
+      const response = await sendOnce(address, request);
+      reason = response
+        ? rejection(`the request of '${field}'`, response, system)
+        : `the request of '${field}' got no response`;
+      return response;
+    });
+    if (!result) return reason;
+  }
+  return undefined;
 }
 
 async function statusFailure({ system, node, transport, time }: UnreadyNode): Promise<string | undefined> {

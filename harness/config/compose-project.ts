@@ -260,6 +260,7 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
         hasPeers: same?.hasPeers ?? nodes.length > 1,
         ...(same?.service && { service: same.service }),
         ...(same?.isReady && { isReady: same.isReady }),
+        ...(same?.status && name !== clientsUse && { status: same.status }),
         ...(bootstrap && { bootstrap }),
         ...(afterStart && { afterStart }),
       };

@@ -54,6 +54,7 @@ export function injectFaults(
     ...stage,
     ...overtime,
     journal: options.journal,
+    hadLeader: state.observer.statusLog.leaders.length > 0,
     watchLoad: () => {
       const unserved = clients!.watch(minOkDuringFault);
       // Maelstrom nodes need not be available. Two events per operation, and one more for the time to prove the fault.

@@ -182,7 +182,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   state.invariants = invariantChecks(state, started);
   await state.invariants?.beforeLoad();
   const leader = leaderIn(health, statuses);
-  if (leader === undefined) rejectNeedOfLeader(plan.system);
+  if (leader === undefined || !served.includes(leader)) rejectNeedOfLeader(plan.system);
   const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
   state.skippedFaults = skipped;
   // This scans all processes, and only a bound needs it.

@@ -145,12 +145,13 @@ function startMaybeTraced(environment: Environment, plan: ClusterPlan, signal: A
 
 /** A campaign is planned before any `status` function has been called. */
 async function undeclaredLeaderNote(
-  { health, simulation }: System,
+  { health, simulation, topology }: System,
   { cluster }: RunningCluster,
 ): Promise<string | undefined> {
   if (health.hasLeader || simulation !== undefined || cluster.nodes.length < 3) return undefined;
   const leader = await cluster.leader();
-  return leader && `${leader} leads; add 'hasLeader: true', or campaigns omit the faults and scenarios for a leader`;
+  if (leader === undefined || !clientNodes(topology, cluster.nodes).includes(leader)) return undefined;
+  return `${leader} leads; add 'hasLeader: true', or campaigns omit the faults and scenarios for a leader`;
 }
 
 async function faultGapsIn({ name }: Environment, plan: ClusterPlan, running: RunningCluster): Promise<Gap[]> {

@@ -72,11 +72,16 @@ function obstacleOf(name: string, { running, environment, whySkipped }: FaultSet
   return known ?? { reason, remedy: usualRemedy(name, environment) };
 }
 
-/** Roles usually have neither a leader nor members. */
+const noLeader: SkipReason = { reason: 'no node reports being the leader', remedy: "add 'leads' to 'status'" };
+
 function ofPeers({ system, running, hasLeader }: FaultSetting): (readonly [string, SkipReason | undefined])[] {
-  if (system.topology !== undefined) return [];
+  if (system.topology !== undefined) {
+    // An application usually has no leader.
+    if (hasLeader || system.application !== undefined || running.cluster.nodes.length === 1) return [];
+    const remedy = `if a role has one, add a 'status' with 'leads' to that role, or for '${system.topology.clientsUse}' at the top level`;
+    return [[leaderFaults, { ...noLeader, remedy }]];
+  }
   if (running.cluster.nodes.length === 1) return [leaderFaults, 'membership'].map((name) => [name, oneNode]);
-  const noLeader = { reason: 'no node reports being the leader', remedy: "add 'leads' to 'status'" };
   const noMembers = { reason: 'the system defines no way to change its members', remedy: "add the field 'members'" };
   return [
     [leaderFaults, hasLeader ? undefined : noLeader],

@@ -1,6 +1,6 @@
 /** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
 
-import type { Cluster, HitCheck, HitObserver, Miss, NodeName, TracedRemains } from '../../nemesis/cluster.ts';
+import type { Cluster, DiskUse, HitCheck, HitObserver, Miss, NodeName, TracedRemains } from '../../nemesis/cluster.ts';
 import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../cluster/misses.ts';
 import type { Loss } from '../config/losses.ts';
 import { isDataFile } from '../processes/data-files/live-data.ts';
@@ -136,7 +136,13 @@ export class TracedDisks {
       const check = await observe(nodes);
       return async () => nodes.map((node) => this.#unmodeled.get(node)).find(Boolean) ?? check();
     };
-    return { power: observePower, fullDisk: observe, slowDisk: observe, stuckDisk: observe };
+    const diskUse = async (node: NodeName): Promise<DiskUse | undefined> => {
+      const check = await observe([node]);
+      const miss = await check();
+      if (miss?.kind === 'bypassed' || this.of(node)?.syncs) return 'syncs';
+      return miss === undefined ? 'writes' : undefined;
+    };
+    return { power: observePower, fullDisk: observe, slowDisk: observe, stuckDisk: observe, diskUse };
   }
 
   get denied(): string[] {

@@ -55,6 +55,7 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
   name: 'disk',
   summary: `disk faults: ${defaultDiskFaultKinds.join(', ')}; flip, truncate and error only if named`,
   rhythm: { holdMs: [300, 3000], gapMs: [800, 2500] },
+  needsDiskUse: 'writes',
 
   possible(cluster) {
     const kinds = supportedKinds(cluster);

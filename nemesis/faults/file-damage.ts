@@ -35,6 +35,7 @@ export function orFileDamage<Target extends { readonly [field: string]: Json }>(
     name: fault.name,
     summary: fault.summary,
     rhythm: fault.rhythm,
+    needsDiskUse: 'writes',
     possible: (cluster) => (cluster.fileDamage ? possible(cluster, how) : fault.possible(cluster)),
     aim: (context) => (context.cluster.fileDamage ? aim(context, how, only) : fault.aim(context)),
     inject: (stage, target) => (isDamage(target) ? inject(stage, target) : fault.inject(stage, target)),

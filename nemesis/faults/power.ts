@@ -14,6 +14,7 @@ export const power = (only?: TargetSet): Fault<KillTarget> => ({
   ...kill(only),
   name: 'power',
   summary: 'cuts the power of nodes, which loses unsynced writes, and restarts them',
+  needsDiskUse: 'writes',
   possible: (cluster) =>
     cluster.power !== undefined ||
     'power loss needs traced local processes, containers with their own disks, or your own Node.js program in simulation',

@@ -34,6 +34,7 @@ export const slowDisk = (only?: TargetSet): Fault<SlowDiskTarget> => ({
   name: 'slow-disk',
   summary: 'slows down every disk sync',
   rhythm: defaultRhythm,
+  needsDiskUse: 'syncs',
   possible: (cluster) => cluster.disks !== undefined || 'the disks of these nodes cannot be slowed',
 
   aim(context: TargetingContext) {

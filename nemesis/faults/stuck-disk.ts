@@ -20,6 +20,7 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
   name: 'stuck-disk',
   summary: 'blocks every disk sync of a node',
   rhythm: defaultRhythm,
+  needsDiskUse: 'syncs',
   possible: ({ stalls }) => stalls !== undefined || 'a stuck disk needs traced local processes or containers',
 
   aim(context) {

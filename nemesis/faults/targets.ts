@@ -7,7 +7,7 @@ export const targetSets = ['one', 'minority', 'majority', 'leader', 'all'] as co
 export type TargetSet = (typeof targetSets)[number];
 export const minorityTargetSets = ['one', 'minority', 'leader'] as const satisfies readonly TargetSet[];
 
-/** Chooses among `candidates`. Minority and majority sizes refer to the whole cluster. */
+/** Chooses among `candidates`. Minority and majority sizes refer to the susceptible nodes, by default all. */
 export function chooseTargets(
   context: TargetingContext,
   candidates: readonly NodeName[],
@@ -16,9 +16,11 @@ export function chooseTargets(
 ): { crowd: TargetSet; nodes: NodeName[] } {
   if (context.logger !== undefined)
     return { crowd: 'one', nodes: candidates.filter((node) => node === context.logger) };
-  if (context.solo && only === undefined) return { crowd: 'minority', nodes: followerMinority(context, candidates) };
+  const { susceptible } = context;
+  const useful = susceptible === undefined ? candidates : candidates.filter((node) => susceptible.includes(node));
+  if (context.solo && only === undefined) return { crowd: 'minority', nodes: followerMinority(context, useful) };
   const crowd = only ?? context.draw(choices);
-  return { crowd, nodes: members(crowd, context, candidates) };
+  return { crowd, nodes: members(crowd, context, crowd === 'all' || only === 'leader' ? candidates : useful) };
 }
 
 /**
@@ -26,17 +28,17 @@ export function chooseTargets(
  * candidate.
  */
 export function followerMinority(
-  { cluster, leader, random }: TargetingContext,
+  { cluster, leader, random, susceptible = cluster.nodes }: TargetingContext,
   candidates: readonly NodeName[],
 ): NodeName[] {
   const others = candidates.filter((node) => node !== leader);
   const some = shuffled(random, others.length > 0 ? others : candidates);
-  return some.slice(0, intBetween(random, 1, largestMinority(cluster.nodes.length)));
+  return some.slice(0, intBetween(random, 1, largestMinority(susceptible.length)));
 }
 
 function members(crowd: TargetSet, context: TargetingContext, candidates: readonly NodeName[]): NodeName[] {
   const { leader, random } = context;
-  const { nodes } = context.cluster;
+  const nodes = context.susceptible ?? context.cluster.nodes;
   if (candidates.length === 0) return [];
   switch (crowd) {
     case 'one':

@@ -1,6 +1,7 @@
 /** Systems whose nodes run different programs, such as app servers and their database. */
 
 import type { Endpoint, StartedNode } from './endpoint.ts';
+import type { NodeStatus } from './health.ts';
 import type { HttpRequest, HttpResponse } from './http.ts';
 import type { Database, MockCall } from './role-state.ts';
 import type { GuardedDatabase, ProxyLogin, Service, ServiceLogin } from './service.ts';
@@ -36,6 +37,8 @@ export interface Role extends StartSteps {
   endpoint?(): Promise<Endpoint>;
   /** Replaces the default readiness check, which is that the port accepts connections. */
   isReady?(node: string, endpoint: Endpoint, send: Send): Promise<boolean>;
+  /** For a role that clients do not use. Undefined if the node is not serving. */
+  status?(node: string, endpoint: Endpoint, send: Send): Promise<NodeStatus | undefined>;
   readonly service?: Service;
   /** Present for a `service`, in the system of a run's plan, which has the run's password. */
   connect?(endpoint: Endpoint): Promise<Database>;
@@ -102,6 +105,12 @@ export const unmanagedNodes = (topology: Topology | undefined): string[] =>
 
 export const clientNodes = (topology: Topology | undefined, nodes: readonly string[]): readonly string[] =>
   topology === undefined ? nodes : nodesIn(topology, [topology.clientsUse]);
+
+/** The nodes whose status may have more than their names. */
+export const reportingNodes = (topology: Topology | undefined, nodes: readonly string[]): readonly string[] => [
+  ...clientNodes(topology, nodes),
+  ...(topology?.roles ?? []).flatMap((role) => (role.status === undefined ? [] : role.nodes)),
+];
 
 /** The role that clients use, if there are others that they do not. */
 export const servingRole = (topology: Topology | undefined): string | undefined =>

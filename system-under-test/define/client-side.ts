@@ -5,8 +5,7 @@ import { type AnyCall, adaptCustomOperation, adaptOperation, type Setting } from
 import { adaptWatch } from './defined-watch.ts';
 import type { Status, SystemDefinition } from './definition.ts';
 import type { OperationName } from './operation-forms.ts';
-import { groupStatus, replicaStatus } from './replica-status.ts';
-import { warnOnce } from './warn-once.ts';
+import { statusOfResult } from './status.ts';
 
 /** The client part of a system definition, for any protocol. */
 export type ClientDefinition<Client> = Pick<
@@ -48,28 +47,9 @@ export function clientSide<Client>(
         if (connected === undefined) return undefined;
         const pending = slot.call(() => definition.status?.(connected.client, slot.address) ?? true);
         const reported: Status = await withTimeout(statusTimeoutMs, pending);
-        if (typeof reported !== 'object') return reported === true ? { id: node } : undefined;
-        const { leads, term } = reported as { readonly leads?: boolean; readonly term?: number };
-        const isLeaderless = 'applied' in reported && !('leads' in reported);
-        return {
-          id: node,
-          ...(!isLeaderless && { role: leads ? 'leader' : 'follower' }),
-          ...(term === undefined ? {} : { term }),
-          ...groupStatus(reported.group),
-          ...validReplicaStatus(reported),
-        };
+        return statusOfResult(node, reported);
       },
       ...replicaHealth,
     },
   };
-}
-
-/** A status may pass on a server's own fields, which only share these names. */
-function validReplicaStatus(reported: object): ReturnType<typeof replicaStatus> {
-  try {
-    return replicaStatus(reported);
-  } catch (error) {
-    warnOnce(`${(error as Error).message}; such a replica is not compared`);
-    return {};
-  }
 }

@@ -97,6 +97,31 @@ const hostName = z
     'expected an outside host name in lowercase, without a scheme, port or wildcard, such as api.example.test',
   );
 
+export const statusFields = {
+  request: request.describe('the status request, sent to each node'),
+  ready: expression.default('status = 200').describe('whether the node serves clients'),
+  leads: expression.optional().describe('whether the node considers itself the leader; its name is node'),
+  term: expression
+    .optional()
+    .describe('a number that increases with every new leader; two leaders of one term are a violation'),
+  group: expression
+    .optional()
+    .describe("the node's replication group, such as its shard; terms, indexes and digests are compared within it"),
+  applied: expression
+    .optional()
+    .describe('the index of the last log entry that the node has applied; after the faults, every node must catch up'),
+  digest: expression
+    .optional()
+    .describe('a hash of the state at exactly that index; equal indexes with different digests are a violation'),
+};
+
+export type StatusTemplate = z.output<z.ZodObject<typeof statusFields>>;
+
+export const digestNeedsApplied = [
+  ({ digest, applied }: StatusTemplate): boolean => digest === undefined || applied !== undefined,
+  'digest needs applied',
+] as const;
+
 export const roleFields = {
   command: nodeCommand.optional(),
   service: z
@@ -163,6 +188,10 @@ export const roleFields = {
   })
     .optional()
     .describe('whether a node is ready; default: its port accepts connections'),
+  status: fields(statusFields)
+    .refine(...digestNeedsApplied)
+    .optional()
+    .describe('for a role that clients do not use: its leader and replicas; sent like the request of ready'),
 };
 
 const flag = (description: string) => z.boolean().optional().describe(description);

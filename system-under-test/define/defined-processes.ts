@@ -11,6 +11,7 @@ import { type Compiler, type Context, responseVariables } from './compiler.ts';
 import type { Launch, LaunchResources, RoleLaunch, StartCommand } from './definition.ts';
 import { mockStarter } from './mock/mock-role.ts';
 import { callsReader } from './mock/recorded-calls.ts';
+import { compileRoleStatus } from './role-status.ts';
 import { launchInRole, parseEndpoint } from './roles.ts';
 import { compileService, dependencyNames, dependencyVariables } from './services.ts';
 import type { Field } from './source.ts';
@@ -27,7 +28,7 @@ export interface Globals extends Context {
 /** A launch with the URLs of the node's dependencies. */
 type FullLaunch = NodeLaunch & Partial<Pick<RoleLaunch, 'urls' | 'services'>>;
 type Starter = (launch: FullLaunch, globals: Globals) => Promise<Command>;
-type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'service' | 'recordedCalls'>;
+type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'status' | 'service' | 'recordedCalls'>;
 
 const launchNames = 'node nodes peer joins host address clientPort peerPort directory configDirectory cluster'.split(
   ' ',
@@ -136,6 +137,7 @@ function compileRole(
   const service = compileService(name, role, compiler);
   const addressIn = typeof address === 'string' ? compiler.template([...field, 'address'], address, []) : address;
   const isReady = readyCheckOf([...field, 'ready'], role, compiler);
+  const status = compileRoleStatus(name, role, compiler);
   const hooks = (globals: Globals): RoleHooks => ({
     ...(addressIn && {
       async endpoint() {
@@ -150,6 +152,7 @@ function compileRole(
     // A reader caches calls, and cannot distinguish simulated runs, so each plan gets its own.
     ...(role.mock && { recordedCalls: callsReader(name) }),
     ...(isReady && { isReady: isReady(globals) }),
+    ...(status && { status: status(globals) }),
   });
   return { start, hooks };
 }

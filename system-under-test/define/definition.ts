@@ -188,6 +188,8 @@ export interface RoleDefinition<Role extends string = string> {
   readonly user?: string;
   /** Returns whether a node is ready; throwing counts as false. By default, it is once its port accepts connections. */
   readonly ready?: (node: ClientTarget) => Awaitable<boolean>;
+  /** For a role that clients do not use: returns a node's status, such as whether it leads. Throwing counts as not ready. */
+  readonly status?: (node: ClientTarget) => Awaitable<Status>;
   /** Forms a cluster of this role's nodes. */
   readonly bootstrap?: Bootstrap | readonly StartStep[];
   /** Runs after every start of one of this role's nodes. */

@@ -4,7 +4,8 @@ import { defined } from '../contract/defined.ts';
 import type { Health, Statuses } from '../contract/health.ts';
 import type { NodeLaunch } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
-import { clientNodes, type Endpoint, peerPortName, type Role, type Topology } from '../contract/topology.ts';
+import { type Endpoint, peerPortName, type Role, type Topology } from '../contract/topology.ts';
+import { replicaHealth } from '../kit/client/consensus-health.ts';
 import { httpProbe } from '../kit/client/http-probe.ts';
 
 interface DeclaredRoute {
@@ -25,6 +26,7 @@ interface DeclaredRole {
   readonly mock?: Readonly<Record<string, DeclaredRoute>> | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly ready?: unknown;
+  readonly status?: unknown;
   readonly bootstrap?: unknown;
   readonly afterStart?: unknown;
 }
@@ -41,7 +43,7 @@ export class RoleError extends TypeError {
 
 const maxNodes = 9;
 const withMock = ['mock', 'hosts', 'dependsOn'];
-const notWithOnce = ['address', 'count', 'peers', 'ready', 'bootstrap', 'afterStart'] as const;
+const notWithOnce = ['address', 'count', 'peers', 'ready', 'status', 'bootstrap', 'afterStart'] as const;
 /** These have a meaning of their own after the name of a fault. `c1` is a client process. */
 const reservedNames = 'one minority majority leader all clients halves bridge delay hang reset c'.split(' ');
 
@@ -59,6 +61,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
       ['clientsUse'],
       `expected a role that faultline starts and that has a port (${served.join(', ') || 'there is none'}), got ${JSON.stringify(clientsUse)}`,
     );
+  for (const [name, role] of Object.entries(declared)) requireStatus(name, role, clientsUse);
   const total = lasting.reduce((sum, name) => sum + (declared[name]!.count ?? 1), 0);
   if (total > maxNodes) throw new RoleError(['roles'], `expected at most ${maxNodes} nodes in all, got ${total}`);
   const startOrder = startOrderOf(declared);
@@ -116,6 +119,15 @@ function requireRole(
     if (declared[other]!.ports === 0 && !declared[other]!.once)
       fail(['dependsOn'], `'${other}' has no port to connect to`);
   }
+}
+
+/** @throws RoleError */
+function requireStatus(name: string, { status, address, ports }: DeclaredRole, clientsUse: string): void {
+  if (status === undefined) return;
+  const invalid = (message: string): RoleError => new RoleError(['roles', name, 'status'], message);
+  if (name === clientsUse) throw invalid("clients use this role, so move its 'status' to the top level");
+  if (address !== undefined) throw invalid("faultline does not watch a role with an 'address'; remove one of the two");
+  if (typeof status === 'object' && ports === 0) throw invalid('a node without a port cannot receive a request');
 }
 
 /** The roles that `name` depends on, directly or not, each with a shortest chain that leads to it. */
@@ -193,16 +205,45 @@ function requireOnce(name: string, declared: Readonly<Record<string, DeclaredRol
     );
 }
 
-/** Adds the fixed roles to those of `health`, whose checks concern only the nodes that clients use. */
-export function healthWithRoles(health: Health, topology: Topology): Health {
-  const served = clientNodes(topology, []);
-  const ofServed = (statuses: Statuses): Statuses => new Map([...statuses].filter(([node]) => served.includes(node)));
-  const managed = topology.roles.filter(({ endpoint }) => endpoint === undefined);
+/** Adds the fixed roles to those of `health`. Its checks concern the nodes that clients use; other roles get their own. */
+export function healthWithRoles(health: Health, { roles, clientsUse }: Topology): Health {
+  const served = roles.filter(({ name }) => name === clientsUse);
+  const others = roles.filter(({ status }) => status !== undefined);
+  const managed = roles.filter(({ endpoint }) => endpoint === undefined);
+  const within = (some: readonly Role[], statuses: Statuses): Statuses =>
+    new Map([...statuses].filter(([node]) => some.some(({ nodes }) => nodes.includes(node))));
+
+  function problemOfOthers(statuses: Statuses, check: (own: Statuses) => string | undefined): string | undefined {
+    for (const role of others) {
+      const own = within([role], statuses);
+      const problem = own.size === 0 ? undefined : check(own);
+      if (problem !== undefined) return `in the role '${role.name}', ${problem}`;
+    }
+    return undefined;
+  }
+
+  /** Terms cannot be compared between roles, so the first role that reports leadership provides the leader. */
+  function leader(statuses: Statuses): readonly string[] {
+    const candidates = health.servedBy === undefined ? [...served, ...others] : served;
+    const electing = candidates
+      .map((role) => within([role], statuses))
+      .find((own) => [...own.values()].some((status) => status?.role !== undefined));
+    return (electing && replicaHealth.roles.leader?.(electing)) ?? [];
+  }
+
   return {
+    ...(others.length > 0 && { replicas: replicaHealth.replicas }),
     ...health,
-    unready: (statuses) => health.unready?.(ofServed(statuses)),
-    ...(health.unrecovered && { unrecovered: (statuses, earlier) => health.unrecovered!(ofServed(statuses), earlier) }),
-    roles: { ...health.roles, ...Object.fromEntries(managed.map(({ name, nodes }) => [name, () => nodes])) },
+    unready: (statuses) =>
+      health.unready?.(within(served, statuses)) ?? problemOfOthers(statuses, replicaHealth.unready),
+    unrecovered: (statuses, earlier) =>
+      (health.unrecovered ?? health.unready)?.(within(served, statuses), earlier) ??
+      problemOfOthers(statuses, (own) => replicaHealth.unrecovered(own, earlier)),
+    roles: {
+      ...health.roles,
+      ...(others.length > 0 && { leader }),
+      ...Object.fromEntries(managed.map(({ name, nodes }) => [name, () => nodes])),
+    },
   };
 }
 

@@ -23,6 +23,7 @@ const role = mapping({
   ...roleFields,
   address: z.union([roleFields.address, code<'address'>()]).optional(),
   ready: z.union([roleFields.ready, code<'ready'>()]).optional(),
+  status: z.union([roleFields.status, code<'status'>()]).optional(),
   ...startStepFieldsWithFunctions,
 });
 

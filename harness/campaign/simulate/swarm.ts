@@ -43,10 +43,12 @@ export function swarmRequest(settings: SwarmSettings, seed: number): RunRequest 
     options: { ...drawn.options, ...settings.options },
   };
   const within = withinLimits(system, request);
+  const lacksLeader = within.nemesis.includes(':leader') && system.health.roles?.leader === undefined;
+  const mayBeInapplicable = draw === drawForProgram || lacksLeader;
   return {
     ...within,
     nemesis: settings.nemesis ?? within.nemesis,
-    ...(settings.nemesis === undefined && draw === drawForProgram && { hasDrawnFaults: true }),
+    ...(settings.nemesis === undefined && mayBeInapplicable && { hasDrawnFaults: true }),
     options: { ...within.options, ...settings.options },
   };
 }

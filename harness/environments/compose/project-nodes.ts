@@ -233,8 +233,8 @@ export class ProjectNodes {
     await this.#untilStarted(node, endMs);
     if (this.#completed.has(node.name)) return;
     const { compose, engine, tunnels } = this.#options;
-    const { listens, isReady, bootstrap } = this.#roleOf(node.name);
-    const isUsed = listens || isReady || (bootstrap && compose.call);
+    const { listens, isReady, status, bootstrap } = this.#roleOf(node.name);
+    const isUsed = listens || isReady || status || (bootstrap && compose.call);
     const container = this.get(node.name);
     const exposed = tcpPorts(Object.keys(container.inspection.Config.ExposedPorts ?? {}));
     const port = node.port ?? (exposed.length === 1 ? exposed[0] : undefined);

@@ -15,7 +15,7 @@ import type { NodeStatus, Statuses } from '../../../system-under-test/contract/h
 import { NoResponse } from '../../../system-under-test/contract/operation.ts';
 import type { Operator } from '../../../system-under-test/contract/operator.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { type Endpoint, type Role, roleOf, type Send } from '../../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../../client/request-context.ts';
 import { sendOnce } from '../../client/send-once.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
@@ -130,7 +130,8 @@ export class NodeControl {
     if (state(node) !== 'running') return undefined;
     const role = roleOf(system.topology, node);
     if (role !== undefined && !(await this.#isReady(role, node, timeoutMs))) return undefined;
-    if (role !== undefined && role.name !== system.topology!.clientsUse) return { id: node };
+    if (role !== undefined && role.name !== system.topology!.clientsUse)
+      return role.status === undefined ? { id: node } : this.#askRole(role.status, node, timeoutMs);
     const status = await this.#tryRequest(transport, node, timeoutMs, (context) => system.health.status(context));
     return status?.id === node && (status.cluster ?? cluster) === cluster ? status : undefined;
   }
@@ -139,11 +140,22 @@ export class NodeControl {
     const endpoint = this.#env.addressOf?.(node);
     if (endpoint === undefined) return false;
     if (isReady === undefined) return !listens || acceptsConnections(endpoint, timeoutMs);
+    return (await this.#askRole(isReady, node, timeoutMs)) ?? false;
+  }
+
+  /** Undefined if the role's check fails or times out. */
+  async #askRole<Result>(
+    check: (node: NodeName, endpoint: Endpoint, send: Send) => Promise<Result>,
+    node: NodeName,
+    timeoutMs: number,
+  ): Promise<Result | undefined> {
+    const endpoint = this.#env.addressOf?.(node);
+    if (endpoint === undefined) return undefined;
     const limit = new TimeLimit(this.#env.time);
     try {
-      return await limit.within(timeoutMs, isReady(node, endpoint, sendOnce));
+      return await limit.within(timeoutMs, check(node, endpoint, sendOnce));
     } catch {
-      return false;
+      return undefined;
     } finally {
       limit.close();
     }

@@ -1,5 +1,13 @@
 /** The RPC interface of the tracer in a container, which faultline's own containers and Compose services share. */
-import type { ClockReading, DiskCalls, Miss, NodeName, Remains, TracedRemains } from '../../../nemesis/cluster.ts';
+import type {
+  ClockReading,
+  DiskCalls,
+  DiskUse,
+  Miss,
+  NodeName,
+  Remains,
+  TracedRemains,
+} from '../../../nemesis/cluster.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 
 export interface TracerSettings extends Pick<TracedCalls, 'clock' | 'slowestRate' | 'storage' | 'reads'> {
@@ -39,6 +47,7 @@ export interface DiskReport {
   readonly failedCalls: readonly string[];
   readonly syncMs: number;
   readonly waitingMs: number;
+  readonly use?: DiskUse | undefined;
   /** Why a disk fault would not hit the node's data. */
   readonly miss: Miss | undefined;
   readonly powerMiss: Miss | undefined;

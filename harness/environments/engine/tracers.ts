@@ -135,6 +135,7 @@ export class ContainerTracers {
         fullDisk: disk,
         slowDisk: disk,
         stuckDisk: disk,
+        diskUse: async (node) => (await this.#report(node)).disk?.use,
       }),
     };
   }

@@ -65,8 +65,10 @@ export class LocalHits {
     this.#direct = new DirectRoutes({
       processes: () => plan.nodes.flatMap(processesOf),
       assignedPorts: (node) => allPortsOf(this.#portsOf(node)),
-      hasUnrecordedClients: (node, port) =>
-        port === this.#portsOf(node).clientPort && (!recordsClients || roleOf(topology, node)?.isReady !== undefined),
+      hasUnrecordedClients: (node, port) => {
+        const { isReady, status } = roleOf(topology, node) ?? {};
+        return port === this.#portsOf(node).clientPort && (!recordsClients || (isReady ?? status) !== undefined);
+      },
       foreignPorts: (sources) =>
         supervisor.foreignPorts(
           defined(this.#sourcePorts, 'source ports are recorded before routes are scanned').foreign(sources),

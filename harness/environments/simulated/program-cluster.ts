@@ -161,6 +161,10 @@ export class ProgramCluster implements RunningCluster {
   readonly #addressBook = () =>
     addressBookOf(this.#plan, (node) => combinations([host], allPortsOf(this.#launchOf(node))));
 
+  async beginLoad(): Promise<void> {
+    for (const node of this.#nodes.values()) node.beginLoad();
+  }
+
   async status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     const status = await this.#control.status(node, timeoutMs);
     if (status !== undefined) this.node(node).hasServed = true;
@@ -285,6 +289,9 @@ export class ProgramCluster implements RunningCluster {
   #observeHits(): HitObserver {
     return {
       links: async (links) => async () => unlessUsed(links, this.#network.usedLinks),
+      // A database server writes outside its volume, which sees only its syncs.
+      diskUse: async (node) =>
+        this.node(node).diskUse ?? (roleOf(this.#plan.system.topology, node)?.service ? 'writes' : undefined),
       fullDisk: (nodes) =>
         untilCountRises(nodes, (node) => this.node(node).diskHits.failedWrites, noFailedWrite(nodes)),
       slowDisk: (nodes) =>

@@ -1,6 +1,6 @@
 /** Requests the nodes' statuses during the load. */
 
-import { clientNodes } from '../../../system-under-test/contract/topology.ts';
+import { reportingNodes } from '../../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../../cluster/environment.ts';
 import { nsPerMs, sleep } from '../../support/time.ts';
 import { queryStatuses } from '../readiness.ts';
@@ -22,7 +22,7 @@ export function sampleStatuses(state: RunState, running: RunningCluster, over: A
   const isPluggedIn = system.simulation === undefined;
   const hasTerms = samples.some(({ term }) => term !== undefined);
   const hasDigests = samples.some(({ digest }) => digest !== undefined);
-  const nodes = clientNodes(system.topology, options.plan.nodes);
+  const nodes = reportingNodes(system.topology, options.plan.nodes);
   // The wait for recovery reports an error that persists.
   const query = (some: readonly string[]): Promise<unknown> =>
     queryStatuses({ running, system, nodes: some, onRequest: state.observeStatus }).catch(() => undefined);

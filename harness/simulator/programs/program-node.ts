@@ -94,6 +94,14 @@ export class ProgramNode {
     return this.#context.volume.syncMs;
   }
 
+  beginLoad(): void {
+    this.#context.volume.beginLoad();
+  }
+
+  get diskUse(): Volume['use'] {
+    return this.#context.volume.use;
+  }
+
   get diskHits(): Volume['hits'] {
     return this.#context.volume.hits;
   }

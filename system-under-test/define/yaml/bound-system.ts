@@ -18,10 +18,8 @@ import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
 import type { Redact } from '../redact-operations.ts';
 import { Redirects } from '../redirects.ts';
-import { groupStatus, replicaStatus } from '../replica-status.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import type { Definition } from '../validate-definition.ts';
-import { warnOnce } from '../warn-once.ts';
 import { BoundOperation, customSignature, signatureOf } from './bound-operation.ts';
 import { boundWatch } from './bound-watch.ts';
 import { type CompiledBinding, compileBinding, readsVersions } from './compiled-binding.ts';
@@ -207,7 +205,6 @@ function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, glob
 function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
   const knowsLeaders = binding.status?.leads !== undefined;
   const { request, read } = compiled.status;
-  const declared = (['applied', 'digest'] as const).filter((name) => binding.status?.[name] !== undefined);
   return {
     async status(context) {
       const variables = { node: context.node, ...globals };
@@ -216,25 +213,7 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
         // A header may need a secret that no step has saved yet.
         throw new NoResponse(error.message, { notSent: true, didNotHappen: true, detail: error.message });
       });
-      const response = await context.http(built);
-      const { ready, leads, term, group, ...replica } = (await read({
-        ...responseVariables(response),
-        ...variables,
-      })) as Context;
-      if (ready !== true) return undefined;
-      if (leads === true && binding.status?.term !== undefined && typeof term !== 'number')
-        warnOnce(
-          `status.term ${term === undefined ? 'has no value' : 'is not a number'}, so the run cannot detect two leaders of one term`,
-        );
-      if (binding.status?.group !== undefined && group === undefined)
-        warnOnce('status.group has no value, so the node counts as part of one common group');
-      return {
-        id: context.node,
-        ...(knowsLeaders ? { role: leads === true ? 'leader' : 'follower' } : {}),
-        ...(typeof term === 'number' ? { term } : {}),
-        ...groupStatus(group),
-        ...replicaStatus(Object.fromEntries(declared.map((name) => [name, replica[name]]))),
-      };
+      return read(context.node, await context.http(built), globals);
     },
     ...replicaHealth,
     ...(knowsLeaders ? { hasLeader: true } : {}),

@@ -3,7 +3,7 @@ import type { HookName } from '../../contract/external.ts';
 import type { HttpRequest, HttpResponse } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Origin } from '../../contract/operation.ts';
-import type { Expression, RequestTemplate } from '../common-fields.ts';
+import type { Expression, RequestTemplate, StatusTemplate } from '../common-fields.ts';
 import {
   type Compiler,
   type Context,
@@ -16,6 +16,7 @@ import {
 import { formOf, type OperationName, ownArguments } from '../operation-forms.ts';
 import { hasRuleFor } from '../redirects.ts';
 import type { Field } from '../source.ts';
+import { compileStatusReader, type StatusReader } from '../status.ts';
 import { type CompiledWatch, compileWatch } from './compiled-watch.ts';
 import type { Binding, Rule, Step } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
@@ -67,7 +68,7 @@ export interface CompiledBinding {
   /** Program and arguments of a client. */
   readonly clients: Program<Json> | undefined;
   readonly headers: Program<Readonly<Record<string, string>>>;
-  readonly status: { readonly request: Program<HttpRequest>; readonly read: Program<unknown> };
+  readonly status: { readonly request: Program<HttpRequest>; readonly read: StatusReader };
   readonly clock: { readonly request: Program<HttpRequest>; readonly milliseconds: Program<unknown> } | undefined;
   readonly operations: ReadonlyMap<OperationName, readonly CompiledStep[]>;
   readonly watch: CompiledWatch | undefined;
@@ -79,24 +80,15 @@ export function readsVersions({ operations }: Binding): boolean {
   return [read].flat().some(({ answers }) => answers.some(({ version }) => version !== undefined));
 }
 
+const anyResponse: StatusTemplate = { request: { method: 'GET', path: '/' }, ready: true };
+
 /** @throws FileError for the first invalid expression */
 export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Compiler): CompiledBinding {
   const requestAt = (field: Field, given: RequestTemplate, known: readonly string[]): Program<HttpRequest> =>
     compiler.request(field, given, known, binding.headers);
-  const { status, clock } = binding;
+  const { status = anyResponse, clock } = binding;
   const { 'feed-watch': watch, ...operations } = binding.operations;
-  const {
-    request = { method: 'GET' as const, path: '/' },
-    ready = true,
-    leads,
-    term,
-    group,
-    applied,
-    digest,
-  } = status ?? {};
-  const statusSources = Object.entries({ ready, leads, term, group, applied, digest }).flatMap(([name, given]) =>
-    given === undefined ? [] : `"${name}": ${compiler.source(['status', name], given, [...responseNames, 'node'])}`,
-  );
+  const readStatus = compileStatusReader(['status'], status, compiler);
   return {
     hooks: Object.fromEntries(
       Object.entries(binding.external?.hooks ?? {}).flatMap(([name, command]) => {
@@ -110,8 +102,8 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     clients: binding.clients && compiler.template(['clients', 'command'], binding.clients.command, []),
     headers: compiler.template(['headers'], binding.headers, []) as Program<unknown> as CompiledBinding['headers'],
     status: {
-      request: requestAt(['status', 'request'], request, ['node']),
-      read: program(`{${statusSources.join(', ')}}`),
+      request: requestAt(['status', 'request'], status.request, ['node']),
+      read: readStatus,
     },
     clock: clock && {
       request: requestAt(['clock', 'request'], clock.request, []),

@@ -10,7 +10,15 @@ import type { Json } from '../../contract/json.ts';
 import { actionFields } from '../actions/fields.ts';
 import { startStepFields } from '../actions/step-fields.ts';
 import { applicationFields } from '../application/fields.ts';
-import { commonFields, expression, request, roleFields, template } from '../common-fields.ts';
+import {
+  commonFields,
+  digestNeedsApplied,
+  expression,
+  request,
+  roleFields,
+  statusFields,
+  template,
+} from '../common-fields.ts';
 import { type OperationName, operationForms } from '../operation-forms.ts';
 import { fields } from '../source.ts';
 import { readyWithin, startSchema, tlsSchema } from '../start-fields.ts';
@@ -211,29 +219,13 @@ export const bindingSchema = fields({
     .describe('a recreated key may get a version that it had before, so clients recreate no key; default: false'),
   ...applicationFields,
   status: fields({
-    request: request.describe('the status request, sent to each node'),
-    ready: expression.default('status = 200').describe('whether the node serves clients'),
-    leads: expression.optional().describe('whether the node considers itself the leader; its name is node'),
+    ...statusFields,
     onlyLeaderServes: z
       .boolean()
       .default(false)
       .describe('only the leader serves requests, so clients search for it; needs leads'),
-    term: expression
-      .optional()
-      .describe('a number that increases with every new leader; two leaders of one term are a violation'),
-    group: expression
-      .optional()
-      .describe("the node's replication group, such as its shard; terms, indexes and digests are compared within it"),
-    applied: expression
-      .optional()
-      .describe(
-        'the index of the last log entry that the node has applied; after the faults, every node must catch up',
-      ),
-    digest: expression
-      .optional()
-      .describe('a hash of the state at exactly that index; equal indexes with different digests are a violation'),
   })
-    .refine((given) => given.digest === undefined || given.applied !== undefined, 'digest needs applied')
+    .refine(...digestNeedsApplied)
     .refine((given) => !given.onlyLeaderServes || given.leads !== undefined, 'onlyLeaderServes needs leads')
     .optional()
     .describe('how to find out whether a node is ready, and which node is the leader'),

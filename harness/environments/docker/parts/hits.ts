@@ -1,5 +1,5 @@
 /** Confirms that faults hit a user's program in containers, which share nothing but their network. */
-import type { HitCheck, HitObserver, Link, LinkEffect, Miss, NodeName } from '../../../../nemesis/cluster.ts';
+import type { DiskUse, HitCheck, HitObserver, Link, LinkEffect, Miss, NodeName } from '../../../../nemesis/cluster.ts';
 import {
   dataOutside,
   isDiagnosticFile,
@@ -31,7 +31,7 @@ export class ContainerHits {
   }
 
   get observer(): HitObserver {
-    return { links: this.#links, power: this.#power, fullDisk: this.#fullDisk };
+    return { links: this.#links, power: this.#power, fullDisk: this.#fullDisk, diskUse: this.#diskUse };
   }
 
   readonly #links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
@@ -61,6 +61,13 @@ export class ContainerHits {
     const outside = await this.#dataOutside(nodes);
     const isUsed = nodes.some((node) => this.#usesDisk.has(node));
     return async () => outside ?? (isUsed ? undefined : noDataWritten(nodes));
+  };
+
+  /** Syncs are not visible here. The search for files is slow, so it is not repeated once it has found one. */
+  readonly #diskUse = async (node: NodeName): Promise<DiskUse | undefined> => {
+    const hasWritten = (): boolean => this.#usesDisk.has(node) || this.#outside.has(node);
+    if (!hasWritten()) await this.#findFiles(node);
+    return hasWritten() ? 'writes' : undefined;
   };
 
   async #dataOutside(nodes: readonly NodeName[]): Promise<Miss | undefined> {

@@ -128,6 +128,7 @@ async function diskReport(disks: TracedDisks, node: string): Promise<DiskReport>
     failedCalls: [...failures.failedCalls],
     syncMs: gate.medianMs,
     waitingMs: gate.waitingMs,
+    use: await hits.diskUse?.(node),
     miss: await check?.(),
     powerMiss: await checkPower?.(),
   };

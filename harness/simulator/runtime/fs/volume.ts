@@ -38,6 +38,8 @@ export class Volume {
   isFull = false;
   /** How often the node's program has met a full or a slow disk. */
   readonly hits = { failedWrites: 0, slowSyncs: 0 };
+  #orderAtLoad = 0;
+  #hasSynced = false;
   readonly #options: VolumeOptions;
   readonly #syncRandom: Random;
   readonly #powerRandom: Random;
@@ -69,6 +71,17 @@ export class Volume {
     const file = new RegularFile(this.nextIno(), 0o600);
     file.reset({ size: bytes.length, read: () => bytes });
     this.#provide(posix.dirname(path)).install(posix.basename(path), file);
+  }
+
+  beginLoad(): void {
+    this.#orderAtLoad = this.journal.order;
+    this.#hasSynced = false;
+  }
+
+  /** What the node has done with its files since `beginLoad`. */
+  get use(): 'syncs' | 'writes' | undefined {
+    if (this.#hasSynced) return 'syncs';
+    return this.journal.order > this.#orderAtLoad ? 'writes' : undefined;
   }
 
   /** Median duration of the recent syncs; 0 if none has completed since `slowSync`. */
@@ -109,6 +122,7 @@ export class Volume {
     const durationMs = drawMs(this.#options.sync, this.#syncRandom) + this.#slowMs;
     const isSlow = this.#slowMs > 0;
     const complete = (): void => {
+      this.#hasSynced = true;
       if (isSlow) this.hits.slowSyncs++;
       this.journal.sync(inode, order);
       if (inode.kind === 'file') inode.database?.onSync();
@@ -120,6 +134,7 @@ export class Volume {
   /** Keeps what was synced and a random part of the rest. The node's process must have been killed. */
   powerLoss(): Remains {
     const { journal, root } = this;
+    const wasUnused = this.use === undefined;
     journal.persistSome(this.#powerRandom);
     // The markers are written after the random part has reached the disk, in the last instant.
     const markers = ['.power-synced', '.power-unsynced'] as const;
@@ -129,6 +144,8 @@ export class Volume {
     remount(root, new Set());
     const remains = { synced: root.get(markers[0]) !== undefined, unsynced: root.get(markers[1]) !== undefined };
     for (const name of markers) root.install(name, undefined);
+    // The markers are not the node's own writes.
+    if (wasUnused) this.beginLoad();
     return remains;
   }
 
