@@ -231,6 +231,7 @@ export const diskKind: FaultKind<DiskTarget | DamageTarget, Variant> = {
   traces: 'storage',
   variants,
   make: makeVariant,
+  combines: ['kill'],
   inAll: 'always',
   needs: 'space',
   remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,

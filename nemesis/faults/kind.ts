@@ -29,6 +29,8 @@ export interface FaultSettings {
   readonly hasTopology?: boolean;
   /** The system is not a reference system, so `all` has the faults for plugged-in systems as well. */
   readonly pluggedIn?: boolean;
+  /** Whether a random walk must not use this fault or scenario. */
+  readonly isExcluded?: (name: string) => boolean;
 }
 
 export interface FaultFactory<Target extends Json = Json, Variant extends string = string> {
