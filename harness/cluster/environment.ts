@@ -19,7 +19,7 @@ import type { Definitions } from '../config/definition-file.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { TracedCalls } from '../config/traced-calls.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
-import type { LogSearch } from '../store/observations.ts';
+import type { ExitUnderFault, LogSearch } from '../store/observations.ts';
 import type { MessageCounts } from '../store/run-record.ts';
 import type { NodeStart } from '../store/violation-record.ts';
 import type { Time } from '../support/time.ts';
@@ -141,6 +141,8 @@ export interface RunningCluster {
   connect?(role: Role, endpoint: Endpoint): Promise<Database>;
   /** Unexpected node exits so far: crashes and failed invariants. A run must report them. */
   crashes(): readonly Crash[];
+  /** The other exits that the harness did not cause. The run continues after them, and the verdict judges them. */
+  exitsUnderFaults?(): readonly ExitUnderFault[];
   /** The end of a node's output. Present if the harness collects it. */
   logOf?(node: string): NodeLog | Promise<NodeLog>;
   /** Present if the nodes' output does not reach their log files as it is written. */

@@ -8,6 +8,7 @@ import { withoutPasswords } from '../../system-under-test/contract/service.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { files } from '../store/names.ts';
 import type { LogMatch, LogSearch } from '../store/observations.ts';
+import { diskFailure } from '../support/disk-errors.ts';
 import { sleep, type Time } from '../support/time.ts';
 import { chunksOf, gapMarker, logLimit } from './log-limit.ts';
 
@@ -65,6 +66,7 @@ export class LogScanner {
   #lastNs = 0;
   #isCut = false;
   readonly #matches: LogMatch[] = [];
+  readonly #diskErrorsNs: number[] = [];
 
   constructor(node: string, system: System) {
     this.#node = node;
@@ -84,6 +86,7 @@ export class LogScanner {
     this.#lastNs = atNs;
     if (this.#patterns.length + this.#events.length === 0) this.#lineNumber += lines.length;
     else for (const line of lines) this.#search(line);
+    if (lines.some((line) => diskFailure.test(line))) this.#recordDiskError();
     this.#arrivals.record(this.#lineNumber, atNs);
   }
 
@@ -95,13 +98,20 @@ export class LogScanner {
     if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) this.#record(line);
   }
 
+  #recordDiskError(): void {
+    const times = this.#diskErrorsNs;
+    if (this.#lastNs - (times.at(-1) ?? -Infinity) < matchGroupNs) times.pop();
+    if (times.push(Math.round(this.#lastNs)) > maxMatchGroups) times.shift();
+  }
+
   #record(line: string): void {
-    const last = this.#matches.at(-1);
-    const isFull = this.#matches.length === maxMatchGroups;
+    const namesDiskError = diskFailure.test(line) || undefined;
+    const last = this.#matches.findLast((match) => match.namesDiskError === namesDiskError);
+    const isFull = this.#matches.length >= maxMatchGroups;
     if (last !== undefined && (isFull || this.#lastNs - last.atNs < matchGroupNs)) {
       last.count++;
       last.lastNs = Math.round(this.#lastNs);
-    } else this.#matches.push(this.#firstMatch(line));
+    } else this.#matches.push({ ...this.#firstMatch(line), ...(namesDiskError && { namesDiskError }) });
   }
 
   #firstMatch(line: string): LogMatch {
@@ -119,10 +129,13 @@ export class LogScanner {
     return {
       ...(events.size > 0 && { events: Object.fromEntries(events) }),
       matches: scanners.flatMap((scanner) => scanner.#matches).sort((a, b) => a.atNs - b.atNs),
-      nodes: Object.fromEntries(
-        scanners.map((one) => [one.#node, { state: one.#state, arrivals: one.#arrivals.points }]),
-      ),
+      nodes: Object.fromEntries(scanners.map((one) => [one.#node, one.#summary])),
     };
+  }
+
+  get #summary(): LogSearch['nodes'][string] {
+    const diskErrorsNs = this.#diskErrorsNs;
+    return { state: this.#state, arrivals: this.#arrivals.points, ...(diskErrorsNs.length > 0 && { diskErrorsNs }) };
   }
 
   get #state(): 'cut' | 'empty' | 'read' {

@@ -9,13 +9,14 @@ import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
 import type { Command } from '../../system-under-test/contract/nodes.ts';
 import type { Address } from '../client/http-transport.ts';
 import { watchLogSize } from '../cluster/log-limit.ts';
-import { describeExitLog, exitMessage, logSize, type NodeLog, readLog } from '../cluster/node-log.ts';
+import { describeExitLog, logSize, type NodeLog, readLog } from '../cluster/node-log.ts';
 import { allPortsOf, type Ports } from '../cluster/ports.ts';
+import type { ExitFault } from '../store/observations.ts';
 import type { OwnedProcess } from '../support/process-scan.ts';
 import { killOrphans, processState, send, signal } from '../support/process-table.ts';
 import { readAnnouncement } from './announcement.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
-import { ExitExcuse } from './exit-excuse.ts';
+import { DiskFaultTimer } from './disk-fault-timer.ts';
 import { type Signal, waitForSignal } from './tree-signals.ts';
 
 /** A process that is not listening by then is assumed to be waiting for something else, such as its peers. */
@@ -54,11 +55,8 @@ export interface NodeProcessOptions {
   onAddressChange(peerAddress: Address | undefined): Promise<void>;
   /** The node has no ports: it exchanges messages over its standard streams. */
   readonly usesStdio?: true;
-  /**
-   * Called when a process exits. `expected` is true if the harness killed it or called `allowExit`, and `excused` if its
-   * `exitExcuse` applies.
-   */
-  onExit(pid: number, how: string, expected: boolean, excused?: boolean): void;
+  /** Called when a process exits. `expected` is true if the harness killed it or called `allowExit`. */
+  onExit(pid: number, how: string, expected: boolean, diskFaults?: readonly ExitFault[]): void;
 }
 
 /** What a cluster needs of a node, which for a `service` may also be a container. */
@@ -78,7 +76,7 @@ export class NodeProcess {
   #clientAddress: Address | undefined;
   /** The child whose exit is expected, because it is being killed or is allowed to exit. */
   #expectedToExit: ChildProcess | undefined;
-  #exitExcuse = new ExitExcuse();
+  #diskFault = new DiskFaultTimer();
   /** The spawn error, which Node reports asynchronously. */
   #spawnError: string | undefined;
   /**
@@ -108,9 +106,9 @@ export class NodeProcess {
     return readLog(this.#options.logPath, { offset: this.#logOffset, redact: this.#options.redact });
   }
 
-  /** For disk faults. Belongs to the latest process, and does not apply to the next one. */
-  get exitExcuse(): ExitExcuse {
-    return this.#exitExcuse;
+  /** Belongs to the latest process, and does not apply to the next one. */
+  get diskFault(): DiskFaultTimer {
+    return this.#diskFault;
   }
 
   get state(): ProcessState {
@@ -241,12 +239,10 @@ export class NodeProcess {
   }
 
   async pause(): Promise<void> {
-    this.#exitExcuse.pause();
     await this.#signal('SIGSTOP');
   }
 
   async resume(): Promise<void> {
-    this.#exitExcuse.resume();
     await this.#signal('SIGCONT');
   }
 
@@ -256,7 +252,7 @@ export class NodeProcess {
     const child = spawn(command, logPath);
     this.#child = child;
     this.#command = command;
-    this.#exitExcuse = new ExitExcuse();
+    this.#diskFault = new DiskFaultTimer();
     if (child.pid !== undefined) child.once('exit', watchLogSize(logPath));
     child.stdin?.on('error', () => undefined); // the node may exit first
     this.#spawnError = undefined;
@@ -267,8 +263,7 @@ export class NodeProcess {
       if (child.pid !== undefined) killOrphans(child.pid);
       this.#descendantsKilled = this.#waitForSignal(child, 'SIGKILL').then(this.#options.afterExit);
       this.#descendantsKilled.catch(() => undefined); // reported where it is awaited
-      const isExcused = this.#exitExcuse.coversExit(() => exitMessage(this.log.text));
-      onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child, isExcused);
+      onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child, this.#diskFault.faults);
       if (this.#child !== child) return;
       this.#clientAddress = undefined;
       // This fails only if the supervisor has exited, and then there are no links to update.

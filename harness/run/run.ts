@@ -23,7 +23,7 @@ import { finalOperations } from './final-phase.ts';
 import { healJournal } from './heal-journal.ts';
 import { InvariantChecks } from './invariant-checks.ts';
 import { loadWithFaults } from './load-with-faults.ts';
-import { observeExits } from './observe/exits.ts';
+import { type Exits, observeExits } from './observe/exits.ts';
 import { HostMonitor } from './observe/host-monitor.ts';
 import { observationsOf } from './observe/observations-of.ts';
 import { findOldData } from './observe/old-data.ts';
@@ -90,7 +90,7 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
   let running: RunningCluster | undefined;
   let started: StartedSystem | undefined;
   let tracerObstacle: string | undefined;
-  let crashes: readonly Crash[];
+  let exits: Exits;
   let logs: LogSearch | undefined;
   const searchLogs = options.watchLogs?.();
   const warnings = watchWarnings([options.plan.system.name, options.plan.workload.name]);
@@ -141,7 +141,7 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
   } finally {
     state.phase('stop');
     observer.host?.stop();
-    crashes = observeExits(state, running);
+    exits = observeExits(state, running);
     try {
       await state.invariants?.close();
       await running?.stop();
@@ -153,7 +153,7 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
   }
   observer.note([...warnings(), ...(started?.notes ?? [])]);
   if (running !== undefined) await addBlameOfTracer(state, running);
-  const observations = observationsOf(state, running, { crashes, logs });
+  const observations = observationsOf(state, running, { ...exits, logs });
   return { state, observations, tracerObstacle, whyShared: running?.whyShared, statements: running?.statements?.() };
 }
 

@@ -45,6 +45,9 @@ const statusSample = z.object({
   node: z.string(),
   ...interval,
   count: z.number(),
+  /** Of several statuses: when the first one arrived, and when the last one was requested. */
+  firstResponseNs: z.number().optional(),
+  lastRequestNs: z.number().optional(),
   /** The node did not respond, or was not ready. */
   isSilent: flag,
   group: z.string().optional(),
@@ -59,19 +62,49 @@ const processEvent = z.object({ ...nodeAt, event: z.enum(['start', 'exit']), how
 /** See `Crash`. */
 const crash = z.object({ ...nodeAt, how: z.string(), logTail: z.string(), freeBytes: z.number().optional() });
 
+/** What the harness had done to a process by the time of its exit. */
+const exitFault = z.discriminatedUnion('kind', [
+  z.object({
+    kind: z.enum([
+      // Its disk was full or failing.
+      'disk',
+      'damaged-files',
+      // Its removal from the cluster had been requested.
+      'removal',
+      // It was a new member, and not ready yet.
+      'join',
+      // It was restarted after a crash point, while a minority was kept down.
+      'missing-peers',
+    ]),
+  }),
+  z.object({ kind: z.literal('healed-disk'), agoMs: z.number() }),
+]);
+
+const exitUnderFault = crash.extend({ faults: list(exitFault) });
+
+const logMatch = z.object({
+  ...nodeAt,
+  lineNumber: z.number(),
+  line: z.string(),
+  count: z.number(),
+  lastNs: z.number().optional(),
+  /** Such lines are never counted together with others. */
+  namesDiskError: flag,
+});
+
 const logs = z.object({
   /** The number of lines for each of the system's `logEvents`. */
   events: z.record(z.string(), z.number()).optional(),
   /** Lines that match an error pattern. `count` includes the node's further matches until `lastNs`, or else all. */
-  matches: list(
-    z.object({ ...nodeAt, lineNumber: z.number(), line: z.string(), count: z.number(), lastNs: z.number().optional() }),
-  ),
+  matches: list(logMatch),
   nodes: z.record(
     z.string(),
     z.object({
       state: z.enum(['read', 'empty', 'cut', 'missing']),
       /** Pairs of a line number and the time by which all lines up to it had arrived. */
       arrivals: list(z.tuple([z.number(), z.number()]).readonly()),
+      /** When each burst of lines that name a disk error ended. */
+      diskErrorsNs: list(z.number()).optional(),
     }),
   ),
 });
@@ -179,6 +212,8 @@ const schema = z.object({
   recoveredNs: z.number().optional(),
   minorityTest: minorityTest.optional(),
   crashes: list(crash),
+  /** The verdict decides which of these are crashes too. Absent in the runs of earlier releases. */
+  exitsUnderFaults: list(exitUnderFault).optional(),
   assertions: list(assertion),
   protocolErrors: list(z.object({ f: z.string().exactOptional(), error: z.string() })),
   /** The node that the workload chose for a final operation, and the one that redirected an operation. */
@@ -201,6 +236,8 @@ export type Observations = z.infer<typeof schema>;
 export type Guarantees = z.infer<typeof guarantees>;
 export type StatusSample = z.infer<typeof statusSample>;
 export type ProcessEvent = z.infer<typeof processEvent>;
+export type ExitFault = z.infer<typeof exitFault>;
+export type ExitUnderFault = z.infer<typeof exitUnderFault>;
 export type LogSearch = z.infer<typeof logs>;
 export type LogMatch = LogSearch['matches'][number];
 export type HostSample = z.infer<typeof hostSample>;
@@ -217,6 +254,10 @@ export function incidentIn<Kind extends Incident['kind']>(
 ): (Incident & { readonly kind: Kind }) | undefined {
   return kinds.flatMap((kind) => incidents.filter((one): one is Incident & { kind: Kind } => one.kind === kind))[0];
 }
+
+/** A node may buffer what it cannot write, or trust a damaged length. An OOM kill is then no limit of the host. */
+export const mayExhaustMemory = (faults: readonly ExitFault[]): boolean =>
+  faults.some(({ kind }) => kind === 'disk' || kind === 'damaged-files');
 
 export const nodeByOperation = (byNode: z.infer<typeof operationsByNode>): Map<number, string> =>
   new Map(Object.entries(byNode).flatMap(([node, indexes]) => indexes.map((index) => [index, node])));

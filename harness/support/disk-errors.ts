@@ -23,3 +23,7 @@ export function describeDiskError(error: unknown): string | undefined {
 
 /** How programs report a full disk. */
 export const noSpace = /ENOSPC|no space left on device/i;
+
+/** How programs report a full or failing disk, also in the words of SQLite, MySQL, CockroachDB and Rust. */
+export const diskFailure =
+  /ENOSPC|\bEIO\b|no space left|(input\/output|\bi\/o) error|\bdisk (is )?full|out of disk space|StorageFull/i;

@@ -30,7 +30,7 @@ export function mergeDiskNotes(notes: readonly string[]): string[] {
 const loseEverything: Random = () => 0;
 
 /** What disk faults need of a node's process. */
-export type DiskUser = Pick<NodeProcess, 'state' | 'kill' | 'killAnd' | 'exclusively' | 'exitExcuse'>;
+export type DiskUser = Pick<NodeProcess, 'state' | 'kill' | 'killAnd' | 'exclusively' | 'diskFault'>;
 
 export interface TracedDisksOptions {
   /** The nodes whose disks get faults. */
@@ -182,14 +182,14 @@ export class TracedDisks {
     const process = this.#processOf(node);
     // A node that is starting would fail its start, which is another fault's heal.
     await process.exclusively(async () => {
-      process.exitExcuse.begin();
+      process.diskFault.begin();
       await this.of(node)?.fail(failure);
     });
   }
 
   async #free(node: NodeName): Promise<void> {
     await this.of(node)?.fail(undefined);
-    this.#processOf(node).exitExcuse.end();
+    this.#processOf(node).diskFault.end();
   }
 
   /** The node must be dead. */

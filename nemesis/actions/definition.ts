@@ -39,8 +39,9 @@ export interface ActionDefinition<Fields, Capability extends CapabilityName, Rec
    * Which nodes need not serve clients because of the action. Default: its `targets`, while it is active.
    * - `permanently`: also afterwards, since only the system knows whether they have recovered.
    * - `until restarted`: from its start, and again from its end, until the target has a new process.
+   * - `until ready`: also afterwards, until the target reports that it is ready, since undoing the action may fail.
    */
-  readonly impairs?: 'targets' | 'nothing' | 'all nodes' | 'permanently' | 'until restarted';
+  readonly impairs?: 'targets' | 'nothing' | 'all nodes' | 'permanently' | 'until restarted' | 'until ready';
   begin(capability: Capabilities[Capability], action: Fields, now: ReplayState<Fields>): Promise<unknown> | undefined;
   /** Absent for instantaneous actions. */
   end?(capability: Capabilities[Capability], action: Fields, now: ReplayState<Fields>): Promise<unknown> | undefined;

@@ -1,4 +1,5 @@
 /** One run for shrinking. Its job and result are plain data, because they are sent between threads. */
+import { fieldsOf, recordsIn } from '../../diagnosis/failures/fields.ts';
 import { loopAmong } from '../../run/endless-loop.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { crashChecker } from '../../run/verdict/witnesses.ts';
@@ -41,9 +42,13 @@ export async function runTrial({ kind: _, request, ...job }: TrialJob, signal?: 
   const loadNs = record.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
   // Shrinking must not turn a crash into an endless loop, whose every run waits for the time limit.
   const catches = loopAmong(crashes) === undefined ? catchesOf(verdict, history) : [];
+  // The finding also has the exits that their faults did not excuse.
+  const [firstCrash] = recordsIn(
+    fieldsOf(verdict.findings.find(({ checker }) => checker === crashChecker)?.details).crashes,
+  );
   return {
     violations: catches.map(({ checker, why, atSeconds }) => {
-      const atNs = checker === crashChecker ? crashes[0]!.atNs : atSeconds * nsPerSecond;
+      const atNs = checker === crashChecker ? Number(firstCrash?.atNs) : atSeconds * nsPerSecond;
       return { checker, why, atMs: (atNs - loadNs) / nsPerMs };
     }),
     diagnosis: verdict.diagnosis,

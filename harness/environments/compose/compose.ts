@@ -25,6 +25,7 @@ import { composeLabels } from '../../config/compose-services.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
+import type { ExitUnderFault } from '../../store/observations.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
@@ -234,7 +235,6 @@ class ComposeCluster implements RunningCluster {
   notes(): readonly string[] {
     return [
       ...this.#notes,
-      ...this.#nodes.notes,
       ...this.#traced.notes,
       ...this.#control.steps.notes,
       ...unwatchedNotes(this.#plan.system.topology, 'in containers'),
@@ -374,6 +374,10 @@ class ComposeCluster implements RunningCluster {
 
   pidsOf(node: NodeName): readonly number[] {
     return pidsInContainer(this.#nodes.get(node).inspection.Id);
+  }
+
+  exitsUnderFaults(): readonly ExitUnderFault[] {
+    return this.#nodes.exitsUnderFaults();
   }
 
   crashes(): readonly Crash[] {

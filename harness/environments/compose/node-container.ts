@@ -4,8 +4,9 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { ProcessState } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { exitMessage, logTail } from '../../cluster/node-log.ts';
-import { ExitExcuse } from '../../processes/exit-excuse.ts';
+import { logTail } from '../../cluster/node-log.ts';
+import { DiskFaultTimer, needsRestart } from '../../processes/disk-fault-timer.ts';
+import type { ExitFault } from '../../store/observations.ts';
 import type { Route } from './client-route.ts';
 import { ContainerLog } from './container-log.ts';
 import type { StateFile } from './project-state.ts';
@@ -18,9 +19,7 @@ export interface NodeContainerOptions {
   /** The start of the run, by the engine's clock. */
   readonly since: string;
   /** Called for an exit that the harness did not cause. */
-  exited(exitCode: number, logTail: () => string): void;
-  /** Called instead of `exited` if a disk fault allows the exit. */
-  excused(exitCode: number, isHealed: boolean): void;
+  exited(exitCode: number, logTail: () => string, faults: readonly ExitFault[]): void;
   restarted(): Promise<void>;
 }
 
@@ -37,8 +36,8 @@ export class NodeContainer {
   #queue: Promise<unknown> = Promise.resolve();
   #onExpectedExit: (() => void) | undefined;
   #isClosed = false;
-  /** For disk faults. Belongs to the latest start. */
-  exitExcuse = new ExitExcuse();
+  /** Belongs to the latest start. */
+  diskFault = new DiskFaultTimer();
   route: Route | undefined;
   /** The last inspection that had the container's addresses. */
   lastRunning: Docker.ContainerInspectInfo;
@@ -109,7 +108,6 @@ export class NodeContainer {
     return this.#act(async (container) => {
       if (this.state !== 'running') return;
       this.#options.file.setStopped(container.id, true);
-      this.exitExcuse.pause();
       await container.pause().catch(ignoreStatus(409));
     });
   }
@@ -118,7 +116,6 @@ export class NodeContainer {
     return this.#act(async (container) => {
       if (this.state !== 'stopped') return;
       await container.unpause();
-      this.exitExcuse.resume();
       this.#options.file.setStopped(container.id, false);
     });
   }
@@ -130,28 +127,23 @@ export class NodeContainer {
 
   /** For the engine's `die` event. */
   onExit(exitCode: number): void {
-    const excuse = this.exitExcuse;
-    this.exitExcuse = new ExitExcuse();
+    const { faults } = this.diskFault;
+    this.diskFault = new DiskFaultTimer();
     this.#hasExited = true;
     this.#onExpectedExit?.();
     if (this.#onExpectedExit !== undefined) return;
-    const { logPath, exited, excused } = this.#options;
+    const { logPath, exited } = this.#options;
     // The next incarnation appends to the same log.
     let tail: string | undefined;
     const copied = this.#log.copied.then(() => {
       tail = logTail(logPath);
     });
-    const lastLines = (): string => tail ?? logTail(logPath);
-    const report = (): void => {
-      if (!excuse.coversExit(() => exitMessage(lastLines()))) return void exited(exitCode, lastLines);
-      excused(exitCode, excuse.isHealed);
-      // A start that fails is reported by its own exit.
-      if (excuse.isHealed) this.start().catch(() => undefined);
-    };
-    // After the grace period, the last error decides, and it may arrive after this event.
-    if (excuse.isHealed && !excuse.applies)
-      void Promise.race([copied, wait(lastLinesTimeoutMs, undefined, { ref: false })]).then(report);
-    else report();
+    exited(exitCode, () => tail ?? logTail(logPath), faults);
+    if (!needsRestart(faults)) return;
+    // The last lines may arrive after this event. A start that fails is reported by its own exit.
+    Promise.race([copied, wait(lastLinesTimeoutMs, undefined, { ref: false })])
+      .then(() => this.start())
+      .catch(() => undefined);
   }
 
   async close(): Promise<void> {

@@ -11,9 +11,9 @@ import type { ClusterPlan, Crash } from '../../cluster/environment.ts';
 import { describeExitLog, type NodeLog, readLog } from '../../cluster/node-log.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels, tcpPorts } from '../../config/compose-services.ts';
-import { excusedExitNote } from '../../processes/exit-excuse.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { files } from '../../store/names.ts';
+import type { ExitFault, ExitUnderFault } from '../../store/observations.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
@@ -53,6 +53,7 @@ export class ProjectNodes {
   /** For nodes that have been restarted: the longest time that they were seen to run before an exit. */
   readonly #longestAttemptsMs = new Map<NodeName, number>();
   #crashes: (() => Crash)[] = [];
+  readonly #underFaults: (() => ExitUnderFault)[] = [];
   #phase: 'starting' | 'settled' | 'load' = 'starting';
   /** The engine's clock minus this host's. */
   #clockOffsetMs = 0;
@@ -61,7 +62,6 @@ export class ProjectNodes {
   /** A failure of the engine, or an exit that is no evidence against the system. */
   error: string | undefined;
   lackedMemory = false;
-  readonly notes = new Set<string>();
 
   constructor(options: ProjectNodesOptions) {
     this.#options = options;
@@ -71,6 +71,10 @@ export class ProjectNodes {
     const container = this.#containers.get(node);
     if (container === undefined) throw new Error(`unknown node ${node}`);
     return container;
+  }
+
+  exitsUnderFaults(): ExitUnderFault[] {
+    return this.#underFaults.map((exit) => exit());
   }
 
   crashes(): Crash[] {
@@ -100,9 +104,7 @@ export class ProjectNodes {
         file: project.file,
         logPath: this.#logOf(node.name),
         since,
-        exited: (exitCode: number, tail: () => string) => this.#onExit(node, exitCode, tail),
-        excused: (exitCode: number, isHealed: boolean) =>
-          this.notes.add(excusedExitNote(node.name, `exit code ${exitCode}`, isHealed)),
+        exited: this.#onExit.bind(this, node),
         restarted: () => restarted(node.name, container.id),
       };
       this.#containers.set(node.name, new NodeContainer(options, await container.inspect()));
@@ -296,11 +298,12 @@ export class ProjectNodes {
     });
   }
 
-  #onExit({ name, service }: PlannedNode, exitCode: number, tail: () => string): void {
+  #onExit({ name, service }: PlannedNode, exitCode: number, tail: () => string, faults: readonly ExitFault[]): void {
     const { time, notify } = this.#options;
     const atNs = time.nowNs();
-    if (exitCode !== 0 || !this.#mayComplete(name))
-      return void this.#crashes.push(() => ({ node: name, atNs, how: `exit code ${exitCode}`, logTail: tail() }));
+    const exit = (): Crash => ({ node: name, atNs, how: `exit code ${exitCode}`, logTail: tail() });
+    if (faults.length > 0) return void this.#underFaults.push(() => ({ ...exit(), faults }));
+    if (exitCode !== 0 || !this.#mayComplete(name)) return void this.#crashes.push(exit);
     if (this.#completed.has(name)) return;
     this.#complete(name);
     if (this.#phase === 'starting') return;

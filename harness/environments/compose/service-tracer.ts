@@ -34,10 +34,10 @@ export class ServiceTracer implements TracerCalls {
     if (this.#node.state === 'gone') return;
     const { rpc } = await this.open();
     this.#hasDiskError ||= action.do === 'fail-disk';
-    if (action.do === 'fill-disk' || action.do === 'fail-disk') this.#node.exitExcuse.begin();
+    if (action.do === 'fill-disk' || action.do === 'fail-disk') this.#node.diskFault.begin();
     // A frozen tracer acts when it resumes, and the faults of one that has exited are over. The fault is measured anyway.
     await this.#unlessStopped(rpc.trace(action)).catch(() => undefined);
-    if (action.do === 'free-disk') this.#node.exitExcuse.end();
+    if (action.do === 'free-disk') this.#node.diskFault.end();
   }
 
   readClock(): Promise<ClockReading> {

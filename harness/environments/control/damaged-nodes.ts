@@ -129,12 +129,11 @@ export class DamagedNodes implements FileDamage {
     return injection !== undefined && (injection.reaction ?? 'refused') === 'refused';
   }
 
-  /** Reports an exit that the harness did not cause. Returns whether damage excuses it. */
-  excusesExit(node: NodeName, how: string): boolean {
+  /** Reports an exit that the harness did not cause. Returns whether the node's files are damaged. */
+  recordExit(node: NodeName): boolean {
     if (!this.#damaged.has(node)) return false;
     const injection = this.#injections.get(node);
     if (injection !== undefined) injection.hasExited = true;
-    this.#notes.add(`${node} terminated with ${how} after its files were damaged, which is allowed; see ${node}.log`);
     return true;
   }
 

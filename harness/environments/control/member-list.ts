@@ -36,14 +36,21 @@ export class MemberListManager {
    * a quorum.
    */
   readonly #removed = new Map<NodeName, 'leaving' | 'gone'>();
+  /** Nodes that were started as new members since their removal was last requested. */
+  readonly #restarted = new Set<NodeName>();
 
   constructor(context: MemberListContext) {
     this.#context = { ...context, replyTimeoutMs: context.members.timeoutMs, timeoutHint };
   }
 
-  /** A removed node may exit on its own, and only this class may start it. */
+  /** Only this class may start a removed node. */
   isRemoved(node: NodeName): boolean {
     return this.#removed.has(node);
+  }
+
+  changeOf(node: NodeName): 'removal' | 'join' | undefined {
+    if (!this.#removed.has(node)) return undefined;
+    return this.#restarted.has(node) ? 'join' : 'removal';
   }
 
   get membership(): Membership {
@@ -78,6 +85,7 @@ export class MemberListManager {
       // Before a removal was requested, a list without the node proves nothing: this leader may be deposed.
       if (member === undefined) return this.#removed.has(node) ? undefined : `${leader.id} does not list ${node}`;
       this.#removed.set(node, 'leaving');
+      this.#restarted.delete(node);
       await this.#context.members.remove(to(leader.id), this.#candidate(node, member));
       return `${leader.id} still lists ${node}`;
     });
@@ -93,6 +101,7 @@ export class MemberListManager {
     let addRequested = false;
     let hasStarted = false;
     const start = async (members: readonly NodeName[]): Promise<void> => {
+      this.#restarted.add(node);
       await this.#context.hosts.join(node, members);
       hasStarted = true;
     };

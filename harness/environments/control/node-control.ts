@@ -22,6 +22,7 @@ import { TimeLimit } from '../../client/time-limit.ts';
 import type { Transport } from '../../client/transport.ts';
 import { runHostCommand, withTlsFiles } from '../../processes/host-command.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
+import type { ExitFault } from '../../store/observations.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
 import { administrationOf } from './administration.ts';
 import { DataLossTracker } from './data-loss.ts';
@@ -210,7 +211,13 @@ export class NodeControl {
     return admin === undefined ? {} : { administration: administrationOf(this.#adminContext, admin) };
   }
 
-  /** Whether the node was removed from the cluster. It may then exit, and is started only when it is added back. */
+  /** The change of membership that the node's process is undergoing, if any. */
+  membershipFaults(node: NodeName): ExitFault[] {
+    const kind = this.#memberList?.changeOf(node);
+    return kind === undefined ? [] : [{ kind }];
+  }
+
+  /** Whether the node was removed from the cluster. It is then started only when it is added back. */
   isRemoved(node: NodeName): boolean {
     return this.#memberList?.isRemoved(node) ?? false;
   }

@@ -15,6 +15,7 @@ import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import type { SkipReason } from '../../cluster/tracing.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
+import type { ExitUnderFault } from '../../store/observations.ts';
 import type { Tested } from '../../store/run-record.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
 import { pidsInContainer } from '../../support/process-scan.ts';
@@ -79,8 +80,12 @@ export class DockerCluster implements RunningCluster {
     this.#exits = new NodeExits({
       system: plan.system,
       time,
-      mayExit: (node) => this.#control.isRemoved(node) || this.#stopped !== undefined,
-      isExcusedByDamage: (node, how) => this.#damaged?.excusesExit(node, how) ?? false,
+      isStopping: () => this.#stopped !== undefined,
+      faultsAtExit: (node) => {
+        const faults = this.#control.membershipFaults(node);
+        if (this.#damaged?.recordExit(node)) faults.push({ kind: 'damaged-files' });
+        return faults;
+      },
       restart: (node) => this.#processes.startMember(node),
     });
     this.#hosts = new Hosts({
@@ -320,7 +325,6 @@ export class DockerCluster implements RunningCluster {
       ...this.#hits.notes,
       ...this.#tracers.notes,
       ...(this.#damaged?.notes ?? []),
-      ...this.#exits.notes,
       ...unwatchedNotes(this.#options.plan.system.topology, 'in containers'),
     ];
   }
@@ -348,6 +352,10 @@ export class DockerCluster implements RunningCluster {
 
   starts(): readonly NodeStart[] | undefined {
     return this.#commands.starts;
+  }
+
+  exitsUnderFaults(): readonly ExitUnderFault[] {
+    return this.#exits.underFaults;
   }
 
   crashes(): readonly Crash[] {

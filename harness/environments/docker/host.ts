@@ -14,6 +14,7 @@ import type { DirectTraffic } from '../../network/direct-traffic.ts';
 import type { ProbeRequest, ProbeResult } from '../../network/link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../../network/proxy-control.ts';
 import type { NodeFiles } from '../../processes/data-files/data-files.ts';
+import type { ExitFault } from '../../store/observations.ts';
 import { stateDirectory } from '../engine/inside/toolbox-paths.ts';
 import type { RpcResponse } from '../engine/serve.ts';
 import type { TracerCalls, TracerReport, TracerSettings } from '../engine/tracer-calls.ts';
@@ -193,12 +194,9 @@ export interface ClientCalls {
 
 export interface NodeExit {
   readonly how: string;
-  /** The host killed the node, or an injected fault allows it to exit. */
+  /** The host killed the node. */
   readonly expected: boolean;
-  /** The node's disk is full, or was until recently. */
-  readonly excused?: boolean | undefined;
-  /** See `ExitExcuse.isHealed`. */
-  readonly isHealed?: boolean;
+  readonly faults: readonly ExitFault[];
   /** The OOM killer killed the node or one of its processes. */
   readonly oomKilled: boolean;
   /** See `Crash`. */

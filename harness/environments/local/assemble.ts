@@ -95,14 +95,14 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
     time,
     nodes,
     directories: [data.root, plan.runDirectory],
-    mayExit: (node) =>
-      disks.hasFlippedLog(node) ||
-      control.isRemoved(node) ||
-      traced?.crashPoints?.allowsExits === true ||
-      isStopped() ||
-      // An exit after the guard's refusal is no bug of the system.
-      (system.isGuarded === true && outside.hasError),
-    isExcusedByDamage: (node, how) => disks.damaged?.excusesExit(node, how) ?? false,
+    // An exit after the guard's refusal is no bug of the system.
+    isOver: () => isStopped() || (system.isGuarded === true && outside.hasError),
+    faultsAtExit: (node) => {
+      const faults = control.membershipFaults(node);
+      if (disks.damaged?.recordExit(node) || disks.hasFlippedLog(node)) faults.push({ kind: 'damaged-files' });
+      if (traced?.crashPoints?.allowsExits) faults.push({ kind: 'missing-peers' });
+      return faults;
+    },
   });
   for (const [index, name] of [...plan.nodes, ...onceNodes(system.topology)].entries()) {
     const node = createNode(name, index, {

@@ -127,7 +127,7 @@ export class CrashPoints implements CrashControl {
     const late = this.#settings.hasLateMinority ? this.#minorityBeside(node) : [];
     const stopping = others.filter((other) => !late.includes(other));
     this.isRestarting = target.phase === 'start';
-    if (target.effect === 'error') processOf(node).allowExit();
+    if (target.effect === 'error') processOf(node).diskFault.begin();
     // Replicas do the same work at about the same time. If they stop at the same point, none can repair the others.
     else for (const other of stopping) this.#gateOf(other).arm({ ...target, occurrence: 1 }, () => undefined);
     const waitMs = target.effect === 'error' ? afterErrorMs : holdMs;

@@ -24,6 +24,7 @@ import { withCertificates } from '../../cluster/with-certificates.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { assertPortsAvailable } from '../../network/free-ports.ts';
 import { withPackage } from '../../processes/npm-package.ts';
+import type { ExitUnderFault } from '../../store/observations.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
@@ -232,6 +233,10 @@ export class LocalCluster implements RunningCluster {
     return this.#parts.disks.damaged?.lost ?? [];
   }
 
+  exitsUnderFaults(): readonly ExitUnderFault[] {
+    return this.#parts.exits.underFaults;
+  }
+
   crashes(): readonly Crash[] {
     return this.#parts.exits.crashes;
   }
@@ -245,7 +250,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    const { control, hits, outside, guard, services, links, disks, exits, traced } = this.#parts;
+    const { control, hits, outside, guard, services, links, disks, traced } = this.#parts;
     return [
       ...control.steps.notes,
       ...this.#mockNotes,
@@ -255,7 +260,6 @@ export class LocalCluster implements RunningCluster {
       ...services.notes,
       ...links.notes,
       ...(disks.damaged?.notes ?? []),
-      ...exits.notes,
       ...(traced?.notes ?? []),
     ];
   }

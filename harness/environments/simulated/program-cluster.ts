@@ -19,6 +19,7 @@ import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
 import { StatementRecorder } from '../../databases/proxy/recorder.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
+import { needsRestart } from '../../processes/disk-fault-timer.ts';
 import { runOnceRole } from '../../processes/once-role.ts';
 import { linkCapabilities } from '../../simulator/core/link-capabilities.ts';
 import { epochMs, type Simulation } from '../../simulator/core/simulation.ts';
@@ -34,7 +35,7 @@ import type { Volume } from '../../simulator/runtime/fs/volume.ts';
 import type { TcpNetwork } from '../../simulator/runtime/net/tcp-network.ts';
 import type { Runtime } from '../../simulator/runtime/runtime.ts';
 import { files } from '../../store/names.ts';
-import type { LogSearch } from '../../store/observations.ts';
+import type { ExitFault, ExitUnderFault, LogSearch } from '../../store/observations.ts';
 import type { Tested } from '../../store/run-record.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
@@ -55,10 +56,12 @@ export class ProgramCluster implements RunningCluster {
   readonly #control: NodeControl;
   readonly #statuses: PolledStatuses;
   readonly #crashes: Crash[] = [];
+  readonly #exitsUnderFaults: ExitUnderFault[] = [];
   readonly #logScanners: LogScanner[] = [];
   readonly #mocks: SimulatedMock[] = [];
   readonly #servers: PreparedServers;
   readonly #statements = new StatementRecorder(() => this.#simulation.nowNs());
+  #isStopped = false;
 
   constructor(plan: ClusterPlan, machine: ProgramMachine, launches: ProgramLaunches, servers: PreparedServers) {
     const { system, nodes, runDirectory } = plan;
@@ -82,7 +85,7 @@ export class ProgramCluster implements RunningCluster {
       if (mock !== undefined) this.#mocks.push(mock);
       for (const outside of role?.hosts ?? []) network.ports.route(outside, launch.clientPort);
       const listens = role?.listens ?? true;
-      const onCrash = (crash: Crash): void => void this.#crashes.push(crash);
+      const onCrash = this.#recordExit.bind(this);
       const context = { simulation, runtime, network, volume, log, directory: command.directory, listens, onCrash };
       const program = 'words' in command ? this.#serverOf(name, command, volume) : (mock ?? command);
       this.#nodes.set(name, new ProgramNode(name, { ...context, command: program, onProcess: plan.onProcess }));
@@ -179,6 +182,10 @@ export class ProgramCluster implements RunningCluster {
 
   readonly followLog: FollowLog = (node, onText, signal) => this.node(node).followLog(onText, signal);
 
+  exitsUnderFaults(): readonly ExitUnderFault[] {
+    return [...this.#exitsUnderFaults];
+  }
+
   crashes(): readonly Crash[] {
     return [...this.#crashes];
   }
@@ -208,6 +215,7 @@ export class ProgramCluster implements RunningCluster {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     await this.#control.close();
     // Clients that never reached a running node may have needed something that was refused.
     const { softRefusal } = this.#runtime.clients;
@@ -215,6 +223,16 @@ export class ProgramCluster implements RunningCluster {
     if (softRefusal !== undefined && servers.every(({ state, hasServed }) => state === 'running' && !hasServed))
       this.#runtime.abort(softRefusal);
     for (const node of this.#nodes.values()) node.kill();
+  }
+
+  #recordExit(exit: Crash, faults: readonly ExitFault[]): void {
+    if (faults.length === 0) this.#crashes.push(exit);
+    else this.#exitsUnderFaults.push({ ...exit, faults });
+    if (!needsRestart(faults)) return;
+    this.#simulation.after(0, () => {
+      // A start that fails is reported by its own exit.
+      if (!this.#isStopped) this.cluster.processes?.start(exit.node).catch(() => undefined);
+    });
   }
 
   #launchOf(node: NodeName) {

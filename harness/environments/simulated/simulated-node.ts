@@ -23,7 +23,7 @@ export interface SimulatedNodeContext {
   readonly cluster: string;
   readonly wire: Wire;
   /** Called when a node exits without being killed by the harness. */
-  readonly onCrash: (node: string, error: Error) => void;
+  readonly onCrash: (node: string, error: Error, isDiskFull: boolean) => void;
   /** A node has reached one of its system's milestones. */
   readonly reached: (milestone: string) => void;
 }
@@ -169,11 +169,10 @@ export class SimulatedNode {
     this.#gate.pass(() => this.#handler?.(from, this.#context.wire(message)));
   }
 
-  /** `expected` is true on a full disk, where a node is allowed to exit. */
-  #fatal(gate: PauseGate, error: Error, expected: boolean): void {
+  #fatal(gate: PauseGate, error: Error, isDiskFull: boolean): void {
     if (gate.closed) return;
     this.kill();
-    if (!expected) this.#context.onCrash(this.name, error);
+    this.#context.onCrash(this.name, error, isDiskFull);
   }
 
   /** Each incarnation and its disk have their own random generators, so draws in one do not affect the next. */

@@ -14,6 +14,7 @@ import { drawMs, type LatencyProfile, latencyProfileOf } from '../../simulator/c
 import { linkCapabilities } from '../../simulator/core/link-capabilities.ts';
 import { SimulatedNetwork } from '../../simulator/core/simulated-network.ts';
 import { epochMs, Simulation } from '../../simulator/core/simulation.ts';
+import type { ExitUnderFault } from '../../store/observations.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { randomFrom } from '../../support/random.ts';
 import { NodeControl } from '../control/node-control.ts';
@@ -69,6 +70,7 @@ class SimulatedCluster implements RunningCluster {
   readonly #latencySamplers = new Map<number, () => number>();
   readonly #control: NodeControl;
   readonly #crashes: Crash[] = [];
+  readonly #exitsUnderFaults: ExitUnderFault[] = [];
 
   constructor(plan: ClusterPlan, simulation: Simulation, more: Pick<SimulatedNodeContext, 'wire' | 'reached'>) {
     this.#plan = plan;
@@ -87,7 +89,7 @@ class SimulatedCluster implements RunningCluster {
       latencyProfile,
       plan,
       cluster: `simulated-${plan.seed}`,
-      onCrash: (node: string, error: Error) => this.#recordCrash(node, error),
+      onCrash: this.#recordCrash.bind(this),
       ...more,
     };
     this.#nodes = new Map(plan.nodes.map((name) => [name, new SimulatedNode(name, context)]));
@@ -163,6 +165,10 @@ class SimulatedCluster implements RunningCluster {
 
   inspect(node: NodeName): NodeStatus | undefined {
     return this.#node(node).inspect();
+  }
+
+  exitsUnderFaults(): readonly ExitUnderFault[] {
+    return [...this.#exitsUnderFaults];
   }
 
   crashes(): readonly Crash[] {
@@ -249,8 +255,10 @@ class SimulatedCluster implements RunningCluster {
     return gate;
   }
 
-  #recordCrash(node: string, error: Error): void {
+  #recordCrash(node: string, error: Error, isDiskFull: boolean): void {
     const logTail = error.stack ?? error.message;
-    this.#crashes.push({ node, atNs: this.#simulation.nowNs(), how: 'a fatal error', logTail });
+    const exit = { node, atNs: this.#simulation.nowNs(), how: 'a fatal error', logTail };
+    if (isDiskFull) this.#exitsUnderFaults.push({ ...exit, faults: [{ kind: 'disk' }] });
+    else this.#crashes.push(exit);
   }
 }

@@ -87,12 +87,13 @@ function longestOutage(
 type Recovery = NonNullable<FaultAvailability['recovery']>;
 
 function slowestRecovery(attempts: Attempts, periods: readonly Period[], fault: string): Recovery | undefined {
-  const healed = periods.filter(({ faults }, at) => faults.length === 0 && periods[at - 1]?.faults.includes(fault));
+  const endsNs = new Set(periods.filter(({ faults }) => faults.includes(fault)).map(({ toNs }) => toNs));
+  const healed = joined(periods.filter(({ faults }) => faults.length === 0)).filter(({ fromNs }) => endsNs.has(fromNs));
   return healed.flatMap((period) => recoveriesIn(attempts, period)).sort((a, b) => b.ms - a.ms)[0];
 }
 
 /** For each node that clients tried after the healing: the time until it first served them. */
-function recoveriesIn(attempts: Attempts, period: Period): Recovery[] {
+function recoveriesIn(attempts: Attempts, period: Interval): Recovery[] {
   const servedNs = new Map<string | undefined, number>();
   for (const op of attempts.invokedIn(period)) {
     if (!attempts.isDue(op) || attempts.endedNs[op]! > period.toNs) continue;

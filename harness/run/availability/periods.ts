@@ -4,7 +4,7 @@ import { clientsEnd } from '../../../nemesis/cluster.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
-import type { NodeSighting, ProcessEvent } from '../../store/observations.ts';
+import type { NodeSighting, ProcessEvent, StatusSample } from '../../store/observations.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { healthyNodes, type Requirement } from './needs.ts';
 
@@ -39,6 +39,8 @@ export interface PeriodInput {
   readonly crashes: readonly Pick<Crash, 'node' | 'atNs'>[];
   readonly leaders: readonly NodeSighting[];
   readonly processes: readonly ProcessEvent[];
+  /** Absent unless they were sampled during the load. */
+  readonly statuses?: readonly StatusSample[] | undefined;
 }
 
 /** The periods of a phase with load, in order. */
@@ -57,9 +59,11 @@ export function periodsOf(load: Interval, input: PeriodInput): Period[] {
     })),
     ...crashes.map(({ node, atNs }) => ({ fromNs: atNs, toNs: never, nodes: [node], links: [] })),
   ];
-  const changes = [...new Set(disturbances.flatMap(({ fromNs, toNs }) => [fromNs, toNs]))].sort((a, b) => a - b);
+  const faultChanges = endsOf(disturbances);
+  disturbances.push(...timesWithoutProcess(input));
+  const changes = [...endsOf(disturbances)].sort((a, b) => a - b);
   const bounds = [load.fromNs, ...changes.filter((ns) => ns > load.fromNs && ns < load.toNs), load.toNs];
-  return bounds.slice(1).map((toNs, at): Period => {
+  const periods = bounds.slice(1).map((toNs, at): Period => {
     const fromNs = bounds[at]!;
     const active = disturbances.filter((one) => one.fromNs <= fromNs && fromNs < one.toNs);
     const apart = new Set(active.flatMap(({ links }) => links.map((link) => link.join())));
@@ -72,12 +76,47 @@ export function periodsOf(load: Interval, input: PeriodInput): Period[] {
     const withBadClientLinks = endsOfClientLinks(active.flatMap(({ links }) => links));
     return { fromNs, toNs, faults, healthy, ...(withBadClientLinks.length > 0 && { withBadClientLinks }) };
   });
+  return withoutIdleBounds(periods, faultChanges);
+}
+
+const endsOf = (intervals: readonly Interval[]): Set<number> =>
+  new Set(intervals.flatMap(({ fromNs, toNs }) => [fromNs, toNs]));
+
+/** The exit or start of a node that is unhealthy anyway must not divide an outage. */
+function withoutIdleBounds(periods: readonly Period[], faultChanges: ReadonlySet<number>): Period[] {
+  const kept: Period[] = [];
+  for (const period of periods) {
+    const last = kept.at(-1);
+    if (last === undefined || faultChanges.has(period.fromNs) || last.healthy.join() !== period.healthy.join())
+      kept.push(period);
+    else kept[kept.length - 1] = { ...last, toNs: period.toNs };
+  }
+  return kept;
+}
+
+/** An exit before the load belongs to a service that runs once. The starts of some services are not recorded. */
+function timesWithoutProcess({ processes, facts }: PeriodInput): Disturbance[] {
+  return [...Map.groupBy(processes, ({ node }) => node).values()]
+    .filter((events) => events.some(({ event }) => event === 'start'))
+    .flatMap((events) =>
+      events.flatMap(({ node, event, atNs }, at) =>
+        event === 'exit' && atNs >= facts.beganNs
+          ? [{ fromNs: atNs, toNs: events[at + 1]?.atNs ?? never, nodes: [node], links: [] }]
+          : [],
+      ),
+    );
+}
+
+/** The first time from `fromNs` on at which the node reported that it was ready. */
+function readyNs(statuses: readonly StatusSample[], node: string, fromNs: number): number {
+  const ready = statuses.find((one) => one.node === node && !one.isSilent && one.toNs >= fromNs);
+  return Math.max(fromNs, ready?.fromNs ?? never);
 }
 
 const endsOfClientLinks = (links: Disturbance['links']): string[] =>
   links.filter((link) => link.includes(clientsEnd)).flat();
 
-function disturbancesOf(episode: FaultEpisode, { facts, processes }: PeriodInput): Disturbance[] {
+function disturbancesOf(episode: FaultEpisode, { facts, processes, statuses }: PeriodInput): Disturbance[] {
   const { fault, actions, firstNs, lastNs } = episode;
   const links = actions.flatMap((action) => ('links' in action ? action.links : []));
   const targets = [...actions.flatMap((action) => ('node' in action ? action.node : [])), ...endsOfClientLinks(links)];
@@ -103,6 +142,14 @@ function disturbancesOf(episode: FaultEpisode, { facts, processes }: PeriodInput
       return [whileActive(facts.nodes)];
     case 'permanently':
       return [whileActive(targets), { fromNs: firstNs, toNs: never, nodes: targets, links: [] }];
+    case 'until ready':
+      return [
+        whileActive(targets),
+        ...targets.map((node) => {
+          const toNs = statuses === undefined ? lastNs : readyNs(statuses, node, lastNs);
+          return { fromNs: lastNs, toNs, nodes: [node], links: [] };
+        }),
+      ];
     case 'until restarted':
       return [
         whileActive([]),

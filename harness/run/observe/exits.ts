@@ -1,17 +1,24 @@
 import type { Crash, RunningCluster } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
+import type { Observations } from '../../store/observations.ts';
 import { namesInterruptSignal } from '../../support/interrupt.ts';
 import { unconfirmedLoop } from '../endless-loop.ts';
 import type { RunState } from '../run-state.ts';
 
+export type Exits = Pick<Observations, 'crashes' | 'exitsUnderFaults'>;
+
 /** The exits that neither the harness nor its environment caused. Call it before the nodes are stopped. */
-export function observeExits(state: RunState, running: RunningCluster | undefined): readonly Crash[] {
+export function observeExits(state: RunState, running: RunningCluster | undefined): Exits {
   const { options, observer } = state;
-  const all = running === undefined || running.infrastructureError() !== undefined ? [] : running.crashes();
+  const intact = running?.infrastructureError() === undefined ? running : undefined;
+  const all = intact?.crashes() ?? [];
   const crashes = options.signal.aborted ? withoutInterrupted(state, all) : all;
   observer.report('failed-start', failedStart(state, crashes));
   if (!observer.has('failed-start')) observer.report('unconfirmed-loop', unconfirmedLoop(crashes, options.earlierLoop));
-  return [...crashes];
+  const exitsUnderFaults = (intact?.exitsUnderFaults?.() ?? []).filter(
+    ({ how }) => !(options.signal.aborted && namesInterruptSignal(how)),
+  );
+  return { crashes: [...crashes], exitsUnderFaults };
 }
 
 /**

@@ -9,7 +9,7 @@ import { describeMiss } from '../verdict/coverage.ts';
 export function observationsOf(
   state: RunState,
   running: RunningCluster | undefined,
-  { crashes, logs }: Pick<Observations, 'crashes' | 'logs'>,
+  { crashes, exitsUnderFaults, logs }: Pick<Observations, 'crashes' | 'exitsUnderFaults' | 'logs'>,
 ): Observations {
   const { observer, clients } = state;
   collectReports(state, running);
@@ -23,6 +23,7 @@ export function observationsOf(
     recoveredNs: observer.recoveredNs,
     minorityTest: observer.minorityTest,
     crashes,
+    exitsUnderFaults,
     assertions: running?.assertions?.().results ?? [],
     protocolErrors: [...ofNodes.map((error) => ({ error })), ...(clients?.protocolErrors ?? [])],
     finalTargets: byNode(clients?.finalTargets),

@@ -20,14 +20,39 @@ export async function findOldData(plan: RunPlan, clients: Clients, node: string)
   // A user's generator may have side effects, and reads would shift the crash points.
   if (!isLocalProgram || workload.isOwn || workload.object === 'request' || crash !== undefined) return undefined;
   for (const operation of firstReads(plan, clients.nodes)) {
-    const result = await clients.performUnrecorded({ ...operation, node });
-    if (result.type !== 'ok') return undefined;
-    const reads = operation.f === 'txn' ? result.value : [['r', operation.key, result.value]];
-    for (const [, key, value] of Array.isArray(reads) ? reads.filter(Array.isArray) : [])
-      if (isWrittenValue(value))
-        return `the store was not empty: before the first write, a read of ${brief(key)} returned ${brief(value)} (remedy: keep each node's data in its {{directory}})`;
+    const found = await readValues(clients, { ...operation, node });
+    if (found === undefined) return undefined;
+    const [first] = found;
+    if (first === undefined) continue;
+    // No run can have left a value under an unused key. A store that returns one invents values.
+    const control = withUnusedKeys(operation);
+    if (control && (await readValues(clients, { ...control, node }))?.length) return undefined;
+    return `the store was not empty: before the first write, a read of ${brief(first.key)} returned ${brief(first.value)} (remedy: keep each node's data in its {{directory}})`;
   }
   return undefined;
+}
+
+/** The values that a workload may have written. Undefined if the read fails. */
+async function readValues(clients: Clients, operation: ClientOperation & { readonly node: string }) {
+  const result = await clients.performUnrecorded(operation);
+  if (result.type !== 'ok') return undefined;
+  const reads = operation.f === 'txn' ? stepsOf(result.value) : [['r', operation.key, result.value]];
+  return reads.map(([, key = null, value = null]) => ({ key, value })).filter(({ value }) => isWrittenValue(value));
+}
+
+const stepsOf = (value: Value | undefined): Value[][] => (Array.isArray(value) ? value.filter(Array.isArray) : []);
+
+/** Beyond the keys of any run, and within 32 bits. */
+const unusedNumber = 987_654_321;
+
+/** It keeps the type and the prefix, so that the store treats it like the real key. */
+const unusedKey = (key: Value | undefined): Value =>
+  typeof key === 'number' ? key + unusedNumber : `${key}${unusedNumber}`;
+
+/** Undefined for a read without a key. */
+function withUnusedKeys(read: ClientOperation): ClientOperation | undefined {
+  if (read.f === 'txn') return { ...read, value: stepsOf(read.value).map(([, key]) => ['r', unusedKey(key), null]) };
+  return read.key === undefined ? undefined : { ...read, key: unusedKey(read.key) };
 }
 
 /** Workloads write positive numbers. Any other response is a matter for the checkers. */

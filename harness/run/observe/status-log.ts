@@ -33,7 +33,7 @@ export class StatusLog {
     const previous = this.#lastSamples.get(node) ?? [];
     const samples = samplesOf(health, node, status, interval).map((sample) => {
       const same = previous.find((earlier) => isSameStatus(earlier, sample));
-      if (same !== undefined) return Object.assign(same, { toNs: sample.toNs, count: same.count + 1 });
+      if (same !== undefined) return extend(same, sample);
       this.#samples.push(sample);
       return sample;
     });
@@ -79,6 +79,15 @@ export class StatusLog {
       for (const [at, sample] of own.entries()) if (at % 2 === 0 || at > own.length / 2) kept.add(sample);
     this.#samples = samples.filter((sample) => kept.has(sample));
   }
+}
+
+function extend(sample: StatusSample, { fromNs, toNs }: Interval): StatusSample {
+  // Only the claims of leaders need these bounds.
+  if (sample.leads) {
+    sample.firstResponseNs ??= sample.toNs;
+    sample.lastRequestNs = fromNs;
+  }
+  return Object.assign(sample, { toNs, count: sample.count + 1 });
 }
 
 const statusFields = ['isSilent', 'group', 'leads', 'term', 'applied', 'digest'] as const;

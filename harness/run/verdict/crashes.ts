@@ -2,7 +2,7 @@
 
 import type { Crash } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
-import { incidentIn, type Observations } from '../../store/observations.ts';
+import { type ExitUnderFault, incidentIn, mayExhaustMemory, type Observations } from '../../store/observations.ts';
 import { noSpace } from '../../support/disk-errors.ts';
 import { counted } from '../../support/format.ts';
 import { nsPerSecond } from '../../support/time.ts';
@@ -14,7 +14,7 @@ const lowDiskBytes = 128 * mebibyte;
 /** The victim may be a child, whose parent exits a little later. */
 const oomWindowNs = 2 * nsPerSecond;
 
-/** The exits that count against the system. */
+/** The exits that count against the system, of those that no fault preceded. See also `judgeExits`. */
 export const crashesIn = (observations: Observations): Crash[] =>
   incidentIn(observations, 'failed-start') === undefined
     ? observations.crashes.filter((crash) => limitBehind(crash, observations) === undefined)
@@ -24,14 +24,25 @@ export const crashesIn = (observations: Observations): Crash[] =>
 export const infrastructureErrorIn = (observations: Observations): string | undefined =>
   incidentIn(observations, 'infrastructure-error')?.what ??
   observations.crashes.flatMap((crash) => limitBehind(crash, observations) ?? [])[0] ??
+  observations.exitsUnderFaults
+    ?.filter((exit) => isOutOfMemory(exit, observations))
+    .map((exit) => oomBehind(exit, observations))[0] ??
   incidentIn(observations, 'failed-start')?.what;
 
-function limitBehind({ node, atNs, how, logTail, freeBytes }: Crash, observations: Observations): string | undefined {
-  const { host, isVirtualTime } = observations;
-  if (isVirtualTime) return undefined;
+export const isOutOfMemory = (exit: ExitUnderFault, observations: Observations): boolean =>
+  !mayExhaustMemory(exit.faults) && oomBehind(exit, observations) !== undefined;
+
+const limitBehind = (crash: Crash, observations: Observations): string | undefined =>
+  observations.isVirtualTime ? undefined : (oomBehind(crash, observations) ?? fullDiskBehind(crash));
+
+function oomBehind({ node, atNs, how }: Crash, observations: Observations): string | undefined {
+  const { host } = observations;
   const recent = host?.nodes === 'children' ? samplesIn(host, { fromNs: atNs - oomWindowNs, toNs: atNs }) : [];
-  if (recent.some(({ oomKills }) => oomKills > 0))
-    return `${node} terminated with ${how} because ${memoryShortage(observations)}: allow more memory, or use fewer nodes`;
+  if (!recent.some(({ oomKills }) => oomKills > 0)) return undefined;
+  return `${node} terminated with ${how} because ${memoryShortage(observations)}: allow more memory, or use fewer nodes`;
+}
+
+function fullDiskBehind({ node, logTail, freeBytes }: Crash): string | undefined {
   const reportsNoSpace = noSpace.test(exitMessage(logTail));
   if (freeBytes === undefined)
     return reportsNoSpace ? `${node} exited, and its disk may be full: ${exitMessage(logTail)}` : undefined;

@@ -2,15 +2,16 @@
  * Election safety: a group has at most one leader in each term (Raft, section 5.2).
  *
  * A status may pair a role with an outdated term. etcd, for one, reports the term of its last applied entry, so a new
- * leader claims the term of its predecessor until it commits. A single sample therefore proves nothing.
+ * leader claims the term of its predecessor until it commits. One that is cut off first never corrects it, so
+ * statuses alone prove nothing.
  */
 import type { Checker } from '../../../checkers/checker.ts';
-import { type History, OK } from '../../../checkers/history/history.ts';
-import { pass } from '../../../checkers/verdict.ts';
+import type { History } from '../../../checkers/history/history.ts';
+import { pass, undecided } from '../../../checkers/verdict.ts';
 import type { StatusSample } from '../../store/observations.ts';
 import { seconds } from '../../support/format.ts';
-import { isRead, valueAt } from '../../workloads/effects.ts';
 import { inGroup } from './replicas.ts';
+import { firstWriteNs, isKnownWrite, mayWrite } from './service.ts';
 import { leadersChecker, witness } from './witnesses.ts';
 
 /** The samples in which one node led one term. */
@@ -69,14 +70,25 @@ export function leaderCheckers(samples: readonly StatusSample[], history: Histor
         `${describe(example)}; several nodes led from the start, so they may lead different groups: to check that, add 'group' to the status`,
       ),
     ];
-  const proof = rivals.find((pair) => isProof(pair, history));
+  const proof = rivals.find((pair) => isProof(pair, history, isKnownWrite));
   if (proof !== undefined) {
     const claims = proof.map(({ first, last }) => ({ ...first, toNs: last.toNs }));
     return [witness(leadersChecker, describe(proof), { nodes: claims.map(({ node }) => node), samples: claims })];
   }
+  const suspect = rivals.find((pair) => isProof(pair, history, mayWrite));
+  if (suspect !== undefined) {
+    const verdict = undecided(
+      `${describe(suspect)}, but the operations that succeeded meanwhile are not known to be writes; repeat the run with a workload such as 'register'`,
+    );
+    return [{ name: leadersChecker, check: () => ({ checker: leadersChecker, verdict }) }];
+  }
   const doubt = rivals.find(([, later]) => !hasCorrectedTerm(later));
   if (doubt === undefined) return [witness(leadersChecker, undefined, {})];
-  return [passWith(`${describe(doubt)}; that is no proof, because a status may have an outdated term`)];
+  return [
+    passWith(
+      `${describe(doubt)}; that is no proof, because a status may have an outdated term, and no write confirms it`,
+    ),
+  ];
 }
 
 const passWith = (note: string): Checker => ({
@@ -86,30 +98,33 @@ const passWith = (note: string): Checker => ({
 
 const hasCorrectedTerm = ({ next }: Claim): boolean => next?.leads === true;
 
-function isProof([earlier, later]: Rivals, history: History): boolean {
+/**
+ * A leader that has committed a write knows its term. And had the later node won a newer term, the earlier one could not
+ * have committed a write after that.
+ */
+function isProof([earlier, later]: Rivals, history: History, isWrite: (f: string) => boolean): boolean {
   if (earlier.count < 2 || later.count < 2) return false;
-  const isSimultaneous = earlier.last.toNs - later.first.fromNs >= minOverlapNs && lengthOf(later) >= minOverlapNs;
-  return (isSimultaneous && !hasCorrectedTerm(later)) || hasWritten(later, history);
+  const hasWritten = (claim: Claim, marginNs: number): boolean => {
+    const interval = { fromNs: seenNs(later), toNs: confirmedNs(claim) - marginNs };
+    return firstWriteNs(history, claim.first.node, interval, isWrite) !== undefined;
+  };
+  const isSimultaneous = earlier.last.toNs - later.first.fromNs >= statusDelayNs && lengthOf(later) >= statusDelayNs;
+  if (isSimultaneous && !hasCorrectedTerm(later)) return hasWritten(later, 0) || hasWritten(earlier, 0);
+  return hasWritten(later, statusDelayNs);
 }
 
-/** Longer than it takes for a status to arrive, and for a healthy leader to commit its first entry. */
-const minOverlapNs = 400e6;
+/** A status may lag behind the node's state. Earlier releases also did not record how long each one took. */
+const statusDelayNs = 400e6;
 
 const lengthOf = ({ first, last }: Claim): number => last.toNs - first.fromNs;
 
-/** A node that has completed a write as the leader knows its term. */
-function hasWritten({ first, last }: Claim, history: History): boolean {
-  const fromNs = first.fromNs + minOverlapNs;
-  const toNs = last.toNs - minOverlapNs;
-  return history.f.some(
-    (f, op) =>
-      history.outcome[op] === OK &&
-      (history.invokedNs[op] ?? 0) > fromNs &&
-      (history.completedNs[op] ?? 0) < toNs &&
-      history.node(op) === first.node &&
-      !isRead(history.names.get(f), valueAt(history, history.input[op])),
-  );
-}
+/** The claim had begun by this time, however slow its first status was. */
+const seenNs = ({ first }: Claim): number =>
+  first.count === 1 ? first.toNs : (first.firstResponseNs ?? first.fromNs + statusDelayNs);
+
+/** The claim lasted at least until this time. */
+const confirmedNs = ({ last }: Claim): number =>
+  last.count === 1 ? last.fromNs : (last.lastRequestNs ?? last.toNs - statusDelayNs);
 
 function describe([earlier, later]: Rivals): string {
   const during = ({ first, last }: Claim): string =>

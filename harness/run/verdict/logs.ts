@@ -2,12 +2,12 @@
 
 import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
-import type { RunFacts } from '../../diagnosis/run-facts.ts';
-import { graceMs } from '../../processes/exit-excuse.ts';
 import { files } from '../../store/names.ts';
 import type { LogMatch, Observations } from '../../store/observations.ts';
 import { seconds } from '../../support/format.ts';
-import { nsPerMs } from '../../support/time.ts';
+import type { JudgedExit } from './exit-excuses.ts';
+import { logExcuses } from './log-excuses.ts';
+import type { RecordedRun } from './recorded-run.ts';
 
 export const logsChecker = 'no errors in logs';
 
@@ -20,22 +20,13 @@ const firstOfEachNode = (matches: readonly LogMatch[]): LogMatch[] =>
     count: own.reduce((sum, { count }) => sum + count, 0),
   }));
 
-type Faults = Pick<RunFacts, 'schedule' | 'beganNs'>;
-
-/** A node may stop when its disk fails, and many do so with a panic. */
-function isDuringDiskFailure({ node, atNs, count, lastNs }: LogMatch, { schedule, beganNs }: Faults): boolean {
-  const firstMs = (atNs - beganNs) / nsPerMs;
-  const lastMs = count === 1 ? firstMs : ((lastNs ?? Infinity) - beganNs) / nsPerMs;
-  return (schedule?.actions ?? [])
-    .filter((action) => (action.kind === 'fill-disk' || action.kind === 'fail-disk') && action.node === node)
-    .some(({ atMs, untilMs }) => atMs <= firstMs && lastMs < untilMs + graceMs);
-}
-
 /** Empty unless the system lists `logErrors`. */
-export function logCheckers({ guarantees, logs: search }: Observations, faults: Faults): Checker[] {
+export function logCheckers(run: RecordedRun, exits: readonly JudgedExit[]): Checker[] {
+  const { guarantees, logs: search } = run.observations;
   if (!guarantees.logErrors?.length) return [];
   const { matches: all = [], nodes: logs = {} } = search ?? {};
-  const matches = firstOfEachNode(all.filter((match) => !isDuringDiskFailure(match, faults)));
+  const byExcuse = Map.groupBy(all, logExcuses(run, exits));
+  const matches = firstOfEachNode(byExcuse.get(undefined) ?? []);
   const unread = guarantees.needs.serving.filter((node) => (logs[node]?.state ?? 'missing') === 'missing');
   const findingOf = (): Omit<Finding, 'checker'> => {
     if (matches.length > 0) return { verdict: violation(describe(matches[0]!), []), details: { matches } };
@@ -47,7 +38,9 @@ export function logCheckers({ guarantees, logs: search }: Observations, faults: 
       missing = [],
     } = Object.groupBy(Object.keys(logs), (node) => logs[node]?.state ?? 'missing');
     const notes = [
-      ...firstOfEachNode(all).map((match) => `during a disk fault, which excuses it, ${describe(match)}`),
+      ...[...byExcuse].flatMap(([excuse, same]) =>
+        firstOfEachNode(same).map((match) => `${describe(match)}; excused, as ${excuse}`),
+      ),
       ...(read.length + cut.length === 0
         ? ['no node wrote to stdout or stderr, and other log files are not searched']
         : []),

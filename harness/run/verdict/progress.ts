@@ -10,11 +10,11 @@ import { incidentIn, type NodeSighting, nodeByOperation, type Observations } fro
 import { setting } from '../../support/settings.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { Attempts } from '../availability/attempts.ts';
-import { availabilityByFault, toMs } from '../availability/measure.ts';
+import { availabilityByFault, joined, toMs } from '../availability/measure.ts';
 import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts';
-import { failoverSeconds } from '../availability/needs.ts';
+import { failoverSeconds, type Requirement } from '../availability/needs.ts';
 import { describeOutage } from '../availability/outages.ts';
-import { type Interval, lengthOf, type Period, periodsOf } from '../availability/periods.ts';
+import { type Interval, lengthOf, type Period, type PeriodInput, periodsOf } from '../availability/periods.ts';
 import { type ProgressFailure, stalled } from '../progress-test.ts';
 import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';
@@ -117,14 +117,15 @@ function suspicionOf(outage: MissedBound, { history, observations }: RecordedRun
 
 /** Without a bound, a lock is suspect only if the final operations gave up on it. */
 function unexpiredLease({ history, run, observations }: RecordedRun, facts: RunFacts): Suspicion[] {
-  const { guarantees, crashes, processes, recoveredNs } = observations;
+  const { guarantees, recoveredNs } = observations;
   const bound = guarantees.progress?.isDeclared ? guarantees.progress : undefined;
   if (guarantees.leaseMs === undefined || recoveredNs === undefined) return [];
   if (bound === undefined && incidentIn(observations, 'final-timeout') === undefined) return [];
-  const leaders = leadersOf(observations, facts);
+  const input = periodInputOf(observations, facts);
+  const { leaders } = input;
   const calm = ['load', 'final']
     .flatMap((name) => phaseOf(run, name) ?? [])
-    .flatMap((phase) => periodsOf(phase, { facts, requirement: guarantees.needs, leaders, crashes, processes }))
+    .flatMap((phase) => periodsOf(phase, input))
     .filter(({ faults, healthy }) => faults.length === 0 && healthy.length > 0)
     .map(({ fromNs, toNs }) => ({
       fromNs: Math.max(fromNs, leaders.findLast(({ atNs }) => atNs < toNs)?.atNs ?? 0),
@@ -217,11 +218,11 @@ interface Measurement {
 
 function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly FaultWindow[]): Measurement | undefined {
   const { history, run, observations, workload } = recordedRun;
-  const { guarantees, recoveredNs, crashes, processes } = observations;
+  const { guarantees, recoveredNs } = observations;
   const [load, recover, final] = ['load', 'recover', 'final'].map((name) => phaseOf(run, name));
   if (load === undefined) return undefined;
-  const leaders = leadersOf(observations, facts);
-  const input = { facts, requirement: guarantees.needs, leaders, crashes, processes };
+  const input = periodInputOf(observations, facts);
+  const { leaders } = input;
   const bound = guarantees.progress?.isDeclared ? guarantees.progress : undefined;
   const periods = periodsOf(load, input);
   const finalPeriods = bound && final && recoveredNs !== undefined ? periodsOf(final, input) : [];
@@ -255,7 +256,23 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
       ...missedBounds(attempts, periods, rules),
       ...missedBounds(ofFinal, finalPeriods, rules).map((outage) => ({ ...outage, doubt })),
     ],
-    notes: isTestedLater ? [] : untestedBound(periods, bound.withinMs, hasFaults),
+    notes: [
+      ...(isTestedLater ? [] : untestedBound(periods, bound.withinMs, hasFaults)),
+      ...exemptNodes(periods, guarantees.needs, bound.withinMs),
+    ],
+  };
+}
+
+function periodInputOf(observations: Observations, facts: RunFacts): PeriodInput {
+  const { guarantees, crashes, processes } = observations;
+  const statuses = observations.hasLoadSamples && observations.statuses;
+  return {
+    facts,
+    requirement: guarantees.needs,
+    leaders: leadersOf(observations, facts),
+    crashes,
+    processes,
+    statuses,
   };
 }
 
@@ -279,5 +296,18 @@ function untestedBound(periods: readonly Period[], withinMs: number, hasFaults: 
     hasFaults
       ? `${bound} was not tested during a fault, because none spared the nodes that the system needs for that long; give such a fault a duration, as in ${setting('nemesis', `kill:one=${failoverSeconds(withinMs)}s`)}`
       : `${bound} was not tested, because the load did not last that long with the nodes that the system needs`,
+  ];
+}
+
+/** Names the nodes that stayed unhealthy beyond the bound while no fault was active. */
+function exemptNodes(periods: readonly Period[], { serving, quorum }: Requirement, withinMs: number): string[] {
+  const isExempt = (node: string, { faults, healthy }: Period): boolean =>
+    faults.length === 0 && (quorum === 'leader' ? healthy.length === 0 : !healthy.includes(node));
+  const exempt = serving.filter((node) =>
+    joined(periods.filter((period) => isExempt(node, period))).some((span) => toMs(lengthOf(span)) > withinMs),
+  );
+  if (exempt.length === 0) return [];
+  return [
+    `after a fault, the progress bound did not apply to ${exempt.join(', ')} while a node had no process, had not rejoined, or had damaged files`,
   ];
 }

@@ -1,8 +1,9 @@
 /** The verdict of a run, for every command. It is a pure function of what the run stores. */
 
 import { type Checker, judge } from '../../../checkers/checker.ts';
-import { factsOf, type RunFacts } from '../../diagnosis/run-facts.ts';
+import { factsOf } from '../../diagnosis/run-facts.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
+import { files } from '../../store/names.ts';
 import { incidentIn, nodeByOperation } from '../../store/observations.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { weakReadNotes } from '../../workloads/weak-reads.ts';
@@ -11,6 +12,7 @@ import { claimsOf } from './claimed-faults.ts';
 import { conclude, excusing, lostHistory } from './conclude.ts';
 import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn, oomNotes } from './crashes.ts';
+import { type JudgedExit, judgeExits } from './exit-excuses.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
@@ -26,7 +28,7 @@ import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { walkNotes } from './walk-notes.ts';
 import { loadStatsOf, weaknesses } from './weak-coverage.ts';
-import { mayHaveLooped, stayedUp, wellFormed } from './witnesses.ts';
+import { mayHaveCrashed, stayedUp, wellFormed } from './witnesses.ts';
 
 /** The checks of observations do no search. */
 const noLimits = { timeMs: Number.POSITIVE_INFINITY, memoryBytes: Number.POSITIVE_INFINITY, now: () => 0 };
@@ -38,10 +40,11 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const findingsOf = (checkers: readonly Checker[]): Finding[] => judge(checkers, history, noLimits).map(findingRecord);
   const loop = incidentIn(observations, 'unconfirmed-loop');
   // The node was killed in the middle of a callback, which could explain any other violation.
-  if (loop !== undefined) return conclude(findingsOf([mayHaveLooped(loop.what)]), []);
+  if (loop !== undefined) return conclude(findingsOf([mayHaveCrashed(loop.what)]), []);
 
   const facts = factsOf(history, recordedRun);
   const claims = claimsOf(run, history.named, facts.endNs);
+  const exits = judgeExits(recordedRun);
   const progress = checkProgress(recordedRun, facts, claims.windows);
   const { availability } = progress;
   const errors = frequentErrors(history);
@@ -80,7 +83,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
     ...excusing(incidentIn(observations, 'old-data')?.what, ofWorkload),
-    ...findingsOf(nodeCheckers(recordedRun, facts, progress.checkers)),
+    ...findingsOf(nodeCheckers(recordedRun, exits, progress.checkers)),
   ]);
   const figures = limits && figuresOf(history, run.messages, findings);
   if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
@@ -88,6 +91,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const verdict = conclude(findings, checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
     ...notesOf(recordedRun, verdict),
+    ...new Set(exits.map(({ note }) => note)),
     ...(verdict.verdict === 'pass'
       ? [...situationNotes(checks), ...walkNotes(history.named)]
       : leaseNotes(recordedRun, findings)),
@@ -111,19 +115,28 @@ function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageC
   return stop && { what: `stopped early: ${stop.what}`, ...(stop.cause && { cause: stop.cause }) };
 }
 
+function exitChecker({ observations }: RecordedRun, exits: readonly JudgedExit[]): Checker {
+  const crashes = [...crashesIn(observations), ...exits.filter(({ outcome }) => outcome === 'crash')];
+  const doubt = exits.find(({ outcome }) => outcome === 'doubtful');
+  return crashes.length === 0 && doubt !== undefined
+    ? mayHaveCrashed(`${doubt.note}; see ${files.nodeLog(doubt.node)}`)
+    : stayedUp(crashes.sort((a, b) => a.atNs - b.atNs));
+}
+
 function nodeCheckers(
-  { history, run, observations }: RecordedRun,
-  facts: RunFacts,
+  recordedRun: RecordedRun,
+  exits: readonly JudgedExit[],
   ofProgress: readonly Checker[],
 ): Checker[] {
+  const { history, run, observations } = recordedRun;
   const { assertions, statuses, hasLoadSamples, protocolErrors, guarantees } = observations;
   return [
     ...assertionCheckers(assertions),
     ...replicaCheckers(statuses),
     ...(hasLoadSamples ? leaderCheckers(statuses, history, phaseOf(run, 'load')?.fromNs ?? 0) : []),
     ...ofProgress,
-    stayedUp(crashesIn(observations)),
-    ...logCheckers(observations, facts),
+    exitChecker(recordedRun, exits),
+    ...logCheckers(recordedRun, exits),
     wellFormed(protocolErrors, { quotesNode: guarantees.limits !== undefined }),
   ];
 }

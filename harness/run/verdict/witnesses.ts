@@ -46,7 +46,7 @@ export function stayedUp(all: readonly Crash[]): Checker {
   return witness(crashChecker, why, { crashes });
 }
 
-export const mayHaveLooped = (why: string): Checker => ({
+export const mayHaveCrashed = (why: string): Checker => ({
   name: crashChecker,
   check: () => ({ checker: crashChecker, verdict: undecided(why) }),
 });

@@ -1,6 +1,8 @@
 import type { ClockReading, Clocks, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
 import type { ClusterPlan, Crash } from '../../cluster/environment.ts';
 import { describeTail, exitMessage } from '../../cluster/node-log.ts';
+import { DiskFaultTimer } from '../../processes/disk-fault-timer.ts';
+import type { ExitFault } from '../../store/observations.ts';
 import { sleep } from '../../support/time.ts';
 import { drawMs, type LatencyDistribution } from '../core/latency-profile.ts';
 import { epochMs, type Simulation } from '../core/simulation.ts';
@@ -35,7 +37,7 @@ export interface ProgramNodeContext {
   readonly listens: boolean;
   /** Takes the standard output, which then is not logged. */
   onMessages?(text: string): void;
-  onCrash(crash: Crash): void;
+  onCrash(crash: Crash, faults: readonly ExitFault[]): void;
   readonly onProcess?: ClusterPlan['onProcess'];
 }
 
@@ -57,6 +59,7 @@ export class ProgramNode {
   #incarnations = 0;
   #process: SimulatedProcess | undefined;
   #mayExit = false;
+  #diskFault: DiskFaultTimer | undefined;
   #writeInput: ((text: string) => void) | undefined;
 
   constructor(name: string, context: ProgramNodeContext) {
@@ -166,11 +169,11 @@ export class ProgramNode {
     if (this.#process !== undefined) this.#context.volume.slowSync(delayMs);
   }
 
-  /** A process may exit because its disk is, or was, full. */
   setDiskFull(isFull: boolean): void {
     if (this.#process === undefined) return;
     this.#context.volume.isFull = isFull;
-    this.#mayExit ||= isFull;
+    if (isFull) this.#diskFault?.begin();
+    else this.#diskFault?.end();
   }
 
   readClock(): ClockReading {
@@ -187,6 +190,7 @@ export class ProgramNode {
     const spawned = runtime.spawn(this.name, ++this.#incarnations, (text) => log.write(text));
     this.#process = spawned;
     this.#mayExit = false;
+    this.#diskFault = new DiskFaultTimer(() => this.#context.simulation.nowMs());
     spawned.onExit(() => this.#onExit(spawned));
     spawned.loop.block(drawMs(startup, spawned.random('startup')));
     if ('run' in command) {
@@ -204,8 +208,9 @@ export class ProgramNode {
     volume.slowSync(0);
     log.flush();
     if (this.#mayExit && exitStatus !== endlessLoop) return;
+    const faults = exitStatus === endlessLoop ? [] : (this.#diskFault?.faults ?? []);
     if (softRefusal !== undefined && this.#isCausedByRefusal(softRefusal)) runtime.abort(softRefusal);
-    else onCrash({ node: this.name, atNs: simulation.nowNs(), how: exitStatus!, logTail: log.tail });
+    else onCrash({ node: this.name, atNs: simulation.nowNs(), how: exitStatus!, logTail: log.tail }, faults);
   }
 
   /** A program that has served clients without an optional addon did not need it. */

@@ -5,6 +5,7 @@ import { at, define, node, repairEach } from '../definition.ts';
 export const takeOut = define({
   fields: { node, emptied: z.boolean() },
   capability: 'membership',
+  impairs: 'until ready',
   begin: (membership, { node, emptied }) => (emptied ? membership.replace(node) : membership.remove?.(node)),
   end: (membership, { node }, { active }) => (active.some(at(node)) ? undefined : membership.add(node)),
   heal: (membership, { nodes }) => repairEach(nodes, 'restore the vote of', (node) => membership.add(node)),

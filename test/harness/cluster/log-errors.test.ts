@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { LogScanner, maxArrivals } from '../../../harness/cluster/log-errors.ts';
-import { logCheckers } from '../../../harness/run/verdict/logs.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 
 function search(system: Partial<System>, ...pieces: string[]) {
@@ -41,26 +40,4 @@ test('a long log keeps a bounded number of true times of arrival', () => {
   expect(arrivals.length).toBeLessThanOrEqual(maxArrivals);
   expect(arrivals.filter(([line, atNs]) => atNs !== 10 * line)).toEqual([]);
   expect([arrivals[0]![0], arrivals.at(-1)![0]]).toEqual([1, 50_000]);
-});
-
-test('a full disk excuses the panics of its node, but no earlier or later one', () => {
-  function findingOf(node: string, ...seconds: number[]) {
-    const guarantees = { logErrors: ['PANIC'], needs: { serving: [node] } };
-    const scanner = new LogScanner(node, guarantees as unknown as System);
-    for (const second of seconds) scanner.write('PANIC\n', second * 1e9);
-    const schedule = { actions: [{ kind: 'fill-disk', node: 'n1', atMs: 2000, untilMs: 4000 }] };
-    const observations = { guarantees, logs: LogScanner.finish([scanner]) };
-    const [checker] = logCheckers(observations as never, { schedule, beganNs: 10e9 } as never);
-    return checker!.check(undefined as never, undefined as never);
-  }
-  expect(findingOf('n1', 13, 15)).toMatchObject({
-    verdict: { kind: 'pass' },
-    details: { notes: [expect.stringContaining('n1 logged at 13.000 s (n1.log:1): PANIC (and 1 more)')] },
-  });
-  expect(findingOf('n1', 13, 20).verdict).toMatchObject({
-    kind: 'violation',
-    why: expect.stringContaining('n1.log:2'),
-  });
-  expect(findingOf('n1', 11).verdict.kind).toBe('violation');
-  expect(findingOf('n2', 13).verdict.kind).toBe('violation');
 });

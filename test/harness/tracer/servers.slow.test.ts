@@ -78,13 +78,14 @@ test.skipIf(!canTrace)(
   'a node that exits after its full disk was healed is restarted',
   { timeout: 120_000 },
   async () => {
-    const { dir } = await summaryOfRun(
+    const { dir, notes } = await summaryOfRun(
       ...'--workload set --rate 50 --seed 1 --nemesis disk:full --time-limit 4s'.split(' '),
       `--system=${join(import.meta.dirname, 'slow-shutdown/system.yaml')}`,
       `--store=${scratchDirectory()}`,
     );
     const { crashes, recoveredNs, processes } = (await observationsIn(dir))!;
     expect(processes).toContainEqual(expect.objectContaining({ event: 'exit', how: 'exit code 1' }));
+    expect(notes).toContainEqual(expect.stringContaining('does not count as a crash'));
     expect([crashes, recoveredNs]).toEqual([[], expect.any(Number)]);
   },
 );

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import type { ProcessState } from '../../../../nemesis/cluster.ts';
-import { ExitExcuse } from '../../../processes/exit-excuse.ts';
+import { DiskFaultTimer } from '../../../processes/disk-fault-timer.ts';
 import type { DiskUser } from '../../../tracer/traced-disks.ts';
 import type { TracedNode } from '../../engine/inside/traced-node.ts';
 
@@ -12,7 +12,7 @@ const forwardedSignals = ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', '
 
 export class ServiceProcess implements DiskUser {
   /** Unused, because the harness judges the exit of the container. */
-  readonly exitExcuse = new ExitExcuse();
+  readonly diskFault = new DiskFaultTimer();
   state: ProcessState = 'running';
   readonly #traced: TracedNode;
   readonly #child: ChildProcess;

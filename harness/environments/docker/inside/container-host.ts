@@ -96,7 +96,7 @@ export class ContainerHost {
         log.relay();
         disk.recordExit(how);
       },
-      mayExit: () => logDamage.allowsExit,
+      hasFlippedLog: () => logDamage.isFlipped,
       report: (exit) => this.#send({ kind: 'ended', ...exit }),
     });
     const { node } = hostProcess;

@@ -1,8 +1,9 @@
-/** Classifies the exits of nodes: expected, excused, a crash, or a lack of memory. */
+/** Classifies the exits of nodes: expected, under a fault, a crash, or a lack of memory. */
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import type { Crash } from '../../../cluster/environment.ts';
-import { excusedExitNote } from '../../../processes/exit-excuse.ts';
+import { needsRestart } from '../../../processes/disk-fault-timer.ts';
+import { type ExitFault, type ExitUnderFault, mayExhaustMemory } from '../../../store/observations.ts';
 import type { Time } from '../../../support/time.ts';
 import type { NodeExit } from '../host.ts';
 import { memoryOf } from './hosts.ts';
@@ -10,15 +11,15 @@ import { memoryOf } from './hosts.ts';
 export interface NodeExitsOptions {
   readonly system: System;
   readonly time: Time;
-  /** Whether the node has been removed, or the cluster is stopping. */
-  mayExit(node: NodeName): boolean;
-  isExcusedByDamage(node: NodeName, how: string): boolean;
+  isStopping(): boolean;
+  /** Called once for each exit. Returns the faults that the node's container does not know. */
+  faultsAtExit(node: NodeName): readonly ExitFault[];
   restart(node: NodeName): Promise<void>;
 }
 
 export class NodeExits {
   readonly #options: NodeExitsOptions;
-  readonly #notes = new Set<string>();
+  readonly #underFaults: ExitUnderFault[] = [];
   readonly #crashes: Crash[] = [];
   #oomError: string | undefined;
 
@@ -27,31 +28,28 @@ export class NodeExits {
   }
 
   record(node: NodeName, exit: NodeExit): void {
-    const { system, time, mayExit, isExcusedByDamage } = this.#options;
-    const { how } = exit;
-    if (exit.expected || mayExit(node)) return;
-    if (exit.excused) {
-      this.#notes.add(excusedExitNote(node, how, exit.isHealed));
-      // A start that fails is reported by its own exit.
-      if (exit.isHealed) this.#options.restart(node).catch(() => undefined);
-      return;
-    }
-    if (isExcusedByDamage(node, how)) return;
-    if (exit.oomKilled) {
+    const { system, time, isStopping, faultsAtExit, restart } = this.#options;
+    if (exit.expected || isStopping()) return;
+    const faults = [...exit.faults, ...faultsAtExit(node)];
+    if (exit.oomKilled && !mayExhaustMemory(faults)) {
       const limit = Math.round(memoryOf(system) / 2 ** 20);
       this.#oomError ??= `${node} ran out of memory and was killed (container limit: ${limit} MiB): set start.memory in the system file`;
       return;
     }
     const logTail = system.redact?.(exit.logTail) ?? exit.logTail;
-    this.#crashes.push({ node, atNs: time.nowNs(), how, logTail, freeBytes: exit.freeBytes });
+    const crash = { node, atNs: time.nowNs(), how: exit.how, logTail, freeBytes: exit.freeBytes };
+    if (faults.length === 0) this.#crashes.push(crash);
+    else this.#underFaults.push({ ...crash, faults });
+    // A start that fails is reported by its own exit.
+    if (needsRestart(faults)) restart(node).catch(() => undefined);
   }
 
   get crashes(): Crash[] {
     return [...this.#crashes];
   }
 
-  get notes(): string[] {
-    return [...this.#notes];
+  get underFaults(): ExitUnderFault[] {
+    return [...this.#underFaults];
   }
 
   /** Describes the first node that ran out of memory. That is a limit of the environment, and no crash. */

@@ -84,10 +84,10 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       await supervisor.handle.setTarget(name, peerAddress);
       if (peerAddress !== undefined) options.onStarted(name);
     },
-    onExit: (pid, how, isExpected, isExcused = false) => {
+    onExit: (pid, how, isExpected, diskFaults = []) => {
       supervisor.handle.unregister(pid).catch(() => undefined); // irrelevant once the supervisor has exited
       plan.onProcess?.(name, 'exit', how);
-      if (!isExpected) exits.onUnexpectedExit(name, how, isExcused);
+      if (!isExpected) exits.onUnexpectedExit(name, how, diskFaults);
     },
     afterExit: () => launchers.afterExit(name),
     wipe: () => {

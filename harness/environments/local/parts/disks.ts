@@ -60,22 +60,21 @@ export class LocalDisks {
       // The hooks of a reference system take precedence.
       ...traced?.capabilities,
       ...(disks && { disks }),
-      ...(space && { space: this.#excusingExits(space) }),
+      ...(space && { space: this.#timed(space) }),
       ...(log && { diskDamage: this.#damageOf(log) }),
       ...(dataLoss && { dataLoss }),
       ...(this.damaged && { fileDamage: this.damaged }),
     };
   }
 
-  /** A node may exit while its disk is full. */
-  #excusingExits(space: DiskSpace): DiskSpace {
+  #timed(space: DiskSpace): DiskSpace {
     const { nodes } = this.#options;
     return {
       fill: (node) => {
-        nodes.processOf(node).exitExcuse.begin();
+        nodes.processOf(node).diskFault.begin();
         return space.fill(node);
       },
-      free: (node) => space.free(node).then(() => nodes.processOf(node).exitExcuse.end()),
+      free: (node) => space.free(node).then(() => nodes.processOf(node).diskFault.end()),
     };
   }
 

@@ -51,7 +51,7 @@ function setUp(size: number, refuses: () => boolean, hasData = true) {
     isReady: async () => true,
     async start(node) {
       if (!down.has(node)) return;
-      if (broken.has(node) && refuses()) return void fileDamage.excusesExit(node, 'exit code 1');
+      if (broken.has(node) && refuses()) return void fileDamage.recordExit(node);
       down.delete(node);
       hasServed.add(node);
     },
@@ -115,7 +115,7 @@ test('without live data, nothing is proven and no exit is excused', async () => 
   const { report, actions } = await inject('data-loss');
   expect(report.faultProven).toBe(false);
   expect(actions).toEqual([]);
-  expect(fileDamage.excusesExit('n1', 'SIGSEGV')).toBe(false);
+  expect(fileDamage.recordExit('n1')).toBe(false);
 });
 
 test('a replay repeats the damage', async () => {

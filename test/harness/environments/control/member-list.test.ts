@@ -70,6 +70,19 @@ class FakeMemberList {
 }
 
 describe('membership changes through a member list', () => {
+  test('distinguish the process of a removed member from that of a new one', async () => {
+    const fake = new FakeMemberList();
+    const { registrar, time } = fake;
+    const changes: unknown[] = [];
+    const look = () => void changes.push(registrar.changeOf('n3'));
+    fake.joins = look;
+    for (let round = 0; round < 2; round++) {
+      await time.run(registrar.membership.replace('n3')).then(look);
+      await time.run(registrar.membership.add('n3')).then(look);
+    }
+    expect(changes).toEqual(['removal', 'join', undefined, 'removal', 'join', undefined]);
+  });
+
   test('remove a node before deleting its data, and rejoin it with the current members', async () => {
     const { registrar, time, log } = new FakeMemberList();
     const { membership } = registrar;

@@ -87,8 +87,10 @@ test.each([
   writeFileSync(join(cwd, 'single.yaml'), stringify({ services }));
   const changes = { compose: { file: 'single.yaml', port: 4000 }, progress: { within: '15s' } };
   const { output } = await run('--environment compose --nodes 1 --nemesis disk:full --time-limit 4s', changes);
-  const { crashes, recoveredNs } = JSON.parse(read('runs/latest/observations.json'));
-  expect([crashes.length > 0, recoveredNs === undefined], output).toEqual([isCrash, isCrash]);
+  const { findings } = JSON.parse(read('runs/latest/verdict.json'));
+  const finding = { checker: 'nodes stayed up', verdict: isCrash ? 'violation' : 'pass' };
+  expect(findings, output).toContainEqual(expect.objectContaining(finding));
+  expect(JSON.parse(read('runs/latest/observations.json')).recoveredNs, output).toBeDefined();
   expect(output.includes('the assumed cause'), output).toBe(!isCrash);
 });
 

@@ -59,6 +59,11 @@ test('the data of an earlier run is no violation', async () => {
   expect(notes).toContainEqual(expect.stringMatching(/^the store was not empty/));
 });
 
+test('a value for every missing key is no old data', async () => {
+  const { verdict, why } = await run('--nodes 1 --option mode=invents --time-limit 2s');
+  expect(verdict, why).toBe('violation');
+});
+
 test('a campaign shows the warnings of its runs', async () => {
   const { stdout } = await faultline(
     'campaign',

@@ -24,7 +24,7 @@ const server = createServer((request, response) => {
     appendFileSync(file, `${key} ${value}\n`);
     data.set(key, value);
   }
-  return response.end(data.get(key) ?? 'null');
+  return response.end(data.get(key) ?? (mode === 'invents' ? '1000000' : 'null'));
 }).listen(Number(port), '127.0.0.1');
 
 process.on('SIGTERM', () => {

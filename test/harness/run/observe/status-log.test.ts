@@ -16,7 +16,11 @@ test('a run of hours keeps a bounded number of samples, and its early conflicts'
       log.record(health, id, status, { fromNs: second * 1e9, toNs: second * 1e9 + 1 });
     }
   expect(log.samples.length).toBeLessThanOrEqual(maxStatusSamples);
-  const history = historyOf([]);
+  const write = { process: 0, f: 'write', key: 'x', value: 1, node: 'n2' };
+  const history = historyOf([
+    { ...write, index: 0, type: 'invoke', time: 102e9 },
+    { ...write, index: 1, type: 'ok', time: 102.1e9 },
+  ]);
   expect(
     findingsBy([...replicaCheckers(log.samples), ...leaderCheckers(log.samples, history, 0)], history),
   ).toMatchObject([

@@ -3,23 +3,28 @@
  * as `2..12`. Words with `=` are fields.
  *
  *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings; also situations=true and lease=
+ *                                        old=true omits what earlier releases did not record about exits
  *     0..5 write ok                      an operation every 0.1 s; also fail and info; took=, every=, at=, key=, result=
  *                                        from= is the condition of a cas, and owner= asks for a lease of 1 s
- *     2..8 status n1 leads=true term=1   a sample every 0.25 s
+ *     2..8 status n1 leads=true term=1   a sample every 0.25 s; took=
  *     2..8 host busy=1 wait=0.5          shares of the time; also throttled= and stalled=; oom= is a count
  *     2..8 fault kill n1                 an action on a node
  *     6 start n1                         a new process
  *     6 crash n1 free=0 LAST WORDS       with the free MiB of its disk
+ *     6 exit n1 under=disk LAST WORDS    how= is a signal or a code; healed= is when its disk fault ended
+ *     6 log n1 WORDS                     lines with PANIC match `logErrors`
  *     9..12 incident slow-recovery
  */
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
+import { LogScanner } from '../../../../harness/cluster/log-errors.ts';
 import { StatusLog } from '../../../../harness/run/observe/status-log.ts';
 import { sumOfSamples } from '../../../../harness/run/verdict/host-load.ts';
 import type { RecordedRun } from '../../../../harness/run/verdict/recorded-run.ts';
 import type { Incident, Observations } from '../../../../harness/store/observations.ts';
 import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
 import type { Action } from '../../../../nemesis/actions/action.ts';
+import type { System } from '../../../../system-under-test/contract/system.ts';
 import { replicaHealth } from '../../../../system-under-test/kit/client/consensus-health.ts';
 import { sampleRun } from '../../store/sample-run.ts';
 
@@ -69,7 +74,7 @@ function statusLogOf(lines: Line[]) {
   const samples = lines.flatMap((line) => times(line, 0.25).map((at) => ({ ...line, at })));
   for (const { at, words, fields } of samples.sort((a, b) => a.at - b.at)) {
     const status = { id: words[0]!, role: fields.leads ? 'leader' : 'follower', ...fields };
-    log.record(health, status.id, status, { fromNs: ns(at), toNs: ns(at + 0.005) });
+    log.record(health, status.id, status, { fromNs: ns(at), toNs: ns(at + (fields.took ?? 0.005)) });
   }
   return log;
 }
@@ -89,6 +94,27 @@ function hostSamplesOf(line: Line, nodes: string[]) {
   }));
 }
 
+function exitOf({ from, words: [node = '', ...log], fields: { how = 1, under, healed } }: Line) {
+  return {
+    node,
+    atNs: ns(from),
+    how: typeof how === 'number' ? `exit code ${how}` : how,
+    logTail: log.join(' '),
+    faults: [
+      ...(healed === undefined ? [] : [{ kind: 'healed-disk' as const, agoMs: 1000 * (from - healed) }]),
+      ...(under === undefined ? [] : [{ kind: under }]),
+    ],
+  };
+}
+
+const logErrors = ['PANIC'];
+
+function logsOf(lines: Line[], nodes: string[]) {
+  const scanners = new Map(nodes.map((node) => [node, new LogScanner(node, { logErrors } as unknown as System)]));
+  for (const { from, words } of lines) scanners.get(words[0] ?? '')?.write(`${words.slice(1).join(' ')}\n`, ns(from));
+  return LogScanner.finish([...scanners.values()]);
+}
+
 export function evidenceOf(script: string): RecordedRun {
   const lines = script.trim().split('\n').map(parse);
   const {
@@ -98,6 +124,8 @@ export function evidenceOf(script: string): RecordedRun {
     fault = [],
     start = [],
     crash = [],
+    exit = [],
+    log = [],
     incident = [],
     ...operations
   } = Object.groupBy(lines, ({ subject }) => subject);
@@ -109,15 +137,18 @@ export function evidenceOf(script: string): RecordedRun {
     quota,
     situations,
     lease,
+    old,
   } = run[0]?.fields ?? {};
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const events = eventsOf(Object.values(operations).flatMap((same) => same ?? []));
   const { samples, leaders } = statusLogOf(status);
+  const exits = exit.map(exitOf);
   const observations: Observations = {
     version: 1,
     guarantees: {
       operations: Object.keys(operations).slice(0, 1),
       situations: situations && workloadNamed(workload).situations?.map(({ name }) => name),
+      ...(log.length > 0 && { logErrors }),
       leaseMs: lease && 1000 * lease,
       needs: { serving: nodes, required: [], quorum: 'majority' },
       progress: bound && { withinMs: 1000 * bound, isDeclared: true, hasShortTimeout: timeout < 1.5 || undefined },
@@ -134,6 +165,8 @@ export function evidenceOf(script: string): RecordedRun {
       logTail: log.join(' ').replaceAll(' | ', '\n'),
       freeBytes: free && free * 2 ** 20,
     })),
+    ...(!old && { exitsUnderFaults: exits.filter(({ faults }) => faults.length > 0) }),
+    logs: logsOf(log, nodes),
     assertions: [],
     protocolErrors: [],
     finalTargets: {},
@@ -141,7 +174,10 @@ export function evidenceOf(script: string): RecordedRun {
     leaders,
     hasLoadSamples: true,
     statuses: samples,
-    processes: start.map(({ from, words }) => ({ node: words[0]!, atNs: ns(from), event: 'start' })),
+    processes: [
+      ...start.map(({ from, words: [node = ''] }) => ({ node, atNs: ns(from), event: 'start' as const })),
+      ...exits.map(({ node, atNs, how }) => ({ node, atNs, how, event: 'exit' as const })),
+    ].sort((a, b) => a.atNs - b.atNs),
     host: {
       cores: 1,
       quotaCores: quota,

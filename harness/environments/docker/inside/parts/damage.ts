@@ -17,8 +17,7 @@ export class LogDamage {
     this.#log = log;
   }
 
-  /** A node may refuse to run with a flipped bit. */
-  get allowsExit(): boolean {
+  get isFlipped(): boolean {
     return this.#flipped.size > 0;
   }
 

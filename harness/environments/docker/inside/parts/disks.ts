@@ -38,7 +38,7 @@ export class HostDisk {
 
   /** `startedAtMs` returns when the node's latest start was complete. */
   calls(
-    node: Pick<NodeProcess, 'state' | 'killAnd' | 'exclusively' | 'exitExcuse'>,
+    node: Pick<NodeProcess, 'state' | 'killAnd' | 'exclusively' | 'diskFault'>,
     startedAtMs: () => number,
   ): DiskCalls {
     const { loop, tracer } = this.#options;
@@ -47,14 +47,14 @@ export class HostDisk {
       losePower: () => node.killAnd(() => this.#ownDisk.losePower()),
       fillDisk: () =>
         node.exclusively(async () => {
-          node.exitExcuse.begin();
+          node.diskFault.begin();
           await this.#watchWrites(true);
           await this.#ownDisk.fill();
         }),
       diskLeftBytes: async () => this.#ownDisk.leftBytes,
       freeDisk: async () => {
         await node.exclusively(async () => loop?.free());
-        node.exitExcuse.end();
+        node.diskFault.end();
         await this.#watchWrites(false);
       },
       failedWrites: async () => tracer.failedWrites + this.#exitsWhileFull,

@@ -10,6 +10,7 @@ import { tailOf } from '../../../../cluster/node-log.ts';
 import { nodeSeed } from '../../../../cluster/node-seed.ts';
 import { ConfigFiles } from '../../../../processes/config-files.ts';
 import { NodeProcess } from '../../../../processes/node-process.ts';
+import type { ExitFault } from '../../../../store/observations.ts';
 import { Cgroup } from '../../../../support/cgroup.ts';
 import { defined } from '../../../../support/defined.ts';
 import { freeBytesAt } from '../../../../support/free-space.ts';
@@ -45,8 +46,7 @@ export interface HostProcessOptions {
   wipe(): void;
   /** Called as soon as a process has exited. */
   onExit(how: string): void;
-  /** Whether an injected fault allows the node to exit. */
-  mayExit(): boolean;
+  hasFlippedLog(): boolean;
   /** Called once the exit is fully known, which for a traced node is later. */
   report(exit: NodeExit): void;
 }
@@ -98,7 +98,7 @@ export class HostProcess {
       onAddressChange: async (address) => {
         if (address !== undefined) this.startedAtMs = Date.now();
       },
-      onExit: (_, how, expected, excused) => this.#onExit(how, expected, excused),
+      onExit: (_, how, expected, diskFaults = []) => this.#onExit(how, expected, diskFaults),
     });
   }
 
@@ -130,16 +130,15 @@ export class HostProcess {
     state: async () => this.node.state,
   };
 
-  #onExit(how: string, expected: boolean, excused: boolean | undefined): void {
-    const { traced, onExit, mayExit, report } = this.#options;
+  #onExit(how: string, expected: boolean, diskFaults: readonly ExitFault[]): void {
+    const { traced, onExit, hasFlippedLog, report } = this.#options;
     onExit(how);
     const oomKilled = this.#cgroup.oomKills > this.#oomKillsAtStart;
     const logTail = tailOf(this.node.log.text);
     const exit = {
       how,
-      expected: expected || mayExit(),
-      excused,
-      isHealed: this.node.exitExcuse.isHealed,
+      expected,
+      faults: hasFlippedLog() ? [...diskFaults, { kind: 'damaged-files' as const }] : diskFaults,
       oomKilled,
       logTail,
       freeBytes: freeBytesAt('/', this.#options.role.dataDirectory),
