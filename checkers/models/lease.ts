@@ -14,7 +14,8 @@ function parseToken(value: Value | undefined): Token | undefined {
 
 /**
  * Operations on locks with owners, which may be leases. `acquire` (value `{"owner": "c3", "ttlMs": 1000}`), `renew`
- * and `release` (value `{"owner": "c3", "token": 7}`). Without `ttlMs` a grant lasts until its release.
+ * and `release` (value `{"owner": "c3", "token": 7}`). Without `ttlMs` a grant lasts until its release. With
+ * `minTtlMs` as well, the service may shorten the lease to that length.
  */
 export type LockInput =
   | {
@@ -86,7 +87,10 @@ export function parseLockOperation(recorded: Recorded, model: string): Understan
         return refused(`ttlMs must be a number of milliseconds above 0, got ${show(ttlMs)}`);
       const misnamed = misnamedTtl(input);
       if (misnamed !== undefined) return refused(`the length of a lease must be named ttlMs, got ${show(misnamed)}`);
-      return withResponse(recorded, { kind: 'acquire', owner, ttlNs: ttlMs * 1e6, from, until });
+      const minTtlMs = Number.isFinite(ttlMs) ? (field(input, 'minTtlMs') ?? ttlMs) : ttlMs;
+      if (typeof minTtlMs !== 'number' || minTtlMs < 0)
+        return refused(`minTtlMs must be a number of milliseconds, got ${show(minTtlMs)}`);
+      return withResponse(recorded, { kind: 'acquire', owner, ttlNs: Math.min(ttlMs, minTtlMs) * 1e6, from, until });
     }
     case 'renew':
     case 'release': {

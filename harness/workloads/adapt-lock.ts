@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Completed } from './generator/generator.ts';
 import { isContestedLock } from './lease-contests.ts';
+import { hasPrefix, probePrefix } from './lease-moves.ts';
 import { type HeldLock, isGrant, valueReadBy } from './lock-cycle.ts';
 import type { Adapt } from './workload.ts';
 
@@ -17,7 +18,8 @@ export const adaptLock =
   (written: (held: HeldLock) => Value = () => null): Adapt =>
   (operation, process, seen) => {
     const value = operation.value as { readonly [name: string]: Value };
-    if (isContestedLock(operation.key)) return adaptContest(operation, process, seen);
+    if (isContestedLock(operation.key) || hasPrefix(operation.key, probePrefix))
+      return adaptContest(operation, process, seen);
     if (operation.f === 'acquire') {
       const owner = String(value.owner).replace(/^[^.]*/, `p${process}`);
       return { ...operation, value: { ...value, owner } };

@@ -2,6 +2,7 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { fencing, tokenOrder } from '../../checkers/index.ts';
 import { adaptLock, resourceOf } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
+import type { Context } from './generator/generator.ts';
 import {
   everyLockOnce,
   type HeldLock,
@@ -13,6 +14,7 @@ import {
   longPauseMs,
   shortPauseMs,
 } from './lock-cycle.ts';
+import { forAnySystem, type LockGenerators } from './lock-generators.ts';
 import { fencingSituations } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
@@ -47,7 +49,8 @@ const update = ({ read, owner, token }: HeldLock): Value => ({
   by: `${owner}/${token}`,
 });
 
-function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 'leaseMs'> {
+function generators(system: Context['system']): LockGenerators {
+  const settings = leaseSettings(preferredLeaseMs, system);
   return {
     ...leaseTimes(settings),
     load: () => eachProcess((process) => lockCycle(process, options(settings, Number.POSITIVE_INFINITY, locks))),
@@ -65,8 +68,8 @@ export const fencedLock: Workload = {
   sessions: true,
   attempts: 2,
   timeoutMs: 4000,
-  ...generators(leaseSettings(preferredLeaseMs)),
-  configured: (_, { leases }) => generators(leaseSettings(preferredLeaseMs, leases)),
+  ...forAnySystem(generators),
+  configured: (_, system) => generators(system),
   situations: fencingSituations,
   finalIsLoad: true,
   adapt: adaptLock(update),

@@ -1,7 +1,7 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import { UsageError } from '../support/errors.ts';
 import { operationNames, requiredOperations } from './catalogue.ts';
-import { without } from './generator/combinators.ts';
+import { withContext, without } from './generator/combinators.ts';
 import { withJobGuarantees } from './job-queue.ts';
 import { requestsWorkload, withRequestsOf } from './requests.ts';
 import type { Workload } from './workload.ts';
@@ -18,10 +18,17 @@ export function fitToSystem(
     if (system.application !== undefined) return withRequestsOf(workload, system.application);
     throw new UsageError(`system '${system.name}' has no field 'requests', which workload 'requests' requires`);
   }
-  const supported = withoutUnsupported(system, { ...workload, ...workload.configured?.(options, system) });
+  const configured = { ...workload, ...workload.configured?.(options, system) };
+  const supported = withoutUnsupported(system, workload.isOwn ? withSystem(system, configured) : configured);
   const submitsJobs = supported.operations.includes('job-submit');
   return submitsJobs && system.jobs !== undefined ? withJobGuarantees(supported, system.jobs) : supported;
 }
+
+const withSystem = (system: System, workload: Workload): Workload => ({
+  ...workload,
+  load: (series, nodes) => withContext({ system }, workload.load(series, nodes)),
+  final: (nodes, keys) => withContext({ system }, workload.final(nodes, keys)),
+});
 
 function withoutUnsupported(system: System, workload: Workload): Workload {
   const offered = (name: string): boolean => Object.hasOwn(system.operations, name);

@@ -3,6 +3,7 @@ import { FAILED, type History, OK } from '../../checkers/history/history.ts';
 import { leaseMargin } from '../../checkers/models/lease.ts';
 import { ownerOf, requestField, responseField, resultOf } from '../../checkers/properties/locks/lock-operations.ts';
 import { nsPerMs } from '../support/time.ts';
+import { hasPrefix, longPrefix } from './lease-moves.ts';
 import { isGrant } from './lock-cycle.ts';
 import { groupedByKey, sentOperations } from './situations/situation.ts';
 
@@ -48,3 +49,22 @@ export function heldUntilNs(history: History, { acquire, leaseNs, renewals, rele
   const expiryNs = history.invokedNs[renewal ?? acquire]! + (1 - leaseMargin) * leaseNs;
   return release === undefined ? expiryNs : Math.min(expiryNs, history.invokedNs[release]!);
 }
+
+/** The outcome of an acquire of a held lock. Some clients report that as a failure. */
+export const refusalOutcome = (history: History): number =>
+  sentOperations(history, ['acquire']).some((op) => resultOf(history, op) === false) ? OK : FAILED;
+
+/** How long a lease can have lasted at most. */
+export const maxLengthNs = (history: History, { acquire, successor }: Grant): number =>
+  successor === undefined ? Infinity : history.operation(successor).completedNs - history.operation(acquire).invokedNs;
+
+export const longLeasesIn = (history: History): Grant[] =>
+  grantsIn(history).filter(({ acquire }) => hasPrefix(history.operation(acquire).key, longPrefix));
+
+/** The long leases that ended early, among those that the service was allowed to cap. */
+export const shortenedLeases = (history: History): Grant[] =>
+  longLeasesIn(history).filter(
+    (grant) =>
+      requestField(history, grant.acquire, 'minTtlMs') !== undefined &&
+      maxLengthNs(history, grant) < (1 - leaseMargin) * grant.leaseNs,
+  );

@@ -3,19 +3,26 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { leaseMargin } from '../../checkers/models/lease.ts';
 import { pick } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
+import { followed } from './generator/combinators.ts';
 import { type Move, type Round, withContests } from './generator/contests.ts';
 import type { Completed, Context, Generator } from './generator/generator.ts';
-import { isGrant, type LeaseSettings } from './lock-cycle.ts';
+import { acquire, grantIn, hasPrefix, longPrefix, retryMs, shortPrefix } from './lease-moves.ts';
+import { afterExpiryProbe, controlLeases } from './lease-trials.ts';
+import { type LeaseSettings, validUntil } from './lock-cycle.ts';
 
-const shortPrefix = 'short';
-const longPrefix = 'long';
 /** For each of the two lengths. */
 const concurrentLocks = 3;
-const retryMs = 400;
 const maxFinalLocks = 20;
+/** Marks the lock after a long lease that ended early. The final phase knows only the keys of the load. */
+const afterEarlyEnd = '-again';
 
-export const isContestedLock = (key: Value | undefined): boolean =>
-  [shortPrefix, longPrefix].some((prefix) => String(key).startsWith(prefix));
+export const isContestedLock = (key: Value | undefined): boolean => hasPrefix(key, shortPrefix, longPrefix);
+
+/** If a long lease ended early, control leases follow the `final` operations. */
+export const withControls = (settings: LeaseSettings, keys: readonly Value[], final: Generator): Generator =>
+  keys.some((key) => hasPrefix(key, longPrefix) && String(key).endsWith(afterEarlyEnd))
+    ? followed(final, controlLeases(settings))
+    : final;
 
 /** The locks that may still be abandoned, and whose leases are short enough to wait for. */
 export const abandonedLocks = (keys: readonly Value[]): string[] =>
@@ -35,46 +42,49 @@ export function withLeaseContests(background: Generator, options: LeaseContestOp
   const scripts = Array.from({ length: concurrentLocks }, (_, number) => [
     longLease(options, number, (number * options.longLeaseMs) / concurrentLocks),
     shortLease(options, number),
-  ]);
-  return withContests(background, { scripts: scripts.flat(), backgroundRatio: 2 });
+  ]).flat();
+  return withContests(background, {
+    scripts: options.mayIgnoreTtl ? [afterExpiryProbe(scripts, options.leaseMs, options.series)] : scripts,
+    backgroundRatio: 2,
+  });
 }
-
-const acquire = (key: string, ttlMs: number): Move => ({
-  operation: (process) => ({ f: 'acquire', key, value: { owner: `p${process}`, ttlMs } }),
-});
 
 const asHolder = ({ process, operation: { key = null }, result = null }: Completed, f: string, more = {}): Move => ({
   by: process,
   operation: () => ({ f, key, value: { owner: `p${process}`, token: result, ...more } }),
 });
 
-const grantIn = (completed: readonly Completed[]): Completed | undefined =>
-  completed.find(({ operation, type, result }) => operation.f === 'acquire' && type === 'ok' && isGrant(result));
-
 const isIndeterminate = (completed: readonly Completed[]): boolean => completed.some(({ type }) => type === 'info');
 
 /** The holder never releases the lock, and other clients ask for it until the lease ends. */
-function longLease(options: LeaseContestOptions, number: number, afterMs: number): Round {
-  const { series, longLeaseMs: ttlMs } = options;
-  const move = acquire(`${longPrefix}${series}${number}`, ttlMs);
-  const nextLock = (delayMs: number): Round => longLease(options, number + concurrentLocks, delayMs);
+function longLease(options: LeaseContestOptions, number: number, afterMs: number, suffix = ''): Round {
+  const { series, longLeaseMs: ttlMs, leaseMs, mayBeCapped } = options;
+  const move = acquire(`${longPrefix}${series}${number}${suffix}`, ttlMs, mayBeCapped ? leaseMs : undefined);
+  const nextLock = (delayMs: number, nextSuffix?: string): Round =>
+    longLease(options, number + concurrentLocks, delayMs, nextSuffix);
   // A service that lets these requests hang must not take up all clients.
   const delayAfter = (completed: readonly Completed[]): number => (isIndeterminate(completed) ? 4 * retryMs : retryMs);
-  const challenge = (holder: number, endNs: number, delayMs: number): Round => ({
-    moves: [{ ...move, notBy: holder }],
-    afterMs: delayMs,
-    next: (completed, { nowNs }) =>
-      grantIn(completed) !== undefined || nowNs >= endNs
-        ? nextLock(0)
-        : challenge(holder, endNs, delayAfter(completed)),
-  });
+
+  function holding(holder: Completed, requestedNs: number, grantedNs: number): Round {
+    const endNs = grantedNs + (1 - leaseMargin) * ttlMs * nsPerMs;
+    const promisedNs = Math.min(endNs, validUntil(holder.value, requestedNs));
+    const challenge = (delayMs: number): Round => ({
+      moves: [{ ...move, notBy: holder.process }],
+      afterMs: delayMs,
+      next(completed, { nowNs }) {
+        if (grantIn(completed) === undefined) return nowNs >= endNs ? nextLock(0) : challenge(delayAfter(completed));
+        return mayBeCapped && nowNs < promisedNs ? { ...nextLock(0, afterEarlyEnd), isUrgent: true } : nextLock(0);
+      },
+    });
+    return challenge(retryMs);
+  }
+
   return {
     moves: [move],
     afterMs,
-    next(completed, { nowNs }) {
+    next(completed, { nowNs }, startNs) {
       const grant = grantIn(completed);
-      if (grant === undefined) return nextLock(delayAfter(completed));
-      return challenge(grant.process, nowNs + (1 - leaseMargin) * ttlMs * nsPerMs, retryMs);
+      return grant === undefined ? nextLock(delayAfter(completed)) : holding(grant, startNs, nowNs);
     },
   };
 }

@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { allowedLeaseMs, type Leases, longLeaseMs } from '../../system-under-test/contract/leases.ts';
+import { allowedLeaseMs, longLeaseMs } from '../../system-under-test/contract/leases.ts';
 import { integer, pick } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import { eachProcess, followed } from './generator/combinators.ts';
@@ -12,17 +12,23 @@ export interface LeaseSettings {
   readonly renews: boolean;
   /** Any request of a client may keep all its locks, so it cannot abandon one while it uses others. */
   readonly hasSessions: boolean;
+  readonly mayBeCapped: boolean;
+  readonly mayIgnoreTtl: boolean;
   /** The service has no lease as short as the workload prefers, so clients cannot afford to wait for one to end. */
   readonly isSlow: boolean;
 }
 
-export function leaseSettings(preferredMs: number, leases?: Leases, renews = true): LeaseSettings {
+/** `renewal` is the name of the system's operation. */
+export function leaseSettings(preferredMs: number, system: Context['system'], renewal = 'renew'): LeaseSettings {
+  const leases = system?.leases;
   const leaseMs = allowedLeaseMs(preferredMs, leases);
   return {
     leaseMs,
     longLeaseMs: longLeaseMs(leases),
-    renews,
+    renews: system === undefined || Object.hasOwn(system.operations, renewal),
     hasSessions: leases?.session === true,
+    mayBeCapped: system === undefined || leases?.mayBeCapped === true,
+    mayIgnoreTtl: leases?.mayIgnoreTtl === true,
     isSlow: leaseMs > 2 * preferredMs,
   };
 }
@@ -136,7 +142,7 @@ export function valueReadBy({ operation, value }: Completed): Value | undefined 
 }
 
 /** `validMs` counts from the invocation. */
-function validUntil(value: Value | undefined, sinceNs: number): number {
+export function validUntil(value: Value | undefined, sinceNs: number): number {
   const { validMs } = (value ?? {}) as { readonly validMs?: number };
   return validMs === undefined ? Number.POSITIVE_INFINITY : sinceNs + validMs * nsPerMs;
 }

@@ -1,8 +1,8 @@
 import { definiteHoldOverlap, linearizable, tokenOrder } from '../../checkers/index.ts';
 import { adaptLock } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
-import type { ClientOperation, Generator } from './generator/generator.ts';
-import { abandonedLocks, withLeaseContests } from './lease-contests.ts';
+import type { ClientOperation, Context, Generator } from './generator/generator.ts';
+import { abandonedLocks, withControls, withLeaseContests } from './lease-contests.ts';
 import {
   everyLockOnce,
   type LeaseSettings,
@@ -13,6 +13,7 @@ import {
   longPauseMs,
   shortPauseMs,
 } from './lock-cycle.ts';
+import { forAnySystem, type LockGenerators } from './lock-generators.ts';
 import { leaseSituations, situationsWith } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
@@ -53,7 +54,8 @@ const options = ({ leaseMs, renews }: LeaseSettings, cycles: number, locks: read
   },
 });
 
-function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 'leaseMs'> {
+function generators(system: Context['system']): LockGenerators {
+  const settings = leaseSettings(preferredLeaseMs, system);
   const { isSlow, renews } = settings;
   const usual = isSlow ? quickLocks : locks;
   const cycleOf = (process: number): Generator => {
@@ -64,7 +66,11 @@ function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 
     ...leaseTimes(settings),
     load: (series = '') => withLeaseContests(eachProcess(cycleOf), { ...settings, series, renewal: {} }),
     final: (_, keys) =>
-      everyLockOnce([...usual, ...longHeldLocks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
+      withControls(
+        settings,
+        keys,
+        everyLockOnce([...usual, ...longHeldLocks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
+      ),
   };
 }
 
@@ -79,11 +85,8 @@ export const lock: Workload = {
   sessions: true,
   attempts: 2,
   timeoutMs: 1500,
-  ...generators(leaseSettings(preferredLeaseMs)),
-  configured: (_, { leases, operations }) => ({
-    ...generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'renew'))),
-    situations: situationsWith(leases),
-  }),
+  ...forAnySystem(generators),
+  configured: (_, system) => ({ ...generators(system), situations: situationsWith(system.leases) }),
   situations: leaseSituations,
   finalIsLoad: true,
   adapt: adaptLock(),

@@ -4,7 +4,7 @@ import { nsPerMs } from '../support/time.ts';
 import { adaptLock, resourceOf } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
 import type { Context } from './generator/generator.ts';
-import { abandonedLocks, withLeaseContests } from './lease-contests.ts';
+import { abandonedLocks, withControls, withLeaseContests } from './lease-contests.ts';
 import {
   type CriticalStep,
   everyLockOnce,
@@ -16,6 +16,7 @@ import {
   lockCycle,
   shortPauseMs,
 } from './lock-cycle.ts';
+import { forAnySystem, type LockGenerators } from './lock-generators.ts';
 import { leaseSituations, situationsWith } from './situations/locks.ts';
 import type { Workload } from './workload.ts';
 
@@ -66,7 +67,8 @@ const update = ({ read, token }: HeldLock): Value => ({
   by: token,
 });
 
-function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 'leaseMs'> {
+function generators(system: Context['system']): LockGenerators {
+  const settings = leaseSettings(preferredLeaseMs, system, 'lease-renew');
   const { isSlow, leaseMs } = settings;
   const locks = isSlow ? quickLocks : [...quickLocks, slowLock];
   const cycle = { ...options(settings, Number.POSITIVE_INFINITY, locks), rotates: isSlow };
@@ -76,7 +78,7 @@ function generators(settings: LeaseSettings): Pick<Workload, 'load' | 'final' | 
   return {
     ...leaseTimes(settings),
     load: (series = '') => withLeaseContests(cycles, { ...settings, series, renewal: { ttlMs: leaseMs } }),
-    final: (_, keys) => everyLockOnce([...locks, ...abandonedLocks(keys)], finalCycle),
+    final: (_, keys) => withControls(settings, keys, everyLockOnce([...locks, ...abandonedLocks(keys)], finalCycle)),
   };
 }
 
@@ -93,11 +95,8 @@ export const unfencedLock: Workload = {
   sessions: false,
   attempts: 1,
   timeoutMs: 1500,
-  ...generators(leaseSettings(preferredLeaseMs)),
-  configured: (_, { leases, operations }) => ({
-    ...generators(leaseSettings(preferredLeaseMs, leases, Object.hasOwn(operations, 'lease-renew'))),
-    situations: situationsWith(leases),
-  }),
+  ...forAnySystem(generators),
+  configured: (_, system) => ({ ...generators(system), situations: situationsWith(system.leases) }),
   situations: leaseSituations,
   finalIsLoad: true,
   adapt: adaptLock(update),

@@ -11,15 +11,19 @@ import { parseDurationMs } from './duration.ts';
 export interface Leases {
   /** The shortest lease that the service grants, such as `15s`. Default: any. */
   readonly min?: string;
-  /** The longest lease that it grants. Default: at least `10s`, and three times `min`. */
+  /** The longest lease that it grants. Default: measured, if a long lease ends early. */
   readonly max?: string;
   /**
-   * A lock lasts as long as its client's session, instead of `ttlMs`. Default: false; without `leases`, true unless the
-   * definition of `acquire` or `lease-acquire` mentions `ttlMs`.
+   * A lock lasts as long as its client's session, instead of `ttlMs`. Default: false; without `leases`, true until a
+   * lock has expired on time.
    */
   readonly session?: boolean;
   /** A release succeeds even if the lease had ended, and then does nothing. Default: false. */
   readonly quietRelease?: boolean;
+  /** The service may shorten a long lease without reporting that. @internal */
+  readonly mayBeCapped?: true;
+  /** Only an experiment can show whether the service applies `ttlMs`. @internal */
+  readonly mayIgnoreTtl?: true;
 }
 
 /** The allowed length that is nearest to `ms`. */
@@ -35,13 +39,24 @@ export function longLeaseMs(leases: Leases = {}): number {
   return allowedLeaseMs(leases.max === undefined ? withoutMax : maxLongMs, leases);
 }
 
-/** For a system that declares no leases. If its requests may ignore `ttlMs`, the loss of a long lease proves nothing. */
-export function assumedLeases(operations: object = {}, ofProgram: readonly string[] = []): Leases | undefined {
-  const names = ['acquire', 'lease-acquire'];
-  const sources = Object.entries(operations)
-    .filter(([name]) => names.includes(name))
-    .map(([, given]) => (typeof given === 'function' ? String(given) : JSON.stringify(given)));
+const acquireNames = ['acquire', 'lease-acquire'];
+
+const acquiresIn = (operations: object): unknown[] =>
+  Object.entries(operations).flatMap(([name, given]) => (acquireNames.includes(name) ? [given] : []));
+
+/** For a system file that declares no leases. A template without `ttlMs` cannot request one. */
+export function assumedLeases(templates: object = {}, ofProgram: readonly string[] = []): Leases | undefined {
   const isUnknown =
-    sources.some((source) => !source?.includes('ttlMs')) || names.some((name) => ofProgram.includes(name));
+    acquiresIn(templates).some((template) => !JSON.stringify(template)?.includes('ttlMs')) ||
+    acquireNames.some((name) => ofProgram.includes(name));
   return isUnknown ? { session: true } : undefined;
+}
+
+/** Marks what a user's definition leaves open, so that a run relies on it only after an experiment. */
+export function withUnknowns(declared: Leases | undefined, operations: object = {}): Leases | undefined {
+  if (declared !== undefined)
+    return declared.session || declared.max !== undefined ? declared : { ...declared, mayBeCapped: true };
+  const acquires = acquiresIn(operations);
+  if (acquires.length === 0) return undefined;
+  return { mayBeCapped: true, ...(acquires.some((given) => typeof given === 'function') && { mayIgnoreTtl: true }) };
 }

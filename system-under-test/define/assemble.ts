@@ -4,7 +4,7 @@ import { defined } from '../contract/defined.ts';
 import { parseDurationMs } from '../contract/duration.ts';
 import type { Progress } from '../contract/health.ts';
 import type { Signing } from '../contract/http.ts';
-import { assumedLeases } from '../contract/leases.ts';
+import { withUnknowns } from '../contract/leases.ts';
 import type { StartSteps } from '../contract/start-steps.ts';
 import type { System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
@@ -64,14 +64,8 @@ export function assemble(
   const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
   const silenceMs = parseDurationMs(definition.silence);
-  const {
-    reads,
-    logErrors,
-    logEvents,
-    excludeFaults = [],
-    leases = assumedLeases(definition.operations),
-    ownOperations = {},
-  } = definition;
+  const leases = withUnknowns(definition.leases, definition.operations);
+  const { reads, logErrors, logEvents, excludeFaults = [], ownOperations = {} } = definition;
   const knownLimits = excludeFaults.map((fault) => ({
     // The others kill nodes too.
     faults: fault === 'kill' ? [fault, 'power', 'disk', 'data-loss'] : [fault],

@@ -52,7 +52,8 @@ const fraction: OptionType = {
  * - the invocation of its `acquire`, or of its last granted `renew`, plus the TTL less the margin.
  *
  * If the value returned by an `acquire` or `renew` states how long the lock is valid (`validMs`, from the invocation), that
- * duration is used instead, because the client relies on it.
+ * duration is used instead, because the client relies on it. An acquire with `minTtlMs` allows the service to shorten the
+ * lease to that length.
  *
  * Only the current holder can renew, so a renewal confirms the whole period before it. Without `ttlMs` a grant has no lease
  * and lasts until its release, like a plain mutex. Indeterminate acquires hold nothing.
@@ -76,10 +77,15 @@ const fraction: OptionType = {
  */
 export function definiteHoldOverlap(options: HoldOptions = {}): Checker {
   checkOptions('definiteHoldOverlap', options, { margin: fraction });
+  return definiteHoldOverlapGiven(0, options);
+}
+
+/** `provenNs` is a length below which the service is known not to shorten a lease. */
+export function definiteHoldOverlapGiven(provenNs: number, options: HoldOptions = {}): Checker {
   return property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(8 * history.length);
     const margin = options.margin ?? 0.1;
-    const leaseOf = leases(history, margin, skipped);
+    const leaseOf = leases(history, margin, provenNs, skipped);
     const notes = new Notes(history);
     const isWellFormed = (op: number): boolean => {
       budget.step();
@@ -283,12 +289,19 @@ type LeaseOf = (op: number) => number;
  * A lease of unknown length is guaranteed for zero time. A renewal of unknown length may also have shortened an earlier
  * lease.
  */
-function leases(history: History, margin: number, skipped: Skipped): LeaseOf {
+function leases(history: History, margin: number, provenNs: number, skipped: Skipped): LeaseOf {
   const renew = history.names.find('renew');
   return (op) => {
-    const parse = () => leaseNs(history, op, margin);
+    const parse = () => Math.min(leaseNs(history, op, margin), Math.max(provenNs, shortestCapNs(history, op, margin)));
     return (history.f[op] === renew ? skipped.operation(op, parse) : skipped.key(parse)) ?? 0;
   };
+}
+
+function shortestCapNs(history: History, op: number, margin: number): number {
+  if (requestField(history, op, 'ttlMs') === undefined) return Number.POSITIVE_INFINITY;
+  const ms = requestField(history, op, 'minTtlMs') ?? Number.POSITIVE_INFINITY;
+  if (typeof ms !== 'number' || ms < 0) throw malformed(history, op, 'a number as "minTtlMs"', ms);
+  return ms * 1e6 * (1 - margin);
 }
 
 function leaseNs(history: History, op: number, margin: number): number {

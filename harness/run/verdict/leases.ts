@@ -2,17 +2,13 @@
 
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { requestField, resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
-import type { Finding } from '../../store/run-record.ts';
 import { seconds } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { type Grant, grantsIn } from '../../workloads/grants.ts';
 import { isContestedLock } from '../../workloads/lease-contests.ts';
+import { lazyExpiryFactor } from '../../workloads/lease-trials.ts';
 import { minAttempts } from '../availability/outages.ts';
 import type { Interval } from '../availability/periods.ts';
-import type { RecordedRun } from './recorded-run.ts';
-
-/** Expiry is lazy in many services. Consul documents twice the requested time. */
-const leaseFactor = 2;
 
 /** The interval starts when the lock should have been free at the latest, and ends at the last refusal. */
 export interface StuckLock extends Interval {
@@ -48,7 +44,7 @@ export function stuckLock(history: History, calm: readonly Interval[], withinMs:
       const refusals = rivals.filter((op) => isRefused(op) && (isAbandoned || history.phase(op) === 'final'));
       if (refusals.length < minAttempts) continue;
       for (const interval of calm) {
-        const fromNs = Math.max(interval.fromNs, lastStartNs) + leaseFactor * leaseNs;
+        const fromNs = Math.max(interval.fromNs, lastStartNs) + lazyExpiryFactor * leaseNs;
         const late = refusals.filter((op) => invokedNs[op]! > fromNs + withinMs * nsPerMs && endOf(op) < interval.toNs);
         const last = late.at(-1);
         if (last !== undefined && late.length >= minAttempts) return describe(history, grant, fromNs, last);
@@ -71,22 +67,4 @@ function describe(history: History, { acquire, renewals, leaseNs }: Grant, fromN
     what: `lock ${lock} was still refused at ${seconds(toNs)}, although the lease of its holder ${holder} ended at ${seconds(endNs)}`,
     operations: [acquire, refusal].map((op) => history.index(op)),
   };
-}
-
-/** A service that silently shortens a long lease looks like one that loses it. */
-export function leaseNotes({ history, observations }: RecordedRun, findings: readonly Finding[]): string[] {
-  const { leaseMs } = observations.guarantees;
-  if (leaseMs === undefined) return [];
-  const cited = new Set(
-    findings.filter(({ verdict }) => verdict === 'violation').flatMap(({ operations }) => operations),
-  );
-  const longMs = [...history.f.keys()]
-    .filter((op) => cited.has(history.index(op)))
-    .map((op) => Number(requestField(history, op, 'ttlMs')))
-    .find((ttlMs) => ttlMs > leaseMs);
-  return longMs === undefined
-    ? []
-    : [
-        `the client asked for a lease of ${longMs / 1000} s; if the service grants only shorter ones, declare 'leases.max'`,
-      ];
 }

@@ -17,8 +17,8 @@ import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { leaderCheckers } from './leaders.ts';
-import { leaseNotes } from './leases.ts';
 import { logCheckers, logNotes } from './logs.ts';
+import { judgeLongLeases } from './long-leases.ts';
 import { checkProgress } from './progress.ts';
 import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
@@ -79,10 +79,11 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
 
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
+  const leases = judgeLongLeases(history, ofWorkload);
   const findings = excusing(incidentIn(observations, 'distortion')?.what, [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
-    ...excusing(incidentIn(observations, 'old-data')?.what, ofWorkload),
+    ...excusing(incidentIn(observations, 'old-data')?.what, leases.findings),
     ...findingsOf(nodeCheckers(recordedRun, exits, progress.checkers)),
   ]);
   const figures = limits && figuresOf(history, run.messages, findings);
@@ -92,9 +93,8 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const notes = [
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
-    ...(verdict.verdict === 'pass'
-      ? [...situationNotes(checks), ...walkNotes(history.named)]
-      : leaseNotes(recordedRun, findings)),
+    ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),
+    ...leases.notes,
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
   ];

@@ -19,12 +19,15 @@ export interface Round {
   readonly afterMs?: number;
   /** The round goes before the background and the other scripts. */
   readonly isUrgent?: boolean;
-  /** Chooses the next round from the outcomes of this one, which started at `startNs`. */
-  readonly next: (completed: readonly Completed[], context: Context, startNs: number) => Round;
+  /**
+   * Chooses the next round from the outcomes of this one, which started at `startNs`. Several rounds fork the script,
+   * and none ends it.
+   */
+  readonly next: (completed: readonly Completed[], context: Context, startNs: number) => Round | readonly Round[];
 }
 
 export interface ContestOptions {
-  /** The first round of each script. The scripts run concurrently, and never end. */
+  /** The first round of each script. The scripts run concurrently. */
   readonly scripts: readonly Round[];
   /** The workers that take part perform this many operations of the background for each move, if it has them. */
   readonly backgroundRatio: number;
@@ -78,6 +81,12 @@ export const withContests = (background: Generator, options: ContestOptions): Ge
   },
 });
 
+const noBackground: Generator = { next: () => ({ kind: 'wait', rest: noBackground }), update: () => noBackground };
+
+/** Ends with the last script. */
+export const contestsOnly = (scripts: readonly Round[]): Generator =>
+  withContests(noBackground, { scripts, backgroundRatio: 0 });
+
 /** Too short to count as a pause of the workload. */
 export const instantNs = 1000;
 
@@ -103,6 +112,7 @@ const generatorOf = (state: State): Generator => ({
   next(context) {
     if (state.unsent.length > 0) return nextUnsent(state, context);
     const current = advanced(state, context);
+    if (current.scripts.length === 0 && current.background === noBackground) return { kind: 'done' };
     const isUrgent = current.scripts.some(({ round, sent }) => round.isUrgent && sent === undefined);
     if (isUrgent || current.owed === 0) return nextRound(current, context);
     const next = current.background.next(context);
@@ -129,14 +139,12 @@ function advanced(state: State, context: Context): State {
   if (script?.sent === undefined) return state;
   const { nowNs } = context;
   const { completed, atNs } = script.sent;
-  const following = scheduled(
-    script.round.next(completed, context, atNs),
-    completed.length === 0 ? nowNs + skippedRoundMs * nsPerMs : nowNs,
-  );
+  const fromNs = completed.length === 0 ? nowNs + skippedRoundMs * nsPerMs : nowNs;
+  const following = [script.round.next(completed, context, atNs)].flat().map((round) => scheduled(round, fromNs));
   const hasSucceeded = completed.length > 0 && completed.every(({ type }) => type === 'ok');
   const patienceNs = hasSucceeded ? Math.min(maxPatienceNs, minPatienceNs + 2 * (nowNs - atNs)) : minPatienceNs;
   const others = state.scripts.filter((other) => other !== script);
-  const scripts = following.round.isUrgent ? [following, ...others] : [...others, following];
+  const scripts = following[0]?.round.isUrgent ? [...following, ...others] : [...others, ...following];
   return advanced({ ...state, scripts, patienceNs }, context);
 }
 

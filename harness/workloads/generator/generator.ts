@@ -1,4 +1,5 @@
 import type { Value } from '../../../checkers/history/operation.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
 import type { Random } from '../../support/random.ts';
 
 /** An operation for a client to perform. */
@@ -46,6 +47,8 @@ export interface Context {
   processOf(worker: number): number;
   /** Returns a random number from 0 to 1. Use it for all randomness, so that a seed reproduces the run. */
   readonly random: Random;
+  /** For the built-in generators inside a user's workload. @internal */
+  readonly system?: Pick<System, 'leases' | 'operations'> | undefined;
 }
 
 /**

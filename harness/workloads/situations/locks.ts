@@ -1,7 +1,8 @@
-import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
-import { resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
+import { type History, OK } from '../../../checkers/history/history.ts';
+import { requestField, resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
 import type { Leases } from '../../../system-under-test/contract/leases.ts';
-import { type Grant, grantsIn, heldUntilNs } from '../grants.ts';
+import { type Grant, grantsIn, heldUntilNs, longLeasesIn, refusalOutcome, shortenedLeases } from '../grants.ts';
+import { hasPrefix, longPrefix } from '../lease-moves.ts';
 import { overlapping } from './overlaps.ts';
 import { type Restart, type Situation, sentOperations } from './situation.ts';
 
@@ -56,14 +57,20 @@ function couldBeSpanned(history: History, restarts: readonly Restart[]): boolean
   );
 }
 
+/** A service that has not declared its leases owes no long ones until it has granted one. */
+function longLeasesFromNs(history: History): number | undefined {
+  if (sentOperations(history, ['acquire']).every((op) => requestField(history, op, 'minTtlMs') === undefined)) return 0;
+  const [first] = longLeasesIn(history);
+  return first && history.operation(first.acquire).completedNs;
+}
+
 const leasesAcrossRestarts: Situation = {
   name: 'leases that were contested after a restart',
   isMain: true,
   needsRestart: true,
   needsTwoClients: true,
   count(history, restarts) {
-    // Some clients report a held lock as a failure.
-    const refusal = sentOperations(history, ['acquire']).some((op) => resultOf(history, op) === false) ? OK : FAILED;
+    const refusal = refusalOutcome(history);
     return grantsIn(history).filter((grant) => {
       const last = challengesOf(history, grant).findLast((op) => history.outcome[op] === refusal);
       if (last === undefined) return false;
@@ -72,16 +79,24 @@ const leasesAcrossRestarts: Situation = {
       );
     }).length;
   },
-  whyImpossible: (history, restarts) =>
-    couldBeSpanned(history, restarts)
+  whyImpossible(history, restarts) {
+    if (shortenedLeases(history).length > 0) return 'long leases ended early';
+    const fromNs = longLeasesFromNs(history);
+    if (fromNs === undefined) return 'no long lease was granted';
+    const later = restarts.filter(({ exitNs }) => exitNs > fromNs);
+    return couldBeSpanned(history, later)
       ? undefined
-      : "too little load followed a restart within one lease; run longer, or declare a longer 'leases.max'",
+      : "too little load followed a restart within one lease; run longer, or declare a longer 'leases.max'";
+  },
 };
 
 const longLeases: Situation = {
   name: 'long leases',
-  count: () => 0,
-  whyImpossible: () => "locks may end with their sessions; if they last for ttlMs, set 'leases.session' to false",
+  count: (history) => longLeasesIn(history).length,
+  whyImpossible: (history) =>
+    sentOperations(history, ['acquire']).some((op) => hasPrefix(history.operation(op).key, longPrefix))
+      ? "none was granted; if the service limits its leases, declare 'leases.max'"
+      : "locks may end with their sessions; if they last for ttlMs, set 'leases.session' to false",
 };
 
 const ofAnyLeases: readonly Situation[] = [
@@ -96,7 +111,8 @@ export const leaseSituations: readonly Situation[] = [...ofAnyLeases, leasesAcro
 
 export const situationsWith = (leases: Leases | undefined): readonly Situation[] => [
   ...ofAnyLeases,
-  leases?.session ? longLeases : leasesAcrossRestarts,
+  ...(leases?.session ? [] : [leasesAcrossRestarts]),
+  ...(leases?.session || leases?.mayBeCapped ? [longLeases] : []),
 ];
 
 export const fencingSituations: readonly Situation[] = [

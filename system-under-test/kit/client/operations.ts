@@ -48,7 +48,7 @@ const codecs: Readonly<Record<string, Codec>> = {
     decode: (value, call) => filledIn(value, listOf(call)),
   },
   acquire: {
-    encode: (call) => ['acquire', { lock: keyOf(call), ...fieldsOf(call) }],
+    encode: (call) => ['acquire', acquireArguments(call)],
     decode(value) {
       const { token, held } = fieldsIn(value);
       if (typeof token === 'number' || isLargeInteger(token)) return { result: token };
@@ -70,7 +70,7 @@ const codecs: Readonly<Record<string, Codec>> = {
     decode: decodeBoolean,
   },
   'lease-acquire': {
-    encode: (call) => ['lease-acquire', { lock: keyOf(call), ...fieldsOf(call) }],
+    encode: (call) => ['lease-acquire', acquireArguments(call)],
     decode(response, call) {
       const { token, held } = fieldsIn(response);
       if (held === true) return { result: false };
@@ -118,6 +118,12 @@ export const decodeResponse = (operation: Operation, value: Json): Seen | undefi
 /** An integer that a double cannot represent arrives as a string. */
 const isLargeInteger = (value: Json | undefined): value is string =>
   typeof value === 'string' && /^-?\d+$/.test(value) && !Number.isSafeInteger(Number(value));
+
+/** `minTtlMs` is for the checkers. */
+function acquireArguments(call: Operation): Record<string, Json> {
+  const { minTtlMs: _, ...fields } = fieldsOf(call);
+  return { lock: keyOf(call), ...fields };
+}
 
 function decodeAck(value: Json): Seen | undefined {
   return value === null ? {} : undefined;

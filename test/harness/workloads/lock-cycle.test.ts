@@ -33,7 +33,7 @@ test('a holder that tolerates failed renewals renews again after a failure, but 
 });
 
 test.each([
-  ['/lock?ttl={{ttlMs}}', '', undefined],
+  ['/lock?ttl={{ttlMs}}', '', { mayBeCapped: true }],
   ['/lock', '', { session: true }],
   ['/lock', 'leases: { min: 5s, max: 5s }', { min: '5s', max: '5s' }],
 ])('the leases of an acquire at %s with "%s" are %o', (path, declared, leases) => {

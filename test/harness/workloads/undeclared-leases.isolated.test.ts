@@ -1,0 +1,71 @@
+import { appendFileSync, cpSync, mkdtempSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { RunRequest } from '../../../harness/run/plan.ts';
+import { temporaryStore } from '../../support/command-line.ts';
+import { simulate } from '../environments/simulation.ts';
+
+const store = temporaryStore();
+afterAll(() => store.remove());
+
+const installed = join(store.path, 'node_modules/faultline');
+mkdirSync(installed, { recursive: true });
+for (const [name, source] of Object.entries({ index: 'harness/api/index.ts', checkers: 'checkers/index.ts' }))
+  writeFileSync(join(installed, `${name}.js`), `export * from '${new URL(`../../../${source}`, import.meta.url)}';`);
+const exports = { '.': './index.js', './checkers': './checkers.js' };
+writeFileSync(join(installed, 'package.json'), JSON.stringify({ type: 'module', exports }));
+
+/** A copy of the fixture `file`, with `fields` added to the system file. */
+function fixture(file: string, fields = ''): string {
+  const directory = mkdtempSync(join(store.path, 'leases-'));
+  cpSync(join(import.meta.dirname, '../../testdata/leases'), directory, { recursive: true });
+  appendFileSync(join(directory, 'leases.yaml'), fields);
+  return join(directory, file);
+}
+
+const usual = { workload: 'lock', nodes: 1, concurrency: '5', rate: 50, timeLimit: '8s' };
+const verdictOf = async (request: Partial<RunRequest>) => (await simulate({ ...usual, ...request })).verdict;
+
+test.each([
+  ['leases.yaml', 'lock', 'capped', /ended early.*declare 'leases.max'/],
+  ['leases.yaml', 'unfenced-lock', 'capped', /ended early/],
+  ['leases.yaml', 'lock', 'refusing', /no long leases \(none was granted/],
+  ['functions.mjs', 'lock', 'capped', /ended early/],
+  ['functions.mjs', 'lock', 'fixed', /no long leases \(locks may end with their sessions/],
+])('%s passes %s with %s leases, and has a note', async (file, workload, design, note) => {
+  const { verdict, why, notes } = await verdictOf({ system: fixture(file), workload, options: { design } });
+  expect(verdict, why).toBe('pass');
+  expect(notes?.join()).toMatch(note);
+});
+
+test.each([
+  ['leases.yaml', 'lock', 'capped', 'counts', 'pass'],
+  ['leases.yaml', 'lock', 'swept', 'counts', 'pass'],
+  ['leases.yaml', 'lock', 'capped', 'forgets', 'violation'],
+  ['leases.yaml', 'unfenced-lock', 'capped', 'counts', 'pass'],
+  ['functions.mjs', 'lock', 'exact', 'forgets', 'violation'],
+])('%s, %s, %s leases and a restart that %s: %s, also in a replay', async (file, workload, design, restart, kind) => {
+  const options = { design, restart };
+  const request = { ...usual, system: fixture(file), workload, options, nemesis: 'kill', timeLimit: '15s' };
+  const { verdict, schedule } = await simulate(request);
+  expect(verdict.verdict, verdict.why).toBe(kind);
+  expect(verdict.notes?.join(), verdict.why).toContain(
+    kind === 'pass' ? 'ended early' : 'no cap explains the lost lease',
+  );
+  if (schedule === undefined) throw new Error('the load did not start');
+  expect((await simulate(request, { schedule })).verdict.verdict).toBe(kind);
+});
+
+test.each([
+  ['3s', 'pass'],
+  ['10s', 'violation'],
+])('a wrapped load relies on a declared maximum of %s: %s', async (max, expected) => {
+  const system = fixture('leases.yaml', `leases: { max: ${max} }`);
+  const { verdict, why, notes } = await verdictOf({
+    system,
+    workload: fixture('wrapped.mjs'),
+    options: { design: 'capped' },
+  });
+  expect(verdict, why).toBe(expected);
+  expect(notes?.join() ?? '').not.toContain('ended early');
+});
