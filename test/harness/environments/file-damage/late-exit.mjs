@@ -17,5 +17,6 @@ createServer((request, response) => {
   renameSync(`${directory}.new`, shared);
   if (!isWiped) return response.end();
   writeFileSync(`${directory}/stopped`, '');
+  console.error('fatal: the journal was truncated');
   response.end(() => process.exit(1));
 }).listen(Number(port), host);
