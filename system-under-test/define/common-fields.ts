@@ -280,7 +280,9 @@ export const commonFields = {
     .describe('for the job-queue workload: what the queue guarantees'),
   leases: fields({
     min: duration.optional().describe('the shortest lease that the service grants, such as 15s; default: any'),
-    max: duration.optional().describe('the longest lease that it grants; default: at least 10s, and three times min'),
+    max: duration
+      .optional()
+      .describe('the longest lease that it grants; default: measured, if a long lease ends early'),
     session: flag("a lock lasts as long as its client's session, instead of ttlMs; default: false"),
     quietRelease: flag('a release succeeds even if the lease had ended, and then does nothing; default: false'),
   })

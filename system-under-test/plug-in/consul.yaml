@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=binding.schema.json
-# Consul 1.7 through its HTTP API. Values contain JSON, and are base64-encoded in responses and transactions.
+# Consul 1.7 and later through its HTTP API. Values contain JSON, and are base64-encoded in responses and transactions.
 name: consul
 summary: Consul's key-value store, with locks that are held by sessions
 options:
@@ -10,6 +10,8 @@ options:
 
 start:
   command:
+    - sh
+    - '{{configDirectory}}/without-grpc.sh'
     - consul
     - agent
     - -server
@@ -25,6 +27,13 @@ start:
     - -hcl=performance { raft_multiplier = 1 } # the setting for production; the default makes elections five times slower
     - -hcl=session_ttl_min = "1s"
     - -hcl=limits { http_max_conns_per_client = 0, rpc_max_conns_per_client = 0 } # all connections come from one address
+  files:
+    # Since 1.14, every server listens on port 8503 by default. Earlier versions refuse this setting.
+    without-grpc.sh: |
+      case $("$1" version) in
+        'Consul v1.'?.* | 'Consul v1.1'[0-3].*) exec "$@" ;;
+        *) exec "$@" '-hcl=ports { grpc_tls = -1 }' ;;
+      esac
   ports: [gossip]
   readyWithin: 60s
 

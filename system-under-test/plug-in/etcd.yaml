@@ -23,12 +23,13 @@ options:
     summary: revisions per commit of a compaction, or unset for etcd's default
     default: unset
   snapshot-count:
-    summary: log entries between snapshots, or unset for etcd's default
+    summary: log entries between snapshots and, where etcd can set that, kept for lagging followers; or unset for etcd's default
     default: unset
     worthTrying: [50]
 
 start:
   command:
+    - '{{options.`compaction-batch` != "unset" or options.`snapshot-count` != "unset" ? ["sh", configDirectory & "/tune.sh"]}}'
     - etcd
     - --name={{node}}
     - --data-dir={{directory}}
@@ -42,8 +43,18 @@ start:
     - --strict-reconfig-check=false # otherwise adding a member requires all members to be healthy for five seconds
     - --heartbeat-interval={{$round($number(options.`election-ms`) / 10)}}
     - --election-timeout={{options.`election-ms`}}
-    - '{{options.`compaction-batch` != "unset" ? "--experimental-compaction-batch-limit=" & options.`compaction-batch`}}'
     - '{{options.`snapshot-count` != "unset" ? "--snapshot-count=" & options.`snapshot-count`}}'
+  files:
+    # 3.6 renamed these settings, and refuses both names together. etcd ignores a variable that it does not know.
+    tune.sh: |
+      batch='{{options.`compaction-batch`}}' entries='{{options.`snapshot-count`}}'
+      case $("$1" --version) in
+        'etcd Version: 3.'[45].*) prefix=ETCD_EXPERIMENTAL ;;
+        *) prefix=ETCD ;;
+      esac
+      [ "$batch" = unset ] || export "$prefix"_COMPACTION_BATCH_LIMIT="$batch"
+      [ "$entries" = unset ] || export "$prefix"_SNAPSHOT_CATCHUP_ENTRIES="$entries"
+      exec "$@"
   install: apt-get install -y --no-install-recommends etcd-server
 
 status:

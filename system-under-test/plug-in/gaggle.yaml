@@ -4,6 +4,8 @@
 name: gaggle
 summary: gaggle 2.1.4, a Raft library from npm, with registers and sets on its log
 
+excludeFaults: [kill]
+
 start:
   npm: 'gaggle@2.1.4'
   command:

@@ -16,6 +16,9 @@ options:
     default: 'on'
     values: ['on', 'off']
 
+# Certification detects only conflicts between writes, so write skew is possible.
+isolation: snapshot-isolation
+
 start:
   npm: mariadb@3.5.5
   command:

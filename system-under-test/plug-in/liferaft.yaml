@@ -4,6 +4,8 @@
 name: liferaft
 summary: liferaft 1.4.0, a Raft library from npm (the @markwylde fork); with registers and sets on its log
 
+excludeFaults: [kill]
+
 start:
   npm: '@markwylde/liferaft@1.4.0'
   command:

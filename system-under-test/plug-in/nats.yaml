@@ -12,6 +12,9 @@ options:
     default: '3'
     values: ['1', '3', '5']
 
+# JetStream syncs only every two minutes, and 2.9 has no setting for that: https://github.com/nats-io/nats.docs/pull/896
+excludeFaults: [power]
+
 start:
   npm: '@nats-io/transport-node@3.5.0'
   command:

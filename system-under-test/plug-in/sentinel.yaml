@@ -3,6 +3,10 @@
 name: sentinel
 summary: Redis 7 with Sentinel for automatic failover; through Webdis
 
+# Replication is asynchronous, so any failover can lose acknowledged writes. These faults can delay a ping beyond the
+# second after which Sentinel starts one.
+excludeFaults: [kill, pause, partition, link, lost-reply, connection-reset, stuck-disk, slow-cpu, upgrade]
+
 start:
   command:
     - sentinel/node.sh

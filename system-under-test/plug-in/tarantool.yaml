@@ -17,6 +17,8 @@ options:
     default: confirmed
     values: [confirmed, local]
 
+progress: { needs: leader }
+
 start:
   npm: tarantool-driver@3.1.0
   command:

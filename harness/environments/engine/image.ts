@@ -9,6 +9,7 @@ import { tracerFlags } from '../../tracer/build.ts';
 import { baseImage, imageExists } from './base-image.ts';
 import { proxyBuildArguments } from './context.ts';
 import { hostProgram, imageFiles, networkHelperProgram, nodePrograms } from './image-files.ts';
+import { removeOutdatedImages } from './outdated-images.ts';
 import { followProgress, withProgress } from './progress.ts';
 
 export { engine } from './engine.ts';
@@ -36,7 +37,7 @@ export async function buildImage(
 ): Promise<string> {
   const { files, hash, tag } = sources(install);
   const from = base ?? (await baseImage(docker, notify));
-  await removeOutdated(docker);
+  await removeOutdatedImages(docker, Date.now());
   notify(`building ${tag} on ${from}${install === '' ? '' : `, with: ${install}`}`);
   const context = mkdtempSync(join(tmpdir(), 'faultline-image-'));
   try {
@@ -71,14 +72,6 @@ export async function buildImage(
     rmSync(context, { recursive: true, force: true });
   }
   return tag;
-}
-
-/** Prunes unused images of older sources. Recent ones are kept, since another clone may be about to use them. */
-async function removeOutdated(docker: Docker): Promise<void> {
-  const filters = { label: ['faultline=image'], dangling: ['false'], until: ['1h'] };
-  await docker.pruneImages({ filters }).catch((error: { readonly statusCode?: number }) => {
-    if (error.statusCode !== 409) throw error; // 409: a prune is already running
-  });
 }
 
 function sources(install: string): {

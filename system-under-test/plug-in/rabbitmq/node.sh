@@ -68,6 +68,7 @@ default_pass = $secret
 management.tcp.ip = $host
 management.tcp.port = $http
 net_ticktime = 4
+# For Mnesia. RabbitMQ 4.3 has only Khepri, which needs a majority anyway, and accepts this key without effect.
 cluster_partition_handling = pause_minority
 cluster_formation.peer_discovery_backend = classic_config
 cluster_formation.target_cluster_size_hint = $#"
