@@ -13,7 +13,8 @@ options:
     values: ['1', '3', '5']
 
 # JetStream syncs only every two minutes, and 2.9 has no setting for that: https://github.com/nats-io/nats.docs/pull/896
-excludeFaults: [power]
+# On a full disk, a server disables JetStream and keeps running, so nothing restarts it.
+excludeFaults: [power, disk]
 
 start:
   npm: '@nats-io/transport-node@3.5.0'

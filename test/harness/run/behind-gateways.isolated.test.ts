@@ -33,7 +33,7 @@ createServer(({ url }, response) =>
     .catch(() => response.writeHead(502).end()),
 ).listen(port, '127.0.0.1');`;
 
-function systemFile(leads?: string): string {
+function systemFile(status?: object): string {
   const system = {
     name: 'gateways',
     summary: 'gateways in front of the first of two keepers',
@@ -41,7 +41,7 @@ function systemFile(leads?: string): string {
       keeper: {
         count: 2,
         command: ['node', 'keeper.mjs', '{{clientPort}}', '{{directory}}'],
-        status: leads && { request: { path: '/status' }, leads, term: 1, applied: 0 },
+        status: status && { request: { path: '/status' }, term: 1, applied: 1, ...status },
       },
       gateway: {
         count: 3,
@@ -65,10 +65,11 @@ test.each([
   ['random-walk,pause,slow-disk', undefined, 0, 'or more on keeper1'],
   ['slow-disk:gateway', undefined, 2, 'target a node that syncs its data'],
   ['kill:leader', undefined, 2, "add 'leads' to the 'status'"],
-  ['kill:leader', 'node = "keeper1"', 0, 'killed: keeper1'],
-  ['none', 'true', 1, 'both led term 1'],
-])('%s, with the leader %s, exits with %i', async (nemesis, leads, expected, text) => {
-  const system = systemFile(leads);
+  ['kill:leader', { leads: 'node = "keeper1"', digest: 7 }, 0, 'killed: keeper1'],
+  ['none', { leads: true }, 0, 'one leader per term: in keeper, keeper1'],
+  ['none', { digest: 'node' }, 1, 'keeper2'],
+])('%s, with the status %j, exits with %i', async (nemesis, status, expected, text) => {
+  const system = systemFile(status);
   const { code, stdout } = await faultline(
     'run',
     ...flags,

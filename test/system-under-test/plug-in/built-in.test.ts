@@ -40,7 +40,7 @@ test.each([
 });
 
 test.each([
-  ['nats', /power/, /kill/],
+  ['nats', /power|,disk/, /kill/],
   ['gaggle', /kill|power/, /partition/],
   ['liferaft', /kill|power/, /partition/],
   ['sentinel', /kill|power|pause|partition/, /clock|slow-disk/],
