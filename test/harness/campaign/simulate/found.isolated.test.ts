@@ -58,7 +58,7 @@ const found: readonly Found[] = [
     run: {
       system: 'redlock',
       workload: 'unfenced-lock',
-      nemesis: 'kill:leader,pause:majority,link:jitter',
+      nemesis: 'kill:one,pause:majority,link:jitter',
       nodes: 4,
       concurrency: '9',
       rate: 40,
