@@ -1,7 +1,10 @@
 import { ABSENT, type History } from './history/history.ts';
+import { errorsAsResponses } from './linearizability/errors-as-responses.ts';
 import {
   conclude,
+  confirmed,
   decideParts,
+  forSecondReading,
   type LinearizabilityResult,
   type RunningCheck,
   refusedResult,
@@ -111,7 +114,10 @@ export async function check(by: CustomModel, history: History, options: CheckOpt
   try {
     const begun = pace.once(() => prepare(isBuiltIn ? model : guardModel(model), isBuiltIn, history, options));
     if ('why' in begun) return withStats(refusedResult(begun), startedMs, 0);
-    return await decide(begun, pace, { model, options, startedMs, deadlineMs });
+    const result = await decide(begun, pace, { model, options, startedMs, deadlineMs });
+    const second = errorsAsResponses(history, result.verdict, by, options.initial);
+    if (second === undefined) return result;
+    return confirmed(result, second, await check(by, second.history, forSecondReading(options, result)));
   } catch (error) {
     if (!(error instanceof ModelFailure || error instanceof Interrupted)) throw error;
     return withStats(refusedResult(refused(describeError(error, history))), startedMs, 0);

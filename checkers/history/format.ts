@@ -2,12 +2,16 @@ import { type ByteReader, DecodingReader } from './formats/decoded-bytes.ts';
 import { detectFormat, detectNonHistory, type Format, formats } from './formats/detect-format.ts';
 import type { EventReader } from './formats/jsonl.ts';
 import { JsonBytesReader } from './formats/jsonl-bytes.ts';
+import type { PorcupineOptions } from './formats/porcupine-errors.ts';
 import { readerOf } from './formats/readers.ts';
+import type { History } from './history.ts';
 import { normalize } from './normalize.ts';
 import { type Paired, Pairing } from './pairing.ts';
+import type { Problem } from './problem.ts';
 import { notUtf8 } from './problem.ts';
 import type { ReadOptions } from './read-options.ts';
 import { suspiciousFields } from './suspicious.ts';
+import { checkMappings, type UnclearErrors, unclearErrors, unusedMappings } from './unclear-errors.ts';
 
 export { detectFormat, type Format, formats } from './formats/detect-format.ts';
 
@@ -49,8 +53,11 @@ export class HistoryReader {
   private hasText = false;
   private rejected = false;
   private usePlainNames: boolean;
+  private unclear: UnclearErrors | undefined;
+  private mappedErrors: ReadonlySet<string> = new Set();
 
   constructor(options: ReadOptions = {}) {
+    checkMappings(options.errors);
     this.options = options;
     this.usePlainNames = options.plainNames ?? false;
     this.pairing = new Pairing(options);
@@ -72,18 +79,46 @@ export class HistoryReader {
     if (!this.rejected) (this.bytes ?? this.text)?.end();
     const paired = this.pairing.finish();
     if (paired.kind === 'malformed') return paired;
-    const warning = normalize(paired.history, {
-      ...(this.options.rawPayloads && { keyed: false }),
-      ...this.options,
-      plainNames: this.usePlainNames,
-    });
+    const warning = this.normalize(paired.history);
+    if (this.unclear !== undefined) unclearErrors.set(paired.history, this.unclear);
     const warnings = [
       ...paired.warnings,
       ...(warning === undefined ? [] : [warning]),
       ...suspiciousFields(paired.history),
+      ...unusedMappings(this.options.errors, this.mappedErrors),
     ];
     if (warnings.length > 0) Object.assign(paired.history, { warnings });
     return { ...paired, warnings };
+  }
+
+  private normalize(history: History): Problem | undefined {
+    return normalize(history, {
+      ...(this.options.rawPayloads && { keyed: false }),
+      ...this.options,
+      plainNames: this.usePlainNames,
+    });
+  }
+
+  private porcupineOptions(): PorcupineOptions {
+    return {
+      ...this.options,
+      onErrors: ({ unclear, used }, emit) => {
+        this.mappedErrors = used;
+        if (unclear.size > 0)
+          this.unclear = { lines: unclear, asResponses: (absent) => this.pairAgain((sink) => emit(sink, absent)) };
+      },
+    };
+  }
+
+  private pairAgain(emit: (sink: Pairing) => void): History {
+    const { checkpoint: _, ...options } = this.options;
+    const pairing = new Pairing(options);
+    emit(pairing);
+    const paired = pairing.finish();
+    if (paired.kind === 'malformed')
+      throw new Error(`cannot read the errors as responses: ${paired.problems[0]?.what}`);
+    this.normalize(paired.history);
+    return paired.history;
   }
 
   private pushText(chunk: string): void {
@@ -112,7 +147,7 @@ export class HistoryReader {
   private startTextReader(): void {
     const format = this.format(this.firstText);
     if (format === undefined) return;
-    this.text = readerOf(format, this.pairing, this.options.rawPayloads);
+    this.text = readerOf(format, this.pairing, this.porcupineOptions());
     this.text.push(this.firstText);
     this.firstText = '';
   }
@@ -124,7 +159,7 @@ export class HistoryReader {
     if (format === undefined) return;
     if (format === 'jsonl') this.bytes = new JsonBytesReader(this.pairing);
     else
-      this.bytes = new DecodingReader(readerOf(format, this.pairing, this.options.rawPayloads), (problem) =>
+      this.bytes = new DecodingReader(readerOf(format, this.pairing, this.porcupineOptions()), (problem) =>
         this.pairing.refuse(problem),
       );
     this.bytes.push(prefix);

@@ -3,7 +3,7 @@ import { ABSENT, FAILED, type History, NEVER, OK, UNKNOWN } from '../history/his
 import { misspelledName } from '../history/misspelling.ts';
 import { saysApplied } from '../history/placeholders.ts';
 import { ValueTable } from '../history/tables/values.ts';
-import { type AnyModel, type Refusal, refused } from '../models/model.ts';
+import { type AnyModel, partOf, type Refusal, refused } from '../models/model.ts';
 import { meaningOfResult, type ResultRole, resultRoleOf } from '../models/results.ts';
 import { field, show } from '../models/value.ts';
 import type { LinearizabilityOptions } from './options.ts';
@@ -62,11 +62,11 @@ export function interpret(model: AnyModel, history: History): Interpreted {
   return { history: partitioned(model, copy ?? history), doubt: doubt ?? untimedLease(model, history) };
 }
 
-function partitioned({ partOf }: AnyModel, history: History): History {
-  if (partOf === undefined) return history;
+function partitioned({ [partOf]: nameOf }: AnyModel, history: History): History {
+  if (nameOf === undefined) return history;
   const keys = new ValueTable();
   for (let id = 0; id < history.keys.size; id++) keys.intern(history.keys.get(id));
-  const part = history.key.map((_, op) => keys.intern(partOf(recorded(history, op, UNKNOWN))));
+  const part = history.key.map((_, op) => keys.intern(nameOf(recorded(history, op, UNKNOWN))));
   return withColumns(history, { keys, part });
 }
 

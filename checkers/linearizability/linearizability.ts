@@ -8,6 +8,7 @@ import { show } from '../models/value.ts';
 import { pass, undecided, type Verdict, violation } from '../verdict.ts';
 import { AnomalyCollector } from './affected/affected.ts';
 import { Attempt, type CheckContext } from './attempt.ts';
+import { errorsAsResponses, type SecondReading } from './errors-as-responses.ts';
 import type { Explanation } from './explain/explanation.ts';
 import { headline, othersViolated, provenFirst } from './explain/headline.ts';
 import { Explainer } from './explainer.ts';
@@ -107,7 +108,38 @@ export function checkLinearizability(
   const running = startCheck(toModel(model), history, options);
   if ('why' in running) return refusedResult(running);
   atOnce(decideParts(running));
-  return atOnce(conclude(running));
+  const result = atOnce(conclude(running));
+  const second = errorsAsResponses(history, result.verdict, model, options.initial);
+  if (second === undefined) return result;
+  return confirmed(result, second, checkLinearizability(model, second.history, forSecondReading(options, result)));
+}
+
+export const forSecondReading = <Options extends LinearizabilityOptions>(
+  options: Options,
+  { stats }: LinearizabilityResult,
+): Options => ({
+  ...options,
+  explain: 'verdict',
+  vacuous: 'pass',
+  ...(options.timeLimitMs !== undefined && { timeLimitMs: Math.max(0, options.timeLimitMs - (stats.ms ?? 0)) }),
+});
+
+/** A pass holds only for the keys that also pass in the second reading. */
+export function confirmed<Result extends LinearizabilityResult>(
+  result: Result,
+  second: SecondReading,
+  { verdict, perKey }: LinearizabilityResult,
+): Result {
+  const doubt = second.doubtOf(verdict);
+  if (doubt === undefined) return result;
+  const passed = new Set(perKey.filter(({ kind }) => kind === 'pass').map(({ key }) => JSON.stringify(key)));
+  return {
+    ...result,
+    verdict: undecided(doubt),
+    perKey: result.perKey.map((one) =>
+      passed.has(JSON.stringify(one.key)) ? one : asUndecided(one, 'it may depend on the meaning of an error'),
+    ),
+  };
 }
 
 /** A check in progress. Pass it to `decideParts`, then to `conclude`. */

@@ -1,6 +1,7 @@
 import { counter } from '../models/counter.ts';
 import type { AnyModel } from '../models/model.ts';
 import { models } from '../models/models.ts';
+import { hasMember } from '../models/optional-members.ts';
 import { likelyOrder } from './likely-order/likely-order.ts';
 import { counterBeam } from './monitors/counter/beam.ts';
 import { monitorFor } from './monitors/monitors.ts';
@@ -15,7 +16,7 @@ export function proceduresFor(model: AnyModel): readonly Procedure[] {
     ...(model.cell === undefined ? [] : [zones, registerBeam]),
     ...(monitor === undefined ? [] : [monitor]),
     ...((model as unknown) === counter ? [counterBeam] : []),
-    ...(model.orderHint !== undefined || isOpaque(model) ? [likelyOrder] : []),
+    ...(hasMember(model, 'orderHint') || isOpaque(model) ? [likelyOrder] : []),
   ];
 }
 

@@ -1,5 +1,8 @@
 import type { Value } from '../history/operation.ts';
-import type { AnyModel, Key, Model, Recorded, Step } from './model.ts';
+import type { AnyModel, Model, Recorded, Step } from './model.ts';
+import { partOf } from './model.ts';
+import { boundMembers } from './optional-members.ts';
+import { recognizes, withEquality } from './state-equality.ts';
 import { withStateSets } from './state-sets.ts';
 
 /**
@@ -33,10 +36,13 @@ export interface CustomModel<State = unknown, In = unknown, Out = unknown>
 
 /** The equivalent model that the checkers can use. Returns one that needs no conversion unchanged. */
 export function toModel(custom: CustomModel): AnyModel {
-  const { partition, nondeterministic, equals } = custom;
-  if (typeof partition !== 'function' && !nondeterministic && typeof equals !== 'function') return custom as AnyModel;
-  const { name, summary, operations, timed, initial, rawPayloads, orderHint, showOperation } = custom;
-  // `cell`, `effect` and `growth` are left out, because they refer to the model's own keys and states.
+  const { partition, nondeterministic } = custom;
+  const equals = typeof custom.equals === 'function' ? custom.equals.bind(custom) : undefined;
+  const keepsStates = typeof partition !== 'function' && !nondeterministic;
+  const { name, summary, operations, timed, initial, rawPayloads, cell, effect, growth } = custom;
+  // `effect` refers to the model's own keys, so a conversion leaves it out.
+  const keepsKeys = equals === undefined || (effect !== undefined && !recognizes(equals, initial, initial));
+  if (keepsStates && keepsKeys) return custom as AnyModel;
   const model: AnyModel = {
     name,
     summary,
@@ -44,26 +50,16 @@ export function toModel(custom: CustomModel): AnyModel {
     initial,
     ...(operations && { operations }),
     ...(rawPayloads && { rawPayloads }),
-    ...(orderHint && { orderHint: orderHint.bind(custom) }),
-    ...(showOperation && { showOperation: showOperation.bind(custom) }),
-    ...(typeof partition === 'function' ? { partition: 'whole', partOf: partition.bind(custom) } : { partition }),
+    ...(keepsStates && { ...(cell && { cell }), ...(growth && { growth }) }),
+    ...boundMembers(custom),
+    ...(typeof partition === 'function' ? { partition: 'whole', [partOf]: partition.bind(custom) } : { partition }),
     startingFrom: (value) => custom.startingFrom(value),
     understand: (recorded) => custom.understand(recorded),
     step: (state, input, seen) => custom.step(state, input, seen) as Step<unknown>,
-    key: typeof equals === 'function' ? keyByEquality(custom) : (state) => custom.key(state),
+    key: (state) => custom.key(state),
     show: (state) => custom.show(state),
     observes: (input, seen) => custom.observes(input, seen),
   };
-  return nondeterministic ? withStateSets(model) : model;
-}
-
-function keyByEquality(custom: CustomModel): (state: unknown) => Key {
-  const buckets = new Map<Key, unknown[]>();
-  return (state) => {
-    const hash = custom.key(state);
-    const bucket = buckets.get(hash) ?? [];
-    buckets.set(hash, bucket);
-    const at = bucket.findIndex((other) => custom.equals!(state, other));
-    return `${at === -1 ? bucket.push(state) - 1 : at} ${typeof hash} ${hash}`;
-  };
+  const keyed = equals === undefined ? model : withEquality(model, equals);
+  return nondeterministic ? withStateSets(keyed) : keyed;
 }

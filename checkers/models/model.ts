@@ -8,6 +8,10 @@ export type Step<State> =
   | { readonly legal: true; readonly state: State }
   | { readonly legal: false; readonly why: () => string };
 
+/** Internal members of a model are symbols, because its author may use any name. Copies of this package share them. */
+export const partOf = Symbol.for('faultline.partOf');
+export const narrows = Symbol.for('faultline.narrows');
+
 export const severalStates = 'a model whose step returns states must set nondeterministic: true';
 
 export const legal = <State>(state: State): Step<State> => ({ legal: true, state });
@@ -156,9 +160,9 @@ export interface Model<State, In, Out> {
   /** Optional: in a file of Porcupine's, `input` and `output` are the whole `Input` and `Output`, also with an error. */
   readonly rawPayloads?: boolean;
   /** @internal From `CustomModel.partition`. It overrides `partition`. */
-  partOf?(recorded: Recorded): Value;
+  [partOf]?(recorded: Recorded): Value;
   /** @internal The state is a set of possible states, and the operation can only remove some. */
-  narrows?(input: In, seen: Out | undefined): boolean;
+  [narrows]?(input: In, seen: Out | undefined): boolean;
 }
 
 /**

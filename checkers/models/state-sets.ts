@@ -1,4 +1,4 @@
-import { type AnyModel, illegal, isKey, type Key, legal, type Model, type Step } from './model.ts';
+import { type AnyModel, illegal, isKey, type Key, legal, type Model, narrows, type Step } from './model.ts';
 
 const maxShown = 4;
 
@@ -18,7 +18,7 @@ export function withStateSets(model: AnyModel): AnyModel {
     show: (states) => alternatives(states.map((state) => model.show(state))),
     // A response rules out some of the states, and so changes the set. So may an operation that not all states allow.
     observes: () => false,
-    narrows: model.observes,
+    [narrows]: model.observes,
   };
   return sets;
 }

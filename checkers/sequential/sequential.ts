@@ -1,5 +1,6 @@
 import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
+import { errorsAsResponses } from '../linearizability/errors-as-responses.ts';
 import { describe } from '../linearizability/explain/describe.ts';
 import { interpret, refusalOfOptions } from '../linearizability/interpret.ts';
 import { type LimitOptions, Limits } from '../linearizability/limits.ts';
@@ -98,6 +99,18 @@ export function checkSequential(
   history: History,
   options: SequentialOptions = {},
 ): SequentialResult {
+  const startedMs = options.now?.() ?? 0;
+  const result = findOrder(model, history, options);
+  const second = errorsAsResponses(history, result.verdict, model, options.initial);
+  if (second === undefined) return result;
+  const { timeLimitMs, now } = options;
+  const left = timeLimitMs !== undefined && now && { timeLimitMs: Math.max(0, startedMs + timeLimitMs - now()) };
+  const doubt = second.doubtOf(findOrder(model, second.history, { ...options, ...left, vacuous: 'pass' }).verdict);
+  const { order: _, ...counts } = result;
+  return doubt === undefined ? result : { ...counts, verdict: undecided(doubt) };
+}
+
+function findOrder(model: CustomModel, history: History, options: SequentialOptions): SequentialResult {
   const prepared = begin(toModel(model), history, options);
   if ('why' in prepared) return { verdict: undecided(prepared.why), configurations: 0, operations: 0 };
   const { whole, keys, transitions, limits, refusal, vacuity } = prepared;

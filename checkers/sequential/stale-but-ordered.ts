@@ -4,6 +4,7 @@ import { CellView, NO_VALUE } from '../linearizability/explain/cell-view.ts';
 import { keyOfPart, split } from '../linearizability/part.ts';
 import type { Subproblem } from '../linearizability/procedure.ts';
 import type { AnyModel } from '../models/model.ts';
+import { partOf } from '../models/model.ts';
 import { same, show } from '../models/value.ts';
 import { checkSequential, type SequentialOptions, startOf } from './sequential.ts';
 
@@ -35,7 +36,7 @@ export function staleButOrdered(
   key: Value | undefined,
   options: SequentialOptions = {},
 ): string | undefined {
-  if (model.timed || model.partOf !== undefined) return undefined;
+  if (model.timed || model[partOf] !== undefined) return undefined;
   const settings: SequentialOptions = { stepLimit: maxSteps, vacuous: 'pass', ...options };
   if (key !== undefined) {
     if (operationsOn(history, key) > maxOperations) return undefined;

@@ -1,5 +1,6 @@
 import type { AnyModel, Effect, Recorded, Step, Understanding } from '../models/model.ts';
-import { isKey, severalStates } from '../models/model.ts';
+import { isKey, narrows, partOf, severalStates } from '../models/model.ts';
+import { boundMembers } from '../models/optional-members.ts';
 import { isRecord } from '../models/record.ts';
 import { same, show } from '../models/value.ts';
 
@@ -24,7 +25,7 @@ export function guardModel(model: AnyModel): AnyModel {
   const sourceOf = (input: unknown) => (isRecord(input) ? sources.get(input) : undefined);
 
   function callGuarded<Returned>(
-    member: keyof AnyModel,
+    member: keyof AnyModel & string,
     call: () => Returned,
     isValid: (returned: Returned) => boolean,
     recorded?: Recorded,
@@ -48,7 +49,7 @@ export function guardModel(model: AnyModel): AnyModel {
     );
   }
 
-  const { effect, growth, orderHint, showOperation, partOf, narrows } = model;
+  const { effect, growth, [partOf]: nameOfPart, [narrows]: isNarrowing } = model;
   const guarded: Partial<AnyModel> = {
     startingFrom: (value) => callGuarded('startingFrom', () => model.startingFrom(value), isStart),
     understand(recorded) {
@@ -63,17 +64,10 @@ export function guardModel(model: AnyModel): AnyModel {
     ...(effect && {
       effect: (input, seen) => callGuarded('effect', () => effect.call(model, input, seen), isEffect, sourceOf(input)),
     }),
-    ...(orderHint && {
-      orderHint: (input, seen) =>
-        callGuarded('orderHint', () => model.orderHint!(input, seen), isHint, sourceOf(input)),
-    }),
-    ...(showOperation && {
-      showOperation: (input, seen) =>
-        callGuarded('showOperation', () => model.showOperation!(input, seen), isString, sourceOf(input)),
-    }),
-    ...(partOf && { partOf: (call) => callGuarded('partition', () => partOf(call), isPartName, call) }),
-    ...(narrows && {
-      narrows: (input, seen) => callGuarded('observes', () => narrows(input, seen), isBoolean, sourceOf(input)),
+    ...boundMembers(model),
+    ...(nameOfPart && { [partOf]: (call) => callGuarded('partition', () => nameOfPart(call), isPartName, call) }),
+    ...(isNarrowing && {
+      [narrows]: (input, seen) => callGuarded('observes', () => isNarrowing(input, seen), isBoolean, sourceOf(input)),
     }),
     ...(growth && {
       growth: {
@@ -90,7 +84,6 @@ export function guardModel(model: AnyModel): AnyModel {
 const about = (recorded: Recorded | undefined): string =>
   recorded === undefined ? '' : ` of ${describeRecorded(recorded)}`;
 
-const isHint = (returned: unknown): boolean => typeof (returned ?? 0) === 'number';
 const isPartName = (returned: unknown): boolean => returned !== undefined && !Number.isNaN(returned);
 const isString = (returned: unknown): boolean => typeof returned === 'string';
 

@@ -3,6 +3,7 @@ import { type FailedCas, split } from '../linearizability/part.ts';
 import { ClassTable } from '../linearizability/search/class-table.ts';
 import { unrecognizedIn, without } from '../linearizability/unrecognized/operations.ts';
 import type { AnyModel, Effect, Key, Step } from '../models/model.ts';
+import { narrows } from '../models/model.ts';
 import { findCellViolation } from './cell-law.ts';
 
 /** Bounds on the sample that is tested: enough to catch a simple mistake within a few milliseconds. */
@@ -81,8 +82,8 @@ class OperationClass {
     if (!once.legal || !again.legal) return this.checkIllegalEffect(state, context) ?? once;
     const after = model.key(once.state);
     if (after !== model.key(again.state)) return `${context} leads to states with different keys`;
-    const isSingle = model.narrows !== undefined && (state as readonly unknown[]).length === 1;
-    if ((isSingle ? model.narrows!(input, seen) : model.observes(input, seen)) && after !== before)
+    const isSingle = model[narrows] !== undefined && (state as readonly unknown[]).length === 1;
+    if ((isSingle ? model[narrows]!(input, seen) : model.observes(input, seen)) && after !== before)
       return `${context} changes the state, although observes() says it does not`;
     if (!model.step(state, input, undefined).legal) {
       return `${context} is legal with its response, but illegal when the response is unknown`;

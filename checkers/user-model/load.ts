@@ -8,7 +8,7 @@ import { asModel, misspelledMembers } from './shape.ts';
  * The module is TypeScript that Node can strip, or JavaScript.
  *
  * @param url of the module, `file://` and so on
- * @param warn called for each member that seems to be misspelled
+ * @param warn called for each member that seems to be misspelled. An index, as from `urls.map(loadModel)`, is ignored
  *
  * @example
  * import { pathToFileURL } from 'node:url';
@@ -19,7 +19,7 @@ import { asModel, misspelledMembers } from './shape.ts';
  */
 export async function loadModel(
   url: string,
-  warn?: (message: string) => void,
+  warn?: ((message: string) => void) | number,
 ): Promise<{ readonly kind: 'model'; readonly model: AnyModel } | Refusal> {
   let module: Readonly<Record<string, unknown>>;
   try {
@@ -39,7 +39,7 @@ export async function loadModel(
   }
   const found = asModel(module[name]);
   if (found.kind === 'refused') return found;
-  for (const message of misspelledMembers(module[name] as object)) warn?.(message);
+  if (typeof warn === 'function') for (const message of misspelledMembers(module[name] as object)) warn(message);
   if (models.has(found.model.name)) {
     return refused(`"${found.model.name}" is the name of a built-in model; choose another name`);
   }

@@ -31,8 +31,6 @@ const members: Readonly<Record<string, { readonly expected: string; readonly ok:
   cell: { expected: 'an object or undefined', ok: (member) => member === undefined || isRecord(member) },
   growth: { expected: 'an object or undefined', ok: (member) => member === undefined || isRecord(member) },
   effect: optionalFunction,
-  orderHint: optionalFunction,
-  showOperation: optionalFunction,
 };
 
 function isFunction(member: unknown): boolean {
@@ -59,9 +57,14 @@ function typeOf(value: unknown): string {
 
 /** A model may have members of its own, so only those that resemble a missing one are reported. */
 export function misspelledMembers(model: object): string[] {
-  const missing = [...Object.keys(members), 'nondeterministic', 'equals', 'rawPayloads'].filter(
-    (name) => !(name in model),
-  );
+  const missing = [
+    ...Object.keys(members),
+    'nondeterministic',
+    'equals',
+    'rawPayloads',
+    'orderHint',
+    'showOperation',
+  ].filter((name) => !(name in model));
   return Object.keys(model).flatMap((name) => {
     const meant = missing.find((known) => misspelledName(name, [known.toLowerCase()]));
     return meant === undefined ? [] : `the member ${name} is not read; did you mean ${meant}?`;

@@ -2,6 +2,7 @@ import { JsonSplitter } from './json-splitter.ts';
 import { type EventReader, type EventSink, JsonLineParser, maxEventLength } from './jsonl.ts';
 import { isCommentLine } from './loose-json.ts';
 import { isRecordedOperation, OperationsReader } from './operations-reader.ts';
+import type { PorcupineOptions } from './porcupine-errors.ts';
 
 /**
  * Reads a history that is one JSON array of events, as `elle-cli` uses, or a sequence of multi-line events. Values mean
@@ -15,12 +16,12 @@ export class JsonReader implements EventReader {
   private readonly events: JsonLineParser;
   private readonly values = new JsonSplitter((text, line) => this.read(text, line));
   private operations: OperationsReader | undefined;
-  private readonly rawPayloads: boolean;
+  private readonly porcupine: PorcupineOptions;
   private count = 0;
   private stopped = false;
 
-  constructor(sink: EventSink, rawPayloads = false) {
-    this.rawPayloads = rawPayloads;
+  constructor(sink: EventSink, porcupine: PorcupineOptions = {}) {
+    this.porcupine = porcupine;
     this.sink = sink;
     this.events = new JsonLineParser(sink);
   }
@@ -57,7 +58,7 @@ export class JsonReader implements EventReader {
       return;
     }
     if (this.count++ === 0 && isRecordedOperation(text))
-      this.operations = new OperationsReader(this.sink, this.rawPayloads);
+      this.operations = new OperationsReader(this.sink, this.porcupine);
     const location = line === 1 ? this.count : line;
     if (this.operations === undefined) this.events.read(text, location, true);
     else this.operations.read(text, location);

@@ -7,6 +7,7 @@ import { clientOf } from './interval-events.ts';
 import { type EventSink, reportRecordError } from './jsonl.ts';
 import { parseLoosely } from './loose-json.ts';
 import { normalizedName } from './operation-names.ts';
+import { ErrorReading, type PorcupineOptions } from './porcupine-errors.ts';
 import { isPorcupineEvent, PorcupineEvents, withoutTimes } from './porcupine-events.ts';
 import { emitPorcupineHistory, type RecordedOperation } from './porcupine-operations.ts';
 
@@ -29,13 +30,13 @@ export function isRecordedOperation(text: string): boolean {
 export class OperationsReader {
   private readonly sink: EventSink;
   private readonly operations: RecordedOperation[] = [];
-  private readonly rawPayloads: boolean;
+  private readonly options: PorcupineOptions;
   private events: PorcupineEvents | undefined;
   /** Also those that have caused a warning. Porcupine uses `Metadata` only for its visualization. */
   private readonly knownFields = new Set(['clientid', 'client', 'input', 'call', 'output', 'return', 'metadata']);
 
-  constructor(sink: EventSink, rawPayloads: boolean) {
-    this.rawPayloads = rawPayloads;
+  constructor(sink: EventSink, options: PorcupineOptions) {
+    this.options = options;
     this.sink = sink;
   }
 
@@ -64,14 +65,18 @@ export class OperationsReader {
   }
 
   end(): void {
-    const { operations, rawPayloads } = this;
-    const sink = this.events === undefined ? this.sink : withoutTimes(this.sink);
-    if (!rawPayloads && isEtcdRequest(operations[0]?.input))
-      emitEtcdHistory(
-        operations.flatMap((operation) => this.exchangeOf(operation) ?? []),
-        sink,
-      );
-    else emitPorcupineHistory(operations, sink, rawPayloads);
+    const { operations, options } = this;
+    const adapted = (sink: EventSink): EventSink => (this.events === undefined ? sink : withoutTimes(sink));
+    if (!options.rawPayloads && isEtcdRequest(operations[0]?.input)) {
+      const exchanges = operations.flatMap((operation) => this.exchangeOf(operation) ?? []);
+      emitEtcdHistory(exchanges, adapted(this.sink));
+      return;
+    }
+    const errors = new ErrorReading(options);
+    emitPorcupineHistory(operations, adapted(this.sink), options.rawPayloads ? undefined : errors);
+    options.onErrors?.(errors, (sink, absent) =>
+      emitPorcupineHistory(operations, adapted(sink), new ErrorReading(options, absent)),
+    );
   }
 
   private exchangeOf({ client = 0, input, output, ...span }: RecordedOperation): Exchange | undefined {

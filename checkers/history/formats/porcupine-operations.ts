@@ -14,6 +14,7 @@ import {
   responseOf,
   synonyms,
 } from './operation-names.ts';
+import { type ErrorReading, lostResponse } from './porcupine-errors.ts';
 
 /** Porcupine's `Operation`. */
 export interface RecordedOperation extends Pick<Interval, 'client' | 'from' | 'to' | 'line'> {
@@ -81,13 +82,16 @@ function unusedInOutput(
   return [...(isResult || isEcho ? [] : ['value']), ...(f === 'delete' ? [] : ['exists'])];
 }
 
-/** Emits the events of Porcupine's operations, whose `Input` and `Output` are whatever the author of the test chose. */
+/**
+ * Emits the events of Porcupine's operations, whose `Input` and `Output` are whatever the author of the test chose.
+ * Without `errors`, they are kept whole.
+ */
 export function emitPorcupineHistory(
   operations: readonly RecordedOperation[],
   sink: EventSink,
-  rawPayloads: boolean,
+  errors: ErrorReading | undefined,
 ): void {
-  const translation = rawPayloads ? undefined : new Translation(operations, sink);
+  const translation = errors && new Translation(operations, sink, errors);
   const intervals = operations
     .map((operation) => translation?.intervalOf(operation) ?? rawInterval(operation))
     .filter((interval) => isValid(interval, sink));
@@ -121,8 +125,6 @@ function isValid({ call, completion, line }: Interval, sink: EventSink): boolean
   return invalid === undefined;
 }
 
-/** Other errors may be answers, such as "no such key" or "wrong version". */
-const lostResponse = /time[d ]*out|deadline|cancel|connection|broken pipe|\bEOF\b/i;
 const maxWarnedErrors = 5;
 const rawAdvice = 'a custom model with rawPayloads: true can check it';
 
@@ -133,6 +135,7 @@ function nameOf(input: Value): string | undefined {
 
 class Translation {
   private readonly sink: EventSink;
+  private readonly errors: ErrorReading;
   private readonly warned = new Set<string>();
   private readonly warnedErrors = new Set<string>();
   private readonly spellChecked = new Set<string>();
@@ -141,8 +144,9 @@ class Translation {
   /** The operations that returned true at least once. For the others, false may be Go's zero value. */
   private readonly returningTrue: ReadonlySet<string | undefined>;
 
-  constructor(operations: readonly RecordedOperation[], sink: EventSink) {
+  constructor(operations: readonly RecordedOperation[], sink: EventSink, errors: ErrorReading) {
     this.sink = sink;
+    this.errors = errors;
     const isCas = ({ input }: RecordedOperation) => nameOf(input) === 'cas';
     const isOk = ({ output }: RecordedOperation) => isObject(output) && fieldsOf(output, outputFields).ok === true;
     this.isOkOfCas = operations.some(isCas) && operations.filter(isOk).every(isCas);
@@ -196,11 +200,15 @@ class Translation {
     }
     const status = typeof fields.status === 'string' && isPlaceholder(fields.status) ? null : fields.status;
     const stated = typeof status === 'string' ? eventTypeOf(status) : undefined;
-    const hasError = !isNoError(error);
-    if (hasError && stated !== 'fail' && stated !== 'info' && unknown !== true) this.warnOfError(error, line);
+    const meaning = error ? this.errors.meaningOf(error) : undefined;
+    const hasError = meaning === undefined ? !isNoError(error) : meaning !== 'ok';
+    if (hasError && stated !== 'fail' && stated !== 'info' && unknown !== true) {
+      if (meaning === undefined) this.warnOfError(error, line);
+      return this.errors.completionOf(f, error, line);
+    }
     const reason = hasError ? { error } : {};
     if (stated === 'fail') return { type: 'fail', ...reason };
-    if (stated === 'info' || unknown === true || hasError) return { type: 'info', ...reason };
+    if (stated === 'info' || unknown === true) return { type: 'info', ...reason };
     const unclear = (status || status === false) && stated !== 'ok' ? `the status ${previewJson(status)}` : undefined;
     if (unclear !== undefined || (ok === false && f !== 'cas' && !this.isOkOfCas)) {
       const right = 'the outcome counts as unknown; set Status to ok, fail or info to state it';
@@ -247,7 +255,7 @@ class Translation {
     this.warnedErrors.add(text);
     const right =
       isObject(error) || describesError(text)
-        ? `this can hide a violation. If the error is an answer, ${rawAdvice}; if the operation had no effect, set Status to fail`
+        ? `if it is a response, state its meaning with --map-error, or ${rawAdvice}`
         : 'use null if there was no error';
     this.warn(line, `the Error ${text} makes the outcome unknown`, right);
   }

@@ -1,3 +1,4 @@
+import { shownOperation } from '../../models/optional-members.ts';
 import type { StuckSearch } from '../attempt.ts';
 import type { Subproblem } from '../procedure.ts';
 import type { ClassTable } from '../search/class-table.ts';
@@ -119,5 +120,6 @@ function changesIn(order: Int32Array, { window, transitions }: StuckSearch): Cha
 }
 
 function ownName({ model, inputs, seen }: ClassTable, opClass: number, index: number): string | undefined {
-  return model.showOperation && `${shortened(model.showOperation(inputs[opClass], seen[opClass]))} (index ${index})`;
+  const text = shownOperation(model, inputs[opClass], seen[opClass]);
+  return text === undefined ? undefined : `${shortened(text)} (index ${index})`;
 }

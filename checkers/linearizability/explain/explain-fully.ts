@@ -1,4 +1,5 @@
 import { FAILED, type History, OK } from '../../history/history.ts';
+import { hasMember } from '../../models/optional-members.ts';
 import { show } from '../../models/value.ts';
 import type { Attempt } from '../attempt.ts';
 import { likelyOrder } from '../likely-order/likely-order.ts';
@@ -54,9 +55,10 @@ export function* explainFully(
   const newDecider = (steps = budget) => new Decider(subproblem, procedures, limits, { steps, ms });
   const { model } = subproblem;
   // Without laws, shrinking can only make operations indeterminate, which leaves a history long and makes it hard.
-  if ((isOpaque(model) && attempt.length > maxOpaqueOps) || model.showOperation !== undefined) {
+  if ((isOpaque(model) && attempt.length > maxOpaqueOps) || hasMember(model, 'showOperation')) {
     const blocked = yield* explainBlocked(subproblem, isOpaque(model) ? attempt.stuck : undefined, newDecider());
-    if (blocked !== undefined) return blocked;
+    if (blocked !== undefined)
+      return textOnly ? blocked : { ...blocked, shrunk: yield* shrunkHistoryOf(attempt, core, limits, newDecider) };
   }
   const startedMs = limits.now?.();
   const location = yield* locateViolation(attempt, core, newDecider(locatingSteps));
@@ -90,6 +92,21 @@ export function* explainFully(
   yield;
   const text = byShrunkHistory(location, { shrunk, shrunkHistory, sources, small, whole, failures });
   return { ...text, ...deadEndFields(whole), ...shrunkFields };
+}
+
+/** For programs that read `shrunk`, although the text does not need it. */
+function* shrunkHistoryOf(
+  attempt: Attempt,
+  core: readonly number[],
+  { now }: Limits,
+  newDecider: () => Decider,
+): InSteps<ShrunkHistory | undefined> {
+  const startedMs = now?.() ?? 0;
+  const location = yield* locateViolation(attempt, core, newDecider());
+  const shrinking = newDecider();
+  const shrunk = yield* shrink(location.illegalPrefix, location.core, lawsOf(attempt.subproblem.model), shrinking);
+  if (shrunk.subproblem.part.ops.length > maxInvolved) return undefined;
+  return toShrunkHistory(attempt.subproblem, shrunk, shrinking.tests, now && now() - startedMs);
 }
 
 /** The failed operations that would explain the violation had they taken effect. */

@@ -1,3 +1,4 @@
+import { hasMember } from '../../models/optional-members.ts';
 import type { Procedure } from '../procedure.ts';
 import { ClassTable } from '../search/class-table.ts';
 import { Transitions } from '../search/transitions.ts';
@@ -21,7 +22,7 @@ const passes: readonly Breadth[] = [
 export const likelyOrder: Procedure = {
   name: 'likely-order',
   decide({ model, history, part, initial }, checkpoint) {
-    const isWorthwhile = (unknown: number) => model.orderHint !== undefined || unknown >= minUnknown;
+    const isWorthwhile = (unknown: number) => hasMember(model, 'orderHint') || unknown >= minUnknown;
     if (!isWorthwhile(2 * part.ops.length - part.events.length)) return undefined;
     const classes = new ClassTable(model, history);
     const classOf = classes.classify(part, undefined, checkpoint);

@@ -1,3 +1,4 @@
+import { orderHintOf } from '../../models/optional-members.ts';
 import type { ClassTable } from '../search/class-table.ts';
 import type { Window } from '../search/window.ts';
 
@@ -25,7 +26,7 @@ export function planOf(
     if ((event & 1) === 0) calls[event >>> 1] = at;
     else deadlines[event >>> 1] = at - 1;
   }
-  const hints = Float64Array.from(classOf, (id) => model.orderHint?.(inputs[id], seen[id]) ?? Number.NaN);
+  const hints = Float64Array.from(classOf, (id) => orderHintOf(model, inputs[id], seen[id]) ?? Number.NaN);
   const readOnly = Uint8Array.from(classOf, (id) => (narrowing[id] ? 1 : observer[id]!));
   const definite = Array.from(ops.keys()).filter((op) => slots[op]! >= 0);
   const hinted = definite.filter((op) => !Number.isNaN(hints[op]));

@@ -4,6 +4,7 @@ import { Notes } from '../../../checkers/framework/notes.ts';
 import { noteUnansweredFinalReads } from '../../../checkers/framework/unanswered-reads.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { isEvaluation } from '../../../checkers/history/named-events.ts';
+import { errorsAsResponses } from '../../../checkers/linearizability/errors-as-responses.ts';
 import { headline } from '../../../checkers/linearizability/explain/headline.ts';
 import { models } from '../../../checkers/models/models.ts';
 import { heapFull, monotonicMs, residentBytes } from '../../../checkers/parallel/runtime.ts';
@@ -61,7 +62,12 @@ export async function checkFile(
   }
   const results: PropertyResult[] = [];
   for (const property of properties.filter((one) => one.kind !== 'run')) {
-    const result = await checkProperty(await withRegisterDeletes(property, history, path), history, budget, explain);
+    const result = await checkBothReadings(
+      await withRegisterDeletes(property, history, path),
+      history,
+      budget,
+      explain,
+    );
     results.push(property.kind === 'other' ? result : withFinalReadNotes(result, history));
   }
   const verdict = results.map((propertyResult) => propertyResult.verdict).reduce(graver, pass as Verdict);
@@ -79,6 +85,21 @@ function withFinalReadNotes(result: PropertyResult, history: History): PropertyR
 
 const prepared = (history: History, property: PropertyCheck): History =>
   ('prepare' in property ? property.prepare?.(history) : undefined) ?? history;
+
+/** The checks of a model try the second reading themselves. */
+async function checkBothReadings(
+  property: Exclude<PropertyCheck, { kind: 'run' }>,
+  history: History,
+  budget: Budget,
+  explain: ExplainedKeys,
+): Promise<PropertyResult> {
+  const result = await checkProperty(property, history, budget, explain);
+  if (property.kind === 'linearizable' || property.kind === 'sequential') return result;
+  const second = errorsAsResponses(history, result.verdict);
+  const doubt = second?.doubtOf((await checkProperty(property, second.history, budget, explain)).verdict);
+  const { checker, procedure } = result;
+  return doubt === undefined ? result : { checker, procedure, verdict: undecided(doubt), perKey: [] };
+}
 
 async function checkProperty(
   property: Exclude<PropertyCheck, { kind: 'run' }>,

@@ -52,7 +52,7 @@ export const check: Command = {
       .option('json', { type: 'boolean', describe: 'print one JSON object per file' })
       .group(['model', 'workload', 'isolation', 'consistency'], 'What to check:')
       .group(['initial', 'failed-cas', 'nil-reads', 'accounts', 'negative-balances', 'linearizable'], 'Model settings:')
-      .group(['format', 'keyed', 'rename', 'ignore', 'follow', 'idle', 'store'], 'Input:')
+      .group(['format', 'keyed', 'rename', 'ignore', 'map-error', 'follow', 'idle', 'store'], 'Input:')
       .group(['time-limit', 'memory-limit'], 'Limits:')
       .group(['json', 'report', 'explain', 'per-key', 'junit', 'summary'], 'Output:'),
   run: (args) => (flag(args, 'follow') ? follow(args) : checkFiles(args)),

@@ -1,6 +1,7 @@
 import type { Argv } from 'yargs';
 import { type Format, formats } from '../../../checkers/history/format.ts';
 import type { ReadOptions } from '../../../checkers/history/read-options.ts';
+import { type ErrorMeaning, errorMeanings } from '../../../checkers/history/unclear-errors.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type Args, text } from '../command.ts';
 import { modelOf } from './ignored-flags.ts';
@@ -29,6 +30,11 @@ export const readingOptions = (argv: Argv): Argv =>
   renamingOptions(
     argv
       .option('format', { choices: formats, describe: 'format of the history; default: detected from the content' })
+      .option('map-error', {
+        type: 'string',
+        coerce: (values: string | string[]) => [values].flat(),
+        describe: "the meaning of an error in a file of Porcupine's: TEXT=absent, ok, fail or info; repeatable",
+      })
       .option('keyed', {
         type: 'boolean',
         describe: 'values are [key, value] pairs, as in Jepsen; --no-keyed: they are not; default: detected',
@@ -43,6 +49,7 @@ export function readingOf(args: Args, property: PropertyCheck | undefined): Read
     ...(format === undefined ? {} : { format }),
     ...(typeof keyed === 'boolean' ? { keyed } : {}),
     ...renamingOf(args),
+    ...errorsOf(args),
   };
   if (text(args, 'workload') !== undefined) return { ...given, plainNames: false };
   // A stored run is read exactly as the run itself read it.
@@ -74,6 +81,22 @@ export function renamingOf(args: Args): Pick<ReadOptions, 'rename' | 'ignore'> {
     rename.set(from, to);
   }
   return { rename: Object.fromEntries(rename), ignore };
+}
+
+/** `--map-error`. The text of an error may contain commas and equals signs. @throws UsageError */
+function errorsOf(args: Args): Pick<ReadOptions, 'errors'> {
+  const errors = new Map<string, ErrorMeaning>();
+  for (const entry of [args['map-error'] ?? []].flat().map(String)) {
+    const at = entry.lastIndexOf('=');
+    const error = entry.slice(0, at);
+    const meaning = errorMeanings.find((known) => known === entry.slice(at + 1));
+    if (at < 1 || meaning === undefined)
+      throw new UsageError(`--map-error: expected TEXT=absent, ok, fail or info, got '${entry}'`);
+    if ((errors.get(error) ?? meaning) !== meaning)
+      throw new UsageError(`--map-error: '${error}' is mapped to both ${errors.get(error)} and ${meaning}`);
+    errors.set(error, meaning);
+  }
+  return errors.size === 0 ? {} : { errors: Object.fromEntries(errors) };
 }
 
 const entriesOf = (args: Args, option: string): string[] => text(args, option)?.split(',') ?? [];

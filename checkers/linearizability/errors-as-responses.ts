@@ -1,0 +1,28 @@
+import type { History } from '../history/history.ts';
+import type { Value } from '../history/operation.ts';
+import { dependsOnErrors, unclearErrors } from '../history/unclear-errors.ts';
+import type { AnyModel } from '../models/model.ts';
+import type { Verdict } from '../verdict.ts';
+
+export interface SecondReading {
+  readonly history: History;
+  /** Why the first reading cannot pass, given the verdict of this one. */
+  doubtOf(verdict: Verdict): string | undefined;
+}
+
+/** The further history that a pass must hold for, if the file has unclear errors. A missing key reads as it does initially. */
+export function errorsAsResponses(
+  history: History,
+  verdict: Verdict,
+  model?: Pick<AnyModel, 'initial'>,
+  initial?: Value,
+): SecondReading | undefined {
+  const errors = unclearErrors.get(history);
+  if (errors === undefined || verdict.kind !== 'pass') return undefined;
+  const state = model?.initial;
+  const absent = initial ?? (typeof state === 'string' || typeof state === 'number' ? state : null);
+  return {
+    history: errors.asResponses(absent),
+    doubtOf: (second) => (second.kind === 'pass' ? undefined : dependsOnErrors(errors, second.why)),
+  };
+}
