@@ -1,8 +1,9 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import { UsageError } from '../support/errors.ts';
 import { operationNames, requiredOperations } from './catalogue.ts';
-import { withContext, without } from './generator/combinators.ts';
+import { without } from './generator/combinators.ts';
 import { withJobGuarantees } from './job-queue.ts';
+import { onSystem } from './lock-generators.ts';
 import { requestsWorkload, withRequestsOf } from './requests.ts';
 import type { Workload } from './workload.ts';
 
@@ -26,8 +27,8 @@ export function fitToSystem(
 
 const withSystem = (system: System, workload: Workload): Workload => ({
   ...workload,
-  load: (series, nodes) => withContext({ system }, workload.load(series, nodes)),
-  final: (nodes, keys) => withContext({ system }, workload.final(nodes, keys)),
+  load: (series, nodes) => onSystem(system, workload.load(series, nodes)),
+  final: (nodes, keys) => onSystem(system, workload.final(nodes, keys)),
 });
 
 function withoutUnsupported(system: System, workload: Workload): Workload {

@@ -1,11 +1,15 @@
 /** Clusters that are described elsewhere: in a Compose file, or as programs on hosts. */
 
+import type { Widened } from './widened.ts';
+
 /**
  * A Compose project, for `--environment compose`. faultline joins it if it is running from the same files, and
  * otherwise starts a copy. Each option of the system is available to the Compose file as the variable
  * `FAULTLINE_OPTION_NAME`.
  */
-export interface ComposeProject {
+export type ComposeProject = ComposeFields & Widened<'port'>;
+
+export interface ComposeFields {
   /** The Compose file, or several that override each other. Without it, `project` must be running. */
   readonly file?: string | readonly string[] | undefined;
   /** The project's name. Default: the name that Compose derives from the file. */

@@ -182,17 +182,15 @@ export function followed(first: Generator, second: Generator): Generator {
 }
 
 /** Runs a generator with its own random source, so that other generators cannot affect its choices. */
-export const withChance = (random: Random, inner: Generator): Generator => withContext({ random }, inner);
-
-export function withContext(replaced: Partial<Context>, inner: Generator): Generator {
+export function withChance(random: Random, inner: Generator): Generator {
   return {
     next(context) {
-      const { nowNs, free, workers, random, system } = context;
+      const { nowNs, free, workers, system } = context;
       const processOf = (worker: number): number => context.processOf(worker);
-      const next = inner.next({ nowNs, free, workers, processOf, random, system, ...replaced });
-      return next.kind === 'done' ? done : withRest(next, withContext(replaced, next.rest));
+      const next = inner.next({ nowNs, free, workers, processOf, random, system });
+      return next.kind === 'done' ? done : withRest(next, withChance(random, next.rest));
     },
-    update: (completed) => withContext(replaced, inner.update(completed)),
+    update: (completed) => withChance(random, inner.update(completed)),
   };
 }
 

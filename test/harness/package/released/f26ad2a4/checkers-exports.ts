@@ -1,0 +1,1 @@
+export type { CustomModel } from 'faultline/checkers';
