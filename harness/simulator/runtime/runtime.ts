@@ -12,7 +12,7 @@ import { noteNativeImmediates, runBatches } from './net/native-immediates.ts';
 import { installPatches } from './patches.ts';
 import { SimulatedProcess } from './simulated-process.ts';
 import { adoptTimers } from './timers.ts';
-import { limitTicks, recoverFromInterruption } from './uncaught.ts';
+import { keepCatchingTicks, limitTicks, recoverFromInterruption } from './uncaught.ts';
 
 export interface RuntimeOptions {
   readonly simulation: Simulation;
@@ -106,6 +106,7 @@ export class Runtime {
 
   readonly #drain = (): void => {
     runTicks();
+    keepCatchingTicks();
     adoptTimers();
     if (restartCallbackTimer()) this.#checkMemory();
     noteNativeImmediates();

@@ -59,6 +59,11 @@ export function catchUncaughtErrors(): () => void {
   return () => void Object.assign(process, before);
 }
 
+/** Vitest's module hooks put the real `nextTick` back when a node loads a module, in the middle of a batch. */
+export function keepCatchingTicks(): void {
+  if (process.nextTick !== nextTick) process.nextTick = nextTick as typeof process.nextTick;
+}
+
 export function patchMicrotasks(): void {
   const realQueueMicrotask = queueMicrotask;
   globalThis.queueMicrotask = (callback) => {
