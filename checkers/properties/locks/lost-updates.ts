@@ -5,7 +5,8 @@ import { checkOptions, oneOf } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { checkWriteResult, withRefusalsFailed } from '../../framework/results.ts';
 import { noteUnansweredFinalReads } from '../../framework/unanswered-reads.ts';
-import { type History, OK } from '../../history/history.ts';
+import { FAILED, type History, OK } from '../../history/history.ts';
+import type { Value } from '../../history/operation.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { field, inputOf, malformed, outputOf } from '../common/operation-fields.ts';
 import { lockOperations, requestField } from './lock-operations.ts';
@@ -30,6 +31,11 @@ const spec: PropertySpec = {
 export interface LostUpdatesOptions {
   /** The verdict for a history without updates. Default: `undecided`. */
   readonly vacuous?: 'undecided' | 'pass';
+  /**
+   * Whether an indeterminate write may take effect after later updates, and undo them. Only fencing tokens prevent that.
+   * A read must show such a write by its `n` and its `by`, which identifies the grant. Default: `forbidden`.
+   */
+  readonly lateWrites?: 'forbidden' | 'allowed';
 }
 
 /**
@@ -57,21 +63,45 @@ export interface LostUpdatesOptions {
  * if (read.kind === 'history') console.log(lostUpdates().check(read.history, limits).verdict.kind); // violation
  */
 export function lostUpdates(options: LostUpdatesOptions = {}): Checker {
-  checkOptions('lostUpdates', options, { vacuous: oneOf(['undecided', 'pass']) });
-  const { vacuous = 'undecided' } = options;
+  checkOptions('lostUpdates', options, {
+    vacuous: oneOf(['undecided', 'pass']),
+    lateWrites: oneOf(['forbidden', 'allowed']),
+  });
+  const { vacuous = 'undecided', lateWrites = 'forbidden' } = options;
   return property(spec, (recorded, budget, { violations, skipped }) => {
     const history = withRefusalsFailed(recorded, ['write']);
     const notes = new Notes(history);
     budget.claim(50 * history.length);
     const write = history.names.find('write');
+    const read = history.names.find('read');
     let updates = 0;
     for (const { key, operations } of byKey(history)) {
       const writers = new Map<number, number>();
+      // The indeterminate writes that no read has shown yet, each with its n.
+      const unseen = new Map<string, number>();
+      let lastAcknowledged = Number.NEGATIVE_INFINITY;
       for (const op of operations) {
         budget.step();
+        if (unseen.size > 0 && history.f[op] === read && history.outcome[op] === OK) {
+          const identity = identityOf(outputOf(history, op));
+          const n = unseen.get(identity);
+          unseen.delete(identity);
+          if (n !== undefined && n < lastAcknowledged) {
+            writers.clear();
+            notes.add('late write', () => [
+              `an indeterminate write of n = ${n}${ofKey(history, key)} undid later updates, which only fencing tokens prevent`,
+              op,
+            ]);
+          }
+        }
         if (history.f[op] !== write) continue;
         const n = skipped.operation(op, () => countOf(history, op));
-        if (n === undefined || history.outcome[op] !== OK) continue;
+        if (n === undefined || history.outcome[op] === FAILED) continue;
+        if (history.outcome[op] !== OK) {
+          if (lateWrites === 'allowed') unseen.set(identityOf(inputOf(history, op)), n);
+          continue;
+        }
+        lastAcknowledged = n;
         updates++;
         const previous = writers.get(n);
         writers.set(n, op);
@@ -93,6 +123,8 @@ export function lostUpdates(options: LostUpdatesOptions = {}): Checker {
     return { verdict: updates === 0 && vacuous === 'undecided' ? undecided('nothing was updated') : pass, details };
   });
 }
+
+const identityOf = (value: Value = null): string => JSON.stringify([field(value, 'n'), field(value, 'by')]);
 
 function countOf(history: History, op: number): number {
   checkWriteResult(history, op);
