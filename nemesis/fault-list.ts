@@ -37,3 +37,15 @@ export const walkIn = (nemesis: string): string | undefined =>
   splitFaults(nemesis)
     .map((fault) => fault.trim().split(':', 2).join(':'))
     .find((fault) => fault.split(':')[0] === walkName);
+
+/** An entry of a list that faultline builds itself. */
+export interface FaultSpec {
+  readonly name: string;
+  readonly variant?: string | undefined;
+  readonly seconds?: number;
+}
+
+const formatFault = ({ name, variant, seconds }: FaultSpec): string =>
+  name + (variant === undefined ? '' : `:${variant}`) + (seconds === undefined ? '' : `=${seconds}s`);
+
+export const formatFaults = (faults: readonly FaultSpec[]): string => faults.map(formatFault).join(',') || 'none';

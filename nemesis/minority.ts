@@ -32,21 +32,32 @@ const faultCycle: readonly MinorityFault[] = [
   'new',
 ];
 
+/** The kinds of fault that each one consists of. */
+const parts: Readonly<Record<MinorityFault, readonly string[]>> = {
+  dead: ['kill'],
+  stopped: ['pause'],
+  'cut-off': ['partition'],
+  deaf: ['partition'],
+  mute: ['partition'],
+  new: ['membership', 'slow-disk', 'partition', 'kill'],
+};
+
 export type Minority = { readonly outage: MinorityFault; readonly nodes: readonly NodeName[] };
 
 /**
  * Usually includes the leader, since losing a follower tests little. Returns undefined if the cluster is too small to
- * lose a node, or the environment supports no fault.
+ * lose a node, or every fault is impossible or excluded.
  */
 export function drawMinority(
   cluster: Cluster,
   leader: NodeName | undefined,
   seed: number,
   random: RandomSource,
+  isExcluded: (fault: string) => boolean = () => false,
 ): Minority | undefined {
   const { nodes } = cluster;
   const maxLost = Math.floor((nodes.length - 1) / 2);
-  const possible = faultCycle.filter((outage) => isPossible(outage, cluster));
+  const possible = faultCycle.filter((outage) => isPossible(outage, cluster) && !parts[outage].some(isExcluded));
   if (maxLost === 0 || possible.length === 0) return undefined;
   const outage = possible[seed % possible.length]!;
   const drawn = shuffled(random, nodes);

@@ -1,5 +1,4 @@
-import { faultKindNamed } from './faults/catalogue.ts';
-import type { Features } from './faults/kind.ts';
+import type { FaultSpec } from './fault-list.ts';
 import { faultVariants } from './parse-nemesis.ts';
 import type { RandomSource } from './random.ts';
 import { between, pick } from './random.ts';
@@ -8,17 +7,16 @@ import { between, pick } from './random.ts';
 const singleVariantProbability = 0.35;
 
 /**
- * Draws the faults of one swarm run, in `--nemesis` syntax. Each fault is included at random, with a probability that
+ * Draws the faults of one swarm run. Each fault is included at random, with a probability that
  * also varies by run. Omitting faults lets a run reach states that those faults would always prevent (Groce et al.,
  * Swarm testing, ISSTA 2012; TigerBeetle's simulator).
  */
-export function drawMixture(random: RandomSource, nodes: number, features: Features): string {
+export function drawMixture(random: RandomSource, nodes: number, isPossible: (fault: string) => boolean): FaultSpec[] {
   const share = between(random, 0.15, 0.85);
-  const faults = faultVariants(nodes)
-    .filter(([name]) => features[faultKindNamed(name)!.needs])
+  return faultVariants(nodes)
+    .filter(([name]) => isPossible(name))
     .filter(() => random() < share)
     .map(([name, variants]) =>
-      variants.length > 0 && random() < singleVariantProbability ? `${name}:${pick(random, variants)}` : name,
+      variants.length > 0 && random() < singleVariantProbability ? { name, variant: pick(random, variants) } : { name },
     );
-  return faults.length === 0 ? 'none' : faults.join(',');
 }

@@ -160,7 +160,7 @@ function withWalk(faults: readonly Fault[], specs: readonly string[], settings: 
   if (spec === undefined) return { kind: 'faults', faults };
   if (/[=@]/.test(spec)) return { kind: 'unknown', why: `${walkName} takes no duration or trigger` };
   const plain = faults.filter(({ name }, index) => index !== at && specs.includes(name) && !isOwnFault(name));
-  const walk = randomWalk(firstScenarioIn(spec.split(':').slice(1)), plain, settings.progressMs);
+  const walk = randomWalk(firstScenarioIn(spec.split(':').slice(1)), plain, settings);
   if (walk.drives?.length) return { kind: 'faults', faults: faults.with(at, walk) };
   return {
     kind: 'unknown',

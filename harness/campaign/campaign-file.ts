@@ -1,13 +1,10 @@
 import { z } from 'zod';
 import { faultKinds } from '../../nemesis/faults/catalogue.ts';
-import type { Features } from '../../nemesis/faults/kind.ts';
 import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
 import { fields } from '../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
-import { findEnvironment } from '../environments/catalogue.ts';
 import { planRaces, raceDefaults } from '../race/plan.ts';
 import {
   defaultEnvironmentFor,
@@ -20,8 +17,9 @@ import {
 } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
-import { workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
-import { exceededLimit } from '../workloads/known-limits.ts';
+import { type WorkloadSettings, workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
+import { allowsFault } from '../workloads/exclusions.ts';
+import { contextOf, type RunSetup } from './drawn-run.ts';
 import { jobOf, type RaceJob } from './races/jobs.ts';
 
 const oneOrMore = z
@@ -174,9 +172,15 @@ function cellsOf(given: Matrix, overrides: CampaignOverrides): Omit<RunRequest, 
     ...(progressWithin !== undefined && { progressWithin }),
     ...(given.hasDrawnFaults && { hasDrawnFaults: given.hasDrawnFaults }),
   };
+  const setup = {
+    ...common,
+    environment: environment ?? given.environment,
+    isolation: isolation ?? given.isolation,
+    canSkipFaults: false,
+  };
   return (only === undefined ? (given.systems ?? [defaults.system]) : [only]).flatMap((system) =>
-    (given.workloads ?? defaultWorkloads(system)).flatMap((workload) =>
-      (given.nemeses ?? defaultNemeses(systemNamed(system), { ...common, workload })).map((nemesis) => ({
+    (given.workloads ?? defaultWorkloads(system, setup)).flatMap((workload) =>
+      (given.nemeses ?? defaultNemeses({ ...setup, system: systemNamed(system), workload })).map((nemesis) => ({
         system,
         workload,
         nemesis,
@@ -199,43 +203,22 @@ export const readCampaignFile = (path: string): readonly Matrix[] =>
   parseCampaign(readTextFile(path, 'campaign file'), path);
 
 /** The default campaign workloads that the system supports, or all of its workloads if it supports none of them. */
-export function defaultWorkloads(system: string): readonly string[] {
+export function defaultWorkloads(system: string, settings: WorkloadSettings = {}): readonly string[] {
   if (system.startsWith(maelstromPrefix))
     throw new UsageError(`${system}: expected a campaign file that names its workload, as in 'workloads: broadcast'`);
-  const offered = workloadsFor(systemNamed(system)).map(({ name }) => name);
+  const offered = workloadsFor(systemNamed(system), settings).map(({ name }) => name);
   const usual = campaignWorkloads.filter((name) => offered.includes(name));
   return usual.length > 0 ? usual : offered;
 }
 
-interface Setting extends Pick<RunRequest, 'workload' | 'options' | 'nodes'>, Pick<CampaignOverrides, 'environment'> {}
-
-/** The default nemeses, except faults that cannot be injected into the system or that it does not claim to tolerate. */
-export function defaultNemeses(system: System, { workload, options, environment, nodes }: Setting): readonly string[] {
-  const { clocks, simulation, maelstrom } = system;
-  const features: Features = {
-    processes: true,
-    partitioning: hasLinksToCut(system, { options, environment, nodes }),
-    // Maelstrom nodes usually keep their data in memory.
-    durability: maelstrom === undefined,
-    // For other systems, see `clockMatrices`.
-    clocks: clocks !== undefined && (simulation !== undefined || isInContainers(environment)),
-  };
-  const single = faultKinds.filter(({ inDefaultCampaign, needs }) => inDefaultCampaign && features[needs]);
-  return ['none', ...single.map((kind) => kind.name), ...(features.durability ? ['all'] : [])].filter(
-    (fault) => exceededLimit(system, { workload, options, faults: [fault] }) === undefined,
-  );
+/** The usual faults, each for a run of its own. */
+export function defaultNemeses(setup: RunSetup): readonly string[] {
+  const context = contextOf(setup);
+  const single = faultKinds.filter(({ inDefaultCampaign }) => inDefaultCampaign).map(({ name }) => name);
+  // `all` would kill Maelstrom nodes, which usually keep their data in memory.
+  const all = setup.system.maelstrom === undefined ? ['all'] : [];
+  return ['none', ...single, ...all].filter((fault) => allowsFault(fault, context));
 }
-
-export function hasLinksToCut(system: System, { options, environment, nodes }: Omit<Setting, 'workload'>): boolean {
-  const { processes } = system;
-  const found = findEnvironment(environment);
-  if (found?.hasLinks !== undefined && system[found.field!] !== undefined) return found.hasLinks(system, options);
-  const isSingle = processes?.maxNodes === 1 || (nodes === 1 && system.topology === undefined);
-  return !isSingle && (!processes?.direct || processes.image !== undefined || isInContainers(environment));
-}
-
-export const isInContainers = (environment: string | undefined): boolean =>
-  findEnvironment(environment)?.nodes === 'containers';
 
 /** Parses one matrix or a list of matrices. */
 export function parseCampaign(source: string, path: string): readonly Matrix[] {

@@ -38,7 +38,7 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
   const skippedFaults = skippedInCampaign(campaign.runs);
   const notes = notesInCampaign(campaign.runs);
-  const { reached, missed } = reachedInCampaign(campaign.runs);
+  const { reached, missed } = reachedInCampaign(campaign);
   const coverage = [...reached, ...missed.map((line) => `never: ${line}`)];
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
   const measured = campaign.runs.flatMap(({ availability }) => availability ?? []);

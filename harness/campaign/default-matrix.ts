@@ -1,129 +1,130 @@
 /** The campaign of `--matrix`: each usual workload with each usual fault. */
-import type { System } from '../../system-under-test/contract/system.ts';
+import { skewedLeaderKind } from '../../nemesis/faults/skewed-leader.ts';
+import { staleLeaderKind } from '../../nemesis/faults/stale-leader.ts';
+import { chosenSize, requestedSize } from '../../system-under-test/contract/nodes.ts';
 import { systemNamed } from '../config/systems.ts';
-import { outlivesRun } from '../environments/catalogue.ts';
 import { failoverSeconds, toleratesAnyMinority, withProgressBound } from '../run/availability/needs.ts';
 import { defaults } from '../run/plan.ts';
 import { workloadNamesWith } from '../workloads/catalogue.ts';
-import { exceededLimit } from '../workloads/known-limits.ts';
+import { allowsFault } from '../workloads/exclusions.ts';
+import { hasLeaderAndFollowers } from '../workloads/fault-obstacles.ts';
 import {
   type CampaignOverrides,
   defaultNemeses,
   defaultWorkloads,
-  isInContainers,
   type Matrix,
   withRunSettings,
 } from './campaign-file.ts';
+import { contextOf, type DrawnRun, nemesisOf, type RunSetup } from './drawn-run.ts';
 
-/** The settings that determine which runs apply. */
-interface Target {
-  readonly system: System;
-  readonly environment: string | undefined;
-  readonly workloads: readonly string[];
-  readonly nodes: number;
-  readonly options: Readonly<Record<string, string>>;
+type Load = Pick<Matrix, 'concurrency' | 'rate' | 'time-limit'>;
+
+/** A run of the matrix or the search. */
+export interface DefaultRun extends DrawnRun {
+  /** Flags override it. */
+  readonly load: Load;
+  /** Its fault must fit into its time limit, and both follow from the options. Neither may change. */
+  readonly isFailover?: true;
 }
 
-const short: Matrix = { nodes: defaults.nodes, concurrency: '2n', rate: 120, jobs: 'auto' };
-/** `all` needs a longer time limit, because it first injects each fault alone. */
-const allFaults: Matrix = { nemeses: ['all'], 'time-limit': '36s' };
-const singleFault: Matrix = { 'time-limit': '7s' };
-/** High concurrency, because a client must be waiting on the right node at the right moment. */
-const staleLeader: Matrix = { nemeses: ['stale-leader'], concurrency: '4n', 'time-limit': '2m' };
-/** Many clients, because most of them soon wait for a write that the isolated leader cannot commit. */
-const skewedLeader: Matrix = { nemeses: ['skewed-leader'], concurrency: '4n', 'time-limit': '30s' };
+const usualLoad: Load = { concurrency: '2n', rate: 120 };
+const singleFaultLoad: Load = { 'time-limit': '7s' };
+const loads = new Map<string, Load>([
+  // It first injects each fault alone.
+  ['all', { 'time-limit': '36s' }],
+  // A client must be waiting on the right node at the right moment.
+  [staleLeaderKind.name, { concurrency: '4n', 'time-limit': '2m' }],
+  // Most clients soon wait for a write that the isolated leader cannot commit.
+  [skewedLeaderKind.name, { concurrency: '4n', 'time-limit': '30s' }],
+]);
 
 const staleLeaderWorkloads = workloadNamesWith('exposesStaleLeader');
 /** Without a bound, a failover that takes longer than this counts as none. */
 const defaultFailoverSeconds = 30;
 
 export function defaultMatrix(overrides: CampaignOverrides = {}): readonly Matrix[] {
-  const { system: name = defaults.system, environment, progressWithin } = overrides;
-  const { workloads = defaultWorkloads(name), nemeses, ...settings } = overrides.settings ?? {};
-  const system = withProgressBound(systemNamed(name), progressWithin);
-  const nodes = Math.min(settings.nodes ?? defaults.nodes, system.processes?.maxNodes ?? Infinity);
-  const target = { system, environment, workloads, nodes, options: settings.options ?? {} };
-  const complete = (matrix: Matrix): Matrix => withRunSettings({ ...short, systems: [name], ...matrix }, settings);
-  if (nemeses !== undefined)
-    return nemeses.map((nemesis) => complete({ ...matrixFor(nemesis), workloads: [...workloads] }));
-  // Seeds count up, so new runs go at the end.
-  return [
-    ...workloads.flatMap((workload) => usualMatrices(target, workload)).map(complete),
-    ...clockMatrices(target).map(complete),
-    // Its fault must fit into its time limit.
-    ...failoverMatrices(target).map((matrix) => ({ ...complete(matrix), 'time-limit': matrix['time-limit'] })),
-  ];
+  const { system = defaults.system, settings = {} } = overrides;
+  if (settings.nemeses === undefined) return matrixRuns(overrides).map((run) => matrixOf(run, overrides));
+  const common: Matrix = { systems: [system], workloads: [...matrixWorkloads(overrides)], jobs: 'auto', ...usualLoad };
+  return settings.nemeses.map((nemesis) =>
+    withRunSettings({ ...common, ...loads.get(nemesis) }, { ...settings, nemeses: [nemesis] }),
+  );
 }
 
-const matrixFor = (nemesis: string): Matrix =>
-  [allFaults, staleLeader, skewedLeader].find(({ nemeses }) => nemeses?.includes(nemesis)) ?? { nemeses: [nemesis] };
+/** The entry of a campaign with just this run. */
+export function matrixOf(run: DefaultRun, { system = defaults.system, settings = {} }: CampaignOverrides): Matrix {
+  const { workload, nodes, options, load, canSkipFaults, isFailover } = run;
+  return {
+    ...withRunSettings({ systems: [system], nodes, options, jobs: 'auto', ...load }, settings),
+    workloads: [workload],
+    nemeses: [nemesisOf(run)],
+    ...(canSkipFaults && { hasDrawnFaults: true }),
+    ...(isFailover && { 'time-limit': load['time-limit'] }),
+  };
+}
+
+/** A run with the user's settings, on about `wantedNodes` nodes unless those set the size. */
+export function setupOf(overrides: CampaignOverrides, workload: string, wantedNodes: number): RunSetup {
+  const { system: name = defaults.system, environment, isolation, progressWithin, settings = {} } = overrides;
+  const system = withProgressBound(systemNamed(name), progressWithin);
+  const nodes = requestedSize(system.processes, settings.nodes ?? chosenSize(system.processes, wantedNodes));
+  return { system, environment, isolation, workload, nodes, options: settings.options ?? {}, canSkipFaults: false };
+}
+
+export const matrixWorkloads = ({ system, settings, isolation }: CampaignOverrides): readonly string[] =>
+  settings?.workloads ?? defaultWorkloads(system ?? defaults.system, { options: settings?.options, isolation });
+
+export function matrixRuns(overrides: CampaignOverrides, wantedNodes: number = defaults.nodes): DefaultRun[] {
+  const setups = matrixWorkloads(overrides).map((workload) => setupOf(overrides, workload, wantedNodes));
+  // Seeds count up, so new runs go at the end.
+  return [...setups.flatMap(usualRuns), ...clockRuns(setups), ...setups.flatMap(failoverRun).slice(0, 1)];
+}
+
+/** Empty if the fault is excluded. */
+function runWith(name: string, setup: RunSetup): DefaultRun[] {
+  if (!allowsFault(name, contextOf(setup))) return [];
+  return [{ ...setup, faults: [{ name }], load: { ...usualLoad, ...(loads.get(name) ?? singleFaultLoad) } }];
+}
 
 /** The runs of `all` are the heaviest, so they are spread among the others. */
-function usualMatrices(target: Target, workload: string): Matrix[] {
-  const single = defaultNemeses(target.system, { ...target, workload }).filter((name) => name !== 'all');
-  const matrices = [allFaults, { ...singleFault, nemeses: single }];
-  if (staleLeaderWorkloads.includes(workload) && needsStaleLeader(target)) matrices.push(staleLeader);
-  return matrices.map((matrix) => ({ ...matrix, workloads: [workload] }));
-}
-
-/** One run in which the leader stays down for longer than a failover may take. */
-function failoverMatrices(target: Target): Matrix[] {
-  const { system, environment, workloads, nodes, options } = target;
-  const { progress } = system.health;
-  // A system in TypeScript shows only in a run whether it has a leader.
-  const mayFailOver = hasLeaderAndFollowers(target) || (progress?.isDeclared && nodes >= 3);
-  if (!mayFailOver || !toleratesAnyMinority(system) || outlivesRun(environment)) return [];
-  const withinMs = progress?.withinMs?.(options);
-  const seconds = withinMs === undefined ? defaultFailoverSeconds : failoverSeconds(withinMs);
-  return workloads
-    .filter((workload) => tolerates(target, workload, 'kill'))
-    .slice(0, 1)
-    .map((workload) => ({
-      workloads: [workload],
-      nemeses: [`kill:leader=${seconds}s`],
-      'time-limit': `${seconds + 4}s`,
-      hasDrawnFaults: true,
-    }));
+function usualRuns(setup: RunSetup): DefaultRun[] {
+  const names = ['all', ...defaultNemeses(setup).filter((name) => name !== 'all')];
+  const runs = names.flatMap((name) => runWith(name, setup));
+  // The swarms and scenarios of a reference system reach a stale leader in far less time.
+  if (!staleLeaderWorkloads.includes(setup.workload) || setup.system.simulation !== undefined) return runs;
+  // Other hosts may be unable to cut local links.
+  return [...runs, ...runWith(staleLeaderKind.name, { ...setup, canSkipFaults: process.platform !== 'linux' })];
 }
 
 /**
  * Only a run can determine whether its host can set a program's clocks, and whether the program reads them. All shards must
  * plan the same runs, so these skip their fault if it does not apply.
  */
-function clockMatrices(target: Target): Matrix[] {
-  const { system, environment, workloads } = target;
-  if (outlivesRun(environment)) return [];
-  const has = (workload: string, fault: string): boolean =>
-    defaultNemeses(system, { ...target, workload }).includes(fault);
-  const matricesOf = (fault: string, chosen: readonly string[], settings: Matrix): Matrix[] =>
-    chosen
-      .filter((workload) => tolerates(target, workload, fault))
-      .map((workload) => ({ ...settings, workloads: [workload], nemeses: [fault], hasDrawnFaults: true }));
-  const withoutClock = workloads.filter((workload) => !has(workload, 'clock'));
-  const partitioned = hasLeaderAndFollowers(target) ? workloads.filter((workload) => has(workload, 'partition')) : [];
-  const withLeases = partitioned.filter((workload) => staleLeaderWorkloads.includes(workload));
+function clockRuns(setups: readonly RunSetup[]): DefaultRun[] {
+  const runsOf = (fault: string, chosen: readonly RunSetup[]): DefaultRun[] =>
+    chosen.flatMap((setup) => runWith(fault, { ...setup, canSkipFaults: true }));
+  const withoutClock = setups.filter((setup) => !defaultNemeses(setup).includes('clock'));
+  const partitioned = setups.filter((setup) => defaultNemeses(setup).includes('partition'));
+  const withLeases = partitioned.filter(({ workload }) => staleLeaderWorkloads.includes(workload));
   return [
-    ...matricesOf('skewed-leader', withLeases.length > 0 ? withLeases : partitioned.slice(0, 1), skewedLeader),
-    ...matricesOf('clock', withoutClock, singleFault),
+    ...runsOf(skewedLeaderKind.name, withLeases.length > 0 ? withLeases : partitioned.slice(0, 1)),
+    ...runsOf('clock', withoutClock),
   ];
 }
 
-const tolerates = ({ system, options }: Target, workload: string, fault: string): boolean =>
-  exceededLimit(system, { workload, options, faults: [fault] }) === undefined;
-
-export function hasLeaderAndFollowers({
-  system: { health, simulation, processes },
-  nodes,
-}: Pick<Target, 'system' | 'nodes'>): boolean {
-  // Every plugged-in system has the role, even if no node ever takes it.
-  const hasLeader = simulation === undefined ? health.hasLeader === true : health.roles?.leader !== undefined;
-  return hasLeader && processes !== undefined && nodes >= 3;
-}
-
-/** True if `stale-leader` can be injected and the system has no simulation that would cover it instead. */
-function needsStaleLeader(target: Target): boolean {
-  const { system, environment } = target;
-  const hasProxies = system.processes?.direct === undefined && process.platform === 'linux';
-  const canPartition = isInContainers(environment) || hasProxies;
-  return system.simulation === undefined && hasLeaderAndFollowers(target) && !outlivesRun(environment) && canPartition;
+/** The leader stays down for longer than a failover may take. */
+function failoverRun(setup: RunSetup): DefaultRun[] {
+  const { system, nodes, options } = setup;
+  const { progress } = system.health;
+  // A system in TypeScript shows only in a run whether it has a leader.
+  const mayFailOver = hasLeaderAndFollowers(system, nodes) || (progress?.isDeclared && nodes >= 3);
+  if (!mayFailOver || !toleratesAnyMinority(system)) return [];
+  const withinMs = progress?.withinMs?.(options);
+  const seconds = withinMs === undefined ? defaultFailoverSeconds : failoverSeconds(withinMs);
+  return runWith('kill', { ...setup, canSkipFaults: true }).map((run) => ({
+    ...run,
+    faults: [{ name: 'kill', variant: 'leader', seconds }],
+    load: { ...usualLoad, 'time-limit': `${seconds + 4}s` },
+    isFailover: true,
+  }));
 }

@@ -69,6 +69,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...(summary.availability && { availability: summary.availability }),
     ...(verdict.ok && verdict.record.reached && { reached: verdict.record.reached }),
     ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),
+    ...(record.ok && { nodes: record.record.nodes.length }),
     bugs: [...checked.bugs],
     command: [...checked.command],
     campaign,

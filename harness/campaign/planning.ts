@@ -9,8 +9,6 @@ import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
-import { workloadsFor } from '../workloads/catalogue.ts';
-import { whyUnsuitable } from '../workloads/weak-reads.ts';
 import {
   type CampaignOverrides,
   expandCampaign,
@@ -24,6 +22,7 @@ import { configCampaign } from './config-campaign.ts';
 import { defaultMatrix } from './default-matrix.ts';
 import { commandOfJob, type JobPlan } from './races/jobs.ts';
 import type { CampaignRecord } from './record.ts';
+import { excludedWorkloads, scopeOfSearch } from './scope.ts';
 import { defaultSearch, isSearchable, searchRuns } from './search.ts';
 import { itemsOfShard, parseShard } from './shard.ts';
 
@@ -47,7 +46,7 @@ export interface PlannedRun {
   readonly jobs: number | 'auto';
 }
 
-export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'planned' | 'sharding'> {
+export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'planned' | 'sharding' | 'scope'> {
   /** The runs of this shard. */
   readonly runs: readonly PlannedRun[];
   /** One for each system or workload that is left out. */
@@ -77,7 +76,7 @@ export function planCampaign({ file, shard, freshSeed, matrix, ...overrides }: C
   const all = entries.flatMap(({ plans }) => plans);
   const warnings = [
     ...systemsWithoutRuns(matrices, overrides),
-    ...skippedWorkloads(listed, overrides),
+    ...new Set(skippedWorkloads(listed, overrides)),
     ...ignoredSettings(all, overrides),
   ];
   if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
@@ -91,6 +90,7 @@ export function planCampaign({ file, shard, freshSeed, matrix, ...overrides }: C
   const runs = [...withPlaces(entries, jobs)];
   const common = {
     warnings,
+    ...(searches && { scope: scopeOfSearch(overrides) }),
     command: [...commandFor(file, ofRuns, all[0]!.seed, overrides), ...(matrix ? ['--matrix'] : [])],
     *endless(): Generator<PlannedRun, undefined> {
       if (ofRuns.length < matrices.length)
@@ -128,16 +128,16 @@ function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOve
 }
 
 /** Applies where the campaign, and not the user, chose the workloads. */
-function skippedWorkloads(listed: readonly Matrix[] | undefined, { system, settings }: CampaignOverrides): string[] {
-  if (settings?.workloads !== undefined) return [];
-  const open = listed?.filter(({ workloads, races }) => (workloads ?? races) === undefined) ?? [{}];
-  const names = open.flatMap(({ systems = [] }: Matrix) => (system === undefined ? systems : [system]));
-  return [...new Set(names)].flatMap((name) => {
-    const { reads, ...defined } = systemNamed(name);
-    return workloadsFor(defined)
-      .flatMap((workload) => whyUnsuitable(workload, reads) ?? [])
-      .map((why) => `skipped for ${defined.name}: ${why}`);
-  });
+function skippedWorkloads(listed: readonly Matrix[] | undefined, overrides: CampaignOverrides): string[] {
+  const entries = listed ?? [withRunSettings({}, overrides.settings)];
+  const open = entries.filter(({ workloads, races }) => (workloads ?? races) === undefined);
+  return open.flatMap(({ systems = [], options, isolation }) =>
+    (overrides.system === undefined ? systems : [overrides.system]).flatMap((name) => {
+      const system = systemNamed(name);
+      const excluded = excludedWorkloads({ system, options, isolation: overrides.isolation ?? isolation });
+      return excluded.map(({ reason }) => `skipped for ${system.name}: ${reason}`);
+    }),
+  );
 }
 
 function ignoredSettings(plans: readonly JobPlan[], { settings = {} }: CampaignOverrides): string[] {

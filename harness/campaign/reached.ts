@@ -1,7 +1,8 @@
 /** What the runs of a campaign reached together, and what none of them did. */
 import type { Reached } from '../store/reached.ts';
 import { count } from '../support/format.ts';
-import type { CampaignRun } from './record.ts';
+import type { CampaignRecord } from './record.ts';
+import { untestedIn } from './untested.ts';
 
 export interface ReachedText {
   readonly reached: readonly string[];
@@ -9,7 +10,8 @@ export interface ReachedText {
   readonly missed: readonly string[];
 }
 
-export function reachedInCampaign(runs: readonly CampaignRun[]): ReachedText {
+export function reachedInCampaign(record: CampaignRecord): ReachedText {
+  const { runs } = record;
   const all = runs.flatMap(({ reached }) => reached ?? []);
   if (all.length === 0) return { reached: [], missed: [] };
   const sum = (of: (one: Reached) => number | undefined): number =>
@@ -23,9 +25,11 @@ export function reachedInCampaign(runs: readonly CampaignRun[]): ReachedText {
   const leaderAdvice = all.some(({ leaderChanges }) => leaderChanges !== undefined)
     ? 'use three or more nodes, and a --time-limit of many failovers'
     : "if the system has a leader, report it in 'status'";
+  const leaderChanges = { name: 'leader changes', total: sum((one) => one.leaderChanges), advice: leaderAdvice };
+  const hasCluster = runs.some(({ reached, nodes }) => reached !== undefined && nodes !== 1);
   const groups = [
     [
-      { name: 'leader changes', total: sum((one) => one.leaderChanges), advice: leaderAdvice },
+      ...(hasCluster ? [leaderChanges] : []),
       {
         name: 'restarts',
         total: sum((one) => one.restarts),
@@ -52,6 +56,7 @@ export function reachedInCampaign(runs: readonly CampaignRun[]): ReachedText {
     missed: groups
       .flat()
       .filter(({ total }) => total === 0)
-      .map(({ name, advice }) => `${name} (${advice})`),
+      .map(({ name, advice }) => `${name} (${advice})`)
+      .concat(untestedIn(record)),
   };
 }

@@ -11,7 +11,10 @@ import {
 } from './record.ts';
 
 /** The fields of a campaign record that are known before the first run. */
-export type CampaignStart = Pick<CampaignRecord, 'command' | 'planned' | 'required' | 'sharding' | 'crash'> & {
+export type CampaignStart = Pick<
+  CampaignRecord,
+  'command' | 'planned' | 'required' | 'sharding' | 'scope' | 'crash'
+> & {
   readonly startedAt: Date;
 };
 

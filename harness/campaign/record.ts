@@ -23,6 +23,7 @@ const campaignRun = z.object({
   environment: z.string(),
   bugs: z.array(z.string()),
   seed: z.number(),
+  nodes: z.number().exactOptional(),
   startedAt: z.string(),
   verdict: z.enum(['pass', 'violation', 'undecided', 'interrupted', 'error']),
   headline: z.string(),
@@ -76,6 +77,16 @@ const sharding = z.object({
   plannedByShard: z.array(z.number()).exactOptional(),
 });
 
+/** What a search may test. */
+const scope = z.object({
+  /** The faults that it may draw, by workload. */
+  allowed: z.record(z.string(), z.array(z.string())),
+  /** The workloads and faults that it never draws. */
+  excluded: z.array(skippedFaultSchema),
+});
+
+export type CampaignScope = z.infer<typeof scope>;
+
 const campaignRecordSchema = z.object({
   version: z.literal(1),
   /** The start time, `20261222T152601.053Z`. Its runs store it as `RunRecord.campaign`. */
@@ -92,6 +103,7 @@ const campaignRecordSchema = z.object({
   /** The finished runs, in plan order. */
   runs: z.array(campaignRun),
   sharding: sharding.exactOptional(),
+  scope: scope.exactOptional(),
   /** Only for `faultline crash`. */
   crash: searchRecordSchema.exactOptional(),
 });

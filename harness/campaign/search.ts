@@ -3,26 +3,23 @@
  * from a shuffled deck, so that a few runs cover every choice, and more runs cover more combinations.
  */
 
-import { walkName } from '../../nemesis/fault-list.ts';
+import { type FaultSpec, walkName } from '../../nemesis/fault-list.ts';
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { stream } from '../../nemesis/random.ts';
 import { type Draw, shuffledChoices } from '../../nemesis/shuffled-choices.ts';
+import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { outlivesRun } from '../environments/catalogue.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { defaults } from '../run/plan.ts';
+import { defined } from '../support/defined.ts';
 import { durationMs } from '../support/units.ts';
 import { workloadNamed, workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
-import { exceededLimit, withinLimits } from '../workloads/known-limits.ts';
-import {
-  type CampaignOverrides,
-  defaultWorkloads,
-  hasLinksToCut,
-  type Matrix,
-  withRunSettings,
-} from './campaign-file.ts';
-import { defaultMatrix, hasLeaderAndFollowers } from './default-matrix.ts';
+import { allowedOptions, allowsFault, exclusionOf } from '../workloads/exclusions.ts';
+import { hasLeaderAndFollowers } from '../workloads/fault-obstacles.ts';
+import type { CampaignOverrides, Matrix } from './campaign-file.ts';
+import { type DefaultRun, matrixOf, matrixRuns, matrixWorkloads, setupOf } from './default-matrix.ts';
+import { contextOf, type RunSetup } from './drawn-run.ts';
 
 const runSeconds = 30;
 /** One node has no elections to wait for. */
@@ -31,46 +28,54 @@ const scenariosPerRun = 7;
 /** To start a cluster, wait for its recovery and check the history. */
 const overheadMs = 4000;
 
-/** Otherwise the user has chosen the faults, has not lent us the cluster for new ones, or tests an application. */
-export function isSearchable({ system: name = defaults.system, environment, settings }: CampaignOverrides): boolean {
+/** False if the user has chosen the faults, if the cluster already exists, and for an application. */
+export function isSearchable(overrides: CampaignOverrides): boolean {
+  const { system: name = defaults.system, environment, settings } = overrides;
   if (settings?.nemeses !== undefined || outlivesRun(environment)) return false;
   const { application, maelstrom } = systemNamed(name);
-  return (application ?? maelstrom) === undefined && (settings?.workloads ?? defaultWorkloads(name)).length > 0;
+  return (application ?? maelstrom) === undefined && matrixWorkloads(overrides).length > 0;
 }
 
 /** The harness and its clients take about as much CPU time as three nodes. */
-function costOf({ workloads = [], nemeses = [], systems = [], ...matrix }: Matrix): number {
-  const { topology, processes } = systemNamed(systems[0] ?? defaults.system);
-  const nodes = topology === undefined ? Math.min(matrix.nodes ?? defaults.nodes, processes?.maxNodes ?? Infinity) : 1;
-  const runMs = durationMs(matrix['time-limit'] ?? defaults.timeLimit, '--time-limit') + overheadMs;
-  return workloads.length * nemeses.length * runMs * (nodes + 3);
+function costOf(run: DefaultRun, overrides: CampaignOverrides): number {
+  const nodes = run.system.topology === undefined ? run.nodes : 1;
+  const runMs = durationMs(matrixOf(run, overrides)['time-limit'] ?? defaults.timeLimit, '--time-limit') + overheadMs;
+  return runMs * (nodes + 3);
 }
 
-/** The first runs of the search, which take as long as `budget` matrices, but at least cover every workload. */
+/** The first runs of the search, which take as long as `budget` matrices, but at least walk with every workload. */
 export function defaultSearch(overrides: CampaignOverrides, seed: number, budget = 1): Matrix[] {
-  let left = budget * defaultMatrix(overrides).reduce((sum, matrix) => sum + costOf(matrix), 0);
+  let left = budget * matrixRuns(overrides).reduce((sum, run) => sum + costOf(run, overrides), 0);
   const runs: Matrix[] = [];
   const uncovered = new Set(searchedWorkloads(overrides));
-  for (const run of searchRuns(overrides, seed)) {
-    left -= costOf(run);
+  for (const run of drawRuns(overrides, seed)) {
+    left -= costOf(run, overrides);
     if (left < 0 && uncovered.size === 0) break;
-    uncovered.delete(String(run.workloads));
-    runs.push(run);
+    if (run.coversWorkload) uncovered.delete(run.workload);
+    runs.push(matrixOf(run, overrides));
   }
   return runs;
 }
 
 /** Never ends. Each matrix has one run. */
 export function* searchRuns(overrides: CampaignOverrides, seed: number): Generator<Matrix, never> {
-  const { system: name = defaults.system, environment } = overrides;
-  const { workloads: _, ...settings } = overrides.settings ?? {};
+  const runs = drawRuns(overrides, seed);
+  for (;;) yield matrixOf(runs.next().value, overrides);
+}
+
+interface SearchRun extends DefaultRun {
+  /** It has every usual fault that is allowed. */
+  readonly coversWorkload?: boolean;
+}
+
+function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<SearchRun, never> {
+  const { system: name = defaults.system, settings = {} } = overrides;
   const system = systemNamed(name);
   const workloads = searchedWorkloads(overrides);
-  const deal = decks(seed);
-  const maxNodes = Math.min(settings.nodes ?? Infinity, system.processes?.maxNodes ?? Infinity);
-  const hasScenarios = system.topology === undefined && hasLeaderAndFollowers({ system, nodes: maxNodes });
   const basic = workloads.filter((workload) => basicWorkloads.includes(workload));
-  const fixed = leaderRuns({ ...overrides, settings: { nodes: Math.min(3, maxNodes), ...overrides.settings } });
+  const deal = decks(seed);
+  const sizes = sizesOf(system);
+  const fixed = leaderRuns(overrides);
 
   // Each cluster size has its own scenarios, and each run continues about where the previous one will end.
   const scenarioRuns = new Map<number, number>();
@@ -80,42 +85,39 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
     return (seed % 100) + earlier * scenariosPerRun;
   }
 
-  function optionsFor(workload: string, nemesis = 'none'): Record<string, string> {
-    const within = withinLimits(system, { workload, nemesis, options: drawOptions(system, deal, workload) });
-    return { ...(within.nemesis === nemesis && within.options), ...settings.options };
+  function withDrawnOptions<Setup extends RunSetup>(setup: Setup, faults: readonly FaultSpec[] = []): Setup {
+    const names = faults.map((fault) => fault.name);
+    return { ...setup, options: allowedOptions(drawOptions(system, deal, setup.workload), contextOf(setup), names) };
   }
 
-  function walk(workload: string, usesScenarios: boolean): Matrix {
-    const kind = usesScenarios ? `${walkName}:scenarios` : walkName;
-    const nodes = settings.nodes ?? Math.min(maxNodes, Number(deal(`nodes of ${kind}`, nodeCounts)));
-    const options = optionsFor(workload);
-    const applies = (fault: string): boolean => isWorthTrying(fault, system, { workload, environment, nodes, options });
-    const faults = usesScenarios ? scenarioFaults.filter(applies) : drawFaults(deal, workload, applies);
-    const canWalk = faults.some((fault) => baseFaults.includes(fault));
-    const nemesis =
-      (canWalk ? [usesScenarios ? `${kind}:${nextScenario(nodes)}` : kind, ...faults] : faults).join() || 'none';
-    const matrix: Matrix = {
-      systems: [name],
-      workloads: [workload],
-      nemeses: [nemesis],
-      nodes,
-      options,
-      ...loadOf(workload, nodes, settings.rate),
-      'time-limit': `${maxNodes === 1 && system.topology === undefined ? singleNodeSeconds : runSeconds}s`,
-      jobs: 'auto',
-      hasDrawnFaults: true,
+  function drawSetup(workload: string, deck: string): RunSetup {
+    const wanted = Number(deal(`nodes of ${deck}`, sizes.map(String)));
+    return withDrawnOptions({ ...setupOf(overrides, workload, wanted), canSkipFaults: true });
+  }
+
+  function walk(setup: RunSetup, drawn: readonly string[], variant?: string): DefaultRun {
+    const context = contextOf(setup);
+    const faults = drawn.filter((fault) => allowsFault(fault, context)).map((fault) => ({ name: fault }));
+    const canWalk = allowsFault(walkName, context) && faults.some((fault) => baseFaults.includes(fault.name));
+    const seconds = setup.nodes === 1 && system.topology === undefined ? singleNodeSeconds : runSeconds;
+    return {
+      ...setup,
+      faults: canWalk ? [{ name: walkName, variant }, ...faults] : faults,
+      load: { ...loadOf(setup.workload, setup.nodes, settings.rate), 'time-limit': `${seconds}s` },
     };
-    return withRunSettings(matrix, settings);
   }
 
   for (let round = 0; ; round++) {
-    yield walk(workloads[round % workloads.length]!, false);
-    if (hasScenarios) yield walk(basic[(round + 1) % basic.length] ?? workloads[round % workloads.length]!, true);
-    const matrix = fixed[round % fixedPeriod];
-    if (matrix !== undefined)
-      yield isFailover(matrix)
-        ? matrix
-        : { ...matrix, options: optionsFor(String(matrix.workloads), String(matrix.nemeses)) };
+    const workload = defined(workloads[round % workloads.length], 'a search has workloads');
+    const setup = drawSetup(workload, walkName);
+    const coversWorkload = round < workloads.length;
+    yield { ...walk(setup, drawFaults(deal, setup, coversWorkload)), coversWorkload };
+    if (system.topology === undefined && hasLeaderAndFollowers(system, setup.nodes)) {
+      const scripted = drawSetup(basic[(round + 1) % basic.length] ?? workload, `${walkName}:scenarios`);
+      yield walk(scripted, scenarioFaults, `scenarios:${nextScenario(scripted.nodes)}`);
+    }
+    const run = fixed[round % fixedPeriod];
+    if (run !== undefined) yield run.isFailover ? run : withDrawnOptions(run, run.faults);
   }
 }
 
@@ -133,32 +135,38 @@ function loadOf(workload: string, nodes: number, rate = basicRate): Pick<Matrix,
 }
 
 /** Three nodes are the cheapest, and each of them matters most. An even number has other majorities. */
-const nodeCounts = ['3', '3', '3', '3', '3', '4', '5', '5'];
+const usualSizes = [3, 3, 3, 3, 3, 4, 5, 5];
+
+function sizesOf(system: System): number[] {
+  const unusual = clusterSizes(system.processes)?.filter((size) => !usualSizes.includes(size)) ?? [];
+  return [...usualSizes, ...unusual].filter((nodes) => exclusionOf({ kind: 'size', nodes }, { system }) === undefined);
+}
+
 /** The runs for a leader recur after this many rounds. */
 const fixedPeriod = 16;
 
-/** Its duration follows from the options, so they must not change. */
-const isFailover = ({ nemeses }: Matrix): boolean => String(nemeses).startsWith('kill:leader');
-
 /** The runs of the matrix that keep a leader away for longer than a walk does. */
-function leaderRuns(overrides: CampaignOverrides): Matrix[] {
-  return defaultMatrix(overrides).flatMap((matrix) => {
-    const [nemesis = ''] = matrix.nemeses ?? [];
-    const limit = faultKindNamed(nemesis)?.searchTimeLimit;
-    if (limit !== undefined) return { ...matrix, 'time-limit': overrides.settings?.['time-limit'] ?? limit };
-    return isFailover(matrix) ? matrix : [];
+function leaderRuns(overrides: CampaignOverrides): DefaultRun[] {
+  const sizes = sizesOf(systemNamed(overrides.system ?? defaults.system));
+  return matrixRuns(overrides, Math.min(...sizes.filter((size) => size >= 3))).flatMap((run) => {
+    const [limit] = run.faults.flatMap(({ name }) => faultKindNamed(name)?.searchTimeLimit ?? []);
+    if (limit !== undefined) return { ...run, load: { ...run.load, 'time-limit': limit } };
+    return run.isFailover ? run : [];
   });
 }
 
 /** The usual workloads, and one of each other family. */
-function searchedWorkloads({ system: name = defaults.system, settings }: CampaignOverrides): string[] {
+export function searchedWorkloads(overrides: CampaignOverrides): string[] {
+  const { system: name = defaults.system, settings, isolation } = overrides;
   if (settings?.workloads !== undefined) return settings.workloads;
-  const system = systemNamed(name);
-  const offered = workloadsFor(system).map((workload) => workload.name);
+  const context = { system: systemNamed(name), options: settings?.options, isolation };
+  const offered = workloadsFor(context.system, context).map((workload) => workload.name);
   const transactions = ['multi-register', 'append', 'bank'].find((workload) => offered.includes(workload));
   const others = ['unfenced-lock', 'queue', 'log'].filter((workload) => offered.includes(workload));
-  const hasFeed = ['feed-put', 'feed-watch'].every((operation) => Object.hasOwn(system.operations, operation));
-  return [...new Set([...defaultWorkloads(name), transactions ?? [], hasFeed ? 'watch' : [], others].flat())];
+  const hasFeed =
+    ['feed-put', 'feed-watch'].every((operation) => Object.hasOwn(context.system.operations, operation)) &&
+    exclusionOf({ kind: 'workload', workload: workloadNamed('watch') }, context) === undefined;
+  return [...new Set([...matrixWorkloads(overrides), transactions ?? [], hasFeed ? 'watch' : [], others].flat())];
 }
 
 type Deal = (deck: string, cards: readonly string[]) => string;
@@ -186,47 +194,15 @@ const baseFaults = ['partition', 'kill', 'pause'];
 const scenarioFaults = [...baseFaults, 'power', 'link', 'slow-disk', 'membership', 'admin', 'data-loss'];
 /** These follow their own rhythm beside the walk. */
 const sideFaults = ['membership', 'disk', 'lost-reply', 'connection-reset', 'stuck-disk'];
+const frequentFaults = ['power', 'link', 'slow-disk', 'clock', 'admin'];
 
-function drawFaults(deal: Deal, workload: string, applies: (fault: string) => boolean): string[] {
-  const often = ['power', 'link', 'slow-disk', 'clock', 'admin'].filter(
-    (fault) => deal(fault, ['yes', 'yes', 'no']) === 'yes',
-  );
-  const side = deal('side', [...sideFaults.filter(applies), 'none']);
-  const ofClients = workloadNamed(workload).clients === 'processes' ? ['client-pause'] : [];
-  return [...baseFaults, ...often, ...(side === 'none' ? [] : [side]), ...ofClients].filter(applies);
-}
+/** The faults that a search of any length could combine with each workload. */
+export const walkFaults = [...baseFaults, ...frequentFaults, ...sideFaults, 'client-pause'];
 
-interface Setting {
-  readonly workload: string;
-  readonly environment: string | undefined;
-  readonly nodes: number;
-  readonly options: Readonly<Record<string, string>>;
-}
-
-/** A run skips the faults that turn out to be impossible on its host. */
-function isWorthTrying(fault: string, system: System, setting: Setting): boolean {
-  if (exceededLimit(system, { ...setting, faults: [fault] }) !== undefined) return false;
-  const isReference = system.simulation !== undefined;
-  switch (fault) {
-    // The tracer can cut direct links, but cannot slow down UDP.
-    case 'partition':
-      return hasLinksToCut(system, setting) || (system.processes?.direct === true && setting.nodes > 1);
-    case 'link':
-      return hasLinksToCut(system, setting);
-    // The kill of a reference system is a power loss already.
-    case 'power':
-    case 'stuck-disk':
-      return !isReference;
-    case 'lost-reply':
-    case 'connection-reset':
-      return !(isReference && isSimulated(setting.environment ?? defaults.environment));
-    case 'membership':
-      return system.members !== undefined && setting.nodes >= 3;
-    case 'admin':
-      return system.admin !== undefined;
-    case 'data-loss':
-      return system.hasRecovered !== undefined;
-    default:
-      return true;
-  }
+function drawFaults(deal: Deal, setup: RunSetup, needsUsualFaults: boolean): string[] {
+  const context = contextOf(setup);
+  const isNeeded = (fault: string): boolean => needsUsualFaults && faultKindNamed(fault)?.inDefaultCampaign === true;
+  const frequent = frequentFaults.filter((fault) => deal(fault, ['yes', 'yes', 'no']) === 'yes' || isNeeded(fault));
+  const side = deal('side', [...sideFaults.filter((fault) => allowsFault(fault, context)), 'none']);
+  return [...baseFaults, ...frequent, ...(side === 'none' ? [] : [side]), 'client-pause'];
 }

@@ -67,8 +67,8 @@ function matrixSections({ store, record, overview }: FinishedCampaign, paint: Pa
   ];
 }
 
-function reachedLines({ runs }: CampaignRecord): string[] {
-  const { reached, missed } = reachedInCampaign(runs);
+function reachedLines(record: CampaignRecord): string[] {
+  const { reached, missed } = reachedInCampaign(record);
   return [
     ...reached.flatMap((line) => wrapWithPrefix('reached   ', oneLine(line), width)),
     ...missed.flatMap((line) => wrapWithPrefix('never     ', oneLine(line), width)),

@@ -64,10 +64,11 @@ export const campaign: Command = {
       choices.seed === seed
         ? fresh
         : planCampaign({ ...request, freshSeed: Number(choices.seed), matrix: choices.plan === 'matrix' });
-    const { runs, warnings, command, sharding } = whole;
+    const { runs, warnings, command, sharding, scope } = whole;
     const timed = forMs === undefined ? undefined : new TimedRuns(whole, forMs, checkpoint);
     const beginning = {
       command: duration === undefined ? command : [...command, '--for', duration],
+      ...(scope && { scope }),
       ...(timed?.recordFields() ?? { planned: whole.planned, ...(sharding && { sharding }) }),
     };
     for (const line of warnings) warn(line);

@@ -1,4 +1,5 @@
 import type { Argv } from 'yargs';
+import { chosenSize } from '../../system-under-test/contract/nodes.ts';
 import type { SearchSettings } from '../campaign/crash/search.ts';
 import { parseShard } from '../campaign/shard.ts';
 import { atLeastOne } from '../campaign/simulate/seeds.ts';
@@ -9,6 +10,7 @@ import { replicasOf, replicatedNodes } from '../run/crash/crash-plan.ts';
 import { argumentsOf, defaultsFor, plan } from '../run/plan.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
+import { allowsFault } from '../workloads/exclusions.ts';
 import { type Args, number, requiredText, text, texts } from './command.ts';
 import { runOptions, runRequest, withSystem } from './run-options.ts';
 
@@ -51,8 +53,15 @@ export const crashOptions = (argv: Argv): Argv =>
 export function searchSettingsOf(given: Args, seed: number): SearchSettings {
   const args = withSystem(given);
   const workload = text(args, 'workload') ?? defaultWorkload(requiredText(args, 'system'));
-  const request = { ...runRequest({ ...args, workload }, seed, crashDefaults), nemesis: 'none', at: listPoints };
-  const { system, nodes } = plan(request);
+  const size = chosenSize(systemNamed(requiredText(args, 'system')).processes, crashDefaults.nodes);
+  const request = {
+    ...runRequest({ ...args, workload }, seed, { ...crashDefaults, nodes: size }),
+    nemesis: 'none',
+    at: listPoints,
+  };
+  const { system, nodes, options } = plan(request);
+  // The command itself asks for crashes, but not for power losses.
+  const usualFaults = allowsFault('power', { system, options }) ? defaultFaults : 'kill';
   const shard = text(args, 'shard');
   const occurrences = number(args, 'occurrences');
   if (shard !== undefined && args.seed === undefined)
@@ -63,7 +72,7 @@ export function searchSettingsOf(given: Args, seed: number): SearchSettings {
       nodes: nodes.length,
       nemesis: replicatedNodes(system, nodes).length > 0 ? 'kill' : 'none',
     },
-    faults: faultsIn(text(args, 'nemesis') ?? defaultFaults),
+    faults: faultsIn(text(args, 'nemesis') ?? usualFaults),
     isCluster: nodes.length > 1,
     toleratesMinority:
       toleratesAnyMinority(system) && nodes.every((node) => replicasOf(system, nodes, node).length > 2),

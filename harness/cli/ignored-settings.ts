@@ -5,6 +5,7 @@ import { environmentNamed } from '../environments/catalogue.ts';
 import type { RunPlan } from '../run/plan.ts';
 import { counted } from '../support/format.ts';
 import { concurrency } from '../support/units.ts';
+import { exclusionOf } from '../workloads/exclusions.ts';
 import { type Args, number, warn, warnIgnored } from './command.ts';
 import { unusedOptions } from './maelstrom/ignored-flags.ts';
 import { givenOptions } from './run-options.ts';
@@ -13,6 +14,9 @@ export function warnIgnoredSettings(args: Args, plan: RunPlan): void {
   const { system, workload, nodes, request, environment } = plan;
   if (number(args, 'nodes') !== nodes.length)
     warnIgnored(args, ['nodes'], `system '${system.name}' defines ${counted(nodes.length, 'node')}`);
+  const exclusion = exclusionOf({ kind: 'size', nodes: nodes.length }, { system });
+  if (exclusion !== undefined && args.nodes === undefined && environmentNamed(environment).nodes !== 'existing')
+    warn(`the run has ${counted(nodes.length, 'node')}, but ${exclusion.reason}; ${exclusion.remedy}`);
   const clients = concurrency(request.concurrency, clientNodes(system.topology, nodes).length, '--concurrency');
   if (clients > plan.concurrency)
     warnIgnored(

@@ -1,4 +1,5 @@
 /** `faultline system check`: selects the systems, checks each, and derives the exit code. */
+
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,6 +20,7 @@ import { printable } from '../support/terminal.ts';
 import { checkSystem, type Finding, type SystemCheck } from '../system-check/check-system.ts';
 import { workloadNamed } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
+import { checkExcludedFaults } from '../workloads/known-limits.ts';
 import { type CheckedSystem, findingText, gapsText, jsonOf, mistakesIn, totalText } from './system-check-output.ts';
 
 /** The check kills and pauses real nodes. */
@@ -78,6 +80,7 @@ async function systemsIn(file: string | undefined): Promise<readonly string[]> {
 /** One system that cannot run here does not prevent the check of the others in its config. An invalid file does. */
 function subjectOrError(name: string, settings: CheckSettings): Subject | UsageError {
   const system = systemNamed(name);
+  checkExcludedFaults(system);
   try {
     return subjectOf(system, settings);
   } catch (error) {

@@ -20,6 +20,7 @@ import { type ProgressTestResult, testProgress } from './progress-test.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import { sampleClocks } from './sample-clocks.ts';
+import { excludedFrom } from './select-faults.ts';
 
 /**
  * Runs the client load while faults are injected and healed:
@@ -268,6 +269,7 @@ async function loseMinority(
     seed: plan.seed,
     withinMs: limits.servedMs,
     needsAllNodes: !toleratesAnyMinority(plan.system),
+    isExcluded: (fault) => excludedFrom(plan, fault) !== undefined,
     respondsAfterMs: health.progress?.answersAfterMs?.(plan.options),
     watchResponses: () => clients.watchResponses(),
     begin: () => {

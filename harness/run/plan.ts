@@ -1,9 +1,10 @@
 import type { Isolation } from '../../checkers/transactions/isolation.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
-import { splitFaults, walkIn } from '../../nemesis/fault-list.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { nemesisNames, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { fitsTimeLimit } from '../../nemesis/schedule.ts';
+import { maxClusterSize, requestedSize } from '../../system-under-test/contract/nodes.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes } from '../../system-under-test/contract/topology.ts';
@@ -23,6 +24,7 @@ import { concurrency, durationMs } from '../support/units.ts';
 import { workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
+import { checkExcludedFaults } from '../workloads/known-limits.ts';
 import { maelstromWorkload } from '../workloads/maelstrom/catalogue.ts';
 import { atReads } from '../workloads/weak-reads.ts';
 import type { Workload } from '../workloads/workload.ts';
@@ -31,7 +33,6 @@ import { crashPlanOf } from './crash/crash-plan.ts';
 
 export type { RunPlan, RunRequest };
 
-const maxNodes = 9;
 /** These need no proxy for each link. */
 const maxMaelstromNodes = 100;
 /** Times are nanoseconds in doubles, which are exact for 104 days, and a load may last twice its time limit. */
@@ -184,11 +185,7 @@ const changingOption = (
 
 function checkNemesis(request: RunRequest, workload: Workload, system: System, nodes: readonly string[]): void {
   const { nemesis: text, timeLimit } = request;
-  for (const { faults, source } of system.simulation === undefined ? (system.knownLimits ?? []) : []) {
-    const unknown = faults.find((fault) => !nemesisNames.includes(fault));
-    if (unknown !== undefined)
-      throw new UsageError(`${source}: ${unknownName('fault', unknown, nemesisNames).message}`);
-  }
+  checkExcludedFaults(system);
   const nemesis = parseNemesis(text, faultSettingsFor(system, nodes));
   if (nemesis.kind === 'unknown') {
     const unknownFault = splitFaults(text)
@@ -225,12 +222,12 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
   }
 }
 
-/** The system file may set a maximum. */
+/** The system file may set a maximum, or list its sizes. */
 function requestedNodes({ nodes }: RunRequest, { processes, maelstrom }: System): number {
-  const max = maelstrom === undefined ? maxNodes : maxMaelstromNodes;
+  const max = maelstrom === undefined ? maxClusterSize : maxMaelstromNodes;
   if (nodes > max)
     throw new UsageError(`--nodes: ${nodes} must be a whole number from 1 to ${max} (the limit on nodes)`);
-  return Math.min(wholeNumber(nodes, '--nodes', 1, max), processes?.maxNodes ?? max);
+  return requestedSize(processes, wholeNumber(nodes, '--nodes', 1, max));
 }
 
 function nodeNames({ topology, maelstrom }: System, size: number): readonly string[] {
@@ -347,7 +344,7 @@ export function argumentsOf(request: RunRequest): string[] {
   return [
     'run',
     ...['--system', request.system, '--workload', request.workload, '--nemesis', request.nemesis],
-    ...(request.hasDrawnFaults && walkIn(request.nemesis) ? ['--drawn-faults'] : []),
+    ...(request.hasDrawnFaults ? ['--drawn-faults'] : []),
     ...(request.at === undefined ? [] : ['--at', request.at]),
     ...['--environment', request.environment, '--nodes', String(request.nodes), '--concurrency', request.concurrency],
     ...['--rate', String(request.rate), '--time-limit', request.timeLimit, '--seed', String(request.seed)],

@@ -40,6 +40,8 @@ export interface ProgressTestOptions {
   readonly withinMs: number;
   /** The system may need any of its nodes to serve, so no node is taken down. */
   readonly needsAllNodes: boolean;
+  /** Whether the run must not inject this kind of fault. */
+  readonly isExcluded?: (fault: string) => boolean;
   /** The delay after which the system guarantees a response to every operation despite the loss. */
   readonly respondsAfterMs: number | undefined;
   /** Starts counting operations and missing responses. */
@@ -69,7 +71,9 @@ export async function testProgress(options: ProgressTestOptions): Promise<Progre
   const { cluster, time, seed, withinMs, needsAllNodes, begin, queryStatuses, avoid, note, signal, respondsAfterMs } =
     options;
   const random = randomFrom(seed, 'minority');
-  const drawn = needsAllNodes ? undefined : drawMinority(cluster, await cluster.leader(), seed, random);
+  const drawn = needsAllNodes
+    ? undefined
+    : drawMinority(cluster, await cluster.leader(), seed, random, options.isExcluded);
   const clock = { nowMs: () => time.nowNs() / nsPerMs, sleep: (ms: number) => sleep(time, ms) };
   const before = await queryStatuses();
   // A cluster that rejects the membership change may be stuck. In that case no node is taken down, and the load reveals

@@ -2,20 +2,20 @@
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { faultKindNamed, faultKinds } from '../../nemesis/faults/catalogue.ts';
 import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import { choose, defaultFaultSettings, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
-import { byName, notInAll, type SkipReason } from '../cluster/tracing.ts';
+import { notInAll, type SkipReason } from '../cluster/tracing.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import type { SkippedFault } from '../store/run-record.ts';
 import { UsageError } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
-import { exceededLimit } from '../workloads/known-limits.ts';
+import { exclusionOf } from '../workloads/exclusions.ts';
 import type { RunPlan } from './plan.ts';
-import { clockAssumptionOf } from './tracing.ts';
 
 export interface FaultSelection {
   readonly faults: readonly Fault[];
@@ -34,10 +34,17 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
   const { nemesis: text, workload, system, nodes } = plan;
   const settings = faultSettingsFor(system, nodes);
   const progressMs = system.health.progress?.withinMs?.(plan.options);
-  const nemesis = parseNemesis(text, { ...settings, progressMs, leaseMs: workload.leaseMs ?? settings.leaseMs });
+  const nemesis = parseNemesis(text, {
+    ...settings,
+    progressMs,
+    leaseMs: workload.leaseMs ?? settings.leaseMs,
+    isExcluded: (name) => excludedFrom(plan, name) !== undefined,
+  });
   if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);
   if (nemesis.kind === 'faults' && plan.request.hasDrawnFaults) {
-    const skipped = nemesis.faults.flatMap((fault) => impossible(fault, plan, cluster, running) ?? []);
+    const skipped = nemesis.faults.flatMap(
+      (fault) => excludedFrom(plan, fault.name) ?? impossible(fault, plan, cluster, running) ?? [],
+    );
     return without({ faults: nemesis.faults, skipped: [] }, skipped);
   }
   const choice = choose(nemesis, cluster);
@@ -55,13 +62,22 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
   if (nemesis.kind === 'faults') return { faults: choice.faults, skipped: [] };
   const skipped = faultKinds.flatMap(({ name, make, needs }) => {
     const included = nemesis.faults.find((fault) => fault.name === name);
-    if (included !== undefined) return impossible(included, plan, cluster, running) ?? unsuitable(included, plan) ?? [];
+    if (included !== undefined)
+      return excludedFrom(plan, name) ?? impossible(included, plan, cluster, running) ?? tooLong(included, plan) ?? [];
     // Clients get their proxies only in a run that names such a fault, so the cluster cannot show that it is possible.
     const obstacle =
       needs === 'connections' ? undefined : impossible(make(undefined, settings), plan, cluster, running);
     return obstacle ?? { name, ...notInAll() };
   });
   return without({ faults: choice.faults, skipped: [] }, skipped);
+}
+
+/** Why a run must not inject this fault. Undefined if it may, as it always may if the user has named the fault. */
+export function excludedFrom(plan: RunPlan, name: string): SkippedFault | undefined {
+  const { system, workload, options, nemesis, request } = plan;
+  if (!request.hasDrawnFaults && splitFaults(nemesis).map(faultNameIn).includes(name)) return undefined;
+  const exclusion = exclusionOf({ kind: 'fault', name }, { system, workload, options });
+  return exclusion && { name, reason: exclusion.reason, remedy: exclusion.remedy };
 }
 
 /** The remedy of a kind of fault does not help if only the requested variant or target is impossible. */
@@ -82,8 +98,7 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2)
     return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
   const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);
-  const assumption = name === 'clock' && known?.reason === notInAll().reason ? clockAssumptionOf(plan) : undefined;
-  if (known !== undefined) return { name, reason: assumption ?? known.reason, remedy: known.remedy };
+  if (known !== undefined) return { name, reason: known.reason, remedy: known.remedy };
   return { name, reason, remedy: usualRemedy(name, plan.environment) };
 }
 
@@ -101,12 +116,7 @@ function skippedForMaelstrom(name: string): SkipReason | undefined {
   return { reason: 'Maelstrom nodes do not support it', remedy: 'test the program as a server, with a system file' };
 }
 
-function unsuitable(
-  { name, rhythm }: Fault,
-  { system, workload, options, timeLimitMs }: RunPlan,
-): SkippedFault | undefined {
-  const limit = exceededLimit(system, { workload: workload.name, options, faults: [name] });
-  if (limit !== undefined) return { name, reason: `a documented limit: ${limit.why}`, remedy: byName() };
+function tooLong({ name, rhythm }: Fault, { timeLimitMs }: RunPlan): SkippedFault | undefined {
   if (!rhythm.exclusive || timeLimitMs >= minExclusiveRunMs) return undefined;
   return {
     name,

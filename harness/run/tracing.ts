@@ -1,12 +1,13 @@
 /** Decides whether a run is traced, and repeats it if an optional tracer was in the way. */
+
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { clockKind } from '../../nemesis/faults/clock.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { slowestDrawnRate, type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
 import { setting } from '../support/settings.ts';
-import type { RunPlan } from './plan.ts';
 import type { RunOptions, RunState } from './run-state.ts';
+import { excludedFrom } from './select-faults.ts';
 
 export function tracedCallsOf({
   plan,
@@ -16,22 +17,14 @@ export function tracedCallsOf({
   const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes), obstacle: tracerObstacle };
   if (plan.crash !== undefined) return { ...calls, storage: true, reads: false, isOptional: false };
   if (plan.request.hasDrawnFaults) calls.isOptional = true;
-  if (schedule === undefined) return { ...calls, clock: calls.clock && clockAssumptionOf(plan) === undefined };
+  if (schedule === undefined) {
+    const skipsClocks = calls.isOptional && excludedFrom(plan, clockKind.name) !== undefined;
+    return { ...calls, clock: calls.clock && !skipsClocks };
+  }
   const clock = calls.clock && schedule.actions.some(({ kind }) => clockKind.actions.includes(kind));
   const rates = schedule.actions.flatMap((action) => (action.kind === 'bend-clocks' ? [action.rate] : []));
   const slowestRate = rates.length > 0 ? Math.min(slowestDrawnRate, ...rates) : undefined;
   return { ...calls, clock, slowestRate, isOptional: calls.isOptional && !clock };
-}
-
-/** The reason that `all` and the default campaign do not trace clocks. Correct systems fail these checks, and cannot declare known limits. */
-export function clockAssumptionOf({ nemesis, workload, system, request }: RunPlan): string | undefined {
-  if (faultNameIn(nemesis) !== 'all' && !request.hasDrawnFaults) return undefined;
-  if (workload.object === 'lease') return 'locks without fencing tokens assume correct clocks';
-  const waitsForJobs =
-    workload.object === 'request'
-      ? system.application?.invariants.some(({ withinMs }) => withinMs !== undefined)
-      : workload.name === 'job-queue';
-  return waitsForJobs ? 'a clock jump can postpone background work beyond the deadline of its check' : undefined;
 }
 
 interface Attempted {

@@ -1,3 +1,4 @@
+import { chosenSize } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { sendOnce } from '../client/send-once.ts';
@@ -14,6 +15,7 @@ import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import type { Time } from '../support/time.ts';
 import { knownWorkloads, operationNames, requiredOperations, workloads } from '../workloads/catalogue.ts';
+import { exclusionOf } from '../workloads/exclusions.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { checkInvariants, hasOnlyRequests } from './application.ts';
 import { experiments } from './experiments.ts';
@@ -57,7 +59,7 @@ export interface SystemCheck {
 }
 
 /**
- * Starts all roles or up to three nodes, or connects to the system's hosts, and checks that the system behaves as its
+ * Starts all roles or a small cluster, or connects to the system's hosts, and checks that the system behaves as its
  * system file describes. Resolves to what cannot be tried on this system.
  */
 export async function checkSystem({
@@ -74,15 +76,16 @@ export async function checkSystem({
   await check('every operation is used by a workload', async () => serveWorkloads(system, workload));
   const { topology } = system;
   const fixed = environmentNamed(environment.name).nodeCount?.(system);
-  const hosts = fixed === undefined ? undefined : Array.from({ length: fixed }, (_, at) => `n${at + 1}`);
-  const nodes = hosts ?? (topology ? managedNodes(topology) : ['n1', 'n2', 'n3'].slice(0, system.processes?.maxNodes));
+  const numbered = Array.from({ length: fixed ?? chosenSize(system.processes, 3) }, (_, at) => `n${at + 1}`);
+  const nodes = topology && fixed === undefined ? managedNodes(topology) : numbered;
   const isExisting = outlivesRun(environment.name);
   const served = clientNodes(topology, nodes);
   const starts = isExisting
     ? `all nodes are running (${nodes.join(', ')})`
     : topology
       ? `all roles start (${nodes.join(', ')})`
-      : ['one node starts', 'two nodes start', 'three nodes start'][nodes.length - 1]!;
+      : (['one node starts', 'two nodes start', 'three nodes start'][nodes.length - 1] ??
+        `${nodes.length} nodes start`);
   const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, ...where };
   let running: RunningCluster | undefined;
   try {
@@ -121,10 +124,16 @@ export async function checkSystem({
     if (isSetUp && system.clocks !== undefined && !isExisting)
       await check('a node reports its clock', () => checkClock(system, started, environment.time));
     if (isSetUp && started.cluster.membership !== undefined)
-      await check('a member can be removed and added', () => checkMembership(system, started));
+      await check(
+        'a member can be removed and added',
+        async () => whyExcluded(system, 'membership') ?? checkMembership(system, started),
+      );
     for (const [name, { userDefined }] of Object.entries(system.admin ?? {}))
       if (isSetUp && userDefined && started.cluster.administration !== undefined)
-        await check(`the admin action ${name} succeeds`, () => checkAdmin(system, started, name));
+        await check(
+          `the admin action ${name} succeeds`,
+          async () => whyExcluded(system, 'admin') ?? checkAdmin(system, started, name),
+        );
     if (isSetUp)
       await checkRunningCluster({ system, workload, running: started, series, time: environment.time, onFinding });
     return [...guaranteeGaps(system), ...gaps];
@@ -214,11 +223,20 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
       checkLostResponses(trial, system, running),
     );
   if (!offers(['write']) || running.cluster.processes === undefined) return;
-  await check('a write to a dead node fails, and one to a paused node is unknown', () =>
-    deadAndPausedNodes(trial, running, options.time),
+  await check(
+    'a write to a dead node fails, and one to a paused node is unknown',
+    async () => whyExcluded(system, 'kill', 'pause') ?? deadAndPausedNodes(trial, running, options.time),
   );
   if (system.topology === undefined && trial.nodes.length > 1)
-    await check('a write without a majority is unknown', () => lostMajorityIsUnknown(trial, running));
+    await check(
+      'a write without a majority is unknown',
+      async () => whyExcluded(system, 'pause') ?? lostMajorityIsUnknown(trial, running),
+    );
+}
+
+function whyExcluded(system: System, ...faults: readonly string[]): NotTried | undefined {
+  const [exclusion] = faults.flatMap((name) => exclusionOf({ kind: 'fault', name }, { system }) ?? []);
+  return exclusion && new NotTried(exclusion.reason);
 }
 
 /** Returns a function that runs one check, reports its finding and resolves to whether it passed. */

@@ -19,6 +19,7 @@ export const bank: Workload = {
   summary: 'transactions that move money between accounts, and others that read them all; the total never changes',
   operations: ['txn'],
   situations: [conflictingTransactions],
+  assumptions: () => ({ isolation: { forbids: 'G-single', description: 'consistent snapshots' } }),
   object: 'counter',
   clients: 'in-process',
   sessions: true,

@@ -4,10 +4,9 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { unknownName } from '../support/errors.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { workloads } from './built-in.ts';
-import { exceededLimit } from './known-limits.ts';
+import { exclusionOf, type RunContext } from './exclusions.ts';
 import { maelstromWorkloads } from './maelstrom/catalogue.ts';
 import { requestsWorkload } from './requests.ts';
-import { whyUnsuitable } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 import { loadWorkloadFile } from './workload-file.ts';
 
@@ -51,15 +50,19 @@ export const operationNames = ({ operations, object }: Workload): readonly strin
 export const requiredOperations = ({ operations, optional, ...workload }: Workload): readonly string[] =>
   operationNames({ ...workload, operations: operations.filter((f) => !optional?.includes(f)) });
 
-/** The workloads that a system supports, in catalogue order, except `onRequest` ones and those beyond a known limit. */
-export const workloadsFor = (
-  system: Pick<System, 'operations' | 'knownLimits' | 'options' | 'application' | 'reads'>,
-): readonly Workload[] =>
+/** The workloads for which a system has the operations, in catalogue order, except `onRequest` ones. */
+export const supportedWorkloads = (system: System): readonly Workload[] =>
   workloads.filter(
     (workload) =>
       workload.onRequest !== true &&
-      whyUnsuitable(workload, system.reads) === undefined &&
       (workload !== requestsWorkload || system.application !== undefined) &&
-      requiredOperations(workload).every((name) => Object.hasOwn(system.operations, name)) &&
-      exceededLimit(system, { workload: workload.name, faults: [], options: {} }) === undefined,
+      requiredOperations(workload).every((name) => Object.hasOwn(system.operations, name)),
+  );
+
+export type WorkloadSettings = Pick<RunContext, 'options' | 'isolation'>;
+
+/** The supported workloads that check only what the system promises. */
+export const workloadsFor = (system: System, { options, isolation }: WorkloadSettings = {}): readonly Workload[] =>
+  supportedWorkloads(system).filter(
+    (workload) => exclusionOf({ kind: 'workload', workload }, { system, options, isolation }) === undefined,
   );

@@ -23,11 +23,14 @@ const finalPollMs = 250;
 /** Reads continue for this long after a deadline, because one that fails proves nothing. */
 const afterDeadlineMs = 2000;
 
+export const postponedWork = 'a clock jump can postpone background work beyond the deadline of its check';
+
 /** A job is submitted only once, because a queue need not deduplicate submissions. */
 export const jobQueueWorkload: Workload = {
   name: 'job-queue',
   summary: 'submit jobs to a queue; each accepted job finishes, and takes effect as often as the system guarantees',
   operations: ['job-submit', 'job-status'],
+  assumptions: () => ({ absentFaults: { clock: postponedWork } }),
   clients: 'in-process',
   sessions: false,
   attempts: 1,

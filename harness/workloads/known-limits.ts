@@ -1,8 +1,9 @@
-import { faultNameIn } from '../../nemesis/fault-length.ts';
-import { splitFaults } from '../../nemesis/fault-list.ts';
 import { withParts } from '../../nemesis/faults/catalogue.ts';
+import { nemesisNames } from '../../nemesis/parse-nemesis.ts';
+import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import type { KnownLimit } from '../../system-under-test/contract/known-limit.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { UsageError, unknownName } from '../support/errors.ts';
 
 type SystemLimits = Pick<System, 'knownLimits' | 'options'>;
 
@@ -14,35 +15,37 @@ export interface RunConditions {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** The first known limit of the system that such a run exceeds. */
-export function exceededLimit(
+/** The limits that concern this workload and these options, under whichever faults. */
+export function applicableLimits(
   system: SystemLimits,
-  { workload, faults, options }: RunConditions,
-): KnownLimit | undefined {
+  workload: string | undefined,
+  options: RunConditions['options'],
+): KnownLimit[] {
   const settingOf = (name: string): string | undefined => options[name] ?? system.options[name]?.default;
-  return system.knownLimits?.find(
+  return (system.knownLimits ?? []).filter(
     (limit) =>
-      (limit.faults.length === 0 || limit.faults.some((fault) => faults.flatMap(withParts).includes(fault))) &&
-      (limit.workloads === undefined || limit.workloads.includes(workload)) &&
+      (limit.workloads?.some((name) => name === workload) ?? true) &&
       Object.entries(limit.options ?? {}).every(([name, value]) => settingOf(name) === value),
   );
 }
 
-/** Restricts a run to the system's guarantees by removing the faults and options that exceed its known limits. */
-export function withinLimits<
-  Request extends Pick<RunConditions, 'workload' | 'options'> & { readonly nemesis: string },
->(system: SystemLimits, request: Request): Request {
-  const conditions = { workload: request.workload, options: request.options };
-  const always = exceededLimit(system, { ...conditions, faults: [] });
-  if (always !== undefined) {
-    const kept = Object.entries(request.options).filter(([name]) => always.options?.[name] === undefined);
-    // The default itself may exceed the limit. Then every run does, and there is nothing to remove.
-    if (kept.length < Object.keys(request.options).length)
-      return withinLimits(system, { ...request, options: Object.fromEntries(kept) });
-    return request;
-  }
-  const faults = splitFaults(request.nemesis).filter(
-    (fault) => exceededLimit(system, { ...conditions, faults: [faultNameIn(fault)] }) === undefined,
+export const isLimitOfFault = (limit: KnownLimit, fault: string): boolean =>
+  limit.faults.some((name) => withParts(documentedScenarioName(fault)).includes(documentedScenarioName(name)));
+
+/** The first known limit of the system that such a run exceeds. */
+export const exceededLimit = (
+  system: SystemLimits,
+  { workload, faults, options }: RunConditions,
+): KnownLimit | undefined =>
+  applicableLimits(system, workload, options).find(
+    (limit) => limit.faults.length === 0 || faults.some((fault) => isLimitOfFault(limit, fault)),
   );
-  return { ...request, nemesis: faults.length === 0 ? 'none' : faults.join(',') };
+
+/** @throws UsageError for a misspelt name in `excludeFaults` */
+export function checkExcludedFaults({ knownLimits = [] }: SystemLimits): void {
+  for (const { faults, source } of knownLimits) {
+    const unknown = faults.find((fault) => !nemesisNames.includes(documentedScenarioName(fault)));
+    if (unknown !== undefined)
+      throw new UsageError(`${source}: ${unknownName('fault', unknown, nemesisNames).message}`);
+  }
 }

@@ -12,12 +12,17 @@ import { integer, type Random } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import { list } from './generator/combinators.ts';
 import type { ClientOperation, Completed, Generator, Next } from './generator/generator.ts';
+import { postponedWork } from './job-queue.ts';
 import type { Workload } from './workload.ts';
 
 export const requestsWorkload: Workload = {
   name: 'requests',
   summary: "an application's own requests, checked by its invariants",
   operations: [],
+  assumptions: ({ application }) =>
+    application?.invariants.some(({ withinMs }) => withinMs !== undefined)
+      ? { absentFaults: { clock: postponedWork } }
+      : {},
   object: 'request',
   clients: 'in-process',
   roaming: true,

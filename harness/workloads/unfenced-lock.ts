@@ -18,6 +18,7 @@ import {
 } from './lock-cycle.ts';
 import { forAnySystem, type LockGenerators } from './lock-generators.ts';
 import { leaseSituations, situationsWith } from './situations/locks.ts';
+import { unfencedAssumptions } from './unfenced-assumptions.ts';
 import type { Workload } from './workload.ts';
 
 const preferredLeaseMs = 2000;
@@ -90,6 +91,7 @@ export const unfencedLock: Workload = {
   traits: { unsuitableReads: ['sequential', 'eventual'] },
   // Mutual exclusion can be checked even without a protected resource.
   optional: ['renew', 'read', 'write'],
+  assumptions: unfencedAssumptions,
   object: 'lease',
   clients: 'processes',
   sessions: false,
@@ -100,5 +102,5 @@ export const unfencedLock: Workload = {
   situations: leaseSituations,
   finalIsLoad: true,
   adapt: adaptLock(update),
-  checkers: () => [definiteHoldOverlap(), lostUpdates({ vacuous: 'pass' })],
+  checkers: () => [definiteHoldOverlap(), lostUpdates({ vacuous: 'pass', lateWrites: 'allowed' })],
 };

@@ -7,6 +7,7 @@ import { list } from './generator/combinators.ts';
 import { validated, warnedIfEmpty } from './generator/validated.ts';
 import { multiRegister } from './multi-register.ts';
 import { describe, guardedCheckers } from './own-checkers.ts';
+import { unfencedAssumptions } from './unfenced-assumptions.ts';
 import type { Workload } from './workload.ts';
 
 /** A workload: what clients do, and how the history is checked. */
@@ -34,6 +35,7 @@ export function parseWorkload(definition: unknown, subject: string): Workload {
   const { name, checkers } = workload;
   const original = workloads.find(({ configured }) => configured !== undefined && configured === workload.configured);
   return {
+    ...(workload.object === 'lease' && { assumptions: unfencedAssumptions }),
     ...workload,
     isOwn: true,
     // Only the built-in load brings about its situations.
@@ -88,6 +90,7 @@ const rules: Readonly<Record<Field, Rule>> = {
   checkers: callable,
   adapt: callable,
   configured: callable,
+  assumptions: callable,
   recordedResult: callable,
   situations: record,
   onRequest: flag,

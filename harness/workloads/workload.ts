@@ -1,5 +1,6 @@
 import type { Checker } from '../../checkers/checker.ts';
 import type { Value } from '../../checkers/history/operation.ts';
+import type { Anomaly } from '../../checkers/transactions/isolation.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
@@ -29,6 +30,14 @@ interface WorkloadTraits {
   readonly weakReadCheckers?: (workload: Workload, reads: WeakReads) => Checker[];
 }
 
+/** The conditions without which a correct system may fail a workload's checks. See `exclusionOf`. */
+interface Assumptions {
+  /** An anomaly that the system's isolation level must forbid. */
+  readonly isolation?: { readonly forbids: Anomaly; readonly description: string };
+  /** The faults that must not occur, each with the reason. */
+  readonly absentFaults?: Readonly<Record<string, string>>;
+}
+
 /** What clients do, and how the history is checked. */
 export interface Workload {
   /** The name for `--workload`. */
@@ -48,6 +57,8 @@ export interface Workload {
     options: Readonly<Record<string, string>>,
     system: Pick<System, 'operations' | 'watch' | 'jobs' | 'leases' | 'reads' | 'hasOwnDelete' | 'reusesVersions'>,
   ): Generators & Pick<Workload, 'settleMs' | 'leaseMs' | 'situations'>;
+  /** A user's copy inherits them. @internal */
+  readonly assumptions?: (system: Pick<System, 'operations' | 'application'>) => Assumptions;
   /** What the load exists to bring about. `configured` may select among them. @internal */
   readonly situations?: readonly Situation[];
   /** Corrects the `result` of a successful operation before it is recorded. @internal */

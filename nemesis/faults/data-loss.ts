@@ -88,6 +88,7 @@ export const dataLossKind: FaultKind<KillTarget | DamageTarget, TargetSet> = {
   name: 'data-loss',
   variants: minorityTargetSets,
   make: (only) => orFileDamage(dataLoss(only), 'wipe', only),
+  combines: ['kill'],
   inAll: 'always',
   needs: 'dataLoss',
   remedy: 'use membership:replace, which adds an empty node under a new identity',

@@ -48,7 +48,6 @@ export interface FaultFactory<Target extends Json = Json, Variant extends string
 
 /** A capability of the cluster, nodes that keep their data across a restart, or a leader that can be replaced. */
 type Feature = CapabilityName | 'durability' | 'leader';
-export type Features = Readonly<Partial<Record<Feature, boolean>>>;
 
 export interface FaultKind<Target extends Json = Json, Variant extends string = string>
   extends FaultFactory<Target, Variant> {

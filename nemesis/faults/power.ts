@@ -49,6 +49,7 @@ export const powerKind: FaultKind<KillTarget, TargetSet> = {
   name: 'power',
   traces: 'storage',
   ...byTargetSet(power),
+  combines: ['kill'],
   inAll: 'always',
   needs: 'power',
   remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,

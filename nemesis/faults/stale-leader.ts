@@ -134,6 +134,7 @@ export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
   variants: [],
   hasOwnTarget: true,
   make: staleLeader,
+  combines: ['partition', 'pause'],
   // For reference systems, swarms and scenarios reach such states in far less time.
   inAll: 'plugged-in',
   usesLinks: true,

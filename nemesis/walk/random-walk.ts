@@ -5,7 +5,7 @@
 import type { CapabilityName } from '../actions/definition.ts';
 import { defaultRhythm, type Fault, proven, type Stage, unproven } from '../fault.ts';
 import { walkName } from '../fault-list.ts';
-import type { FaultFactory } from '../faults/kind.ts';
+import type { FaultFactory, FaultSettings } from '../faults/kind.ts';
 import { repair } from '../heal-all.ts';
 import { intBetween, pick, shuffled, stream } from '../random.ts';
 import { scenarios } from '../scenarios/catalogue.ts';
@@ -46,7 +46,7 @@ type WalkTarget = { readonly seed: number };
 export function randomWalk(
   firstScenario: number | undefined,
   others: readonly Fault[],
-  progressMs = Infinity,
+  { progressMs = Infinity, isExcluded }: Pick<FaultSettings, 'progressMs' | 'isExcluded'> = {},
 ): Fault<WalkTarget> {
   const usesScenarios = firstScenario !== undefined;
   const table = usesScenarios ? ofScenarios : ofSteps;
@@ -54,7 +54,9 @@ export function randomWalk(
   const log: WalkLog = { steps: {}, errors: [] };
   let unitMs = usualUnitMs;
   const walkerOn = (stage: Stage, seed: number): Walker => {
-    const possible = driven.filter((fault) => fault.possible(stage.cluster) === true).map(({ name }) => name);
+    const possible = driven
+      .filter((fault) => fault.possible(stage.cluster) === true && !isExcluded?.(fault.name))
+      .map(({ name }) => name);
     return new Walker(stage, stream(seed, walkName), possible, unitMs);
   };
   return {
@@ -75,7 +77,9 @@ export function randomWalk(
 
     async hold(stage, { seed }) {
       const walker = walkerOn(stage, seed);
-      const applicable = usesScenarios ? scenarios.filter((one) => applies(one, walker)) : [];
+      const applicable = usesScenarios
+        ? scenarios.filter((one) => applies(one, walker) && !isExcluded?.(one.name))
+        : [];
       const maxOutageMs = Math.min(maxOutage * unitMs, progressMs / 4);
       let used = capabilitiesOf(walker, ofSteps);
       for (let episode = firstScenario ?? 0; !stage.signal.aborted; episode++) {

@@ -110,4 +110,28 @@ export interface NodeProcesses {
   readonly readyWithinMs?: number;
   /** Caps the cluster size regardless of the requested size: 1 for standalone servers. */
   readonly maxNodes?: number;
+  /** The only cluster sizes that work. */
+  readonly sizes?: readonly number[];
 }
+
+/** Of any cluster but one of Maelstrom nodes. */
+export const maxClusterSize = 9;
+
+type Sized = Pick<NodeProcesses, 'maxNodes' | 'sizes'> | undefined;
+
+/** The sizes that are known to work, or undefined for all. A cluster may need every node of its maximum. */
+export function clusterSizes({ maxNodes = Infinity, sizes }: Sized = {}): readonly number[] | undefined {
+  return sizes ?? (maxNodes <= maxClusterSize ? [maxNodes] : undefined);
+}
+
+/** The size of a cluster when faultline would prefer `wanted` nodes. */
+export const chosenSize = (processes: Sized, wanted: number): number =>
+  nearestSize(clusterSizes(processes) ?? [wanted], wanted);
+
+/** The size of a cluster when a request asks for `wanted` nodes. */
+export const requestedSize = (processes: Sized, wanted: number): number =>
+  nearestSize(processes?.sizes ?? [Math.min(wanted, processes?.maxNodes ?? wanted)], wanted);
+
+/** The largest size up to `wanted`, or else the smallest one. */
+const nearestSize = (sizes: readonly number[], wanted: number): number =>
+  Math.max(Math.min(...sizes), ...sizes.filter((size) => size <= wanted));

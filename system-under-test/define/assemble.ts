@@ -67,8 +67,7 @@ export function assemble(
   const leases = withUnknowns(definition.leases, definition.operations);
   const { reads, logErrors, logEvents, excludeFaults = [], ownOperations = {} } = definition;
   const knownLimits = excludeFaults.map((fault) => ({
-    // The others kill nodes too.
-    faults: fault === 'kill' ? [fault, 'power', 'disk', 'data-loss'] : [fault],
+    faults: [fault],
     why: `The system does not claim to survive '${fault}'.`,
     source: source.placeOf(['excludeFaults']),
   }));

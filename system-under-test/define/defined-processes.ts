@@ -38,10 +38,11 @@ const launchNames = 'node nodes peer joins host address clientPort peerPort dire
 export function withStartSettings(definition: Definition): Definition {
   const { start } = definition;
   if (typeof start !== 'object') return definition;
-  const { nodes = definition.nodes, install = definition.install, direct, user, readyWithin } = start;
+  const { nodes = definition.nodes, install = definition.install, sizes, direct, user, readyWithin } = start;
   return {
     ...definition,
     ...(nodes !== undefined && { nodes }),
+    ...(sizes && { sizes }),
     ...(install !== undefined && { install }),
     ...(direct && { direct }),
     ...(user && { user }),
@@ -56,7 +57,8 @@ export function compileProcesses(
   declared: Topology | undefined,
   compiler: Compiler,
 ): (globals: Globals) => { readonly processes?: NodeProcesses; readonly topology?: Topology } {
-  const { start, roles = {}, ports = 1, direct, user, readyWithinMs, nodes, directory, install, tls } = definition;
+  const { start, roles = {}, ports = 1, direct, user, readyWithinMs, sizes, directory, install, tls } = definition;
+  const maxNodes = sizes === undefined ? definition.nodes : Math.max(...sizes);
   const {
     ports: portNames = typeof ports === 'number' ? [] : ports,
     memory,
@@ -70,7 +72,8 @@ export function compileProcesses(
     ...(user && { user }),
     ...(memory && { memoryBytes: Number.parseInt(memory, 10) * (memory.endsWith('G') ? 2 ** 30 : 2 ** 20) }),
     ...(readyWithinMs === undefined ? {} : { readyWithinMs }),
-    ...(nodes === undefined ? {} : { maxNodes: nodes }),
+    ...(maxNodes !== undefined && { maxNodes }),
+    ...(sizes && { sizes }),
     ...(directory === undefined ? {} : { folder: directory }),
     ...(install === undefined ? {} : { install }),
   };

@@ -120,6 +120,7 @@ interface StartTemplates {
   readonly environment?: Readonly<Record<string, string>>;
   readonly files?: Files;
   readonly nodes?: number;
+  readonly sizes?: readonly number[];
   readonly ports?: readonly string[];
   readonly direct?: boolean;
   readonly readyWithin?: string;
@@ -369,8 +370,10 @@ interface SystemParts<Client, Role extends string> {
   readonly ssh?: SshHosts;
   /** Nodes that are already running, for `--environment external`. */
   readonly external?: ExternalNodes;
-  /** The maximum cluster size, which caps `--nodes`. Use 1 for a standalone server. */
+  /** The maximum cluster size, which caps `--nodes`. Use 1 for a standalone server. The default campaign uses exactly this size. */
   readonly nodes?: number;
+  /** Replaces `nodes`: the cluster sizes with which the system works, such as `[3, 5]`. No run has another. */
+  readonly sizes?: readonly number[];
   /** `2` if nodes use a second port for peer traffic, or the names of more ports besides those two. Default: 1. */
   readonly ports?: 1 | 2 | readonly string[];
   /** How long a new cluster may take to become ready, in milliseconds. Default: 15 000. */

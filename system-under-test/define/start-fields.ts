@@ -1,6 +1,7 @@
 /** The schemas of `start` and `tls`, which YAML and TypeScript share. */
 
 import { z } from 'zod';
+import { maxClusterSize } from '../contract/nodes.ts';
 import {
   duration,
   expectedFileName,
@@ -33,6 +34,12 @@ export const portNames = z
 
 const port = z.int().min(1).max(65_535).optional();
 
+export const sizes = z
+  .array(z.int().min(1).max(maxClusterSize))
+  .min(1)
+  .optional()
+  .describe('replaces nodes: the numbers of nodes with which the system works, such as [3, 5]; no run has another');
+
 const startFields = fields({
   command: nodeCommand.optional().describe(`${nodeCommand.description}; with an image, it replaces the image's CMD`),
   image: template.min(1).optional().describe('the container image that has the program, such as name:1.2.3'),
@@ -47,7 +54,10 @@ const startFields = fields({
     .int()
     .min(1)
     .optional()
-    .describe('max number of nodes, regardless of --nodes; 1 for a server without replicas'),
+    .describe(
+      'max number of nodes, regardless of --nodes; 1 for a server without replicas. Without sizes, the default campaign uses exactly this number',
+    ),
+  sizes,
   ports: portNames
     .default([])
     .describe(

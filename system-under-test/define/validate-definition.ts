@@ -9,7 +9,7 @@ import { operationForms } from './operation-forms.ts';
 import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
 import { requireService } from './services.ts';
 import { fields as mapping, parse, type Source } from './source.ts';
-import { portNames, startSchema, tlsSchema, type ValidStart, type ValidTls } from './start-fields.ts';
+import { portNames, sizes, startSchema, tlsSchema, type ValidStart, type ValidTls } from './start-fields.ts';
 import { warnOnce } from './warn-once.ts';
 
 const code = <Name extends keyof RoleDefinition>() =>
@@ -36,6 +36,7 @@ const definitionSchema = z.object({
   ports: z.union([portNames, z.number()]).optional(),
   direct: z.boolean().optional(),
   user,
+  sizes,
   tls: tlsSchema,
   roles: z.record(z.string(), role).optional(),
 });
@@ -88,6 +89,7 @@ const optionalFields = {
   ssh: true,
   external: true,
   nodes: true,
+  sizes: true,
   ports: true,
   readyWithinMs: true,
   isolation: true,
@@ -192,7 +194,7 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
 }
 
 /** Release 0.1.0 ignored these fields as unknown, with a warning, so a definition that misuses one must still load. */
-const formerlyUnknown = ['afterStart', 'direct', 'tls', 'user'] as const;
+const formerlyUnknown = ['afterStart', 'direct', 'sizes', 'tls', 'user'] as const;
 
 function withoutUnusable(given: Readonly<Record<string, unknown>>, source: Source): object {
   const usable = { ...given };
@@ -212,6 +214,7 @@ function withoutUnusable(given: Readonly<Record<string, unknown>>, source: Sourc
 const notWithRoles = [
   'start',
   'nodes',
+  'sizes',
   'ports',
   'direct',
   'user',

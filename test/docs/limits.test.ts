@@ -20,7 +20,7 @@ const checkDefault = (option: string): string =>
   captured('harness/cli/check/check.ts', new RegExp(`'${option}', \\{[^}]*default: '(\\w+)'`));
 
 const inSource = (): Record<string, number> => ({
-  nodes: constant('harness/run/plan.ts', 'maxNodes'),
+  nodes: constant('system-under-test/contract/nodes.ts', 'maxClusterSize'),
   'Maelstrom nodes': constant('harness/run/plan.ts', 'maxMaelstromNodes'),
   clients: constant('harness/support/units.ts', 'maxClients'),
   rate: constant('harness/run/plan.ts', 'maxRate'),

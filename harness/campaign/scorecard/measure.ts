@@ -1,8 +1,11 @@
+import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { splitFaults } from '../../../nemesis/fault-list.ts';
 import { scenarioSummaries } from '../../../nemesis/parse-nemesis.ts';
 import type { PlantedBug } from '../../../system-under-test/contract/planted-bug.ts';
 import { systemNamed } from '../../config/systems.ts';
 import type { RunRequest } from '../../run/plan.ts';
-import { withinLimits } from '../../workloads/known-limits.ts';
+import { workloadNamed } from '../../workloads/catalogue.ts';
+import { allowedOptions, allowsFault } from '../../workloads/exclusions.ts';
 import { requestForBug } from './bug-request.ts';
 import { isValidEvidence, type Score, scoreOf, type Trial } from './score.ts';
 
@@ -40,7 +43,7 @@ export async function measureBug(bug: PlantedBug, options: MeasureOptions): Prom
   const caught = ({ catches }: Trial): boolean => catches.some(({ evidence }) => isValidEvidence(bug, evidence));
   const trials = trimTrials(await runTrials(() => request, { maxSeeds, enough, caught }), enough, caught);
   const alarmed = ({ catches }: Trial): boolean => catches.length > 0;
-  const correct = withinLimits(systemNamed(system), { ...request, bugs: [] });
+  const correct = controlOf(request);
   const without = await runTrials(() => correct, {
     maxSeeds: trials.length,
     enough: Number.POSITIVE_INFINITY,
@@ -59,4 +62,14 @@ function trimTrials(trials: readonly Trial[], enough: number, caught: (trial: Tr
 function scenarioIn({ caughtBy }: PlantedBug): string | undefined {
   const faults = caughtBy.nemesis.split(',');
   return scenarioSummaries.map(([name]) => name).find((name) => faults.includes(name));
+}
+
+/** The same run without the bug, and without the options and faults under which the correct system may fail too. */
+function controlOf(request: Omit<RunRequest, 'seed'>): Omit<RunRequest, 'seed'> {
+  const context = { system: systemNamed(request.system), workload: workloadNamed(request.workload) };
+  const options = allowedOptions(request.options, context);
+  const faults = splitFaults(request.nemesis).filter((fault) =>
+    allowsFault(faultNameIn(fault), { ...context, options }),
+  );
+  return { ...request, bugs: [], options, nemesis: faults.join(',') || 'none' };
 }

@@ -1,10 +1,12 @@
 /** Finds the programs that a run would start, without starting it. */
+
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systems as referenceSystems } from '../../../system-under-test/catalogue.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
+import { requestedSize } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { dependencyAddresses, managedNodes, onceNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { assignPorts, portsPerNode } from '../../cluster/ports.ts';
@@ -63,7 +65,7 @@ async function nodePrograms(
   isInContainer: boolean,
 ): Promise<StartedProgram[]> {
   if (processes === undefined || processes.image !== undefined) return [];
-  const length = Math.min(size, processes.maxNodes ?? size);
+  const length = requestedSize(processes, size);
   const members = topology
     ? [...managedNodes(topology), ...onceNodes(topology)]
     : Array.from({ length }, (_, at) => `n${at + 1}`);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { hasLeaderAndFollowers } from '../../../harness/campaign/default-matrix.ts';
 import { planCampaign } from '../../../harness/campaign/planning.ts';
+import { hasLeaderAndFollowers } from '../../../harness/workloads/fault-obstacles.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { notesProject, writeProject } from '../../support/project.ts';
 import { simulate } from '../environments/simulation.ts';
@@ -61,7 +61,7 @@ test.each([true, false])('in TypeScript, hasLeader: %s decides on the runs for a
     status: async () => ({ leads: true }),
     operations: { read: async () => null },
   });
-  expect(hasLeaderAndFollowers({ system: system as never, nodes: 3 })).toBe(hasLeader);
+  expect(hasLeaderAndFollowers(system as never, 3)).toBe(hasLeader);
 });
 
 test('nodes that advertise their addresses are partitioned too', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { exceededLimit, withinLimits } from '../../../harness/workloads/known-limits.ts';
+import { allowedOptions, allowsFault } from '../../../harness/workloads/exclusions.ts';
+import { exceededLimit } from '../../../harness/workloads/known-limits.ts';
 
 const clocks = { why: 'it trusts clocks', source: 'its manual', faults: ['clock'] };
 const forgetful = { why: 'it forgets', source: 'its manual', faults: ['kill'], options: { persistence: 'none' } };
@@ -28,9 +29,13 @@ describe('known limits', () => {
 
   test('restricting a run to them keeps its other faults and options', () => {
     const options = { persistence: 'none', reads: 'local' };
-    const asked = { workload: 'lock', nemesis: 'clock:drift,pause,kill:all', options, seed: 7 };
-    expect(withinLimits(system, asked)).toEqual({ ...asked, nemesis: 'pause', options: { persistence: 'none' } });
-    expect(withinLimits(system, { ...asked, nemesis: 'clock' }).nemesis).toBe('none');
-    expect(withinLimits({ options: {} }, asked)).toEqual(asked);
+    const context = { system: system as never };
+    const kept = allowedOptions(options, context);
+    expect(kept).toEqual({ persistence: 'none' });
+    const faults = ['clock', 'pause', 'kill'].filter((fault) => allowsFault(fault, { ...context, options: kept }));
+    expect(faults).toEqual(['pause']);
+    expect(allowedOptions(options, context, ['kill'])).toEqual({});
+    expect(allowedOptions({}, { ...context, options })).toEqual(options);
+    expect(allowedOptions(options, { system: { options: {} } as never })).toEqual(options);
   });
 });

@@ -1,0 +1,52 @@
+/** What a default campaign may test, and what it leaves out. */
+import { walkName } from '../../nemesis/fault-list.ts';
+import { faultKinds } from '../../nemesis/faults/catalogue.ts';
+import { systemNamed } from '../config/systems.ts';
+import { defaults } from '../run/plan.ts';
+import type { SkippedFault } from '../store/run-record.ts';
+import { supportedWorkloads } from '../workloads/catalogue.ts';
+import { allowsFault, exclusionOf, type RunContext } from '../workloads/exclusions.ts';
+import type { CampaignOverrides } from './campaign-file.ts';
+import { setupOf } from './default-matrix.ts';
+import { contextOf } from './drawn-run.ts';
+import type { CampaignScope } from './record.ts';
+import { searchedWorkloads, walkFaults } from './search.ts';
+
+const leaderFaults = faultKinds.filter(({ searchTimeLimit }) => searchTimeLimit).map(({ name }) => name);
+
+export const excludedWorkloads = (context: RunContext): SkippedFault[] =>
+  supportedWorkloads(context.system).flatMap((workload) => {
+    const exclusion = exclusionOf({ kind: 'workload', workload }, context);
+    return exclusion ? { name: workload.name, reason: exclusion.reason, remedy: exclusion.remedy } : [];
+  });
+
+export function scopeOfSearch(overrides: CampaignOverrides): CampaignScope {
+  const { system: name = defaults.system, settings = {}, isolation } = overrides;
+  const searched = searchedWorkloads(overrides).map((workload) =>
+    contextOf({ ...setupOf(overrides, workload, defaults.nodes), canSkipFaults: true }),
+  );
+  const common = { system: systemNamed(name), options: settings.options, isolation };
+  return {
+    allowed: Object.fromEntries(
+      searched.map((context) => [context.workload?.name, walkFaults.filter((fault) => allowsFault(fault, context))]),
+    ),
+    excluded: [
+      ...(settings.workloads === undefined ? excludedWorkloads(common) : []),
+      ...[walkName, ...walkFaults, ...leaderFaults].flatMap((fault) => exclusionsOfFault(fault, searched)),
+    ],
+  };
+}
+
+/** One for each reason. If it holds for only some of the workloads, the name says for which. */
+function exclusionsOfFault(name: string, contexts: readonly RunContext[]): SkippedFault[] {
+  const exclusions = contexts.flatMap((context) => {
+    const exclusion = exclusionOf({ kind: 'fault', name }, context);
+    return exclusion && exclusion.kind !== 'inapplicable' ? { ...exclusion, workload: context.workload?.name } : [];
+  });
+  const remedies = new Map(exclusions.map(({ reason, remedy }) => [reason, remedy]));
+  return [...remedies].map(([reason, remedy]) => {
+    const workloads = exclusions.filter((one) => one.reason === reason).map(({ workload }) => workload);
+    const isForAll = workloads.length === contexts.length;
+    return { name: isForAll ? name : `${name} with ${workloads.join(' or ')}`, reason, remedy };
+  });
+}

@@ -1,0 +1,108 @@
+/** The part of `exclusionOf` that predicts, before a cluster exists, which faults it cannot have. */
+import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
+import type { FaultKind } from '../../nemesis/faults/kind.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
+import { setting } from '../support/settings.ts';
+import type { Workload } from './workload.ts';
+
+export interface PlannedCluster {
+  readonly hosting: 'processes' | 'containers' | 'virtual' | 'existing';
+  readonly size: number;
+  /** How many nodes have a link to another. */
+  readonly linkEnds: number;
+  /** Its run skips a fault that turns out to be impossible, so a fault that needs the tracer is worth planning. */
+  readonly canSkipFaults: boolean;
+}
+
+export interface Obstacle {
+  /** `inapplicable`: the system has nothing for the fault to act on. `unsupported`: this environment cannot inject it. */
+  readonly kind: 'inapplicable' | 'unsupported';
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+interface Subject {
+  readonly system: System;
+  readonly workload: Workload | undefined;
+  readonly cluster: PlannedCluster;
+}
+
+export function obstacleTo(name: string, subject: Subject): Obstacle | undefined {
+  const kinds = withParts(name).flatMap((part) => faultKindNamed(part) ?? []);
+  for (const { needs, remedy: given } of kinds) {
+    const remedy = typeof given === 'string' ? given : given(setting);
+    const inapplicable = whyInapplicable(needs, subject);
+    if (inapplicable !== undefined) return { kind: 'inapplicable', reason: inapplicable, remedy };
+    const unsupported = whyUnsupported(needs, subject);
+    if (unsupported !== undefined) return { kind: 'unsupported', reason: unsupported, remedy };
+  }
+  return undefined;
+}
+
+export function hasLeaderAndFollowers({ health, simulation, processes }: System, size: number): boolean {
+  // Every plugged-in system has the role, even if no node ever takes it.
+  const hasLeader = simulation === undefined ? health.hasLeader === true : health.roles?.leader !== undefined;
+  return hasLeader && processes !== undefined && size >= 3;
+}
+
+const unless = (holds: boolean, reason: string): string | undefined => (holds ? undefined : reason);
+
+function whyInapplicable(need: FaultKind['needs'], { system, workload, cluster }: Subject): string | undefined {
+  if (system.maelstrom !== undefined && !['processes', 'partitioning', 'linkQualities'].includes(need))
+    return 'Maelstrom nodes usually keep their data in memory, and read no clocks';
+  switch (need) {
+    case 'partitioning':
+    case 'linkQualities':
+      return unless(cluster.linkEnds >= 2, 'one node has no links');
+    case 'leader':
+      return unless(
+        hasLeaderAndFollowers(system, Math.min(cluster.size, cluster.linkEnds)),
+        'no leader can be replaced',
+      );
+    case 'power':
+      return unless(system.simulation === undefined, 'the kill of a reference system is a power loss already');
+    case 'stalls':
+      return unless(system.simulation === undefined, 'a reference system runs without the tracer');
+    case 'membership':
+      return unless(system.members !== undefined && cluster.size >= 3, 'the members cannot be changed');
+    case 'administration':
+      return unless(system.admin !== undefined, 'the system has no admin actions');
+    case 'dataLoss':
+      return unless(system.hasRecovered !== undefined, 'nodes do not restore their data from their peers');
+    case 'clientProcesses':
+      return unless(workload?.clients === 'processes', 'the clients are not processes');
+    default:
+      return undefined;
+  }
+}
+
+function whyUnsupported(need: FaultKind['needs'], { system, cluster }: Subject): string | undefined {
+  const { hosting, canSkipFaults } = cluster;
+  if (hosting === 'existing' && (canSkipFaults || need === 'leader'))
+    return 'an existing cluster gets this fault only by name';
+  const isReference = system.simulation !== undefined;
+  const hasProxies = hosting !== 'processes' || system.processes?.direct !== true;
+  switch (need) {
+    // The tracer can cut direct links, but cannot slow down UDP.
+    case 'partitioning':
+      return unless(hasProxies || canSkipFaults, 'the nodes connect to each other directly');
+    case 'linkQualities':
+      return unless(hasProxies, 'the nodes connect to each other directly');
+    case 'clocks': {
+      const needsNoTracer = system.clocks !== undefined && (isReference || hosting === 'containers');
+      return unless(needsNoTracer || canSkipFaults, 'it needs the tracer');
+    }
+    case 'processors':
+      return unless(hosting === 'containers', 'it needs containers');
+    case 'connections':
+      return unless(hosting !== 'virtual' || !isReference, 'a simulated reference system has no connections');
+    case 'membership':
+    case 'administration':
+    case 'clientProcesses':
+    case 'stalls':
+    case 'upgrades':
+      return unless(hosting !== 'virtual' || isReference, 'it is not simulated');
+    default:
+      return undefined;
+  }
+}
