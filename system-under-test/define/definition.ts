@@ -6,6 +6,7 @@ import type { Leases } from '../contract/leases.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
+import type { Widened } from '../contract/widened.ts';
 import type { ActionTarget, AdminDefinition, MembersDefinition, StartStep } from './actions/definition.ts';
 import type { InvariantDefinition, RaceDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
 import type { Awaitable } from './awaitable.ts';
@@ -333,7 +334,9 @@ interface SystemParts<Client, Role extends string> {
    * Returns the command that starts a node. The process must stay in the foreground; faultline stops it. It may also be
    * the field `start` of a system file, with `{{templates}}`.
    */
-  readonly start?: ((launch: Launch & LaunchResources) => Awaitable<StartCommand>) | StartTemplates;
+  readonly start?:
+    | ((launch: Launch & LaunchResources) => Awaitable<StartCommand>)
+    | (StartTemplates & Widened<'command'>);
   /** True if nodes advertise their listen addresses to each other. Network faults then need the tracer or containers. */
   readonly direct?: boolean;
   /** The operating-system user of local processes if faultline runs as root, for a server that refuses root. */

@@ -22,6 +22,9 @@ const definition: SystemDefinition<string> = {
 
 export const portOf = ({ port = 8080 }: ComposeProject): number => port;
 
+export const commandOf = ({ start }: SystemDefinition<string>): readonly string[] =>
+  typeof start === 'object' ? start.command : [];
+
 type Acquired = Awaited<ReturnType<Required<DefinedOperations<string>>['acquire']>>;
 export const nextToken = (acquired: Acquired): number => ('held' in acquired ? 1 : acquired.token + 1);
 
