@@ -39,5 +39,5 @@ const [result] = (await check(guests, historyWith(2))).perKey;
 assert(result?.kind === 'violation');
 assert.equal(result.explanation.shrunk?.before, 13);
 
-const [loaded] = await Promise.all([import.meta.resolve('./missing.js')].map(loadModel));
+const [loaded] = await Promise.all(['file:///no-such-model.js'].map(loadModel));
 assert.equal(loaded?.kind, 'refused');

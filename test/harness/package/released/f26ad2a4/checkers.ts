@@ -42,5 +42,5 @@ const verdict = await verdictWith(5);
 assert(verdict.kind === 'violation');
 assert.match(verdict.why, /SUM/);
 
-const loaded = await loadModel(import.meta.resolve('./missing.js'), (message) => assert.fail(message.trim()));
+const loaded = await loadModel('file:///no-such-model.js', (message) => assert.fail(message.trim()));
 assert.equal(loaded.kind, 'refused');
