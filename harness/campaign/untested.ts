@@ -10,7 +10,9 @@ export function untestedIn(record: CampaignRecord): string[] {
   );
   const excluded = [...byReason].map(([why, same]) => `${same.map(({ name }) => name).join(', ')} (${why})`);
   const undrawn = undrawnPairs(record);
-  return undrawn.length === 0 ? excluded : [...excluded, `${undrawn.join('; ')} (search longer, with --for)`];
+  return undrawn.length === 0
+    ? excluded
+    : [...excluded, `${undrawn.join('; ')} (search longer, as in faultline campaign --for 1h)`];
 }
 
 function undrawnPairs({ scope, runs, sharding }: CampaignRecord): string[] {

@@ -33,6 +33,7 @@ const onlyInTypeScript = {
   ports: 'start.ports',
   readyWithinMs: 'start.readyWithin',
   setUp: 'setup',
+  sizes: 'start.sizes',
   user: 'start.user',
 };
 
