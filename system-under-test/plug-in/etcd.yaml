@@ -57,6 +57,9 @@ start:
       exec "$@"
   install: apt-get install -y --no-install-recommends etcd-server
 
+# etcd grants far longer ones, but these already outlast a failover.
+leases: { max: 10s }
+
 status:
   request: { method: POST, path: /v3/maintenance/status, body: {} }
   ready: status = 200 and $exists(body.leader)
