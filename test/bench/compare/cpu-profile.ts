@@ -3,7 +3,7 @@ import { cpuTimes } from '../../../harness/support/cpu-times.ts';
 import { allPids, textOf } from '../../../harness/support/process-scan.ts';
 
 /** The first pattern that matches a command line applies. Bundled programs have dashes in the place of slashes. */
-const kinds = {
+const kindsOfCampaign = {
   'run processes': /\0run\0(.*\0)?--child/,
   'client processes': /cli[/-]client-process/,
   supervisors: /processes[/-]supervisor/,
@@ -13,6 +13,8 @@ const kinds = {
   'the campaign': /faultline\.js\0campaign/,
 } as const;
 
+type Kinds = Readonly<Record<string, RegExp>>;
+
 const sampleMs = 200;
 /** USER_HZ of proc(5). */
 const ticksPerSecond = 100;
@@ -21,12 +23,12 @@ const ticksPerSecond = 100;
 export type CpuProfile = Record<string, number> & { readonly total: number };
 
 /** Samples until the returned function is called. Without /proc, everything is `other`. */
-export function startCpuProfile(): () => CpuProfile {
+export function startCpuProfile(kinds: Kinds = kindsOfCampaign): () => CpuProfile {
   const machineBefore = machineSeconds();
-  const before = sample();
+  const before = sample(kinds);
   const latest = new Map<number, Usage>();
   const timer = setInterval(() => {
-    for (const [pid, usage] of sample()) latest.set(pid, usage);
+    for (const [pid, usage] of sample(kinds)) latest.set(pid, usage);
   }, sampleMs);
   return () => {
     clearInterval(timer);
@@ -43,7 +45,7 @@ interface Usage {
   readonly seconds: number;
 }
 
-function sample(): Map<number, Usage> {
+function sample(kinds: Kinds): Map<number, Usage> {
   const found = new Map<number, Usage>();
   for (const pid of allPids()) {
     const commandLine = textOf(`/proc/${pid}/cmdline`);

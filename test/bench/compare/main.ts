@@ -2,6 +2,7 @@
  * `npm run bench -- compare [PART…]`: measures the package built from this checkout beside those of earlier commits,
  * and beside another checker. See `--help`.
  */
+
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,6 +14,7 @@ import { compareCorpus } from './corpus.ts';
 import { compareCustomModels } from './custom-models.ts';
 import { compareDeciding, compareReading } from './histories.ts';
 import { compareLayouts } from './layouts.ts';
+import { compareSearch } from './search.ts';
 import { compareSimulation } from './simulation.ts';
 import { compareStartup } from './startup.ts';
 
@@ -26,8 +28,9 @@ const partNames = [
   'startup',
   'simulation',
   'campaign',
+  'search',
 ] as const;
-const onlyWhenNamed: readonly string[] = ['etcd', 'kv', 'models', 'layouts', 'campaign'];
+const onlyWhenNamed: readonly string[] = ['etcd', 'kv', 'models', 'layouts', 'campaign', 'search'];
 
 const options = yargs(process.argv.slice(2))
   .scriptName('npm run bench -- compare')
@@ -46,13 +49,13 @@ const options = yargs(process.argv.slice(2))
     type: 'string',
     array: true,
     nargs: 1,
-    describe: 'for etcd, kv, models and layouts: another Node to run on',
+    describe: 'for etcd, kv, models, layouts and search: another Node to run on',
   })
   .option('row', {
     type: 'string',
     array: true,
     nargs: 1,
-    describe: 'for deciding: only this history; may be repeated',
+    describe: 'for deciding and search: only this row; may be repeated',
   })
   .option('corpus', {
     type: 'string',
@@ -94,6 +97,7 @@ const parts: Record<(typeof partNames)[number], () => Promise<void>> = {
   // Short runs vary more.
   startup: () => compareStartup(builds, scratch, 5 * rounds),
   simulation: () => compareSimulation(builds, scratch, rounds, small),
+  search: () => compareSearch({ builds, nodes, scratch, rows }),
   campaign: () => compareCampaign({ builds, scratch, small, environments: options.environment, from: options.from }),
 };
 for (const part of named.length > 0 ? named : partNames.filter((name) => !onlyWhenNamed.includes(name)))
