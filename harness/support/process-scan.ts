@@ -4,9 +4,11 @@
  * /proc/PID/environ). A process that overwrites its environment too, as PostgreSQL does, is identified by its parent.
  * On systems other than Linux, only the node's own process group can be found.
  */
+
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { ProcessState } from '../../nemesis/cluster.ts';
 import { stateFromStat, statFieldsOf } from './process-table.ts';
+import { UnrelatedProcesses } from './unrelated-processes.ts';
 
 export interface SessionLeader {
   readonly name: string;
@@ -44,10 +46,10 @@ interface ScannedProcess extends OwnedProcess {
   readonly startedTicks: number;
 }
 
-/** Lists all live processes, each with the node name from its own marker or a live ancestor's, or an empty name. */
-function scan(cluster: string, ancestorPid: number): readonly ScannedProcess[] {
+/** Lists the live processes among `pids`, each with the node name from its own marker or a live ancestor's, or an empty name. */
+function scan(cluster: string, ancestorPid: number, pids = allPids()): readonly ScannedProcess[] {
   const sinceTicks = statOf(ancestorPid).startedTicks;
-  const all = liveProcesses();
+  const all = liveProcesses(pids);
   const byPid = new Map(all.map((one) => [one.pid, one]));
   const names = new Map<number, string>();
   const nameOf = (pid: number): string => {
@@ -66,6 +68,9 @@ function scan(cluster: string, ancestorPid: number): readonly ScannedProcess[] {
  */
 export class ProcessScanner {
   readonly #cluster: string;
+  readonly #unrelated = new UnrelatedProcesses();
+  /** Those of the leaders that callers have asked for. */
+  readonly #sessions = new Set<number>();
   #lastScan: readonly ScannedProcess[] | undefined;
   /** The processes found by the previous scan, since an orphan can no longer be identified by its parent. */
   #known: ReadonlyMap<string, string> = new Map();
@@ -75,19 +80,31 @@ export class ProcessScanner {
   }
 
   processesOf(leader: SessionLeader): readonly OwnedProcess[] {
+    if (!this.#sessions.has(leader.pid)) {
+      this.#sessions.add(leader.pid);
+      this.#unrelated.forgetSession(leader.pid);
+      this.#lastScan = undefined;
+    }
     if (this.#lastScan === undefined) {
-      const known = this.#known;
-      const seen = scan(this.#cluster, process.pid).map((one) => ({
-        ...one,
-        name: one.name || (known.get(processKeyOf(one)) ?? ''),
-      }));
-      this.#known = new Map(seen.filter(({ name }) => name !== '').map((one) => [processKeyOf(one), one.name]));
-      this.#lastScan = seen;
+      this.#lastScan = this.#scan();
       setImmediate(() => {
         this.#lastScan = undefined;
       });
     }
     return this.#lastScan.filter(({ name, session }) => name === leader.name || session === leader.pid);
+  }
+
+  #scan(): ScannedProcess[] {
+    const listed = allPids();
+    const pids = this.#unrelated.toInspect(listed, Number(textOf('/proc/sys/kernel/ns_last_pid')), performance.now());
+    const seen = scan(this.#cluster, process.pid, pids).map((one) => ({
+      ...one,
+      name: one.name || (this.#known.get(processKeyOf(one)) ?? ''),
+    }));
+    this.#known = new Map(seen.filter(({ name }) => name !== '').map((one) => [processKeyOf(one), one.name]));
+    for (const { name, pid, session } of seen)
+      if (name === '' && !this.#sessions.has(session)) this.#unrelated.add(pid, session);
+    return seen;
   }
 }
 
@@ -126,10 +143,7 @@ function kernelThreads(): ReadonlySet<string> {
   return new Set(flags & kernelThreadFlag ? textOf('/proc/2/task/2/children').split(' ') : []);
 }
 
-const liveProcesses = (): Stat[] =>
-  allPids()
-    .map(statOf)
-    .filter(({ state }) => state !== 'gone');
+const liveProcesses = (pids = allPids()): Stat[] => pids.map(statOf).filter(({ state }) => state !== 'gone');
 
 interface Stat {
   readonly pid: number;
