@@ -2,8 +2,10 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../../nemesis/cluster.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import type { AddressBook } from '../client/address-book.ts';
+import { withBackoff } from '../client/connection-backoff.ts';
 import { type Address, HttpTransport } from '../client/http-transport.ts';
 import { DirectPerformer, type Performer } from '../client/performer.ts';
 import { TimeLimit } from '../client/time-limit.ts';
@@ -28,6 +30,7 @@ export interface ClientsContext {
 export class LocalClients {
   readonly #context: ClientsContext;
   readonly #nodes: readonly string[];
+  readonly #connections: System['connections'];
   readonly processes: readonly ClientProcess[];
   readonly proxies: ClientProxies;
 
@@ -37,6 +40,7 @@ export class LocalClients {
     const { clientProcesses, runDirectory, system, reference = { name: system.name, options: {} } } = plan;
     const nodes = clientNodes(system.topology, plan.nodes);
     this.#nodes = nodes;
+    this.#connections = system.connections && withBackoff(system.connections, pause);
     this.proxies = new ClientProxies(context.addressOf);
     const names = Array.from({ length: clientProcesses }, (_, index) => `c${index + 1}`);
     const config = { system: reference, nodes, headers };
@@ -58,7 +62,7 @@ export class LocalClients {
     const process = this.processes[worker % Math.max(1, this.processes.length)];
     if (process !== undefined)
       return new ProcessPerformer(process, nodes, addressOf, addressBook, system.savedSecrets?.saved);
-    const transport = new HttpTransport(addressOf, headers, system.connections, addressBook);
+    const transport = new HttpTransport(addressOf, headers, this.#connections, addressBook);
     return new DirectPerformer({ system, nodes, transport, time, pause, limit: new TimeLimit(time) });
   }
 
