@@ -137,6 +137,8 @@ export interface RunningCluster {
   inspect?(node: string): NodeStatus | undefined;
   /** Resolves to undefined if the node does not respond within `timeoutMs`. */
   status(node: string, timeoutMs: number): Promise<NodeStatus | undefined>;
+  /** Reports each status request that a fault starts, so that the run can use its response too. */
+  shareStatuses?(listener: StatusListener): void;
   /** Replaces `Role.connect` where the harness has not chosen the credentials of the services. */
   connect?(role: Role, endpoint: Endpoint): Promise<Database>;
   /** Unexpected node exits so far: crashes and failed invariants. A run must report them. */
@@ -204,3 +206,5 @@ export interface Crash {
 
 /** The system guarantees the longer of ten election timeouts and 5 s. This allows three times that for a busy host. */
 export const defaultReadyTimeoutMs = 15_000;
+
+export type StatusListener = (node: string, response: Promise<NodeStatus | undefined>) => void;

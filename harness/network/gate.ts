@@ -4,7 +4,7 @@ import { LinkProxy, listenOnFreePort } from './link-proxy.ts';
 
 const serverOptions = { allowHalfOpen: true, pauseOnConnect: true, noDelay: true };
 
-interface Links {
+export interface Links {
   readonly forward: LinkProxy;
   readonly reverse: LinkProxy;
 }
@@ -13,9 +13,16 @@ interface Links {
 export type LinksOf = (caller: net.Socket) => Links | null | undefined | Promise<Links | null | undefined>;
 
 /** Carries the connections of one node to `target`. Resolves to a loopback port of the target's IP version. */
-export async function openRelay({ forward, reverse }: Links, target: Address): Promise<number> {
-  const server = net.createServer(serverOptions, (socket) => forward.admit(socket, reverse, () => target));
-  await listenOnFreePort(server, net.isIPv6(target.host) ? '::1' : '127.0.0.1');
+export const openRelay = (links: Links, target: Address): Promise<number> =>
+  listenFor(links, net.isIPv6(target.host) ? '::1' : '127.0.0.1', () => target);
+
+async function listenFor(
+  { forward, reverse }: Links,
+  host: string,
+  target: () => Address | undefined,
+): Promise<number> {
+  const server = net.createServer(serverOptions, (socket) => forward.admit(socket, reverse, target));
+  await listenOnFreePort(server, host);
   return (server.address() as net.AddressInfo).port;
 }
 
@@ -27,10 +34,13 @@ export class Gate {
   readonly #server: net.Server;
   /** Carries connections whose owner is hidden, or disconnected before it was identified. */
   readonly #unidentified: LinkProxy;
+  /** Carries the connections that no link affects. */
+  readonly #open: LinkProxy;
   #target: Address | undefined;
 
   private constructor(server: net.Server, open: LinkProxy, unidentified: LinkProxy, linksOf: LinksOf) {
     this.#server = server;
+    this.#open = open;
     this.#unidentified = unidentified;
     server.on('connection', async (socket) => {
       socket.on('error', () => undefined); // it may break before it is admitted
@@ -52,6 +62,12 @@ export class Gate {
 
   get port(): number {
     return (this.#server.address() as net.AddressInfo).port;
+  }
+
+  /** Resolves to another port of this gate, for a caller that is already known. */
+  openRelay(links: Links | null): Promise<number> {
+    const { address } = this.#server.address() as net.AddressInfo;
+    return listenFor(links ?? { forward: this.#open, reverse: this.#open }, address, () => this.#target);
   }
 
   /** Sets the destination of new connections. While it is undefined, they are refused. */

@@ -2,7 +2,7 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { isIPv4, type Socket } from 'node:net';
 import { findNodeProcesses, namesIn, type SessionLeader } from '../support/process-scan.ts';
-import { readTcpTableSync, tcpListenerAt } from './socket-table.ts';
+import { readSocketTable, tcpListenerAt, tcpListeners } from './socket-table.ts';
 
 export const canIdentifySocketOwners = process.platform === 'linux';
 
@@ -78,7 +78,7 @@ export class SocketOwners {
   #scan(): void {
     this.#timer = undefined;
     const startMs = performance.now();
-    const table = inodesByPorts();
+    const table = inodesByPorts(new Set(this.#waiting.map(({ socket }) => socket.remotePort)));
     const inodes = new Map(this.#waiting.map(({ socket }) => [socket, table.get(portsOf(socket))]));
     const owners = this.#ownersOf(new Set(inodes.values()));
     this.#waiting = this.#waiting.filter(({ socket, sinceMs, resolve }) => {
@@ -133,17 +133,19 @@ export interface Listener {
 /** The TCP ports on which these processes listen. Empty on systems other than Linux. */
 export function listenersOf(pids: readonly number[]): Listener[] {
   const inodes = new Set(pids.flatMap(socketsOf));
-  return readTcpTableSync()
-    .filter(({ state, inode }) => state === 'listening' && inodes.has(inode))
+  return tcpListeners()
+    .filter(({ inode }) => inodes.has(inode))
     .map(({ local: { host, port } }) => ({ host: isIPv4(host) || host === '::1' ? host : undefined, port }));
 }
 
 /** The inode that the kernel reports for a socket that no process holds any more. */
 const noInode = '0';
 
-/** The inode of every TCP socket, keyed by local and remote port. */
-const inodesByPorts = (): ReadonlyMap<string, string> =>
-  new Map(readTcpTableSync().map(({ local, remote, inode }) => [`${local.port} ${remote.port}`, inode]));
+/** The inodes of the TCP sockets with these local ports, keyed by local and remote port. */
+function inodesByPorts(ports: ReadonlySet<number | undefined>): ReadonlyMap<string, string> {
+  const rows = readSocketTable('tcp', ({ localPort }) => ports.has(localPort));
+  return new Map(rows.map(({ local, remote, inode }) => [`${local.port} ${remote.port}`, inode]));
+}
 
 /** The key of a connection's other end. */
 const portsOf = ({ remotePort = 0, localPort = 0 }: Pick<Socket, 'remotePort' | 'localPort'>): string =>

@@ -1,6 +1,5 @@
 /** Parses /proc/net/tcp, /proc/net/udp and their IPv6 variants (Linux, Documentation/networking/proc_net_tcp.rst). */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import type { Endpoint } from '../../system-under-test/contract/topology.ts';
@@ -17,31 +16,46 @@ export interface SocketRow {
 
 /** TCP_LISTEN and TCP_TIME_WAIT in include/net/tcp_states.h. */
 const states: Readonly<Record<string, SocketRow['state']>> = { '0A': 'listening', '06': 'closed' };
-const row = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ \S+ \w+ +(\d+) +\d+ (\d+)/gm;
+const rowPattern = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ \S+ \w+ +(\d+) +\d+ (\d+)/gm;
 const tcpTables = ['/proc/net/tcp', '/proc/net/tcp6'];
 
-/** The sockets of this network namespace. */
-export async function readSocketTable(protocol: 'tcp' | 'udp'): Promise<SocketRow[]> {
-  const tables = await Promise.all([
-    readFile(`/proc/net/${protocol}`, 'latin1'),
-    readFile(`/proc/net/${protocol}6`, 'latin1').catch(() => ''), // the kernel may lack IPv6
-  ]);
-  return parse(tables);
-}
-
-/** Empty on systems other than Linux. */
-export const readTcpTableSync = (): SocketRow[] => parse(tcpTables.map(textOf));
+/** Selects rows before they are parsed. */
+export type RowFilter = (row: {
+  readonly localPort: number;
+  readonly remotePort: number;
+  readonly inode: string;
+}) => boolean;
 
 /**
- * Undefined if there is none, and on systems other than Linux. A table starts with its listeners, and the kernel walks
- * a large hash table for the other rows. It produces rows only as they are read, so this stops early.
+ * The sockets of this network namespace; none on systems other than Linux. The kernel formats every row of the machine, so
+ * call it rarely. It is synchronous, because each page would otherwise wait for a turn of the event loop.
  */
-export function tcpListenerAt(port: number): SocketRow | undefined {
-  for (const path of tcpTables)
+export const readSocketTable = (protocol: 'tcp' | 'udp', isWanted?: RowFilter): SocketRow[] =>
+  parse([`/proc/net/${protocol}`, `/proc/net/${protocol}6`].map(textOf), isWanted);
+
+/**
+ * A table starts with its listeners, and the kernel walks a large hash table for the other rows. It produces rows only as
+ * they are read, so this stops early.
+ */
+function* listenersInOrder(): Generator<SocketRow> {
+  for (const path of tcpTables) {
+    // The kernel would walk all connections to find that this table has no row.
+    if (path.endsWith('6') && lacksIPv6Sockets()) return;
     for (const socket of rowsIn(path)) {
       if (socket.state !== 'listening') break;
-      if (socket.local.port === port) return socket;
+      yield socket;
     }
+  }
+}
+
+/** Some sandboxes report 0 for every protocol. */
+const lacksIPv6Sockets = (): boolean =>
+  /^TCP6: inuse 0$/m.test(textOf('/proc/net/sockstat6')) && /^TCP: inuse [1-9]/m.test(textOf('/proc/net/sockstat'));
+
+export const tcpListeners = (): SocketRow[] => [...listenersInOrder()];
+
+export function tcpListenerAt(port: number): SocketRow | undefined {
+  for (const socket of listenersInOrder()) if (socket.local.port === port) return socket;
   return undefined;
 }
 
@@ -58,7 +72,7 @@ export function peerUidOf({ localAddress, localPort, remoteAddress, remotePort }
     remote.host === withoutMapping(localAddress ?? '');
   // An IPv6 socket can connect to an IPv4 address.
   for (const path of tcpTables) {
-    const peer = parse([textOf(path)]).find(isPeer);
+    const peer = parse([textOf(path)], (row) => row.localPort === remotePort).find(isPeer);
     if (peer !== undefined) return peer.uid;
   }
   return undefined;
@@ -92,19 +106,28 @@ export const isWildcard = ({ host }: Endpoint): boolean => host === '0.0.0.0' ||
 
 export const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d+){3})$/.test(host);
 
-function parse(tables: readonly string[]): SocketRow[] {
+function parse(tables: readonly string[], isWanted?: RowFilter): SocketRow[] {
   const hosts = new Map<string, string>();
-  const endpointOf = (host: string, port: string): Endpoint => {
-    if (!hosts.has(host)) hosts.set(host, hostOf(host));
-    return { host: hosts.get(host)!, port: Number.parseInt(port, 16) };
+  const endpointOf = (hex: string, port: number): Endpoint => {
+    const host = hosts.get(hex) ?? hostOf(hex);
+    hosts.set(hex, host);
+    return { host, port };
   };
-  return Array.from(tables.join('').matchAll(row), ([, host, port, remoteHost, remotePort, state, uid, inode]) => ({
-    local: endpointOf(host!, port!),
-    remote: endpointOf(remoteHost!, remotePort!),
-    state: states[state!] ?? 'open',
-    uid: Number(uid),
-    inode: inode!,
-  }));
+  const rows: SocketRow[] = [];
+  for (const match of tables.join('').matchAll(rowPattern)) {
+    const { 1: host = '', 2: port = '', 3: peer = '', 4: peerPort = '', 5: state = '', 6: uid, 7: inode = '' } = match;
+    const localPort = Number.parseInt(port, 16);
+    const remotePort = Number.parseInt(peerPort, 16);
+    if (isWanted?.({ localPort, remotePort, inode }) === false) continue;
+    rows.push({
+      local: endpointOf(host, localPort),
+      remote: endpointOf(peer, remotePort),
+      state: states[state] ?? 'open',
+      uid: Number(uid),
+      inode,
+    });
+  }
+  return rows;
 }
 
 /** An address is printed as 32-bit words in host byte order. */

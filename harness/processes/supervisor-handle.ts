@@ -30,6 +30,7 @@ export class SupervisorHandle implements Links {
   readonly #ports = new Map<string, number>();
   readonly #gates = new Map<number, number>();
   readonly #privateGates = new Map<string, number>();
+  readonly #relays = new Set<number>();
   readonly #pending = new Map<number, { resolve(response: SupervisorResponse): void; reject(error: Error): void }>();
   #lastId = 0;
   #exitStatus: string | undefined;
@@ -105,9 +106,27 @@ export class SupervisorHandle implements Links {
   }
 
   /** Resolves to a new loopback port that leads through the link to `target`. */
-  async openRelay(link: Link, target: Address): Promise<number> {
-    const { ports } = await this.#request({ do: 'relay', link, target });
-    return defined(ports?.[0], 'the reply to a relay request has a port');
+  openRelay(link: Link, target: Address): Promise<number> {
+    return this.#requestRelay({ do: 'relay', link, target });
+  }
+
+  isSharedGate({ host, port }: Address): boolean {
+    return host === this.#host && [...this.#gates.values()].includes(port);
+  }
+
+  /** Resolves to a new port that stands for a shared gate, and spares the supervisor the search for the caller. */
+  openGateRelay(from: string, { port }: Address): Promise<number> {
+    return this.#requestRelay({ do: 'gate-relay', from, port });
+  }
+
+  hasRelayAt(port: number): boolean {
+    return this.#relays.has(port);
+  }
+
+  async #requestRelay(request: SupervisorRequest): Promise<number> {
+    const port = defined((await this.#request(request)).ports?.[0], 'the reply to a relay request has a port');
+    this.#relays.add(port);
+    return port;
   }
 
   readonly control: ProxyControl = async (request) =>

@@ -54,6 +54,8 @@ export type SupervisorRequest =
   | { readonly do: 'foreign-ports'; readonly ports: readonly number[] }
   /** Returns a new port that leads through the link to `target`. */
   | { readonly do: 'relay'; readonly link: Link; readonly target: Address }
+  /** Returns a new port that stands for the shared gate at `port`, and that only `from` uses. */
+  | { readonly do: 'gate-relay'; readonly from: string; readonly port: number }
   /** The run is over: kill the remaining processes and exit. The harness removes the data. */
   | { readonly do: 'dismiss' };
 

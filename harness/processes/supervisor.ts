@@ -3,6 +3,7 @@
  * and it outlives the harness. When its IPC channel closes, even because the harness got SIGKILL, it kills every
  * process of the run, including stopped ones, removes the run's data and registry entry, and exits.
  */
+
 import { rmSync } from 'node:fs';
 import type { Link } from '../../nemesis/cluster.ts';
 import { stream } from '../../nemesis/random.ts';
@@ -10,12 +11,13 @@ import type { Address } from '../client/http-transport.ts';
 import { StatementRecorder } from '../databases/proxy/recorder.ts';
 import { connectWithLogin } from '../databases/redis/proxy-login.ts';
 import { startEchoServer } from '../network/echo-server.ts';
-import { Gate, type LinksOf, openRelay } from '../network/gate.ts';
+import { Gate, type Links, type LinksOf, openRelay } from '../network/gate.ts';
 import { linkName } from '../network/link-capabilities.ts';
 import { LinkProxy } from '../network/link-proxy.ts';
 import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/proxy-control.ts';
 import { canIdentifySocketOwners, SocketOwners } from '../network/socket-owners.ts';
 import { SourcePorts } from '../network/source-ports.ts';
+import { defined } from '../support/defined.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
 import type {
   SupervisorCall,
@@ -58,12 +60,7 @@ class Supervisor {
         if (!canIdentifySocketOwners) return null;
         const owner = await this.#socketOwners.of(socket);
         if (owner.kind !== 'known') return owner.kind === 'stranger' ? null : undefined;
-        const { name } = owner;
-        if (!this.#proxies.has(linkName({ from: name, to: node }))) return null; // a connection from the node to itself
-        return {
-          forward: this.#proxyOf({ from: name, to: node }),
-          reverse: this.#proxyOf({ from: node, to: name }),
-        };
+        return this.#linksBetween(owner.name, node);
       };
       this.#gates.push({ node, port, gate: await Gate.open(this.#config.host, linksOf) });
     }
@@ -89,11 +86,21 @@ class Supervisor {
     return openRelay({ forward: this.#proxyOf({ from, to }), reverse: this.#proxyOf({ from: to, to: from }) }, target);
   }
 
+  relayToGate(from: string, port: number): Promise<number> {
+    const { node, gate } = defined(
+      this.#gates.find((one) => one.gate.port === port),
+      'the harness names only open gates',
+    );
+    return gate.openRelay(this.#linksBetween(from, node));
+  }
+
   control(request: ProxyRequest): ProxyReport {
     return controlProxies([...this.#proxies.values()], request);
   }
 
-  perform(request: Exclude<SupervisorRequest, { do: 'control' | 'statements' | 'foreign-ports' | 'relay' }>): void {
+  perform(
+    request: Exclude<SupervisorRequest, { do: 'control' | 'statements' | 'foreign-ports' | 'relay' | 'gate-relay' }>,
+  ): void {
     switch (request.do) {
       case 'cut': {
         const cut = new Set(request.links.map(linkName));
@@ -156,6 +163,12 @@ class Supervisor {
     writeLive(this.#config.livePath, this.#run);
   }
 
+  /** Null for a connection from a node to itself. */
+  #linksBetween(from: string, to: string): Links | null {
+    if (!this.#proxies.has(linkName({ from, to }))) return null;
+    return { forward: this.#proxyOf({ from, to }), reverse: this.#proxyOf({ from: to, to: from }) };
+  }
+
   #proxyOf(link: Link): LinkProxy {
     const found = this.#proxies.get(linkName(link));
     if (found === undefined) throw new Error(`unknown link ${linkName(link)}`);
@@ -169,6 +182,8 @@ async function handleCall({ id, request }: SupervisorCall, supervisor: Superviso
     if (request.do === 'statements') return { id, ok: true, statements: supervisor.recorder.statements };
     if (request.do === 'foreign-ports') return { id, ok: true, ports: supervisor.sourcePorts.foreign(request.ports) };
     if (request.do === 'relay') return { id, ok: true, ports: [await supervisor.relay(request.link, request.target)] };
+    if (request.do === 'gate-relay')
+      return { id, ok: true, ports: [await supervisor.relayToGate(request.from, request.port)] };
     supervisor.perform(request);
     return { id, ok: true };
   } catch (error) {

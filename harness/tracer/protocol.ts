@@ -12,6 +12,7 @@ export const actions = [
   'datagram',
   'timeout',
   'timer',
+  'peer-name',
 ] as const;
 export const eventTypes = [
   'gate',
@@ -36,6 +37,7 @@ export const commandTypes = [
   'shorten',
   'set-slowest-drift',
   'set-boot-id',
+  'set-dialed-port',
 ] as const;
 
 /** Holds if the low 32 bits of the argument, masked, are one of `values`, or without those if they are not zero. */
@@ -55,6 +57,7 @@ export interface Rule {
    * - `change`: the thread waits for a reply at both. After `ignore` at the entry, there is no exit;
    * - `deadline`, `read-clock`: the tracer applies the shift of the clocks;
    * - `timeout`, `timer`: the tracer applies the drift to a duration;
+   * - `peer-name`: the tracer replaces a port of `set-dialed-port` in the result;
    * - `socket`, `datagram`: like `pass`, for TCP, UDP and Unix sockets, or only for UDP. The event's path is the protocol.
    */
   readonly action: (typeof actions)[number];

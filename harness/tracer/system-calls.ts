@@ -32,6 +32,7 @@ export const callNumbers = {
   futex_wait: [455, 455],
   futex_waitv: [449, 449],
   futimesat: [261],
+  getpeername: [52, 205],
   gettimeofday: [96, 169],
   io_getevents: [208, 4],
   io_pgetevents: [333, 292],

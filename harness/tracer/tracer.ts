@@ -109,6 +109,7 @@ export class Tracer {
    * other values of `shorten` are the argument with the length, and the most bytes to transfer.
    */
   setGated(rules: readonly Rule[], isGated: boolean): void {
+    this.#input.cork();
     for (const rule of rules) {
       const { call } = rule;
       if (call === noCall) continue;
@@ -117,6 +118,7 @@ export class Tracer {
       const waits = isGated || this.#isScreened(call);
       this.send('set-rule', call, valuesOfRule(rule, waits));
     }
+    this.#input.uncork();
   }
 
   send(...command: Parameters<typeof encodeCommand>): void {

@@ -20,6 +20,7 @@ import { RequestContext } from '../../client/request-context.ts';
 import { sendOnce } from '../../client/send-once.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
 import type { Transport } from '../../client/transport.ts';
+import type { StatusListener } from '../../cluster/environment.ts';
 import { runHostCommand, withTlsFiles } from '../../processes/host-command.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import type { ExitFault } from '../../store/observations.ts';
@@ -69,6 +70,8 @@ export class NodeControl {
   readonly #hookTransport: Transport;
   readonly #closed = new AbortController();
   readonly #memberList: MemberListManager | undefined;
+  /** See `RunningCluster.shareStatuses`. */
+  statusListener: StatusListener | undefined;
   readonly dataLoss: DataLossTracker | undefined;
   /** The environment must report every start of a node to it. */
   readonly steps: StartStepRunner;
@@ -189,7 +192,11 @@ export class NodeControl {
   async statuses(): Promise<Statuses> {
     const { nodes } = this.#env;
     const statuses = await Promise.all(
-      nodes.map((node) => this.#fetchStatus(this.#leaderTransport, node, leaderTimeoutMs)),
+      nodes.map((node) => {
+        const response = this.#fetchStatus(this.#leaderTransport, node, leaderTimeoutMs);
+        this.statusListener?.(node, response);
+        return response;
+      }),
     );
     return new Map(nodes.map((node, at) => [node, statuses[at]]));
   }

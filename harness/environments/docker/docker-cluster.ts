@@ -9,7 +9,7 @@ import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { NodeContainer } from '../../../system-under-test/contract/operator.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
+import type { ClusterPlan, Crash, RunningCluster, StatusListener } from '../../cluster/environment.ts';
 import { type NodeLog, readLog } from '../../cluster/node-log.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
@@ -313,6 +313,10 @@ export class DockerCluster implements RunningCluster {
 
   transport(): Transport {
     return this.#clients.transport();
+  }
+
+  shareStatuses(listener: StatusListener): void {
+    this.#control.statusListener = listener;
   }
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {

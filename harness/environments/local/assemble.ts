@@ -63,7 +63,7 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
     isBrief: plan.crash !== undefined && plan.crash.targets.length > 0,
     processes: () => nodes.names.flatMap((node) => trees.processesOf(node)),
     harnessPids: () => [process.pid, supervisor.pid],
-    hasPort: (port) => addresses.hasPort(port),
+    hasPort: (port) => addresses.hasPort(port) || supervisor.hasRelayAt(port),
     onError: (node) => {
       // After the start, the caller reads the error and stops its requests.
       if (!outside.isStarting) return;

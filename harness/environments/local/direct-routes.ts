@@ -14,6 +14,7 @@ export interface DirectRoute {
 }
 
 export interface DirectRoutesOptions {
+  readonly nodes: readonly NodeName[];
   processes(): Parameters<typeof readNodeSockets>[0];
   /** The ports that the harness has chosen for the node. */
   assignedPorts(node: NodeName): readonly number[];
@@ -57,7 +58,8 @@ export class DirectRoutes {
   }
 
   async scan(): Promise<void> {
-    const sockets = await readNodeSockets(this.#options.processes());
+    const { nodes, processes, assignedPorts } = this.#options;
+    const sockets = await readNodeSockets(processes(), nodes.flatMap(assignedPorts));
     const listeners = new Map(
       sockets.tcp.flatMap(({ state, local, node }) => (state === 'listening' && node ? [[local.port, node]] : [])),
     );

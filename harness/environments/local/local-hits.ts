@@ -15,7 +15,7 @@ import { allPortsOf, type Ports } from '../../cluster/ports.ts';
 import { unshapedUdp } from '../../network/direct-traffic.ts';
 import { usedLinksOf, usedSince } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, socketsOf } from '../../network/socket-owners.ts';
-import { isLoopback, readSocketTable } from '../../network/socket-table.ts';
+import { isLoopback, tcpListeners } from '../../network/socket-table.ts';
 import { SourcePorts } from '../../network/source-ports.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
@@ -63,6 +63,7 @@ export class LocalHits {
     const recordsClients = (connections ?? tls) === undefined && plan.clientProcesses === 0;
     this.#options = options;
     this.#direct = new DirectRoutes({
+      nodes: plan.nodes,
       processes: () => plan.nodes.flatMap(processesOf),
       assignedPorts: (node) => allPortsOf(this.#portsOf(node)),
       hasUnrecordedClients: (node, port) => {
@@ -90,7 +91,8 @@ export class LocalHits {
   readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
     this.#sourcePorts ??= new SourcePorts();
     this.#scanForOutsideServer();
-    await this.#scanRoutes();
+    // Later injections rely on the scans during their faults.
+    if (this.#scan === undefined) await this.#scanRoutes();
     return this.#observeLinks(links, effect);
   };
 
@@ -195,7 +197,7 @@ export class LocalHits {
     const { state, host } = this.#options;
     const stopped = nodes.map((node) => [node, state(node)] as const).filter(([, was]) => was !== 'running');
     const needsTable = canIdentifySocketOwners && stopped.some(([, was]) => was === 'stopped');
-    const listeners = needsTable ? (await readSocketTable('tcp')).filter((row) => row.state === 'listening') : [];
+    const listeners = needsTable ? tcpListeners() : [];
     for (const [node, was] of stopped) {
       const own = was === 'gone' ? [] : this.#socketsOf(node);
       for (const port of allPortsOf(this.#portsOf(node))) {

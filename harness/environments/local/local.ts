@@ -15,7 +15,7 @@ import type { Address } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { AssertionReport } from '../../cluster/assertions/tally.ts';
-import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
+import type { ClusterPlan, Crash, Environment, RunningCluster, StatusListener } from '../../cluster/environment.ts';
 import type { NodeLog } from '../../cluster/node-log.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
@@ -223,6 +223,10 @@ export class LocalCluster implements RunningCluster {
 
   transport(): Transport {
     return this.#parts.clients.transport();
+  }
+
+  shareStatuses(listener: StatusListener): void {
+    this.#parts.control.statusListener = listener;
   }
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { socketsOf } from '../../network/socket-owners.ts';
-import { readSocketTable, type SocketRow } from '../../network/socket-table.ts';
+import { readSocketTable, type SocketRow, tcpListeners } from '../../network/socket-table.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
 
 export interface OwnedSocket extends SocketRow {
@@ -25,10 +25,19 @@ export interface NodeSockets {
   readonly multiProcess: ReadonlySet<NodeName>;
 }
 
-/** `processes` are all processes of all nodes. */
-export async function readNodeSockets(processes: readonly SessionLeader[]): Promise<NodeSockets> {
-  const [tcp, udp] = await Promise.all([readSocketTable('tcp'), readSocketTable('udp')]);
+/** `processes` are all processes of all nodes. Other TCP sockets count only if they use a listening or assigned port of one. */
+export async function readNodeSockets(
+  processes: readonly SessionLeader[],
+  assignedPorts: readonly number[],
+): Promise<NodeSockets> {
   const owners = new Map(processes.flatMap((owner) => socketsOf(owner.pid).map((inode) => [inode, owner] as const)));
+  const listening = tcpListeners().filter(({ inode }) => owners.has(inode));
+  const ports = new Set([...assignedPorts, ...listening.map(({ local }) => local.port)]);
+  const tcp = readSocketTable(
+    'tcp',
+    (row) => owners.has(row.inode) || ports.has(row.localPort) || ports.has(row.remotePort),
+  );
+  const udp = readSocketTable('udp', ({ inode }) => owners.has(inode));
   const withNode = (row: SocketRow): OwnedSocket => ({ ...row, node: owners.get(row.inode)?.name });
   const withTcp = [...new Set(tcp.flatMap(({ inode }) => owners.get(inode) ?? []))].map(({ name }) => name);
   return {

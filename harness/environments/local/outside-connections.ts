@@ -7,7 +7,7 @@ import { execaSync } from 'execa';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { socketsOf } from '../../network/socket-owners.ts';
-import { isLoopback, isWildcard, readTcpTableSync, type SocketRow } from '../../network/socket-table.ts';
+import { isLoopback, isWildcard, readSocketTable, type SocketRow, tcpListeners } from '../../network/socket-table.ts';
 import { allPids, type SessionLeader, textOf } from '../../support/process-scan.ts';
 import { databaseAtPort, databaseNamed, type KnownDatabase } from './known-databases.ts';
 
@@ -52,10 +52,10 @@ export class OutsideConnections {
     const isNew = (inode: string): boolean => Number.isInteger(Math.log2(this.#ages.get(inode) ?? resolved));
     if (![...open.keys()].some(isNew)) return [];
     const found: OutsideConnection[] = [];
-    const table = readTcpTableSync();
-    const listeners = table.filter(({ state }) => state === 'listening');
+    const table = readSocketTable('tcp', ({ inode }) => open.has(inode) && this.#ages.get(inode) !== resolved);
+    const listeners = tcpListeners();
     for (const { inode, local } of listeners) if (open.has(inode)) this.nodePorts.add(local.port);
-    for (const row of table.filter(({ inode }) => open.has(inode) && this.#ages.get(inode) !== resolved)) {
+    for (const row of table) {
       this.#ages.set(row.inode, resolved);
       const isIncoming = run.hasPort(row.local.port) || listeners.some(({ local }) => local.port === row.local.port);
       const server = isIncoming ? undefined : this.#tcpServer(row.remote, listeners, run);
@@ -114,7 +114,7 @@ export const isThisHost = (host: string): boolean =>
 /** The servers of this host, by port. Each is recognized by its program, its user, or its container's port. */
 export function listeningDatabases(): Map<number, KnownDatabase | undefined> {
   const holders = new Map(allPids().flatMap((pid) => socketsOf(pid).map((inode) => [inode, pid] as const)));
-  const listeners = readTcpTableSync().filter(({ state }) => state === 'listening');
+  const listeners = tcpListeners();
   return new Map(
     listeners.map(({ local: { port }, inode, uid }) => [
       port,
@@ -133,9 +133,7 @@ export interface LocalServer {
 export function serverAt(to: Endpoint): LocalServer | undefined {
   const accepts = (local: Endpoint): boolean =>
     local.host === to.host || isWildcard(to) || local.host === '::' || (isWildcard(local) && isIPv4(to.host));
-  const listener = readTcpTableSync().find(
-    ({ state, local }) => state === 'listening' && local.port === to.port && accepts(local),
-  );
+  const listener = tcpListeners().find(({ local }) => local.port === to.port && accepts(local));
   if (listener === undefined) return undefined;
   const pid = holderOf(listener.inode);
   return { pid, database: databaseNamed(programOf(pid) ?? userNameOf(listener.uid)) ?? publishedAt(to.port) };

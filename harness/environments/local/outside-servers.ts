@@ -37,13 +37,13 @@ export interface OutsideServersOptions {
   onError(node: NodeName): void;
 }
 
-/** The pause after a scan is at least `minMs`, and `factor` times the scan's duration. A migration connects only briefly. */
+/** The pause after a scan is `factor` times the scan's duration, within these limits. A migration connects only briefly. */
 const paces = {
-  starting: { minMs: 4, factor: 4 },
-  running: { minMs: 25, factor: 30 },
-  withoutServices: { minMs: 1000, factor: 100 },
+  starting: { minMs: 4, maxMs: 1000, factor: 4 },
+  running: { minMs: 25, maxMs: 1000, factor: 30 },
+  // A finding is then only a note.
+  withoutServices: { minMs: 1000, maxMs: 60_000, factor: 400 },
 };
-const maxPauseMs = 1000;
 const processScanIntervalMs = 1000;
 
 const isSame = (a: Endpoint, b: Endpoint): boolean =>
@@ -181,8 +181,8 @@ export class OutsideServers {
   #poll(tookMs = 0): void {
     if (this.#isClosed || (this.#options.isBrief && this.#services.length === 0)) return;
     const pace = this.isStarting ? paces.starting : paces.running;
-    const { minMs, factor } = this.#services.length === 0 ? paces.withoutServices : pace;
-    const pauseMs = Math.max(minMs, Math.min(maxPauseMs, factor * tookMs));
+    const { minMs, maxMs, factor } = this.#services.length === 0 ? paces.withoutServices : pace;
+    const pauseMs = Math.max(minMs, Math.min(maxMs, factor * tookMs));
     this.#timer = setTimeout(() => this.#poll(this.scan()), pauseMs).unref();
   }
 

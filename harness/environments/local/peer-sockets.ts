@@ -5,9 +5,8 @@ import { readSocketTable } from '../../network/socket-table.ts';
 export async function havePeerSockets(pids: readonly (readonly number[])[]): Promise<boolean> {
   if (!canIdentifySocketOwners) return false;
   const owners = new Map(pids.flatMap((own, node) => own.flatMap(socketsOf).map((inode) => [inode, node] as const)));
-  const [udp, tcp] = await Promise.all([readSocketTable('udp'), readSocketTable('tcp')]);
-  if (udp.some(({ inode }) => owners.has(inode))) return true;
-  const own = tcp.filter(({ inode }) => owners.has(inode));
+  if (readSocketTable('udp', ({ inode }) => owners.has(inode)).length > 0) return true;
+  const own = readSocketTable('tcp', ({ inode }) => owners.has(inode));
   const listeners = own.filter(({ state }) => state === 'listening');
   return own.some(({ remote, inode }) =>
     listeners.some((one) => one.local.port === remote.port && owners.get(one.inode) !== owners.get(inode)),

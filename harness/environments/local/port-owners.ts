@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { socketsOf } from '../../network/socket-owners.ts';
-import { isWildcard, readSocketTable, type SocketRow } from '../../network/socket-table.ts';
+import { isWildcard, readSocketTable, type SocketRow, tcpListeners } from '../../network/socket-table.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
 
 /** Reading the TCP table takes too long to do for each connection. The ports of UDP sockets change too often to cache. */
@@ -17,7 +17,6 @@ export class PortOwners {
   #processes: readonly SessionLeader[] = [];
   #sockets: readonly SocketRow[] = [];
   #readAtMs = Number.NEGATIVE_INFINITY;
-  #reading: Promise<void> | undefined;
 
   constructor(protocol: 'tcp' | 'udp', scanProcesses: () => readonly SessionLeader[]) {
     this.#protocol = protocol;
@@ -27,20 +26,14 @@ export class PortOwners {
   /** Undefined if no socket receives there. Its `node` is undefined if it belongs to another program. */
   async at(to: Endpoint): Promise<{ readonly node: NodeName | undefined } | undefined> {
     const sinceMs = performance.now() - (this.#socketAt(to) === undefined ? 0 : maxAgesMs[this.#protocol]);
-    while (this.#readAtMs < sinceMs) {
-      this.#reading ??= this.#read().finally(() => {
-        this.#reading = undefined;
-      });
-      await this.#reading;
-    }
+    if (this.#readAtMs < sinceMs) this.#read();
     const socket = this.#socketAt(to);
     return socket && { node: this.#ownerOf(socket.inode) };
   }
 
-  async #read(): Promise<void> {
+  #read(): void {
     const startMs = performance.now();
-    const table = await readSocketTable(this.#protocol);
-    this.#sockets = table.filter(({ state }) => this.#protocol === 'udp' || state === 'listening');
+    this.#sockets = this.#protocol === 'tcp' ? tcpListeners() : readSocketTable('udp');
     const open = new Set(this.#sockets.map(({ inode }) => inode));
     this.#owners = new Map([...this.#owners].filter(([inode]) => open.has(inode)));
     this.#readAtMs = startMs;

@@ -95,6 +95,8 @@ export class TracedNetwork implements Links {
 
   async #redirect(from: NodeName, target: Endpoint): Promise<Redirection> {
     const { ports, supervisor } = this.#options;
+    if (supervisor().isSharedGate(target))
+      return this.#relay(`${from} ${target.port}`, () => supervisor().openGateRelay(from, target));
     const [assignee] = [...ports].find(([, own]) => allPortsOf(own).includes(target.port)) ?? [];
     if (assignee === from || supervisor().hasGateAt(target.port) || !isLocal(target)) return 'unchanged';
     const listener = await this.#tcp.at(target);
@@ -103,8 +105,13 @@ export class TracedNetwork implements Links {
     const to = listener.node ?? assignee;
     if (to === undefined || !joinsSameNodes(this.#routes, { from, to })) return 'unchanged';
     const key = `${linkName({ from, to })} ${addressOf(target)}`;
-    if (!this.#relays.has(key)) this.#relays.set(key, supervisor().openRelay({ from, to }, target));
-    return this.#relays.get(key)!;
+    return this.#relay(key, () => supervisor().openRelay({ from, to }, target));
+  }
+
+  #relay(key: string, open: () => Promise<number>): Promise<number> {
+    const port = this.#relays.get(key) ?? open();
+    this.#relays.set(key, port);
+    return port;
   }
 
   async #drops(from: NodeName, target: Endpoint): Promise<boolean> {

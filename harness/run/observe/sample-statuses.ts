@@ -40,7 +40,8 @@ export function sampleStatuses(state: RunState, running: RunningCluster, over: A
     if (!isPluggedIn || !(hasTerms || hasDigests)) return slowMs;
     return hasDigests && state.nowNs - state.recorder.lastNoteNs < burst.forMs * nsPerMs ? burst.everyMs : fastMs;
   };
-  if (observer.hasLoadSamples) void independently(state, { nodes, query, periodMs }, over);
+  const tickMs = isPluggedIn && hasDigests ? burst.everyMs : periodMs();
+  if (observer.hasLoadSamples) void independently(state, running, { nodes, query, periodMs, tickMs }, over);
 }
 
 /** For the report of a stored simulation. It uses no promises, because they would reorder the events. */
@@ -67,17 +68,42 @@ interface Sampling {
   readonly nodes: readonly string[];
   query(nodes: readonly string[]): Promise<unknown>;
   periodMs(): number;
+  /** The shortest possible period. */
+  readonly tickMs: number;
 }
 
 /** Simultaneous requests most often find equal indexes. A slow node skips rounds, and delays no other. */
-async function independently(state: RunState, { nodes, query, periodMs }: Sampling, over: AbortSignal): Promise<void> {
+async function independently(
+  state: RunState,
+  running: RunningCluster,
+  { nodes, query, periodMs, tickMs }: Sampling,
+  over: AbortSignal,
+): Promise<void> {
   const dueNs = new Map<string, number>();
+  const adoptedNs = new Map<string, number>();
+  // These have failed an adopted request, and get one from the next round.
+  const unresponsive = new Set<string>();
+  const isDue = (node: string, periods: number): boolean =>
+    (dueNs.get(node) ?? 0) <= state.nowNs &&
+    state.nowNs - (adoptedNs.get(node) ?? Number.NEGATIVE_INFINITY) >= periods * periodMs() * nsPerMs;
+  // A walk polls for the leader more often than this samples. Its timeout is shorter, so only a response counts.
+  running.shareStatuses?.(async (node, response) => {
+    if (over.aborted || !nodes.includes(node) || unresponsive.has(node) || !isDue(node, 0.5)) return;
+    const fromNs = state.nowNs;
+    dueNs.set(node, Number.POSITIVE_INFINITY);
+    const status = await response.catch(() => undefined);
+    dueNs.delete(node);
+    if (status === undefined) return void unresponsive.add(node);
+    adoptedNs.set(node, fromNs);
+    state.observer.statusLog.record(state.options.plan.system.health, node, status, { fromNs, toNs: state.nowNs });
+  });
   let roundNs = state.nowNs;
-  for (; !over.aborted; await sleep(state.options.environment.time, burst.everyMs, over)) {
+  for (; !over.aborted; await sleep(state.options.environment.time, tickMs, over)) {
     const startNs = state.nowNs;
     if (startNs - roundNs < (periodMs() - burst.everyMs / 2) * nsPerMs) continue;
     roundNs = startNs;
-    for (const node of nodes.filter((one) => (dueNs.get(one) ?? 0) <= startNs)) {
+    for (const node of nodes.filter((one) => isDue(one, 1))) {
+      unresponsive.delete(node);
       dueNs.set(node, Number.POSITIVE_INFINITY);
       void query([node]).then(() =>
         dueNs.set(node, startNs + Math.min(slowMs * nsPerMs, (1 + restPerWork) * (state.nowNs - startNs))),

@@ -88,6 +88,7 @@ static void advance(struct thread *thread, bool is_past_gate) {
   else if (rule->action == TIMEOUT) scale_timeout(thread);
   else if (rule->action == TIMER) stretch_timer(thread, rule);
   else if (rule->action == READ_CLOCK) answer_clock_call(thread);
+  else if (rule->action == PEER_NAME) translate_peer_name(thread);
   else if (rule->action == SOCKET || rule->action == DATAGRAM) gate_socket(thread, rule, needs_gate);
   else if ((rule->action == PASS && !needs_gate) || !is_in_directory(thread, rule, path)) resume(thread, RUNNING, 0);
   else if (needs_gate) {

@@ -47,6 +47,14 @@ long release_held_waits(void) {
   return next_ns;
 }
 
+// By default, the kernel may prolong any sleep by this much. See PR_SET_TIMERSLACK.
+enum { TIMER_SLACK_NS = 50 * 1000 };
+
+// Go's runtime takes thousands of these each second. While the clocks do not drift, they need no stop at their exit.
+static bool is_negligible_sleep(const struct wait *wait, long duration_ns) {
+  return wait->call == SYS_nanosleep && duration_ns < TIMER_SLACK_NS && shared->drift_ppm == 0;
+}
+
 // Each change of the clocks interrupts the wait, which then comes here again with what is left of its timeout.
 void scale_timeout(struct thread *thread) {
   const struct wait *wait = wait_of(thread->id, &thread->saved);
@@ -54,6 +62,7 @@ void scale_timeout(struct thread *thread) {
     long duration_ns = timeout_ns(thread->id, wait, &thread->saved);
     if (duration_ns == UNKNOWN && errno == EPERM) fail("a process hides its timeouts with PR_SET_DUMPABLE");
     if (duration_ns == UNKNOWN || duration_ns == ENDLESS || duration_ns == 0) return resume(thread, RUNNING, 0);
+    if (is_negligible_sleep(wait, duration_ns)) return resume(thread, RUNNING, 0);
     thread->wait.due_ns = node_monotonic_ns() + duration_ns;
   }
   thread->wait.keeps_due_time = false;

@@ -138,6 +138,7 @@ static void read_command(void) {
   else if (command.type == GET_CLOCK) emit_clocks();
   else if (command.type == SET_SLOWEST_DRIFT) slowest_drift_ppm = command.values[0];
   else if (command.type == SET_BOOT_ID) set_boot_id(command.values);
+  else if (command.type == SET_DIALED_PORT) set_dialed_port(command.target, command.values[0]);
   else if (find_thread(command.target)) on_reply(find_thread(command.target), &command);
 }
 

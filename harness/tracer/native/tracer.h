@@ -81,7 +81,7 @@ struct shared {
   char slots[MAX_THREADS][SLOT_BYTES]; // replaced arguments, since the program's own memory must not change
 };
 
-enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM, TIMEOUT, TIMER };
+enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM, TIMEOUT, TIMER, PEER_NAME };
 
 // Arguments are numbered from 0, and -1 means none.
 struct rule {
@@ -111,7 +111,8 @@ enum command_type {
   SET_ARGUMENT,
   SHORTEN,
   SET_SLOWEST_DRIFT,
-  SET_BOOT_ID
+  SET_BOOT_ID,
+  SET_DIALED_PORT
 };
 
 struct command {
@@ -313,6 +314,10 @@ void stretch_timer(struct thread *thread, const struct rule *rule);
 // boot-id.c
 void set_boot_id(const void *text);
 bool answer_boot_id_call(struct thread *thread);
+
+// peer-names.c
+void set_dialed_port(long proxy_port, long dialed_port);
+void translate_peer_name(struct thread *thread);
 
 // files.c
 bool is_in_directory(struct thread *thread, const struct rule *rule, char *path);

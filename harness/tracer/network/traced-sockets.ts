@@ -20,6 +20,7 @@ export interface Router {
 }
 
 export const connectRule: Rule = { name: 'connect', call: calls.connect, action: 'socket' };
+const peerNameRule: Rule = { name: 'getpeername', call: calls.getpeername, action: 'peer-name' };
 const hasAddress = { argument: 5 };
 const sendRules: readonly Rule[] = [
   { name: 'sendto', call: calls.sendto, action: 'datagram', when: [hasAddress] },
@@ -28,7 +29,7 @@ const sendRules: readonly Rule[] = [
 ];
 
 export class TracedSockets implements Interceptor {
-  readonly rules = [connectRule, ...sendRules];
+  readonly rules = [connectRule, peerNameRule, ...sendRules];
   readonly #router: Router;
   #tracer: Tracer | undefined;
   #isFiltering = false;
@@ -64,8 +65,10 @@ export class TracedSockets implements Interceptor {
     const port = await this.#router.redirect({ host: to.host, port: to.port });
     if (port === 'unchanged') tracer.send('proceed', thread);
     else if (port === 'refused') tracer.send('return', thread, [-constants.errno.ECONNREFUSED]);
-    else if (typeof port === 'number') tracer.send('replace', thread, [1], loopbackLike(to, port));
-    else tracer.send('replace', thread, [1], loopbackLike({ ...to, host: '127.0.0.1' }, port.ipv4Port));
+    else if (typeof port === 'number') {
+      tracer.send('set-dialed-port', port, [to.port]);
+      tracer.send('replace', thread, [1], loopbackLike(to, port));
+    } else tracer.send('replace', thread, [1], loopbackLike({ ...to, host: '127.0.0.1' }, port.ipv4Port));
   }
 
   /** A batch ends before the first datagram that is treated differently. The caller then sends the rest again. */

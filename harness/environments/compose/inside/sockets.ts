@@ -9,7 +9,7 @@ export interface Sockets {
 }
 
 export async function readSockets(): Promise<Sockets> {
-  const rows = await readSocketTable('tcp');
+  const rows = readSocketTable('tcp');
   return {
     listening: distinct(rows.filter(({ state }) => state === 'listening').map(({ local }) => local)),
     remote: distinct(rows.filter(({ state }) => state !== 'listening').map(({ remote }) => remote)),

@@ -51,6 +51,10 @@ export class RunSupervisor {
     return this.#handle;
   }
 
+  hasRelayAt(port: number): boolean {
+    return this.#handle?.hasRelayAt(port) ?? false;
+  }
+
   get pid(): number | undefined {
     return this.#handle?.pid;
   }

@@ -7,7 +7,7 @@ import { DatabaseScreen } from '../../../environments/local/guard/database-scree
 import { databaseAtPort } from '../../../environments/local/known-databases.ts';
 import { addressOf, isThisHost, listeningDatabases } from '../../../environments/local/outside-connections.ts';
 import { socketsOf } from '../../../network/socket-owners.ts';
-import { readTcpTableSync } from '../../../network/socket-table.ts';
+import { tcpListeners } from '../../../network/socket-table.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { allPids, namesIn } from '../../../support/process-scan.ts';
 import { buildTracer } from '../../../tracer/build.ts';
@@ -66,7 +66,7 @@ export async function guardDatabases({
 function commandScreen(topology: Topology, allowed: readonly string[], onRefused: GuardOptions['onRefused']): Screen {
   const others = new Set(allPids().filter((pid) => pid !== process.pid));
   const own = socketsOf(process.pid);
-  const listeners = readTcpTableSync().filter(({ state, inode }) => state === 'listening' && !own.includes(inode));
+  const listeners = tcpListeners().filter(({ inode }) => !own.includes(inode));
   // Tests may start a server for each request, and finding its process takes a scan of the host.
   const isOfRun = ({ host, port }: Endpoint): boolean =>
     isThisHost(host) &&
