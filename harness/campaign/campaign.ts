@@ -1,4 +1,5 @@
 import { outlivesRun } from '../environments/catalogue.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import type { FirstAttempt, RunSummary } from '../store/run-summary.ts';
 import { type JobPlan, whyOneCopy } from './races/jobs.ts';
 import { type Executor, hasViolation, keyOf, type RaceUnit, type RunResult, type RunUnit } from './work/unit.ts';
@@ -8,6 +9,8 @@ export interface CampaignOptions {
   /** See `RunRecord.campaign`. */
   readonly id?: string;
   readonly signal: AbortSignal;
+  /** Each run ends at its first violation, unless it is simulated and must stay repeatable. */
+  readonly stopOnViolation?: boolean;
   /** Asked before a run joins `active` others, until it resolves to true. See `hasIdleCpu`. */
   readonly hasRoom?: ((active: number, plan: JobPlan, totalRunMs: number) => Promise<boolean>) | undefined;
   /** The most runs at once while this one executes. The executor's capacity applies too. */
@@ -39,8 +42,8 @@ interface Job {
 
 /** Executes the plans in order, as many at a time as the executor takes and the machine has room for. */
 export async function runCampaign(plans: readonly JobPlan[], options: CampaignOptions): Promise<FinishedRun[]> {
-  const { executor, id, signal, onOverload } = options;
-  const jobs = plans.map((plan, place): Job => ({ plan, unit: unitOf(plan, place, id) }));
+  const { executor, signal, onOverload } = options;
+  const jobs = plans.map((plan, place): Job => ({ plan, unit: unitOf(plan, place, options) }));
   const ended: FinishedRun[] = [];
   const overloaded: { readonly job: Job; readonly first: FinishedRun; readonly summary: RunSummary }[] = [];
   const execute = async ({ plan, unit }: Job): Promise<FinishedRun> => {
@@ -54,7 +57,7 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
 
   const nextJob = (): Job[] => {
     const plan = options.more?.();
-    if (plan !== undefined) jobs.push({ plan, unit: unitOf(plan, jobs.length, id) });
+    if (plan !== undefined) jobs.push({ plan, unit: unitOf(plan, jobs.length, options) });
     return plan === undefined ? [] : jobs.slice(-1);
   };
 
@@ -143,10 +146,20 @@ async function dispatch(
   await Promise.all(active.values());
 }
 
-const unitOf = (plan: JobPlan, place: number, campaign: string | undefined): RunUnit | RaceUnit =>
+const unitOf = (
+  plan: JobPlan,
+  place: number,
+  { id: campaign, stopOnViolation }: CampaignOptions,
+): RunUnit | RaceUnit =>
   'races' in plan
     ? { kind: 'race', request: plan.request, place }
-    : { kind: 'run', request: plan.request, ...(campaign !== undefined && { campaign }), place };
+    : {
+        kind: 'run',
+        request: plan.request,
+        ...(campaign !== undefined && { campaign }),
+        place,
+        ...(stopOnViolation && !isSimulated(plan.environment) && { stopOnViolation }),
+      };
 
 const finishedRun = (plan: JobPlan, { startedAt, ...result }: RunResult): FinishedRun => ({
   plan,

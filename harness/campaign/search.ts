@@ -11,6 +11,7 @@ import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { outlivesRun } from '../environments/catalogue.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { defaults } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
 import { durationMs } from '../support/units.ts';
@@ -21,9 +22,6 @@ import type { CampaignOverrides, Matrix } from './campaign-file.ts';
 import { type DefaultRun, matrixOf, matrixRuns, matrixWorkloads, setupOf } from './default-matrix.ts';
 import { contextOf, type RunSetup } from './drawn-run.ts';
 
-const runSeconds = 30;
-/** One node has no elections to wait for. */
-const singleNodeSeconds = 16;
 const scenariosPerRun = 7;
 /** To start a cluster, wait for its recovery and check the history. */
 const overheadMs = 4000;
@@ -99,11 +97,10 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
     const context = contextOf(setup);
     const faults = drawn.filter((fault) => allowsFault(fault, context)).map((fault) => ({ name: fault }));
     const canWalk = allowsFault(walkName, context) && faults.some((fault) => baseFaults.includes(fault.name));
-    const seconds = setup.nodes === 1 && system.topology === undefined ? singleNodeSeconds : runSeconds;
     return {
       ...setup,
       faults: canWalk ? [{ name: walkName, variant }, ...faults] : faults,
-      load: { ...loadOf(setup.workload, setup.nodes, settings.rate), 'time-limit': `${seconds}s` },
+      load: { ...loadOf(setup.workload, setup.nodes, settings.rate), 'time-limit': `${secondsOf(setup)}s` },
     };
   }
 
@@ -119,6 +116,14 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
     const run = fixed[round % fixedPeriod];
     if (run !== undefined) yield run.isFailover ? run : withDrawnOptions(run, run.faults);
   }
+}
+
+function secondsOf({ system, nodes, environment = defaults.environment }: RunSetup): number {
+  // One node has no elections to wait for.
+  if (nodes === 1 && system.topology === undefined) return 16;
+  // A real server needs 10 to 20 s to start and to have each fault proven, and the walk should get most of the run.
+  const isRealServer = system.simulation === undefined && !isSimulated(environment);
+  return isRealServer && hasLeaderAndFollowers(system, nodes) ? 45 : 30;
 }
 
 const basicWorkloads = workloadNamesWith('isBasic');

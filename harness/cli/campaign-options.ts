@@ -39,7 +39,7 @@ export const campaignOptions = (argv: Argv): Argv =>
         describe: 'number of parallel runs, but one on an existing cluster; default: as many as the CPUs have time for',
       },
       for: { type: 'string', describe: 'keep starting runs for this long, such as 1h' },
-      'stop-on-violation': { type: 'boolean', describe: 'stop after the first run with a violation' },
+      'stop-on-violation': { type: 'boolean', describe: 'stop at the first violation' },
       matrix: { type: 'boolean', describe: 'instead of the search, run each usual workload with each usual fault' },
       shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
       json: { type: 'boolean', describe: 'print one JSON object per run' },

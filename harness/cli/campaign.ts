@@ -108,6 +108,7 @@ export const campaign: Command = {
       admit: timed && (() => timed.admit()),
       executor,
       id: writer.id,
+      stopOnViolation: flag(args, 'stop-on-violation'),
       signal,
       ...(usesPlannedJobs && {
         maxActive: (plan) => maxActive(planned(plan)),

@@ -15,6 +15,7 @@ import type { Workload } from '../workloads/workload.ts';
 import { toleratesAnyMinority } from './availability/needs.ts';
 import type { CrashScript } from './crash/crash-stage.ts';
 import { faultTime, injectFaults, type Overtime } from './inject-faults.ts';
+import { LoadThrottle } from './load-throttle.ts';
 import { inspectStatuses, sampleStatuses } from './observe/sample-statuses.ts';
 import { type ProgressTestResult, testProgress } from './progress-test.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
@@ -85,8 +86,9 @@ export async function loadWithFaults(
   early.addEventListener('abort', recordStop, { signal: over.signal });
 
   state.roles = roleTrackerOf(state);
+  const throttle = throttleOf(state);
   const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs);
-  const load = clients.work('load', generator, stopLoad);
+  const load = clients.work('load', throttle?.limit(generator) ?? generator, stopLoad);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
   const injectAndCheck = async (): Promise<ProgressTestResult | undefined> => {
     state.nemesis = await injectFaults(state, running, faults, {
@@ -117,6 +119,7 @@ export async function loadWithFaults(
   void checking?.then((reason) => reason && found.abort(reason.what));
   await Promise.allSettled(all);
   over.abort();
+  if (throttle !== undefined) state.observer.note(throttle.notes);
   const delayMs = state.roles?.clock.delayMs ?? 0;
   if (delayMs > 0 && !early.aborted) recording.loadEnded(plan.timeLimitMs + delayMs);
   const ofInvariants = checking && (await checking);
@@ -130,6 +133,14 @@ export async function loadWithFaults(
       cause: ofInvariants?.cause,
     });
   return progressTest;
+}
+
+/** Only for a run that a campaign has drawn, in real time. */
+function throttleOf({ options: { plan, schedule }, observer: { host } }: RunState): LoadThrottle | undefined {
+  if (host === undefined || schedule !== undefined || !plan.request.hasDrawnFaults) return undefined;
+  const throttle = new LoadThrottle(plan.rate);
+  host.onSample = (sample) => throttle.onSample(sample);
+  return throttle;
 }
 
 /** A simulated replay repeats the recorded elections, so it swaps only the first leader. */

@@ -109,6 +109,7 @@ const workUnit = z.discriminatedUnion('kind', [
       .regex(/^\w[\w.-]*$/, 'expected the id of a campaign')
       .optional(),
     place: z.int().nonnegative(),
+    stopOnViolation: z.literal(true).optional(),
     programs,
   }),
   z.strictObject({ kind: z.literal('race'), request: raceRequest, place: z.int().nonnegative(), programs }),

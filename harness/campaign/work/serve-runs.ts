@@ -39,8 +39,10 @@ export async function serveRuns(): Promise<number> {
   return exitCodes.undecided;
 }
 
-function runUnit({ request, campaign, scheduleFile }: RunUnit, store: string, signal: AbortSignal): Promise<StoredRun> {
-  if (scheduleFile === undefined) return runAndStore({ plan: plan(request), store, signal, campaign, quiet: true });
+function runUnit(unit: RunUnit, store: string, signal: AbortSignal): Promise<StoredRun> {
+  const { request, campaign, scheduleFile, stopOnViolation = false } = unit;
+  if (scheduleFile === undefined)
+    return runAndStore({ plan: plan(request), store, signal, campaign, stopOnViolation, quiet: true });
   // Most of the shrinker's replays are deleted, so none gets a report or becomes `latest`.
   const schedule = readSchedule(scheduleFile);
   return runAndStore({ plan: plan(schedule.request), schedule, store, signal, quiet: true, isProvisional: true });

@@ -26,6 +26,8 @@ export interface RunUnit {
   readonly place: number;
   /** Gives the repetition of an overloaded run its own entry in a checkpoint. */
   readonly isRepetition?: true;
+  /** The history is checked during the run, which ends at its first violation. */
+  readonly stopOnViolation?: true;
   /** Makes the run a replay for the shrinker; see `runUnit`. Not for a queue. */
   readonly scheduleFile?: string;
 }
@@ -65,9 +67,12 @@ export function hasViolation(result: RunResult['result'] | undefined): boolean {
   return result?.kind === 'summary' && result.summary?.verdict === 'violation';
 }
 
-/** Equal for equal units. */
+/** Equal for equal units. A campaign can be resumed with or without `--stop-on-violation`. */
 export const idOf = (unit: WorkUnit): string =>
-  createHash('sha256').update(JSON.stringify(unit)).digest('base64url').slice(0, 22);
+  createHash('sha256')
+    .update(JSON.stringify({ ...unit, stopOnViolation: undefined }))
+    .digest('base64url')
+    .slice(0, 22);
 
 /** Identifies a unit within its command. Unlike the id, it ignores the fields that an executor adds on the way. */
 export const keyOf = (unit: WorkUnit): string => JSON.stringify([unit.request, unit.kind !== 'seed' && unit.place]);

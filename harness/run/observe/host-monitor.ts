@@ -26,6 +26,7 @@ export const maxHostSamples = 8000;
 
 /** Samples the load of the host, from its creation until `stop`. */
 export class HostMonitor {
+  onSample: ((sample: HostSample) => void) | undefined;
   readonly #time: Time;
   readonly #gauges: HostGauges;
   readonly #nodes: HostObservations['nodes'];
@@ -97,7 +98,7 @@ export class HostMonitor {
     this.#open = this.#begin();
     const hostMs = used('hostBusyMs') + used('hostIdleMs');
     const hostBusyMs = Math.max(used('hostBusyMs'), Math.round((this.#engineLoad() ?? 0) * hostMs));
-    this.#samples.push({
+    const sample: HostSample = {
       fromNs,
       toNs: this.#open.fromNs,
       ticks: delaysMs.length,
@@ -111,7 +112,9 @@ export class HostMonitor {
       throttledMs: used('throttledMs'),
       oomKills: used('oomKills'),
       cpuWaitMs: Object.fromEntries(waits),
-    });
+    };
+    this.#samples.push(sample);
+    this.onSample?.(sample);
     if (this.#samples.length > maxHostSamples) this.#mergeSamples();
     return this.#open.fromNs;
   }
