@@ -190,7 +190,7 @@ test('system check rejects a misspelt exclusion', async () => {
   await expect(check).rejects.toThrow(/store.yaml:\d+.*did you mean 'power'/);
 });
 
-test.each([1, 3])('only a cluster is told that it had no leader change: %d nodes', (nodes) => {
+test.each([1, 3])('missing leader changes are reported only for a cluster: %d nodes', (nodes) => {
   const reached = { restarts: 1, overlapMs: 1, situations: {}, logEvents: {} };
   const { missed } = reachedInCampaign({ runs: [{ nodes, reached }] } as never);
   expect(missed).toEqual(nodes === 1 ? [] : [expect.stringContaining('leader changes')]);
