@@ -39,3 +39,10 @@ def greeting(host, port):
     with socket.socket(socket.AF_INET6 if ':' in host else socket.AF_INET) as tcp:
         tcp.connect((host, port))
         return tcp.recv(100).decode()
+
+
+def peer_port(host, port):
+    with socket.create_connection((host, port)) as tcp:
+        # Closing a socket with unread data would reset the server's end.
+        tcp.recv(100)
+        return tcp.getpeername()[1]

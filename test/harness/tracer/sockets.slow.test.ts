@@ -51,8 +51,7 @@ describe.runIf(canTrace)('traced sockets', () => {
       router.redirect.mockResolvedValue(redirection);
       expect(await ask(`result = greeting('${dialed}', ${port})`)).toBe(expected);
       expect(router.redirect).toHaveBeenLastCalledWith({ host, port });
-      const peerPort = `import socket as s; result = s.create_connection(('${dialed}', ${port})).getpeername()[1]`;
-      if (redirection !== 'refused') expect(await ask(peerPort)).toBe(String(port));
+      if (redirection !== 'refused') expect(await ask(`result = peer_port('${dialed}', ${port})`)).toBe(String(port));
     }
     await kill();
   });
