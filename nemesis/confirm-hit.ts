@@ -42,7 +42,7 @@ export async function unlessBypassed(evidence: Evidence, check: HitCheck): Promi
   return miss?.kind === 'bypassed' ? missed(evidence, miss) : evidence;
 }
 
-function missed({ measured }: Evidence, { what, ...miss }: Miss): Evidence {
+export function missed({ measured }: Evidence, { what, ...miss }: Miss): Evidence {
   return { ...(miss.kind === 'bypassed' ? unproven(what, measured) : unmeasurable(what, measured)), miss };
 }
 

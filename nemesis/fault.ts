@@ -43,6 +43,8 @@ export interface Stage {
   readonly journal?: Journal | undefined;
   /** The planned length of this injection. */
   readonly turnMs?: number;
+  /** How much longer it may last in order to reach its goal. */
+  readonly overtimeMs?: number;
   /** See `NemesisOptions`. */
   readonly watchLoad?: (() => () => boolean) | undefined;
 }
@@ -83,6 +85,16 @@ export interface Rhythm {
 /** Holds and gaps close to a cluster's recovery time, so that faults also hit the recovery. */
 export const defaultRhythm: Rhythm = { holdMs: [1500, 4000], gapMs: [500, 2000] };
 
+/** What an injection is meant to bring about. It is held until then, and the first one may extend the run. */
+export interface Goal<Target> {
+  isReached(stage: Stage, target: Target): boolean | Promise<boolean>;
+  readonly maxWaitMs?: number;
+  /** How long the fault goes on after a goal that was reached late. */
+  readonly thenMs?: number;
+  /** If given, an injection that does not reach the goal is unproven. */
+  readonly miss?: Omit<Miss, 'kind'>;
+}
+
 export interface Fault<Target extends Json = Json> {
   readonly name: string;
   readonly summary: string;
@@ -97,6 +109,7 @@ export interface Fault<Target extends Json = Json> {
   readonly trigger?: Trigger;
   /** For a random walk: the faults that it takes over once each has been proven. */
   readonly drives?: readonly string[];
+  readonly goal?: Goal<Target> | undefined;
   /** Returns `true`, or a description of what the cluster lacks. */
   possible(cluster: Cluster): true | string;
   /** Chooses the target, as JSON for the history. Returns undefined if there is currently none. */

@@ -9,15 +9,17 @@
 
 import { waitForLine } from './actions/wait-for-line.ts';
 import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
-import { confirmHit, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
+import { confirmHit, missed, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
 import { type Evidence, type Fault, type Json, type Stage, type Time, unproven } from './fault.ts';
 import { diskUsers, nodesOfTarget, susceptibleNodes } from './faults/disk-users.ts';
 import { type HealResult, healAll } from './heal-all.ts';
 import type { Journal } from './journal.ts';
 import { hasQuorum, type Loss, lossOf } from './quorum.ts';
 import { between, pick, type RandomSource, stream } from './random.ts';
+import { reachGoal } from './reach-goal.ts';
 import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
+import { Timeline } from './timeline.ts';
 import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
 
 export interface NemesisOptions {
@@ -39,10 +41,12 @@ export interface NemesisOptions {
   watchLoad?(): () => boolean;
   /** A node reported being the leader before the faults began. */
   readonly hadLeader?: boolean;
-  /** How far the solo phase may extend the schedule. */
+  /** See `FaultSettings`. */
+  readonly failoverMs?: number | undefined;
+  /** How far the solo phase, and the wait for a fault's goal, may extend the schedule. */
   readonly maxExtensionMs?: number;
-  /** Called after the solo phase, with the time by which it extended the schedule. */
-  onSoloPhaseEnd?(lateMs: number): void;
+  /** Called after the solo phase with the time by which the schedule is extended, and again whenever that changes. */
+  onExtension?(extensionMs: number): void;
   /** Aborts the nemesis: active faults are healed and no more are injected. */
   readonly signal: AbortSignal;
   readonly journal?: Journal | undefined;
@@ -114,7 +118,7 @@ const healTimeoutMs = 6000;
 export async function runFaults(options: NemesisOptions): Promise<NemesisReport> {
   const { cluster, faults, schedule, time, random, maxExtensionMs = 0 } = options;
   const startMs = time.nowMs();
-  const end = { atMs: startMs + endOf(schedule) + maxExtensionMs };
+  const timeline = new Timeline(startMs + endOf(schedule), maxExtensionMs, options.onExtension);
   const seed = Math.floor(random() * 2 ** 32);
   const failed = new AbortController();
   const signal = AbortSignal.any([options.signal, failed.signal]);
@@ -122,19 +126,19 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   const tracks = new Map(
     faults.map((fault): [string, FaultTrack] => {
       const random = stream(seed, `victims of ${fault.name}`);
-      const context = { ...options, signal, random, draw: shuffledChoices(random), startMs, end, walk };
+      const context = { ...options, signal, random, draw: shuffledChoices(random), startMs, timeline, walk };
       return [fault.name, { fault, context, evidence: [], skipped: 0, isExercised: false }];
     }),
   );
   // A turn that throws (in `note`, for example) aborts all others. All must finish before the final heal.
   const errors: unknown[] = [];
-  const take = async (turns: readonly Turn[], lateMs: number): Promise<void> => {
+  const take = async (turns: readonly Turn[]): Promise<void> => {
     try {
       for (const turn of withFollowing(turns, signal)) {
         const track = tracks.get(turn.fault)!;
         if (signal.aborted || isRuledOut(track, turn)) track.skipped++;
         else if (track.fault.trigger !== undefined) await runTriggered(track, track.fault.trigger, turn);
-        else await (turn.solo ? runSoloTurns : takeTurn)(track, { ...turn, atMs: turn.atMs + lateMs });
+        else await (turn.solo ? runSoloTurns : takeTurn)(track, { ...turn, atMs: turn.atMs + timeline.lateMs });
       }
     } catch (error) {
       errors.push(error);
@@ -142,18 +146,16 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
     }
   };
   const isTriggered = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.trigger !== undefined;
-  const triggered = schedule.filter(isTriggered).map((turn) => take([turn], 0));
+  const triggered = schedule.filter(isTriggered).map((turn) => take([turn]));
   const soloTurns = schedule.filter(({ solo }) => solo);
-  await take(soloTurns, 0);
+  await take(soloTurns);
   // If the solo phase ends late, shift the remaining turns, so that they do not all start at once.
-  const lateMs = Math.max(0, time.nowMs() - startMs - endOf(soloTurns));
-  end.atMs += Math.min(lateMs, maxExtensionMs) - maxExtensionMs;
-  options.onSoloPhaseEnd?.(Math.min(lateMs, maxExtensionMs));
+  timeline.postpone(time.nowMs() - startMs - endOf(soloTurns));
   const free = schedule.filter((turn) => !turn.solo && !isTriggered(turn));
   const isExclusive = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.rhythm.exclusive === true;
-  await take(free.filter(isExclusive), lateMs);
+  await take(free.filter(isExclusive));
   const mixed = free.filter((turn) => !isExclusive(turn));
-  const timed = [...Map.groupBy(mixed, ({ fault }) => fault).values()].map((turns) => take(turns, lateMs));
+  const timed = [...Map.groupBy(mixed, ({ fault }) => fault).values()].map((turns) => take(turns));
   await Promise.all([...timed, ...triggered]);
   const endedAtMs = time.nowMs();
   const healing: HealResult =
@@ -184,8 +186,7 @@ function* withFollowing(turns: readonly Turn[], signal: AbortSignal): Generator<
 interface TrackContext extends NemesisOptions {
   readonly draw: Draw;
   readonly startMs: number;
-  /** No turn runs past this time. */
-  readonly end: { readonly atMs: number };
+  readonly timeline: Timeline;
   /** In a run with a walk. Once all solo turns of a fault were without service, the others do not delay the walk. */
   readonly walk: { isServiceLost: boolean } | undefined;
 }
@@ -199,6 +200,8 @@ interface FaultTrack {
   /** The fault took effect on its own, and enough operations overlapped with it. */
   isExercised: boolean;
   hasSeenLeader?: true;
+  /** The end of the gap after an injection that was prolonged. Turns that were due earlier are dropped. */
+  restUntilMs?: number;
   /** Its solo turns found nothing to act on. */
   isInapplicable?: boolean;
   /** See `TargetingContext`. */
@@ -208,6 +211,7 @@ interface FaultTrack {
 async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise<void> {
   const { fault, context } = track;
   const dueMs = context.startMs + atMs;
+  if (dueMs < (track.restUntilMs ?? -Infinity)) return;
   // Solo turns wait for each other, and keep their full duration if they start late. So do exclusive turns, unless
   // more than half of their time has passed.
   const waits = solo || (fault.rhythm.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
@@ -217,7 +221,7 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise
   if (needed !== undefined) fromMs += await findSusceptible(track, needed, solo);
   // A busy host can oversleep the whole turn.
   const isMissed = solo && context.time.nowMs() >= fromMs + forMs;
-  const untilMs = Math.min(context.end.atMs, (isMissed ? context.time.nowMs() : fromMs) + forMs);
+  const untilMs = Math.min(context.timeline.endMs, (isMissed ? context.time.nowMs() : fromMs) + forMs);
   const target = await findTarget(track, solo, untilMs);
   if (target === undefined) track.skipped++;
   else track.evidence.push(await injectAndHold(track, target, { untilMs, solo }));
@@ -231,8 +235,8 @@ const diskUseToObserve = ({ fault, context: { cluster } }: FaultTrack): DiskUse 
 async function findSusceptible(track: FaultTrack, needed: DiskUse, solo: boolean): Promise<number> {
   const { cluster, time } = track.context;
   const startMs = time.nowMs();
-  const missed = solo && !track.evidence.some(({ inject }) => inject.proven) ? targetedNodes(track) : [];
-  track.susceptible = susceptibleNodes(cluster, await diskUsers(cluster, needed), missed);
+  const earlier = solo && !track.evidence.some(({ inject }) => inject.proven) ? targetedNodes(track) : [];
+  track.susceptible = susceptibleNodes(cluster, await diskUsers(cluster, needed), earlier);
   return time.nowMs() - startMs;
 }
 
@@ -273,11 +277,11 @@ async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
 /** Injects the fault at each matching line, except those during an injection and the gap after it. */
 async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn): Promise<void> {
   const { fault, context } = track;
-  const { time, random, signal, end } = context;
+  const { time, random, signal, timeline } = context;
   const { holdMs, gapMs, rigid } = fault.rhythm;
   const { pattern, aim } = trigger;
   // A later injection would be too short for operations to overlap with it.
-  const lastLineMs = (): number => end.atMs - (rigid ? holdMs[0] : Math.min(holdMs[0], forMs / 2));
+  const lastLineMs = (): number => timeline.endMs - (rigid ? holdMs[0] : Math.min(holdMs[0], forMs / 2));
   let hasFired = false;
   for (;;) {
     const armedMs = time.nowMs();
@@ -291,12 +295,12 @@ async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn
     const target =
       aim === 'logger'
         ? aimAtLogger(track, line.node)
-        : await findTarget(track, false, Math.min(end.atMs, time.nowMs() + lengthMs));
+        : await findTarget(track, false, Math.min(timeline.endMs, time.nowMs() + lengthMs));
     if (target === undefined) {
       track.skipped++;
       continue;
     }
-    const untilMs = Math.min(end.atMs, time.nowMs() + lengthMs);
+    const untilMs = Math.min(timeline.endMs, time.nowMs() + lengthMs);
     const triggered = { ...track, context: { ...context, cluster } };
     track.evidence.push(await injectAndHold(triggered, target, { untilMs, solo: false, firing }));
     await sleepUntil(context, Math.min(lastLineMs(), time.nowMs() + between(random, ...gapMs)));
@@ -361,9 +365,13 @@ async function injectAndHold(
   { untilMs, solo, firing }: { readonly untilMs: number; readonly solo: boolean; readonly firing?: Firing },
 ): Promise<Injection> {
   const { fault, context } = track;
-  const { cluster, time, signal, note, journal, watchLoad } = context;
+  const { cluster, time, signal, note, journal, watchLoad, timeline } = context;
   const startedAtMs = time.nowMs();
-  const stage: Stage = { cluster, time, signal, journal, watchLoad, turnMs: untilMs - startedAtMs };
+  const { goal } = fault;
+  const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
+  if (mayExtendRun) timeline.extend();
+  const lengths = { turnMs: untilMs - startedAtMs, overtimeMs: timeline.endMs - untilMs };
+  const stage: Stage = { cluster, time, signal, journal, watchLoad, ...lengths };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;
@@ -376,6 +384,7 @@ async function injectAndHold(
   // On a busy host, verification can take most of the turn. Operations must still overlap with the verified fault.
   const minHoldMs = minHoldFraction * Math.max(0, untilMs - startedAtMs);
   const holdMs = Math.max(untilMs - time.nowMs(), minHoldMs);
+  const heldUntilMs = Math.max(untilMs, time.nowMs() + minHoldMs);
   let passed = time.sleep(holdMs, signal);
   const confirmByMs = time.nowMs() + Math.max(holdMs, isOnlyProof ? onlyProofTimeoutMs : 0);
   if (check !== undefined) inject = await confirmHit(inject, check, stage, confirmByMs);
@@ -383,7 +392,14 @@ async function injectAndHold(
   note(`${fault.name}-start`, { target, evidence: evidenceAsJson(inject) });
   const isExercised =
     solo && inject.proven ? waitForOverlap(track, lossOf(fault.name, target)) : Promise.resolve(false);
-  await hold(fault, target, Promise.all([passed, isExercised]), stage);
+  const reaching =
+    goal && inject.proven ? passed.then(() => reachGoal(goal, stage, target, timeline.endMs)) : undefined;
+  await hold(fault, target, Promise.all([reaching ?? passed, isExercised]), stage);
+  const { isReached = true, waitedMs = 0 } = (reaching && (await reaching)) ?? {};
+  if (mayExtendRun) timeline.postpone(heldUntilMs - untilMs + waitedMs);
+  // Beside other faults, one that the user has not named is then reported as skipped.
+  if (!isReached && goal?.miss !== undefined)
+    inject = missed(inject, { ...goal.miss, kind: context.faults.length > 1 ? 'inapplicable' : 'unconfirmed' });
   track.isExercised ||= await isExercised;
   // A node may fall back to another route only after a timeout.
   if (check !== undefined) inject = await unlessBypassed(inject, check);
@@ -391,16 +407,20 @@ async function injectAndHold(
   note(`${fault.name}-stop`, { target });
   const heal = await healUntilProven(fault, target, stage);
   note(`${fault.name}-stop`, { target, evidence: evidenceAsJson(heal) });
+  if (waitedMs > 0) track.restUntilMs = time.nowMs() + Math.max(fault.rhythm.gapMs[0], waitedMs / 4);
   return { startedAtMs, endedAtMs, healedAtMs: time.nowMs(), target, inject, heal };
 }
 
 /** Waits until enough operations have overlapped with the active fault. Returns false on timeout or abort. */
 async function waitForOverlap({ context, evidence }: FaultTrack, loss: Loss): Promise<boolean> {
-  const { cluster, watchLoad, time, signal, end, walk } = context;
+  const { cluster, watchLoad, time, signal, timeline, walk, failoverMs = 0 } = context;
   if (!hasQuorum(cluster.nodes, loss)) return true; // no operation can succeed now
   const hasOverlap = watchLoad?.() ?? (() => true);
   const mayBeSlow = walk?.isServiceLost === false && evidence.length === 0;
-  const deadlineMs = Math.min(end.atMs, time.nowMs() + (mayBeSlow ? slowOverlapTimeoutMs : overlapTimeoutMs));
+  const deadlineMs = Math.min(
+    timeline.endMs,
+    time.nowMs() + (mayBeSlow ? Math.max(slowOverlapTimeoutMs, 3 * failoverMs) : overlapTimeoutMs),
+  );
   while (!hasOverlap()) {
     if (signal.aborted || time.nowMs() >= deadlineMs) return false;
     await time.sleep(overlapPollMs, signal);
@@ -457,8 +477,8 @@ function reportOfTrack(track: FaultTrack): FaultReport {
   const { fault, evidence, skipped } = track;
   const report = reportOfFault(fault.name, evidence, skipped);
   if (!report.faultProven || !lacksLeader(track)) return report;
-  const missed = evidence.map((injection) => ({ ...injection, inject: missedLeader(injection.inject) }));
-  return reportOfFault(fault.name, missed, skipped);
+  const misses = evidence.map((injection) => ({ ...injection, inject: missedLeader(injection.inject) }));
+  return reportOfFault(fault.name, misses, skipped);
 }
 
 export function reportOfFault(name: string, observed: readonly Injection[], skipped = 0): FaultReport {

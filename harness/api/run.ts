@@ -33,6 +33,8 @@ export interface RunOptions {
   readonly requestTimeout?: string;
   /** How soon healthy nodes must serve and a healed node must catch up, as in `'10s'`. Default: set by the system. */
   readonly progressWithin?: string;
+  /** Runs the nodes' clocks this many times as fast, so that their timeouts expire sooner. Default: 1. */
+  readonly speed?: number;
   /** Seed for all random choices. Default: a random seed. */
   readonly seed?: number;
   /** Where the nodes run. Default: `'local'`, or `'docker'` for a system with an image. */
@@ -131,6 +133,7 @@ export function settingsOf(
     concurrency: concurrency?.toString(),
     requestTimeout: given.requestTimeout,
     progressWithin: given.progressWithin,
+    speed: given.speed,
   };
   return {
     ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined)),

@@ -53,6 +53,9 @@ const matrix = fields({
   'time-limit': scalar.optional(),
   'request-timeout': scalar.optional(),
   'progress-within': scalar.optional(),
+  speed: numeral.optional(),
+  failover: scalar.optional(),
+  'ready-within': scalar.optional(),
   seed: numeral.optional(),
   repeat: numeral.pipe(z.int().min(1).max(10_000)).optional(),
   jobs: z.union([z.literal('auto'), numeral.pipe(z.int().min(1).max(64))]).optional(),
@@ -68,7 +71,17 @@ const campaignWorkloads = workloadNamesWith('inDefaultCampaign');
 /** The fields of a matrix that the flags of `run` set. Those without a flag are absent. */
 export type RunSettings = Pick<
   Matrix,
-  'workloads' | 'nemeses' | 'nodes' | 'concurrency' | 'rate' | 'time-limit' | 'bugs' | 'options'
+  | 'workloads'
+  | 'nemeses'
+  | 'nodes'
+  | 'concurrency'
+  | 'rate'
+  | 'time-limit'
+  | 'speed'
+  | 'failover'
+  | 'ready-within'
+  | 'bugs'
+  | 'options'
 >;
 
 /** Options override one by one. Races take only those. */
@@ -133,6 +146,9 @@ const onlyForRuns = [
   'isolation',
   'bugs',
   'progress-within',
+  'speed',
+  'failover',
+  'ready-within',
 ] as const;
 
 /** Systems × nemeses × races. Empty for a matrix of runs. @throws UsageError */
@@ -170,6 +186,9 @@ function cellsOf(given: Matrix, overrides: CampaignOverrides): Omit<RunRequest, 
     options: given.options ?? {},
     ...(requestTimeout !== undefined && { requestTimeout }),
     ...(progressWithin !== undefined && { progressWithin }),
+    ...(given.speed !== undefined && { speed: given.speed }),
+    ...(given.failover !== undefined && { failover: given.failover }),
+    ...(given['ready-within'] !== undefined && { readyWithin: given['ready-within'] }),
     ...(given.hasDrawnFaults && { hasDrawnFaults: given.hasDrawnFaults }),
   };
   const setup = {

@@ -17,7 +17,10 @@ import {
 } from './campaign-file.ts';
 import { contextOf, type DrawnRun, nemesisOf, type RunSetup } from './drawn-run.ts';
 
-type Load = Pick<Matrix, 'concurrency' | 'rate' | 'time-limit'>;
+type Load = Pick<
+  Matrix,
+  'concurrency' | 'rate' | 'time-limit' | 'speed' | 'failover' | 'ready-within' | 'request-timeout'
+>;
 
 /** A run of the matrix or the search. */
 export interface DefaultRun extends DrawnRun {
@@ -25,6 +28,11 @@ export interface DefaultRun extends DrawnRun {
   readonly load: Load;
   /** Its fault must fit into its time limit, and both follow from the options. Neither may change. */
   readonly isFailover?: true;
+  readonly isWalk?: true;
+  /** It stays at normal speed, even if the search chooses another. */
+  readonly keepsSpeed?: true;
+  /** If the number of clients follows the rate. */
+  readonly clientsFor?: (rate: number) => Pick<Load, 'concurrency'>;
 }
 
 const usualLoad: Load = { concurrency: '2n', rate: 120 };
@@ -126,5 +134,6 @@ function failoverRun(setup: RunSetup): DefaultRun[] {
     faults: [{ name: 'kill', variant: 'leader', seconds }],
     load: { ...usualLoad, 'time-limit': `${seconds + 4}s` },
     isFailover: true,
+    keepsSpeed: true,
   }));
 }

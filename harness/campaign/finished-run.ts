@@ -66,6 +66,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...broken,
     ...(explanation.length > 0 && { explanation }),
     ...(notes.length > 0 && { notes }),
+    ...(summary.verdict === 'pass' && summary.weakEvidence && { weakEvidence: [...summary.weakEvidence] }),
     ...(summary.availability && { availability: summary.availability }),
     ...(verdict.ok && verdict.record.reached && { reached: verdict.record.reached }),
     ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),

@@ -1,8 +1,14 @@
 import { counted } from '../support/format.ts';
 import type { CampaignRun } from './record.ts';
 
-/** The notes of all runs, the most frequent first. Those that differ only in their numbers are listed once. */
 export function notesInCampaign(runs: readonly CampaignRun[]): string[] {
+  const weak = runs.flatMap(({ weakEvidence = [] }) => weakEvidence.slice(0, 1));
+  const ofWeak = `${counted(weak.length, 'run')} passed on weak evidence, such as: ${weak[0]}`;
+  return [...(weak.length > 0 ? [ofWeak] : []), ...notesOfRuns(runs)];
+}
+
+/** The most frequent first. Those that differ only in their numbers are listed once. */
+function notesOfRuns(runs: readonly CampaignRun[]): string[] {
   const all = runs.flatMap((run) => (run.notes ?? []).map((note) => ({ run, note })));
   return [...Map.groupBy(all, ({ note }) => note.replaceAll(/\d[\d,.]*/g, '0')).values()]
     .map((similar) => ({ example: similar[0]?.note, count: new Set(similar.map(({ run }) => run)).size }))

@@ -20,6 +20,7 @@ import {
 } from './campaign-file.ts';
 import { configCampaign } from './config-campaign.ts';
 import { defaultMatrix } from './default-matrix.ts';
+import type { Pace } from './pace/pace.ts';
 import { commandOfJob, type JobPlan } from './races/jobs.ts';
 import type { CampaignRecord } from './record.ts';
 import { excludedWorkloads, scopeOfSearch } from './scope.ts';
@@ -61,13 +62,23 @@ interface Entry extends Pick<Matrix, 'jobs'> {
   readonly plans: readonly JobPlan[];
 }
 
+/** Fits the runs of a search to the pace of its system. Each shard has measured its own, and so keeps its places. */
+export function planAtPace(request: CampaignRequest, pace: Pace): PlannedCampaign {
+  const unfitted = planCampaign(request);
+  const places = new Set(unfitted.runs.map(({ place }) => place));
+  const { runs } = planCampaign({ ...request, shard: undefined }, pace);
+  const { endless } = planCampaign(request, pace);
+  return { ...unfitted, runs: runs.filter(({ place }) => places.has(place)), endless };
+}
+
 /** @throws UsageError naming the file and the field */
-export function planCampaign({ file, shard, freshSeed, matrix, ...overrides }: CampaignRequest): PlannedCampaign {
+export function planCampaign(request: CampaignRequest, pace?: Pace): PlannedCampaign {
+  const { file, shard, freshSeed, matrix, ...overrides } = request;
   const written = file === undefined ? configCampaign() : readCampaignFile(file);
   const listed = written?.map((entry) => withRunSettings(entry, overrides.settings));
   const seed = overrides.seed ?? freshSeed;
   const searches = listed === undefined && !matrix && isSearchable(overrides);
-  const matrices = listed ?? (searches ? defaultSearch(overrides, seed) : defaultMatrix(overrides));
+  const matrices = listed ?? (searches ? defaultSearch(overrides, seed, 1, pace) : defaultMatrix(overrides));
   const ofRuns = matrices.filter(({ races }) => races === undefined);
   const entries = withFileContext(file, overrides, (): Entry[] => [
     ...expandCampaign(ofRuns, freshSeed, overrides).map((plans, at) => ({ plans, jobs: ofRuns[at]?.jobs })),
@@ -95,7 +106,7 @@ export function planCampaign({ file, shard, freshSeed, matrix, ...overrides }: C
     *endless(): Generator<PlannedRun, undefined> {
       if (ofRuns.length < matrices.length)
         throw new UsageError('--for: races cannot be repeated with other seeds; remove them from the file');
-      const source = searches ? searchRuns(overrides, seed) : repeated(ofRuns);
+      const source = searches ? searchRuns(overrides, seed, pace) : repeated(ofRuns);
       for (const run of withPlaces(expandEach(source, all[0]!.seed, overrides), jobs)) if (isOwn(run)) yield run;
     },
     requiredPlaces(): number[] {
@@ -224,6 +235,9 @@ function flagsOf({ settings = {}, ...overrides }: CampaignOverrides): (readonly 
     '--concurrency': settings.concurrency,
     '--rate': settings.rate,
     '--time-limit': settings['time-limit'],
+    '--speed': settings.speed,
+    '--failover': settings.failover,
+    '--ready-within': settings['ready-within'],
     '--bug': settings.bugs,
     '--option': Object.entries(settings.options ?? {}).map(([name, value]) => `${name}=${value}`),
     '--isolation': overrides.isolation,

@@ -101,7 +101,7 @@ export function showProgress(tally: Tally): Progress {
   };
 }
 
-const roughly = (ms: number): string =>
+export const roughly = (ms: number): string =>
   ms < 90_000 ? `${Math.max(5, 5 * Math.round(ms / 5000))} s` : `${Math.round(ms / 60_000)} min`;
 
 export const verdictOf = ({ result }: FinishedRun): ExitOutcome => {
@@ -112,9 +112,9 @@ export const verdictOf = ({ result }: FinishedRun): ExitOutcome => {
 
 /** The run's headline, or the reason it has no verdict. Empty for a pass. */
 export function reasonOf({ result }: FinishedRun): string {
-  if (result.kind === 'interrupted') return 'interrupted';
   if (result.kind === 'error') return result.why;
   if (result.kind === 'races') return result.record.results.find(({ verdict }) => verdict !== 'pass')?.why ?? '';
+  if (result.kind !== 'summary') return 'interrupted';
   const { verdict, why, diagnosis, infrastructureError } = result.summary;
   if (infrastructureError !== undefined && verdict !== 'violation') return infrastructureError;
   if (verdict === 'undecided' && result.summary.crash?.isMissed) return 'the point did not recur';

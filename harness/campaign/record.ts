@@ -31,6 +31,8 @@ const campaignRun = z.object({
   explanation: z.array(z.string()).exactOptional(),
   /** Those of the run's verdict. */
   notes: z.array(z.string()).exactOptional(),
+  /** Of a pass: the conditions that it met only weakly. */
+  weakEvidence: z.array(z.string()).exactOptional(),
   availability: availabilitySchema.exactOptional(),
   reached: reachedSchema.exactOptional(),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),

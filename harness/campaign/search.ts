@@ -21,6 +21,8 @@ import { hasLeaderAndFollowers } from '../workloads/fault-obstacles.ts';
 import type { CampaignOverrides, Matrix } from './campaign-file.ts';
 import { type DefaultRun, matrixOf, matrixRuns, matrixWorkloads, setupOf } from './default-matrix.ts';
 import { contextOf, type RunSetup } from './drawn-run.ts';
+import { fitToPace } from './pace/fit.ts';
+import type { Pace } from './pace/pace.ts';
 
 const scenariosPerRun = 7;
 /** To start a cluster, wait for its recovery and check the history. */
@@ -41,24 +43,34 @@ function costOf(run: DefaultRun, overrides: CampaignOverrides): number {
   return runMs * (nodes + 3);
 }
 
-/** The first runs of the search, which take as long as `budget` matrices, but at least walk with every workload. */
-export function defaultSearch(overrides: CampaignOverrides, seed: number, budget = 1): Matrix[] {
+/** The pace changes the times and the load of each run, but never which runs there are. */
+export function defaultSearch(overrides: CampaignOverrides, seed: number, budget = 1, pace?: Pace): Matrix[] {
+  return firstRuns(overrides, seed, budget).map((run) => matrixOf(fitToPace(run, pace, overrides), overrides));
+}
+
+/** They take as long as `budget` matrices, but at least walk with every workload. One of them stays at normal speed. */
+function firstRuns(overrides: CampaignOverrides, seed: number, budget: number): DefaultRun[] {
   let left = budget * matrixRuns(overrides).reduce((sum, run) => sum + costOf(run, overrides), 0);
-  const runs: Matrix[] = [];
+  const runs: DefaultRun[] = [];
   const uncovered = new Set(searchedWorkloads(overrides));
   for (const run of drawRuns(overrides, seed)) {
     left -= costOf(run, overrides);
     if (left < 0 && uncovered.size === 0) break;
     if (run.coversWorkload) uncovered.delete(run.workload);
-    runs.push(matrixOf(run, overrides));
+    runs.push(run);
   }
-  return runs;
+  if (runs.some(({ keepsSpeed }) => keepsSpeed)) return runs;
+  return runs.map((run) => (run === runs.at(-1) ? { ...run, keepsSpeed: true } : run));
 }
 
 /** Never ends. Each matrix has one run. */
-export function* searchRuns(overrides: CampaignOverrides, seed: number): Generator<Matrix, never> {
+export function* searchRuns(overrides: CampaignOverrides, seed: number, pace?: Pace): Generator<Matrix, never> {
+  const first = firstRuns(overrides, seed, 1);
   const runs = drawRuns(overrides, seed);
-  for (;;) yield matrixOf(runs.next().value, overrides);
+  for (let place = 0; ; place++) {
+    const drawn = runs.next().value;
+    yield matrixOf(fitToPace(first[place] ?? drawn, pace, overrides), overrides);
+  }
 }
 
 interface SearchRun extends DefaultRun {
@@ -100,6 +112,8 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
     return {
       ...setup,
       faults: canWalk ? [{ name: walkName, variant }, ...faults] : faults,
+      isWalk: true,
+      clientsFor: (rate) => loadOf(setup.workload, setup.nodes, rate),
       load: { ...loadOf(setup.workload, setup.nodes, settings.rate), 'time-limit': `${secondsOf(setup)}s` },
     };
   }

@@ -8,6 +8,7 @@ import {
   givenOptions,
   groupRunOptions,
   outputOptions,
+  paceOptions,
   progressWithinOption,
   requestTimeoutOption,
   systemOption,
@@ -15,7 +16,7 @@ import {
 import { storeOption } from './store-option.ts';
 
 export const campaignOptions = (argv: Argv): Argv =>
-  executionOptions(ciOptions(storeOption(groupRunOptions(fileArgument(argv)))))
+  executionOptions(ciOptions(storeOption(paceOptions(groupRunOptions(fileArgument(argv))))))
     .options({
       system: { ...systemOption, defaultDescription: 'raft-kv' },
       environment: { ...environmentOption, defaultDescription: 'local, or docker for an image' },
@@ -41,10 +42,14 @@ export const campaignOptions = (argv: Argv): Argv =>
       for: { type: 'string', describe: 'keep starting runs for this long, such as 1h' },
       'stop-on-violation': { type: 'boolean', describe: 'stop at the first violation' },
       matrix: { type: 'boolean', describe: 'instead of the search, run each usual workload with each usual fault' },
+      plan: { type: 'boolean', describe: 'list the runs without executing them' },
       shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
       json: { type: 'boolean', describe: 'print one JSON object per run' },
     })
-    .group(['for', 'stop-on-violation', 'matrix', 'jobs', 'shard', 'resume', 'queue', 'job-timeout'], 'Execution:')
+    .group(
+      ['for', 'stop-on-violation', 'matrix', 'plan', 'jobs', 'shard', 'resume', 'queue', 'job-timeout'],
+      'Execution:',
+    )
     .group(outputOptions, 'Output:');
 
 const fileArgument = (argv: Argv): Argv =>
@@ -63,6 +68,9 @@ export function runSettings(args: Args): RunSettings | undefined {
     concurrency: text(args, 'concurrency'),
     rate: number(args, 'rate'),
     'time-limit': text(args, 'time-limit'),
+    speed: number(args, 'speed'),
+    failover: text(args, 'failover'),
+    'ready-within': text(args, 'ready-within'),
     bugs: distinct(texts(args, 'bug')),
     options: args.option === undefined ? undefined : givenOptions(args),
   };

@@ -3,8 +3,10 @@ import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
+import { describePace } from '../campaign/pace/describe.ts';
+import { measurePace, needsTrial } from '../campaign/pace/measure-pace.ts';
 import { maxPacedRuns, Pacer } from '../campaign/pacing.ts';
-import { type PlannedRun, planCampaign } from '../campaign/planning.ts';
+import { type PlannedCampaign, type PlannedRun, planAtPace, planCampaign } from '../campaign/planning.ts';
 import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
@@ -20,6 +22,7 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
 import { campaignOptions, runSettings } from './campaign-options.ts';
+import { printPlan } from './campaign-plan.ts';
 import { CiReporter } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, requiredText, text, warn } from './command.ts';
 import { endExecution, openCheckpoint, openResumable, queueUrl } from './execution.ts';
@@ -48,6 +51,11 @@ export const campaign: Command = {
     const forMs = duration === undefined ? undefined : durationMs(duration, '--for');
     const seed = freshSeed();
     const fresh = planCampaign({ ...request, freshSeed: seed });
+    const json = flag(args, 'json');
+    if (flag(args, 'plan')) {
+      printPlan(fresh, json, fresh.scope !== undefined && needsTrial(request));
+      return exitCodes.pass;
+    }
     const systemsOf = (): string[] => [
       ...new Set(fresh.runs.flatMap(({ plan }) => [plan.request.system, plan.request.workload])),
     ];
@@ -60,39 +68,48 @@ export const campaign: Command = {
     // A checkpoint with a seed and no plan is from a release whose default campaign was the matrix.
     choices.plan ??= request.matrix || choices.seed !== undefined ? 'matrix' : 'default';
     choices.seed ??= seed;
-    const whole =
-      choices.seed === seed
-        ? fresh
-        : planCampaign({ ...request, freshSeed: Number(choices.seed), matrix: choices.plan === 'matrix' });
-    const { runs, warnings, command, sharding, scope } = whole;
-    const timed = forMs === undefined ? undefined : new TimedRuns(whole, forMs, checkpoint);
+    const chosen = { ...request, freshSeed: Number(choices.seed), matrix: choices.plan === 'matrix' };
+    const unfitted = choices.seed === seed ? fresh : planCampaign(chosen);
+    const timedRunsOf = (planned: PlannedCampaign): TimedRuns | undefined =>
+      forMs === undefined ? undefined : new TimedRuns(planned, forMs, checkpoint);
+    const { warnings, command, sharding, scope } = unfitted;
     const beginning = {
       command: duration === undefined ? command : [...command, '--for', duration],
       ...(scope && { scope }),
-      ...(timed?.recordFields() ?? { planned: whole.planned, ...(sharding && { sharding }) }),
+      ...(timedRunsOf(unfitted)?.recordFields() ?? { planned: unfitted.planned, ...(sharding && { sharding }) }),
     };
     for (const line of warnings) warn(line);
-    const plans = runs.map(({ plan }) => plan);
+    const clusters = unfitted.runs.map(({ plan }) => plan);
     const store = resolve(requiredText(args, 'store'));
     requireWritable(store);
     const ci = new CiReporter(args);
     const isLocal = queueUrl(args) === undefined;
-    if (isLocal) await prepareEnvironments(plans);
-    const maxPaced = maxPacedRuns(isLocal ? await coresOfNodes(plans) : undefined);
-    const pacer = new Pacer();
+    if (isLocal) await prepareEnvironments(clusters);
+    const maxPaced = maxPacedRuns(isLocal ? await coresOfNodes(clusters) : undefined);
     const maxActive = ({ jobs }: PlannedRun): number => (jobs === 'auto' ? maxPaced : jobs);
-    const json = flag(args, 'json');
     const interrupt = onInterrupt();
-    const progress = json ? silentProgress : progressOf(plans, timed?.leftMs);
     const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
     choices.id = writer.id;
-    const runsByPlan = new Map(runs.map((run) => [run.plan, run]));
-    const planned = (plan: JobPlan): PlannedRun => defined(runsByPlan.get(plan), 'every run was planned');
-    const local = { jobs: parallelRuns(args, Math.max(1, ...new Set(runs.map(maxActive))), plans) };
+    const local = { jobs: parallelRuns(args, Math.max(1, ...new Set(unfitted.runs.map(maxActive))), clusters) };
     const usesPlannedJobs = isLocal && args.jobs === undefined;
     const found = new AbortController();
     const signal = AbortSignal.any([interrupt.signal, found.signal]);
     await using executor = await openResumable(args, checkpoint, local, signal);
+
+    const isMeasured = scope !== undefined && needsTrial(request);
+    if (isMeasured && !json) logToStderr('measuring the system; a slow start or failover can take minutes');
+    const pace = isMeasured ? await measurePace(request, executor, signal) : undefined;
+    const whole = pace === undefined ? unfitted : planAtPace(chosen, pace);
+    const { runs } = whole;
+    const timed = timedRunsOf(whole);
+    if (pace !== undefined && !json && !signal.aborted)
+      logToStderr(describePace(pace, runs, usesPlannedJobs ? pace.base.cores : executor.slots, timed?.leftMs()));
+
+    const plans = runs.map(({ plan }) => plan);
+    const pacer = new Pacer();
+    const progress = json ? silentProgress : progressOf(plans, timed?.leftMs);
+    const runsByPlan = new Map(runs.map((run) => [run.plan, run]));
+    const planned = (plan: JobPlan): PlannedRun => defined(runsByPlan.get(plan), 'every run was planned');
     const more = (): JobPlan | undefined => {
       const run = timed?.next();
       if (run !== undefined) runsByPlan.set(run.plan, run);

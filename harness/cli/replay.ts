@@ -24,7 +24,7 @@ import { compareChecks, compareWithRate, type RateComparison, type ReplayedRun }
 import { recordedFlags } from './replay-settings.ts';
 import { replayAndShrink, shrinkDefaults } from './replay-shrink.ts';
 import { resolveSchedule } from './resolve-schedule.ts';
-import { choiceOptions } from './run-options.ts';
+import { choiceOptions, speedOption } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline replay`: re-executes the schedule of a run, in simulation or on real processes. */
@@ -37,6 +37,7 @@ export const replay: Command = {
         type: 'string',
         describe: 'where nodes run, as for run; default: as in the original run',
       })
+      .option('speed', { ...speedOption, defaultDescription: 'as in the original run' })
       .option('rate', { type: 'number', defaultDescription: `${defaultRate}, or 100 for the requests workload` })
       .group(recordedFlags, 'Only for seeds, as given to simulate:')
       .option('times', {

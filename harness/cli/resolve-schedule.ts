@@ -9,11 +9,12 @@ import { plan } from '../run/plan.ts';
 import { endingWithRun } from '../schedule/early-stop.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { readSchedule } from '../schedule/schedule-file.ts';
+import { withSpeed } from '../schedule/with-speed.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { readViolationRecord } from '../store/violation-record.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
-import { type Args, requiredText, text, warn } from './command.ts';
+import { type Args, number, requiredText, text, warn } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
 import { withSystem } from './run-options.ts';
@@ -26,6 +27,14 @@ import { seedRequests } from './simulate.ts';
  * @throws UsageError
  */
 export async function resolveSchedule(given: string, args: Args): Promise<Schedule> {
+  const speed = number(args, 'speed');
+  const schedule = await recordedSchedule(given, { ...args, speed: undefined });
+  if (speed === undefined) return schedule;
+  plan({ ...schedule.request, speed });
+  return withSpeed(schedule, speed);
+}
+
+async function recordedSchedule(given: string, args: Args): Promise<Schedule> {
   if (/^\d+$/.test(given) && !existsSync(given)) {
     const seeded = await scheduleOfSeed(Number(given), withSystem(args));
     const { environment } = seeded.request;

@@ -21,6 +21,22 @@ export const progressWithinOption = {
   describe: 'how soon healthy nodes must serve and a healed node must catch up, such as 10s',
 } as const;
 
+export const speedOption = {
+  type: 'number',
+  describe: "run the nodes' clocks this many times as fast, so that their timeouts expire sooner",
+} as const;
+
+/** What a search measures, and passes to its runs. */
+export const paceOptions = (argv: Argv): Argv =>
+  argv
+    .group(['speed', 'failover', 'ready-within'], 'System:')
+    .option('speed', speedOption)
+    .option('failover', {
+      type: 'string',
+      describe: 'about how long the system needs to replace its leader, such as 12s',
+    })
+    .option('ready-within', { type: 'string', describe: 'how long a start or a recovery may take, such as 2m' });
+
 export const systemOption = {
   type: 'string',
   describe: 'system to test: the path of a system file, or a name from faultline systems',
@@ -107,6 +123,9 @@ export function givenSettings(args: Args): Partial<RunRequest> & Pick<RunRequest
     isolation: text(args, 'isolation'),
     requestTimeout: text(args, 'request-timeout'),
     progressWithin: text(args, 'progress-within'),
+    speed: number(args, 'speed'),
+    failover: text(args, 'failover'),
+    readyWithin: text(args, 'ready-within'),
   };
   return {
     ...(Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Partial<RunRequest>),

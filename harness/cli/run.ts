@@ -13,13 +13,13 @@ import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, number, requiredText, text } from './command.ts';
 import { warnIgnoredSettings } from './ignored-settings.ts';
-import { groupRunOptions, outputOptions, runOptions, runRequest, withSystem } from './run-options.ts';
+import { groupRunOptions, outputOptions, paceOptions, runOptions, runRequest, withSystem } from './run-options.ts';
 import { resultsOfRun } from './run-results.ts';
 
 /** `faultline run`: executes one run, from cluster startup to the report. */
 export const run: Command = {
   options: (argv: Argv) =>
-    ciOptions(runOptions(groupRunOptions(argv)))
+    ciOptions(runOptions(paceOptions(groupRunOptions(argv))))
       .group(['base-port'], 'System:')
       .group(['at'], 'Load and faults:')
       .group(['stop-on-violation'], 'Checks:')

@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { ObjectKind, Operation } from '../../system-under-test/contract/operation.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
+import { scaleDurations, scaleResult } from '../workloads/scale-durations.ts';
 import type { Exchange } from './exchange.ts';
 import type { Attempt, Outcome, Performer } from './performer.ts';
 import type { ResponseShape } from './response-shapes.ts';
@@ -47,6 +48,8 @@ export interface ClientOptions {
   readonly object?: ObjectKind | undefined;
   /** Also records what only a user's checker can use: the results of writes, and other fields of watch messages. */
   readonly keepsAllFields?: boolean;
+  /** See `System.speed`. Operations and their results are in real time. */
+  readonly speed?: number | undefined;
   /** Called for a 2xx response that the system file cannot interpret. */
   readonly onMisread?: (f: string, error: string) => void;
 }
@@ -69,13 +72,14 @@ export class Client {
   /** Adds the HTTP requests of all attempts to `exchanges`. */
   async perform(operation: ClientOperation, exchanges?: Exchange[]): Promise<ClientResult> {
     this.#exchanges = exchanges;
-    const { nodes, attempts, object, seeksServer = false } = this.#options;
+    const { nodes, attempts, object, speed = 1, seeksServer = false } = this.#options;
     const first = operation.node === undefined ? 0 : Math.max(0, nodes.indexOf(operation.node));
     if (this.#options.sessions && this.#client === undefined) {
       const refusal = await this.#openSession(first);
       if (refusal !== undefined) return { type: 'fail', error: `no session: ${refusal}`, node: nodes[first]! };
     }
-    const named = (object === undefined ? operation : { ...operation, object }) as Operation;
+    const sent = scaleDurations(operation, speed);
+    const named = (object === undefined ? sent : { ...sent, object }) as Operation;
     const session = this.#client === undefined ? undefined : { client: this.#client, sequence: ++this.#sequence };
     let indefinite: Omit<Extract<ClientResult, { type: 'info' }>, 'type'> | undefined;
     for (let attempt = 0; ; attempt++) {
@@ -85,7 +89,8 @@ export class Client {
       const outcome = await this.#attempt({ node: target, operation: named, session, thinkMs });
       const node = outcome.servedBy ?? target;
       const redirect = outcome.wasRedirected ? { redirectedBy: target } : undefined;
-      if (outcome.kind === 'ok') return Object.assign(okResult(outcome, node), redirect);
+      if (outcome.kind === 'ok')
+        return Object.assign(okResult(scaleResult(operation.f, outcome, 1 / speed), node), redirect);
       // A node that rejects a later attempt is not the one that may have executed the operation.
       if (outcome.kind === 'info') indefinite = { error: indefinite?.error ?? outcome.error, node, ...redirect };
       else if (outcome.sessionOver) this.#client = undefined; // the next operation opens another

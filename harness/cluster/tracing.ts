@@ -1,6 +1,6 @@
 /** How a run does without a tracer that it does not need. */
 import type { SkippedFault } from '../store/run-record.ts';
-import { EnvironmentError } from '../support/errors.ts';
+import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { setting } from '../support/settings.ts';
 import { describeTail } from './node-log.ts';
 
@@ -8,6 +8,9 @@ export type SkipReason = Omit<SkippedFault, 'name'>;
 
 export const byName = (): string => `name it in ${setting('nemesis')}`;
 export const notInAll = (): SkipReason => ({ reason: "it is not part of 'all' for this system", remedy: byName() });
+
+export const withoutFastClocks = (obstacle: string): UsageError =>
+  new UsageError(`fast clocks need the tracer, but ${obstacle}`);
 
 /** A failed start that may succeed without the tracer. */
 export class TracedStartError extends EnvironmentError {

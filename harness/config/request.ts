@@ -28,6 +28,12 @@ export interface RunRequest {
   readonly requestTimeout?: string;
   /** How soon healthy nodes must serve and a healed node must catch up, instead of the system's bound. */
   readonly progressWithin?: string;
+  /** How many times as fast as real time the nodes' clocks run. */
+  readonly speed?: number;
+  /** How long the system needs to replace its leader, on the nodes' clocks. */
+  readonly failover?: string;
+  /** How long a start or a recovery may take, instead of the system's limit. */
+  readonly readyWithin?: string;
 }
 
 /** A validated request with its names resolved. */
@@ -51,6 +57,8 @@ export interface RunPlan {
   readonly rate: number;
   /** The duration of the load. */
   readonly timeLimitMs: number;
+  /** `RunRequest.failover`, in real time. */
+  readonly failoverMs?: number;
   /** The request timeout is shorter than the workload's own. */
   readonly hasShortTimeout?: true;
   readonly seed: number;

@@ -7,11 +7,18 @@ import { scenarioNeeds } from '../../nemesis/parse-nemesis.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { roleOf, routesOf } from '../../system-under-test/contract/topology.ts';
 
+/** All nodes read the same time: `speed` times as fast as real time since `originMs`, a Unix time. */
+export interface FastClocks {
+  readonly speed: number;
+  readonly originMs: number;
+}
+
 /** The system calls that must be intercepted. Tracing slows a node down, so only a chosen fault turns it on. */
 export interface TracedCalls {
   readonly clock: boolean;
   /** Of the clocks, if they may drift. Sleeps and timeouts are then traced too. */
   readonly slowestRate?: number | undefined;
+  readonly fast?: FastClocks | undefined;
   readonly storage: boolean;
   readonly reads: boolean;
   readonly network: boolean;

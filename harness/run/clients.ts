@@ -290,6 +290,7 @@ export class Clients {
       seeksServer: system.health.servedBy !== undefined,
       sessions: workload.sessions && system.openSession !== undefined,
       object: workload.object,
+      speed: system.speed,
       keepsAllFields: this.#hasOwnCheckers,
       onMisread: (f, error) => {
         const { count, first } = this.#unrecognised.get(f) ?? { count: 0, first: error };

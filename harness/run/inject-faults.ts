@@ -14,10 +14,8 @@ import type { PlannedFaults, RunState } from './run-state.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
 
-/**
- * How long the nemesis may overrun the time limit to inject each fault alone, and the callback for when it has done so.
- */
-export type Overtime = Required<Pick<NemesisOptions, 'maxExtensionMs' | 'onSoloPhaseEnd'>>;
+/** How long the nemesis may overrun the time limit, and the callback for how much of that it needs. */
+export type Overtime = Required<Pick<NemesisOptions, 'maxExtensionMs' | 'onExtension'>>;
 
 export const faultTime = (time: Time): Stage['time'] => ({
   nowMs: () => time.nowNs() / nsPerMs,
@@ -54,6 +52,7 @@ export function injectFaults(
     ...stage,
     ...overtime,
     journal: options.journal,
+    failoverMs: plan.failoverMs,
     hadLeader: state.observer.statusLog.leaders.length > 0,
     watchLoad: () => {
       const unserved = clients!.watch(minOkDuringFault);

@@ -32,7 +32,7 @@ import { excludedFrom } from './select-faults.ts';
  *     progress                                    |-- all healthy --|-- some nodes lost --|
  *
  * In real time, faults and clients continue for up to twice the time limit if the host is too slow to inject each fault
- * alone. On virtual time, a system that guarantees progress must then demonstrate it under load: once with all nodes
+ * alone, or a fault waits for its goal. On virtual time, a system that guarantees progress must then demonstrate it under load: once with all nodes
  * healthy, once without a minority. The load ends with that check.
  *
  * A `script` replaces the faults, and the load lasts as long as it does.
@@ -61,13 +61,16 @@ export async function loadWithFaults(
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);
 
+  let endOfLoad: { cancel(): void } | undefined;
+  stopLoad.addEventListener('abort', () => endOfLoad?.cancel());
   const overtime: Overtime = {
     // A walk starts only after up to ten faults have run alone, which takes minutes on a system that recovers slowly.
     maxExtensionMs: (faults.some(({ drives }) => drives !== undefined) ? 4 : 1) * plan.timeLimitMs,
-    onSoloPhaseEnd(lateMs) {
-      const leftMs = lateMs + (endNs - time.nowNs()) / nsPerMs;
-      void sleep(time, Math.max(0, leftMs), stopLoad).then(() => {
-        if (lateMs > 0 && !stopLoad.aborted) recording.loadEnded();
+    onExtension(extensionMs) {
+      endOfLoad?.cancel();
+      if (stopLoad.aborted) return;
+      endOfLoad = time.after(Math.max(0, extensionMs + (endNs - time.nowNs()) / nsPerMs), () => {
+        if (extensionMs > 0) recording.loadEnded();
         loadOver.abort();
       });
     },
@@ -151,7 +154,14 @@ function roleTrackerOf({ options, recording }: RunState): RoleTracker | undefine
   const { topology } = plan.system;
   const peersOf = (node: string): readonly string[] =>
     topology === undefined && plan.nodes.includes(node) ? plan.nodes : (roleOf(topology, node)?.nodes ?? [node]);
-  return new RoleTracker({ schedule, cluster, leader, peersOf, time: faultTime(environment.time) });
+  return new RoleTracker({
+    schedule,
+    cluster,
+    leader,
+    peersOf,
+    failoverMs: plan.failoverMs,
+    time: faultTime(environment.time),
+  });
 }
 
 /** Each wait of a script has its own limit. */

@@ -16,7 +16,7 @@ import { declaredOptionName, documentedOptionName } from '../config/option-alias
 import type { RunPlan, RunRequest } from '../config/request.ts';
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
 import { serviceProvider } from '../databases/services/provide.ts';
-import { environmentNamed, environments, requireField } from '../environments/catalogue.ts';
+import { environmentNamed, environments, outlivesRun, requireField } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
@@ -30,6 +30,7 @@ import { atReads } from '../workloads/weak-reads.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { requirementOf, withProgressBound } from './availability/needs.ts';
 import { crashPlanOf } from './crash/crash-plan.ts';
+import { atSpeed, requireSpeed } from './speed/at-speed.ts';
 
 export type { RunPlan, RunRequest };
 
@@ -71,7 +72,8 @@ export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);
   const named = system.maelstrom === undefined ? workloadNamed(request.workload) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
-  const fitted = named && fitToSystem(system, named, workloadOptions);
+  requireSpeed(request, system);
+  const fitted = named && fitToSystem(atSpeed(system, request.speed), named, workloadOptions);
   const timeLimitMs = durationMs(request.timeLimit, '--time-limit');
   if (timeLimitMs > maxTimeLimitMs)
     throw new UsageError(
@@ -118,6 +120,9 @@ export function plan(request: RunRequest): RunPlan {
     rate: request.rate,
     ...((timed.requestTimeoutMs ?? workload.timeoutMs) < workload.timeoutMs && { hasShortTimeout: true }),
     timeLimitMs,
+    ...(request.failover !== undefined && {
+      failoverMs: durationMs(request.failover, '--failover') / (request.speed ?? 1),
+    }),
     seed,
     bugs,
     options,
@@ -133,14 +138,23 @@ export function plan(request: RunRequest): RunPlan {
   };
 }
 
-/** The system with the request timeout and the progress bound of the request. @throws UsageError */
-export const withLimitsOf = ({ requestTimeout, progressWithin }: RunRequest, system: System): System =>
-  withProgressBound(withRequestTimeout(system, requestTimeout), progressWithin);
+/** The system with the timeouts, the progress bound and the speed of the request. @throws UsageError */
+export function withLimitsOf(request: RunRequest, system: System): System {
+  const { requestTimeout, progressWithin, speed, readyWithin } = request;
+  const limited = atSpeed(withProgressBound(withRequestTimeout(system, requestTimeout), progressWithin), speed);
+  if (readyWithin === undefined) return limited;
+  const readyWithinMs = durationMs(readyWithin, '--ready-within');
+  if (system.processes === undefined || outlivesRun(request.environment))
+    throw new UsageError('--ready-within: expected nodes that faultline starts; set the limit in the system file');
+  return { ...limited, processes: { ...system.processes, readyWithinMs } };
+}
 
 /** The workload with the system's request timeout, and the checkers for its reads. @throws UsageError */
 export function withGuaranteesOf(system: System, options: RunPlan['options'], workload: Workload): Workload {
   const { requestTimeoutMs, reads, health } = system;
-  const promised = atReads(workload, reads, health.progress?.withinMs?.(options));
+  const boundMs = health.progress?.withinMs?.(options);
+  // Fast clocks do not speed up the copying of data, so replicas get their whole time before the final reads.
+  const promised = atReads(workload, reads, boundMs && boundMs * (system.speed ?? 1));
   return requestTimeoutMs === undefined ? promised : { ...promised, timeoutMs: requestTimeoutMs };
 }
 
@@ -353,6 +367,9 @@ export function argumentsOf(request: RunRequest): string[] {
     ...(request.isolation === undefined ? [] : ['--isolation', request.isolation]),
     ...(request.requestTimeout === undefined ? [] : ['--request-timeout', request.requestTimeout]),
     ...(request.progressWithin === undefined ? [] : ['--progress-within', request.progressWithin]),
+    ...(request.speed === undefined ? [] : ['--speed', String(request.speed)]),
+    ...(request.failover === undefined ? [] : ['--failover', request.failover]),
+    ...(request.readyWithin === undefined ? [] : ['--ready-within', request.readyWithin]),
     ...configArguments(),
   ];
 }

@@ -39,6 +39,7 @@ export function recordOf(state: RunState): RunRecord {
     rate: plan.rate,
     timeLimitMs: plan.timeLimitMs,
     requestTimeoutMs: plan.workload.timeoutMs,
+    ...(plan.system.speed !== undefined && { speed: plan.system.speed }),
     seed: plan.seed,
     bugs: [...plan.bugs],
     options: { ...plan.options, ...plan.workloadOptions },

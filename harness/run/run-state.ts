@@ -17,6 +17,7 @@ import { Observer } from './observe/observer.ts';
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
 import { Redactor } from './redactor.ts';
+import type { StartedSystem } from './started-system.ts';
 import { UsedKeys } from './used-keys.ts';
 import type { ViolationRecorder } from './violation/violation-recorder.ts';
 
@@ -25,6 +26,8 @@ export interface RunOptions {
   readonly plan: RunPlan;
   /** Replaces the load and faults that the plan and seed would generate. */
   readonly schedule?: Schedule;
+  /** Replaces everything from the load to the final operations. */
+  readonly trial?: (state: RunState, started: StartedSystem) => Promise<void>;
   /** The command that repeats this run. By default, it is derived from the plan. */
   readonly command?: readonly string[];
   readonly environment: Environment;

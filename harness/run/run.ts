@@ -194,6 +194,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
 
   state.phase('load');
   state.recording = recordingOf(state, running, leader);
+  if (state.options.trial !== undefined) return state.options.trial(state, started).finally(() => clients.close());
   let progressTest: ProgressTestResult | undefined;
   try {
     progressTest = await loadWithFaults(state, running, faults, script);

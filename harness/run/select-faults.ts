@@ -1,4 +1,5 @@
 /** Selects the faults of a run, and explains each one that `all` leaves out. */
+
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
@@ -15,6 +16,7 @@ import type { SkippedFault } from '../store/run-record.ts';
 import { UsageError } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
 import { exclusionOf } from '../workloads/exclusions.ts';
+import { promisesFailover } from './availability/needs.ts';
 import type { RunPlan } from './plan.ts';
 
 export interface FaultSelection {
@@ -37,6 +39,8 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
   const nemesis = parseNemesis(text, {
     ...settings,
     progressMs,
+    promisesFailover: promisesFailover(system, nodes.length),
+    failoverMs: plan.failoverMs,
     leaseMs: workload.leaseMs ?? settings.leaseMs,
     isExcluded: (name) => excludedFrom(plan, name) !== undefined,
   });

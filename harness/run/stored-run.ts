@@ -26,9 +26,10 @@ import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
 import { hostGauges } from './observe/host-gauges.ts';
-import type { RunPlan } from './plan.ts';
+import { plan as planOf, type RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
+import { type Confirmation, confirmationOf } from './speed/confirmation.ts';
 import { TestedPrograms } from './tested-programs.ts';
 import { repeatUntraced } from './tracing.ts';
 import { ViolationRecorder } from './violation/violation-recorder.ts';
@@ -46,6 +47,7 @@ interface StoredRunOptions {
   readonly quiet: boolean;
   /** Leaves `publish` to the caller. */
   readonly isProvisional?: true;
+  readonly notes?: readonly string[];
 }
 
 interface Attempt extends StoredRunOptions {
@@ -53,7 +55,11 @@ interface Attempt extends StoredRunOptions {
   readonly tracerObstacle: string | undefined;
 }
 
-export interface StoredRun extends RunOutcome {
+interface Outcome extends RunOutcome {
+  readonly confirmation?: Confirmation | undefined;
+}
+
+export interface StoredRun extends Outcome {
   readonly directory: string;
   /** Undefined if the report could not be written. */
   readonly reportPath: string | undefined;
@@ -62,14 +68,36 @@ export interface StoredRun extends RunOutcome {
 /**
  * Executes one run in its own directory, from cluster startup to the report, and shows progress on stderr. A write
  * error in the store stops the run, but its history is still checked.
+ *
+ * A finding that fast clocks may have caused is replayed at normal speed. If it recurs, that replay is the result.
  */
 export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
+  const first = await runOnce(work);
+  if (first.confirmation === undefined || work.signal.aborted || first.infrastructureError !== undefined) return first;
+  const { schedule, what } = first.confirmation;
+  if (!work.quiet)
+    process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${what}`)}
+`);
+  const notes = [`this replay at normal speed confirms a finding of a run at speed ${first.record.speed}`];
+  const second = await runOnce({ ...work, plan: planOf(schedule.request), schedule, notes, stopOnViolation: true });
+  if (second.verdict.verdict === 'violation') return second;
+  await rm(second.directory, { recursive: true });
+  const text = `one replay at normal speed showed no violation; to try again, use faultline replay --speed 1`;
+  const noted = {
+    ...first,
+    verdict: { ...first.verdict, notes: [...(first.verdict.notes ?? []), text] },
+    observations: { ...first.observations, notes: [...first.observations.notes, { text }] },
+  };
+  return finish(work, first.directory, work.signal.aborted ? first : noted);
+}
+
+async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   const { system, workload, at } = work.plan.request;
   // The process of a campaign's run is started as `faultline run`.
   const parent = work.campaign !== undefined && { command: at === undefined ? 'campaign' : 'crash' };
   using _ = adviseFor({ system, workload, ...parent });
   const directory = await newDirectory(work.store, work.plan).catch(rethrowStoreError);
-  let outcome: RunOutcome;
+  let outcome: Outcome;
   try {
     const attempt = (earlierLoop: Crash | undefined) =>
       repeatUntraced((tracerObstacle) => inDirectory(directory, { ...work, earlierLoop, tracerObstacle }), work.signal);
@@ -83,6 +111,10 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
       await rm(directory, { recursive: true });
     throw error;
   }
+  return finish(work, directory, outcome);
+}
+
+async function finish(work: StoredRunOptions, directory: string, outcome: Outcome): Promise<StoredRun> {
   try {
     await writeRecords(directory, outcome);
     const reportPath = work.isProvisional ? undefined : await publish(work.store, directory);
@@ -110,7 +142,7 @@ const newDirectory = (store: string, { system, workload, nemesis, seed }: RunPla
 
 const isEmpty = async (path: string): Promise<boolean> => ((await stat(path).catch(() => undefined))?.size ?? 0) === 0;
 
-async function inDirectory(directory: string, given: Attempt): Promise<RunOutcome> {
+async function inDirectory(directory: string, given: Attempt): Promise<Outcome> {
   // Only the last attempt is stored.
   for (const name of await readdir(directory)) removeTree(join(directory, name));
   const full = new AbortController();
@@ -125,7 +157,7 @@ async function inDirectory(directory: string, given: Attempt): Promise<RunOutcom
   return full.signal.aborted ? { ...outcome, infrastructureError: String(full.signal.reason) } : outcome;
 }
 
-async function runWithWatch(directory: string, work: Attempt, history: HistoryFile): Promise<RunOutcome> {
+async function runWithWatch(directory: string, work: Attempt, history: HistoryFile): Promise<Outcome> {
   const progress = work.quiet ? undefined : new RunProgress(work.plan, directory);
   if (!work.stopOnViolation) return execute(directory, work, history, progress, undefined);
   const request = {
@@ -149,11 +181,11 @@ async function runWithWatch(directory: string, work: Attempt, history: HistoryFi
 
 async function execute(
   directory: string,
-  { plan, schedule, store, basePort, campaign, signal, earlierLoop, tracerObstacle }: Attempt,
+  { plan, schedule, store, basePort, campaign, signal, earlierLoop, tracerObstacle, notes: given = [] }: Attempt,
   history: HistoryFile,
   progress: RunProgress | undefined,
   stopEarly: AbortSignal | undefined,
-): Promise<RunOutcome> {
+): Promise<Outcome> {
   let pendingWrite: Promise<void> | undefined;
   const commit = await projectCommit();
   using violationRecorder = new ViolationRecorder(plan, store);
@@ -210,7 +242,7 @@ async function execute(
     });
   programs.checkAtEnd();
   const { state } = unchecked;
-  const notes = [...unchecked.observations.notes, ...programs.warnings.map((text) => ({ text }))];
+  const notes = [...unchecked.observations.notes, ...[...given, ...programs.warnings].map((text) => ({ text }))];
   const observations = { ...unchecked.observations, notes };
   const outcome = await checkInterruptibly(() => outcomeOf({ ...unchecked, observations }), signal);
   try {
@@ -218,7 +250,7 @@ async function execute(
       await violationRecorder.store(directory, state.options.plan.system, outcome.verdict);
     // The report of any verdict may quote them.
     else if (plan.system.simulation === undefined) redactLogFiles(directory, state.redactor.text);
-    return outcome;
+    return schedule === undefined ? { ...outcome, confirmation: confirmationOf(unchecked, outcome) } : outcome;
   } catch (error) {
     // A full disk must not hide the verdict.
     const infrastructureError = outcome.infrastructureError ?? storeErrorMessage(error);

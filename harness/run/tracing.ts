@@ -5,15 +5,21 @@ import { clockKind } from '../../nemesis/faults/clock.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { slowestDrawnRate, type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
+import { defined } from '../support/defined.ts';
 import { setting } from '../support/settings.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 import { excludedFrom } from './select-faults.ts';
 
-export function tracedCallsOf({
-  plan,
-  schedule,
-  tracerObstacle,
-}: Pick<RunOptions, 'plan' | 'schedule' | 'tracerObstacle'>): TracedCalls {
+type TracedRun = Pick<RunOptions, 'plan' | 'schedule' | 'tracerObstacle'>;
+
+export function tracedCallsOf(options: TracedRun & Partial<Pick<RunOptions, 'startedAt'>>): TracedCalls {
+  const { speed } = options.plan.system;
+  if (speed === undefined) return callsOfFaults(options);
+  const originMs = defined(options.startedAt, 'fast clocks count from the start of the run').getTime();
+  return { ...callsOfFaults(options), clock: true, fast: { speed, originMs }, isOptional: false };
+}
+
+function callsOfFaults({ plan, schedule, tracerObstacle }: TracedRun): TracedCalls {
   const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes), obstacle: tracerObstacle };
   if (plan.crash !== undefined) return { ...calls, storage: true, reads: false, isOptional: false };
   if (plan.request.hasDrawnFaults) calls.isOptional = true;

@@ -14,7 +14,7 @@ import type { Schedule } from './schedule.ts';
 /** Queries start this long before an action, because one takes its full timeout while a node is paused. */
 const lookaheadMs = 1000;
 const pollMs = 10;
-const electionTimeoutMs = 5000;
+const minElectionWaitMs = 5000;
 /** The actions of one fault, such as the kills of a majority, start within this time. They need the same mapping. */
 const simultaneousMs = 20;
 const maxListed = 3;
@@ -30,6 +30,8 @@ export interface RoleTrackerOptions {
   /** The nodes that can replace a node, including itself. */
   readonly peersOf: (node: string) => readonly string[];
   readonly time: Time;
+  /** See `RunPlan.failoverMs`. */
+  readonly failoverMs?: number | undefined;
 }
 
 export class RoleTracker {
@@ -40,6 +42,7 @@ export class RoleTracker {
   readonly #mapping: NodeMapping;
   readonly #peersOf: (node: string) => readonly string[];
   readonly #beganMs: number;
+  readonly #electionWaitMs: number;
   /** The latest response. Undefined if there was no leader, or the response is too old for the next action. */
   #leader: string | undefined;
   #last: { readonly recorded: string; readonly atMs: number; readonly alignment: Alignment } | undefined;
@@ -49,7 +52,8 @@ export class RoleTracker {
   #hasTimedOut = false;
   readonly #misses = new Set<string>();
 
-  constructor({ schedule, cluster, leader, peersOf, time }: RoleTrackerOptions) {
+  constructor({ schedule, cluster, leader, peersOf, time, failoverMs = 0 }: RoleTrackerOptions) {
+    this.#electionWaitMs = Math.max(minElectionWaitMs, 3 * failoverMs);
     this.actions = withActionLeaders(schedule).actions;
     this.clock = new ReplayClock(time);
     this.#cluster = cluster;
@@ -115,7 +119,7 @@ export class RoleTracker {
     const { kind, atMs, leader: recorded, trigger } = actions[0]!;
     const mapped = (): Action[] => actions.map((action) => this.#mapping.apply(action));
     if (recorded === undefined || trigger?.aim !== 'leader') return mapped();
-    for (const endMs = this.clock.nowMs() + electionTimeoutMs; !signal.aborted && this.clock.nowMs() < endMs; ) {
+    for (const endMs = this.clock.nowMs() + this.#electionWaitMs; !signal.aborted && this.clock.nowMs() < endMs; ) {
       const actual = await this.#cluster.leader().catch(() => undefined);
       if (actual !== undefined) return mapped().map((action) => swapNodes(action, this.actualOf(recorded), actual));
       await this.clock.sleep(pollMs, signal);
@@ -127,7 +131,7 @@ export class RoleTracker {
   async #align(recorded: string, atMs: number, active: readonly Action[], signal: AbortSignal): Promise<Alignment> {
     const align = (acceptsIsolated: boolean): Alignment =>
       this.#mapping.align({ recorded, actual: this.#leader, atMs, active, acceptsIsolated });
-    await this.clock.holdUntil(() => align(false) !== 'electing', this.#hasTimedOut ? 0 : electionTimeoutMs, signal);
+    await this.clock.holdUntil(() => align(false) !== 'electing', this.#hasTimedOut ? 0 : this.#electionWaitMs, signal);
     const alignment = align(true);
     if (alignment === 'electing' || alignment === 'found') this.#hasTimedOut = alignment === 'electing';
     return alignment;

@@ -107,6 +107,9 @@ const request = z.strictObject({
   isolation: z.string().exactOptional(),
   requestTimeout: z.string().exactOptional(),
   progressWithin: z.string().exactOptional(),
+  speed: z.number().exactOptional(),
+  failover: z.string().exactOptional(),
+  readyWithin: z.string().exactOptional(),
 } satisfies Record<keyof RunRequest, z.ZodType>);
 
 const file = z.strictObject({

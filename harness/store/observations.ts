@@ -23,6 +23,8 @@ const guarantees = z.object({
   situations: names.optional(),
   /** See `Workload.leaseMs`. */
   leaseMs: z.number().optional(),
+  /** Only on fast clocks: the findings that can depend on time. */
+  timeDependent: z.enum(['nodes', 'nodes and history']).optional(),
   /** See `Requirement`. */
   needs: z.object({ serving: names, required: names, quorum: z.enum(['majority', 'leader', 'any']) }),
   /** `hasShortTimeout`: clients gave up sooner than the workload allows, so a timeout proves nothing. */

@@ -112,6 +112,8 @@ export const runRecordSchema = z.object({
   timeLimitMs: z.number(),
   /** How long a client waited for a response. */
   requestTimeoutMs: z.number().exactOptional(),
+  /** How many times as fast the nodes' clocks were. All recorded times are real. Absent for 1. */
+  speed: z.number().exactOptional(),
   seed: z.number(),
   bugs: z.array(z.string()),
   options: z.record(z.string(), z.string()),
@@ -156,6 +158,8 @@ const finding = z.object({
   operations: z.array(z.number()),
   /** The checker is the user's, whatever its name. */
   own: z.literal(true).exactOptional(),
+  /** It was a violation on fast clocks, which does not count until it recurs at normal speed. */
+  needsNormalSpeed: z.literal(true).exactOptional(),
   /** Checker-specific data. For linearizability see `explanation` in harness/report, for isolation `anomaly`. */
   details: value.exactOptional(),
 });

@@ -21,6 +21,7 @@ export const settings = {
   rate: { noun: 'the rate', placeholder: 'N', field: 'rate' },
   'time-limit': { noun: 'the time limit', placeholder: 'DURATION', field: 'time-limit' },
   'progress-within': { noun: 'the progress bound', placeholder: 'DURATION' },
+  speed: { noun: 'the speed of the clocks', placeholder: 'N', field: 'speed' },
   option: { noun: "the system's options", placeholder: 'NAME=VALUE', field: 'options' },
   preemptions: { noun: 'the number of preemptions', placeholder: 'N', field: 'preemptions' },
   'all-orders': { noun: 'a search of all orders' },
@@ -36,11 +37,11 @@ const ofRun = [...ofLoad, 'nodes', 'progress-within', 'option'] as const;
  * recorded load and faults, and the `--nodes` of `maelstrom` takes names.
  */
 export const flagsOf: Readonly<Record<string, readonly SettingName[]>> = {
-  run: [...ofRun, 'nemesis', 'environment'],
+  run: [...ofRun, 'nemesis', 'environment', 'speed'],
   crash: ofRun,
   simulate: [...ofRun, 'nemesis'],
-  campaign: [...ofRun, 'nemesis', 'environment'],
-  replay: ['environment', 'progress-within', 'option'],
+  campaign: [...ofRun, 'nemesis', 'environment', 'speed'],
+  replay: ['environment', 'progress-within', 'option', 'speed'],
   race: ['nemesis', 'environment', 'time-limit', 'option', 'preemptions', 'all-orders'],
   maelstrom: [...ofLoad, 'nemesis', 'environment'],
   system: ['workload', 'environment'],

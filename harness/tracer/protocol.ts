@@ -38,6 +38,7 @@ export const commandTypes = [
   'set-slowest-drift',
   'set-boot-id',
   'set-dialed-port',
+  'set-speed',
 ] as const;
 
 /** Holds if the low 32 bits of the argument, masked, are one of `values`, or without those if they are not zero. */

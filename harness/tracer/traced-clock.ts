@@ -1,5 +1,7 @@
 /** Shifts the clocks of a traced node. Each incarnation starts with correct ones. */
+
 import type { ClockReading } from '../../nemesis/cluster.ts';
+import type { FastClocks } from '../config/traced-calls.ts';
 import { defined } from '../support/defined.ts';
 import { nowMs, nsPerMs, type Time } from '../support/time.ts';
 import { clockRules, ringWaitRule } from './clock-calls.ts';
@@ -18,25 +20,29 @@ export class TracedClock implements Interceptor {
   readonly #slowestRate: number | undefined;
   readonly #time: Time;
   #tracer: Tracer | undefined;
-  #driftPpm = 0;
+  readonly #fast: FastClocks | undefined;
+  /** Relative to the speed of the run, like all rates here. */
+  #rate = 1;
   #waitsInRing = false;
   /** The version of the clocks from which on they have been wrong. */
   #skewedFrom = Infinity;
 
   /** `slowestRate` is below 1, and given if the clock may drift. Timers are set for that rate. */
-  constructor(time: Time, slowestRate?: number) {
-    this.rules = clockRules(slowestRate !== undefined);
+  constructor(time: Time, slowestRate?: number, fast?: FastClocks) {
+    this.rules = clockRules((slowestRate ?? fast) !== undefined);
+    this.#fast = fast;
     this.#slowestRate = slowestRate;
     this.#time = time;
   }
 
   onStart(tracer: Tracer): void {
     this.#tracer = tracer;
-    this.#driftPpm = 0;
+    this.#rate = 1;
     this.#skewedFrom = Infinity;
     this.#waitsInRing = false;
-    if (this.#slowestRate === undefined) return;
-    tracer.send('set-slowest-drift', 0, [(this.#slowestRate - 1) * 1e6]);
+    if (this.#fast !== undefined) tracer.send('set-speed', 0, [this.#fast.speed, this.#fast.originMs]);
+    else if (this.#slowestRate === undefined) return;
+    tracer.send('set-slowest-drift', 0, [this.#driftPpmAt(this.#slowestRate ?? 1)]);
     tracer.setGated([ringWaitRule], true);
   }
 
@@ -49,14 +55,14 @@ export class TracedClock implements Interceptor {
   }
 
   async jump(byMs: number): Promise<void> {
-    this.#tracer?.send('set-clock', 0, [byMs * nsPerMs, this.#driftPpm, 0]);
+    this.#tracer?.send('set-clock', 0, [byMs * nsPerMs, this.#driftPpmAt(this.#rate), 0]);
     const { version } = await this.#state();
     this.#skewedFrom = Math.min(this.#skewedFrom, version);
   }
 
   async setRate(rate: number): Promise<void> {
     if (!(rate >= 0.001 && rate <= 1000)) throw new Error(`expected a clock rate from 0.001 to 1000, got ${rate}`);
-    this.#driftPpm = (rate - 1) * 1e6;
+    this.#rate = rate;
     await this.jump(0);
     this.#checkRing();
     if (rate < 1 && this.#slowestRate === undefined)
@@ -66,8 +72,8 @@ export class TracedClock implements Interceptor {
   }
 
   async reset(): Promise<void> {
-    this.#driftPpm = 0;
-    this.#tracer?.send('set-clock', 0, [0, 0, 1]);
+    this.#rate = 1;
+    this.#tracer?.send('set-clock', 0, [0, this.#driftPpmAt(1), 1]);
     await this.#tracer?.readClocks();
     this.#skewedFrom = Infinity;
   }
@@ -77,18 +83,28 @@ export class TracedClock implements Interceptor {
     const fromMs = nowMs(this.#time);
     const { wallNs, monotonicNs } = await this.#state();
     const atMs = nowMs(this.#time);
-    const uncertaintyMs = ((atMs - fromMs) * Math.abs(this.#driftPpm)) / 1e6;
-    return { atMs, wallOffsetMs: wallNs / nsPerMs, monotonicMs: atMs + monotonicNs / nsPerMs, uncertaintyMs };
+    const uncertaintyMs = (atMs - fromMs) * Math.abs(this.#rate - 1);
+    const monotonicMs = atMs + monotonicNs / nsPerMs / this.#speed;
+    return { atMs, wallOffsetMs: wallNs / nsPerMs, monotonicMs, uncertaintyMs };
   }
 
   /** Whether the program has read a wrong clock since the last reset. */
   async wasRead(): Promise<boolean> {
     const { wallRead = 0, monotonicRead = 0 } = (await this.#state().catch(() => undefined)) ?? {};
-    return Math.max(wallRead, this.#driftPpm === 0 ? 0 : monotonicRead) >= this.#skewedFrom;
+    return Math.max(wallRead, this.#rate === 1 ? 0 : monotonicRead) >= this.#skewedFrom;
+  }
+
+  get #speed(): number {
+    return this.#fast?.speed ?? 1;
+  }
+
+  #driftPpmAt(rate: number): number {
+    return (rate * this.#speed - 1) * 1e6;
   }
 
   #checkRing(): void {
-    if (this.#waitsInRing && this.#driftPpm < 0)
+    if (this.#waitsInRing && this.#speed > 1) this.distortion ??= 'its waits in io_uring do not follow a fast clock';
+    if (this.#waitsInRing && this.#rate < 1)
       this.distortion ??= 'its io_uring timeouts can expire early on a slow clock';
   }
 

@@ -8,7 +8,7 @@ import type { KnownLimit } from '../../system-under-test/contract/known-limit.ts
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { setting } from '../support/settings.ts';
-import { type Obstacle, obstacleTo, type PlannedCluster } from './fault-obstacles.ts';
+import { type Obstacle, obstacleTo, obstacleToFastClocks, type PlannedCluster } from './fault-obstacles.ts';
 import { applicableLimits, isLimitOfFault } from './known-limits.ts';
 import { whyUnsuitable } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
@@ -18,7 +18,8 @@ export type Choice =
   | { readonly kind: 'workload'; readonly workload: Workload }
   | { readonly kind: 'fault'; readonly name: string }
   | { readonly kind: 'option'; readonly name: string; readonly value: string }
-  | { readonly kind: 'size'; readonly nodes: number };
+  | { readonly kind: 'size'; readonly nodes: number }
+  | { readonly kind: 'fast-clocks' };
 
 /** What is already known about that run. */
 export interface RunContext {
@@ -48,6 +49,8 @@ export function exclusionOf(choice: Choice, context: RunContext): Exclusion | un
       return ofOption(choice.name, choice.value, context);
     case 'size':
       return ofSize(choice.nodes, context);
+    case 'fast-clocks':
+      return ofFastClocks(context);
     default:
       return choice satisfies never;
   }
@@ -128,4 +131,21 @@ function ofSize(nodes: number, { system }: RunContext): Exclusion | undefined {
     `the system declares clusters of ${sizes.join(' or ')} nodes`,
     "list the sizes that work in 'sizes'",
   );
+}
+
+/** To a node on fast clocks, every step of its machine, its network and its disk takes longer. */
+const delayingFaults = ['pause', 'link', 'slow-disk', 'slow-cpu'];
+
+function ofFastClocks({ cluster, ...context }: RunContext): Exclusion | undefined {
+  const { system, workload } = context;
+  const obstacle = obstacleToFastClocks(system, cluster?.hosting);
+  if (obstacle !== undefined) return { kind: 'unsupported', reason: obstacle, remedy: 'test it at normal speed' };
+  const remedy = `use ${setting('speed')}`;
+  const excluded = delayingFaults.find((fault) => !allowsFault(fault, context));
+  if (excluded !== undefined) return notPromised(`${excluded} is excluded, and fast clocks act like it`, remedy);
+  if (workload?.isOwn) return notPromised('your workload may measure time on its own clock', remedy);
+  const mayHaveSessions = system.leases?.session ?? system.leases?.mayIgnoreTtl;
+  if (workload?.leaseMs !== undefined && mayHaveSessions && system.connections !== undefined)
+    return notPromised("a client library's heartbeats may keep the locks, and would come too late", remedy);
+  return undefined;
 }

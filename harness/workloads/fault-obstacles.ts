@@ -1,7 +1,9 @@
 /** The part of `exclusionOf` that predicts, before a cluster exists, which faults it cannot have. */
+
 import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind } from '../../nemesis/faults/kind.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { mockRoles, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 import { setting } from '../support/settings.ts';
 import type { Workload } from './workload.ts';
 
@@ -105,4 +107,20 @@ function whyUnsupported(need: FaultKind['needs'], { system, cluster }: Subject):
     default:
       return undefined;
   }
+}
+
+/** Names a part of the system that would stay on real time. */
+export function obstacleToFastClocks(
+  system: System,
+  hosting: PlannedCluster['hosting'] | undefined,
+): string | undefined {
+  const { topology } = system;
+  const [outside] = [...unmanagedNodes(topology), ...mockRoles(topology).map(({ name }) => name)];
+  if (hosting === 'virtual') return 'a simulation already skips all waits';
+  if (hosting === 'existing') return 'faultline does not start the processes of an existing cluster';
+  if (outside !== undefined) return `the outside service ${outside} stays on real time`;
+  if (system.maelstrom !== undefined) return 'Maelstrom nodes run without the tracer';
+  if (system.signsRequests) return 'requests are signed with the real time';
+  const hasDeadlines = system.application !== undefined || Object.hasOwn(system.operations, 'job-submit');
+  return hasDeadlines ? 'the deadlines of invariants and jobs stay on real time' : undefined;
 }

@@ -21,10 +21,12 @@ export interface LeaseSettings {
 /** `renewal` is the name of the system's operation. */
 export function leaseSettings(preferredMs: number, system: Context['system'], renewal = 'renew'): LeaseSettings {
   const leases = system?.leases;
-  const leaseMs = allowedLeaseMs(preferredMs, leases);
+  // The service gets the same requests at any speed; see `scaleDurations`.
+  const speed = system?.speed ?? 1;
+  const leaseMs = allowedLeaseMs(preferredMs, leases) / speed;
   return {
     leaseMs,
-    longLeaseMs: longLeaseMs(leases),
+    longLeaseMs: longLeaseMs(leases) / speed,
     renews: system === undefined || Object.hasOwn(system.operations, renewal),
     hasSessions: leases?.session === true,
     mayBeCapped: system === undefined || leases?.mayBeCapped === true,

@@ -55,7 +55,10 @@ export interface Workload {
   /** Returns the members that differ for these options, and for what the system guarantees. @internal */
   configured?(
     options: Readonly<Record<string, string>>,
-    system: Pick<System, 'operations' | 'watch' | 'jobs' | 'leases' | 'reads' | 'hasOwnDelete' | 'reusesVersions'>,
+    system: Pick<
+      System,
+      'operations' | 'watch' | 'jobs' | 'leases' | 'speed' | 'reads' | 'hasOwnDelete' | 'reusesVersions'
+    >,
   ): Generators & Pick<Workload, 'settleMs' | 'leaseMs' | 'situations'>;
   /** A user's copy inherits them. @internal */
   readonly assumptions?: (system: Pick<System, 'operations' | 'application'>) => Assumptions;

@@ -19,6 +19,10 @@ export interface FaultSettings {
   readonly leaseMs: number;
   /** The system's progress bound. A random walk ends its outages well before that. */
   readonly progressMs?: number | undefined;
+  /** The system has a leader, and must replace it when it is lost. */
+  readonly promisesFailover?: boolean;
+  /** How long that is expected to take. */
+  readonly failoverMs?: number | undefined;
   /** The roles that the nodes of this system have. */
   readonly roles?: readonly string[];
   /** The nodes that faultline starts. Each can be targeted like a role. */

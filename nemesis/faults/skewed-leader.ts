@@ -9,8 +9,9 @@
 import { type Evidence, type Fault, observeAll, proven } from '../fault.ts';
 import { intBetween } from '../random.ts';
 import { type ClockTarget, clock, clockKind } from './clock.ts';
-import type { FaultKind } from './kind.ts';
+import type { FaultKind, FaultSettings } from './kind.ts';
 import { cutLinks, type PartitionTarget, partition, partitionKind } from './partition.ts';
+import { succession } from './succession.ts';
 
 type SkewedLeaderTarget = PartitionTarget & ClockTarget;
 
@@ -20,12 +21,13 @@ const setBackMs = [60_000, 180_000] as const;
 const isolation = partition('leader-alone');
 const jump = clock('jump');
 
-export const skewedLeader = (): Fault<SkewedLeaderTarget> => ({
+export const skewedLeader = (settings: Pick<FaultSettings, 'promisesFailover'> = {}): Fault<SkewedLeaderTarget> => ({
   name: 'skewed-leader',
   summary: 'isolates the leader and sets its wall clock back, so that leases on that clock do not expire',
   // Longer than an election.
   rhythm: { holdMs: [2000, 3000], gapMs: [800, 1200], rigid: true, exclusive: true },
   role: 'leader',
+  goal: succession(settings),
 
   possible(cluster) {
     const { nodes, roles } = cluster;
@@ -70,7 +72,7 @@ export const skewedLeaderKind: FaultKind<SkewedLeaderTarget> = {
   searchTimeLimit: '15s',
   variants: [],
   hasOwnTarget: true,
-  make: skewedLeader,
+  make: (_, settings) => skewedLeader(settings),
   combines: [partitionKind.name, clockKind.name],
   needs: 'leader',
   remedy: "report the leader in 'status', and use three or more nodes that support partition and clock",

@@ -14,8 +14,9 @@ import { capabilityOf } from '../capability.ts';
 import type { Link, NodeName } from '../cluster.ts';
 import { type Fault, observeAll, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { intBetween, shuffled } from '../random.ts';
-import { type FaultKind, perNode } from './kind.ts';
+import { type FaultKind, type FaultSettings, perNode } from './kind.ts';
 import { pauseAndVerify, resumeAndVerify } from './pause.ts';
+import { succession } from './succession.ts';
 import { smallestMajority } from './targets.ts';
 
 /** A follower, and the delay until the next step. */
@@ -46,12 +47,13 @@ const between = (these: readonly NodeName[], steps: readonly Step[]): Link[] =>
     ]),
   );
 
-export const staleLeader = (): Fault<StaleLeaderTarget> => ({
+export const staleLeader = (settings: Pick<FaultSettings, 'promisesFailover'> = {}): Fault<StaleLeaderTarget> => ({
   name: 'stale-leader',
   summary: 'pauses the leader until a successor is elected, then delivers its delayed messages in any order',
   // Longer than an election and than short leases.
   rhythm: { holdMs: [2600, 3600], gapMs: [1400, 1800], rigid: true, exclusive: true },
   role: 'leader',
+  goal: succession(settings),
 
   possible({ nodes, roles, partitioning, processes, pauseObstacle }) {
     if (roles?.names.includes('leader') !== true) return 'this system does not report its leader';
@@ -133,7 +135,7 @@ export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
   searchTimeLimit: '1m',
   variants: [],
   hasOwnTarget: true,
-  make: staleLeader,
+  make: (_, settings) => staleLeader(settings),
   combines: ['partition', 'pause'],
   // For reference systems, swarms and scenarios reach such states in far less time.
   inAll: 'plugged-in',

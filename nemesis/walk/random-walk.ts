@@ -2,16 +2,19 @@
  * A random walk over the states of a cluster. The faults that it uses have each been proven alone, so it measures
  * nothing, and moves from one fault to the next without healing. Its unit of time is a failover of the system.
  */
+
 import type { CapabilityName } from '../actions/definition.ts';
 import { defaultRhythm, type Fault, proven, type Stage, unproven } from '../fault.ts';
 import { walkName } from '../fault-list.ts';
 import type { FaultFactory, FaultSettings } from '../faults/kind.ts';
+import { maxFailoverMs } from '../faults/succession.ts';
 import { repair } from '../heal-all.ts';
 import { intBetween, pick, shuffled, stream } from '../random.ts';
 import { scenarios } from '../scenarios/catalogue.ts';
 import { ScenarioMissed } from '../scenarios/context.ts';
 import { faultOf, type Scenario } from '../scenarios/scenario.ts';
-import { slowDown, steps } from './steps.ts';
+import { canDepose, measureFailover } from './failover.ts';
+import { type Step, slowDown, steps } from './steps.ts';
 import { Walker } from './walker.ts';
 
 export const walkSummary =
@@ -33,7 +36,7 @@ const ofScenarios: FaultsByCapability = { ...ofSteps, membership: ['membership']
 /** The unit of a system without a leader, and the failover for which the scenarios were written. */
 const usualUnitMs = 500;
 const minUnitMs = 150;
-/** The walk waits for a failover for a third of its time, within these limits. */
+/** The walk waits for a failover for a third of its time, within these limits, or longer for one that is promised. */
 const minFailoverWaitMs = 5000;
 const maxFailoverWaitMs = 30_000;
 const stepsPerEpisode = 6;
@@ -46,13 +49,15 @@ type WalkTarget = { readonly seed: number };
 export function randomWalk(
   firstScenario: number | undefined,
   others: readonly Fault[],
-  { progressMs = Infinity, isExcluded }: Pick<FaultSettings, 'progressMs' | 'isExcluded'> = {},
+  settings: Partial<FaultSettings> = {},
 ): Fault<WalkTarget> {
+  const { progressMs = Infinity, isExcluded, promisesFailover = false, failoverMs: expectedMs } = settings;
   const usesScenarios = firstScenario !== undefined;
   const table = usesScenarios ? ofScenarios : ofSteps;
   const driven = others.filter(({ name }) => Object.values(table).flat().includes(name));
   const log: WalkLog = { steps: {}, errors: [] };
-  let unitMs = usualUnitMs;
+  const hasStepped = (): boolean => Object.keys(log.steps).length > 0;
+  let unitMs = expectedMs ?? usualUnitMs;
   const walkerOn = (stage: Stage, seed: number): Walker => {
     const possible = driven
       .filter((fault) => fault.possible(stage.cluster) === true && !isExcluded?.(fault.name))
@@ -64,13 +69,24 @@ export function randomWalk(
     summary: walkSummary,
     rhythm: defaultRhythm,
     drives: driven.map(({ name }) => name),
+    goal: { isReached: (stage, { seed }) => hasStepped() || possibleSteps(walkerOn(stage, seed)).length === 0 },
     possible: () => true,
     aim: ({ random }) => ({ seed: intBetween(random, 0, 2 ** 31) }),
 
     async inject(stage, { seed }) {
-      const waitMs = Math.min(maxFailoverWaitMs, Math.max(minFailoverWaitMs, (stage.turnMs ?? 0) / 3));
-      const failoverMs = await measureFailover(walkerOn(stage, seed), waitMs);
-      unitMs = Math.round(Math.min(waitMs, Math.max(minUnitMs, failoverMs ?? usualUnitMs)));
+      const { turnMs = 0, overtimeMs = 0 } = stage;
+      const walker = walkerOn(stage, seed);
+      const isDue = promisesFailover && canDepose(walker);
+      const waitMs = Math.max(
+        Math.min(maxFailoverWaitMs, Math.max(minFailoverWaitMs, turnMs / 3)),
+        isDue ? Math.min(maxFailoverMs, overtimeMs / 3) : 0,
+        Math.min(3 * (expectedMs ?? 0), (turnMs + overtimeMs) / 2),
+      );
+      const failoverMs = await measureFailover(walker, waitMs, isDue ? waitMs : 2 * usualUnitMs);
+      if (isDue && failoverMs === undefined) log.missedFailover = true;
+      // One unlucky election must not slow down the whole walk.
+      const maxUnitMs = Math.min(waitMs, 1.5 * (expectedMs ?? Infinity));
+      unitMs = Math.round(Math.max(minUnitMs, Math.min(maxUnitMs, failoverMs ?? unitMs)));
       const basis = failoverMs === undefined ? 'no failover was seen' : `a failover took ${Math.round(failoverMs)} ms`;
       return proven(`${basis}, so the unit of time is ${unitMs} ms`, { unitMs });
     },
@@ -82,9 +98,13 @@ export function randomWalk(
         : [];
       const maxOutageMs = Math.min(maxOutage * unitMs, progressMs / 4);
       let used = capabilitiesOf(walker, ofSteps);
+      const halfTimeMs = stage.time.nowMs() + (stage.turnMs ?? Infinity) / 2;
       for (let episode = firstScenario ?? 0; !stage.signal.aborted; episode++) {
         await recover(walker, used);
-        const scenario = (await walker.findLeader()) ? applicable[episode % applicable.length] : undefined;
+        // Some systems follow none of the scenarios.
+        const isFruitless = !hasStepped() && stage.time.nowMs() > halfTimeMs;
+        const scenario =
+          (await walker.findLeader()) && !isFruitless ? applicable[episode % applicable.length] : undefined;
         used = scenario?.needs ?? capabilitiesOf(walker, ofSteps);
         if (scenario === undefined) await takeSteps(walker, maxOutageMs, log);
         else await attempt(log, scenario.name, () => play(scenario, walker));
@@ -125,16 +145,7 @@ const applies = (scenario: Scenario, walker: Walker): boolean =>
   scenario.needs.every((need) => ofScenarios[need]?.every((fault) => walker.has(fault))) &&
   faultOf(scenario).possible(walker.stage.cluster) === true;
 
-/** Undefined if the system has no leader, or does not replace it. */
-async function measureFailover(walker: Walker, waitMs: number): Promise<number | undefined> {
-  const { time } = walker.stage;
-  if (walker.nodes.length < 3 || !(await walker.until(() => walker.findLeader(), 2))) return undefined;
-  if (walker.has('partition')) await walker.split([walker.leader]);
-  else if (walker.has('kill')) await walker.context().kill(walker.leader);
-  else return undefined;
-  const startMs = time.nowMs();
-  return (await walker.untilNewLeader(waitMs / walker.unitMs)) ? time.nowMs() - startMs : undefined;
-}
+const possibleSteps = (walker: Walker, all = steps): readonly Step[] => all.filter(({ needs }) => walker.has(needs));
 
 /** Waits as long as it takes, so that the next restart does not cure a cluster that is stuck. */
 async function recover(walker: Walker, used: readonly CapabilityName[]): Promise<void> {
@@ -146,7 +157,7 @@ async function recover(walker: Walker, used: readonly CapabilityName[]): Promise
 /** Each episode has its own subset of the steps, because one kind of step can undo what another prepares. */
 async function takeSteps(walker: Walker, maxOutageMs: number, log: WalkLog): Promise<void> {
   const { time, signal, watchLoad } = walker.stage;
-  const possible = shuffled(walker.random, steps).filter(({ needs }) => walker.has(needs));
+  const possible = possibleSteps(walker, shuffled(walker.random, steps));
   const chosen = possible.filter(({ isFrequent }, at) => at === 0 || walker.chance(isFrequent ? 0.8 : 0.45));
   await attempt({ ...log, steps: {} }, 'slow down', () => slowDown(walker));
   if (chosen.length === 0) return walker.sleep(2, 5);
@@ -172,6 +183,8 @@ interface WalkLog {
   /** How often each step was completed. */
   readonly steps: Record<string, number>;
   readonly errors: string[];
+  /** The system promises a failover, but had none at the start of the walk. */
+  missedFailover?: true;
 }
 
 const maxErrors = 10;

@@ -6,6 +6,8 @@ import { ScenarioContext } from '../scenarios/context.ts';
 
 /** Polls per unit of time. */
 const pollRate = 25;
+/** A new leader's first moments are as short in a slow system as in a fast one. */
+const maxPollMs = 100;
 
 /** What the steps of a walk act through. Durations are in units of the time that a failover takes. */
 export class Walker {
@@ -84,7 +86,7 @@ export class Walker {
     const deadlineMs = time.nowMs() + units * this.unitMs;
     while (!(await holds())) {
       if (time.nowMs() >= deadlineMs) return false;
-      await this.context().sleep(this.unitMs / pollRate);
+      await this.context().sleep(Math.min(maxPollMs, this.unitMs / pollRate));
     }
     return true;
   }

@@ -54,6 +54,10 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly requestTimeoutMs?: number;
   /** In races, how long work without a hook must send no statement to count as ended. */
   readonly silenceMs?: number;
+  /** How many times as fast as real time its clocks are in this run. Absent for 1. @internal */
+  readonly speed?: number;
+  /** Its requests carry a signed time, which the nodes compare with their own. @internal */
+  readonly signsRequests?: true;
   readonly leases?: Leases;
   /** A key that is deleted and created again may get a version that it had before. */
   readonly reusesVersions?: true;

@@ -122,6 +122,7 @@ export function assemble(
       ...(membersFor && { members: membersFor({ globals, redact }) }),
       ...(adminFor && { admin: adminFor({ globals, redact }) }),
       ...((ownOperations.delete ?? ownOperations['compare-and-delete']) !== undefined && { hasOwnDelete: true }),
+      ...(sign && { signsRequests: true }),
       ...(leases && { leases }),
       ...(jobs && { jobs }),
       ...(watch && { watch }),

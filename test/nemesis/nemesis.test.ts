@@ -300,7 +300,7 @@ describe('a nemesis', () => {
         random: stream(3, 'nemesis'),
         note: () => undefined,
         maxExtensionMs,
-        onSoloPhaseEnd: (lateMs) => late.push(lateMs),
+        onExtension: (lateMs) => late.push(lateMs),
         signal: new AbortController().signal,
       });
       const report = await time.run(work);

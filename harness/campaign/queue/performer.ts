@@ -127,7 +127,7 @@ async function runAndPack(
 function failureOf({ result }: RunResult, signal: AbortSignal): string | undefined {
   if (hasViolation(result)) return undefined;
   if (signal.aborted) return String(signal.reason);
-  if (result.kind === 'races') return undefined;
+  if (result.kind === 'races' || result.kind === 'trial') return undefined;
   if (result.kind === 'summary') return result.summary.infrastructureError;
   return result.kind === 'error' ? result.why : 'the run was interrupted';
 }

@@ -1,9 +1,9 @@
 /** The parts of a failing run that shrinking on real processes starts from, because a whole replay is expensive. */
 import { withActionLeaders } from '../../schedule/action-leaders.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
+import { between, limitMs, withoutProgressTest } from '../../schedule/times.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { cutOut, limitMs, withoutProgressTest } from '../shrinking/times.ts';
 
 /** The time that each window keeps before and after the events that explain the violation. */
 const margins = [
@@ -39,12 +39,4 @@ export function windowsOf(given: Schedule, diagnosis: Pick<Diagnosis, 'story' | 
     return schedules.map((schedule) => between(schedule, fromMs, untilMs));
   });
   return [...windows, whole];
-}
-
-function between(schedule: Schedule, fromMs: number, untilMs: number): Schedule {
-  const actions = schedule.actions.filter(({ atMs }) => atMs < untilMs);
-  const endedMs = Math.min(schedule.endedMs, untilMs);
-  const endMs = limitMs(schedule);
-  const head = untilMs < endMs ? cutOut({ ...schedule, actions, endedMs }, untilMs, endMs) : schedule;
-  return fromMs > 0 ? cutOut(head, 0, fromMs) : head;
 }

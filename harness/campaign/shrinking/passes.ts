@@ -4,9 +4,17 @@
  */
 import type { Action } from '../../../nemesis/actions/action.ts';
 import type { Schedule, ScheduledOperation } from '../../schedule/schedule.ts';
+import {
+  cutOut,
+  evenPauses,
+  limitMs,
+  rounded,
+  shorterPauses,
+  timesOf,
+  withoutProgressTest,
+} from '../../schedule/times.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { fewerClients, fewerNodes, hasNumberedNodes } from './cluster-size.ts';
-import { cutOut, evenPauses, limitMs, rounded, shorterPauses, timesOf, withoutProgressTest } from './times.ts';
 
 export interface ShrinkPass {
   readonly name: string;

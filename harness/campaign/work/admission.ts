@@ -57,6 +57,9 @@ const request = z.strictObject({
   hasDrawnFaults: z.literal(true).optional(),
   requestTimeout: name.optional(),
   progressWithin: name.optional(),
+  speed: z.int().positive().optional(),
+  failover: name.optional(),
+  readyWithin: name.optional(),
 });
 
 const patterns = z.array(z.string().max(1000)).max(1000);
@@ -70,6 +73,9 @@ const raceRequest = request
     isolation: true,
     hasDrawnFaults: true,
     progressWithin: true,
+    speed: true,
+    failover: true,
+    readyWithin: true,
   })
   .extend({
     workload: z.literal('races'),
@@ -109,6 +115,7 @@ const workUnit = z.discriminatedUnion('kind', [
       .regex(/^\w[\w.-]*$/, 'expected the id of a campaign')
       .optional(),
     place: z.int().nonnegative(),
+    isTrial: z.literal(true).optional(),
     stopOnViolation: z.literal(true).optional(),
     programs,
   }),

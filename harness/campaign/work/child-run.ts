@@ -5,15 +5,15 @@ import { configPath } from '../../config/in-use.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { argumentsOf } from '../../run/plan.ts';
-import { errorFields, type RunSummary } from '../../store/run-summary.ts';
+import { errorFields } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { Child } from './child-protocol.ts';
-import { abortReason, type RunCall } from './serve-runs.ts';
+import { abortReason, type RunCall, type RunReply } from './serve-runs.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
-type RunProcess = Child<RunCall, RunSummary>;
+type RunProcess = Child<RunCall, RunReply>;
 type Result = RunResult['result'];
 
 /** A run that is checking a long history does not read its channel, but reacts to SIGINT. */
@@ -32,6 +32,7 @@ async function execute(child: RunProcess, call: RunCall, signal: AbortSignal, ki
   using _ = addAbortListener(signal, () => child.abort(abortReason, { SIGINT: sigintDelayMs, SIGKILL: killAfterMs }));
   child.send({ call });
   const summary = await child.receive();
+  if (summary !== undefined && 'trial' in summary) return child.exited.then(() => ({ kind: 'trial', ...summary }));
   if (summary !== undefined && call.isShared) return { kind: 'summary', summary };
   const { stderr, exitCode } = await child.exited;
   const why = causeIn(stderr ?? '');
@@ -82,7 +83,7 @@ export class RunPool {
   readonly #idle: { readonly child: RunProcess; readonly runs: number }[] = [];
 
   run(unit: RunUnit, store: string, signal: AbortSignal): Promise<RunResult> {
-    if (!canShareProcess(unit)) return runInChildProcess(unit, store, signal);
+    if (unit.isTrial || !canShareProcess(unit)) return runInChildProcess(unit, store, signal);
     return timed(signal, async () => {
       const startMs = performance.now();
       const { child, runs } = this.#idle.pop() ?? { child: start(['run']), runs: 0 };

@@ -8,6 +8,7 @@ import { configArguments } from '../../config/in-use.ts';
 import { createRaceDirectory, storeRaces } from '../../race/run-races.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
 import { replayCommand } from '../../run/stored-run.ts';
+import { trialResultSchema } from '../../run/trial/result.ts';
 import { parseSchedule } from '../../schedule/schedule.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
@@ -51,6 +52,7 @@ const resultSchema = z.object({
       }),
     }),
     z.object({ kind: z.literal('races'), record: raceRecordSchema }),
+    z.object({ kind: z.literal('trial'), trial: trialResultSchema }),
     z.object({ kind: z.literal('error'), why: z.string() }),
     z.object({ kind: z.literal('interrupted') }),
   ]),

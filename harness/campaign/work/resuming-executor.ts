@@ -27,7 +27,7 @@ export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Execu
 
 /** A violation stands even if its run was cut short. Other such runs, and those that their machine failed, are repeated. */
 function isFinished({ result }: RunResult, signal: AbortSignal): boolean {
-  if (result.kind === 'races') return !signal.aborted;
+  if (result.kind === 'races' || result.kind === 'trial') return !signal.aborted;
   if (result.kind !== 'summary') return false;
   const { verdict, infrastructureError } = result.summary;
   return verdict === 'violation' || (infrastructureError === undefined && (verdict === 'pass' || !signal.aborted));

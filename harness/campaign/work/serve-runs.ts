@@ -2,6 +2,8 @@ import module from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { plan } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
+import type { TrialResult } from '../../run/trial/result.ts';
+import { runTrial } from '../../run/trial/trial.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
 import { endOf, type RunSummary, summarise } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
@@ -17,17 +19,23 @@ export interface RunCall {
   readonly isShared: boolean;
 }
 
+export type RunReply = RunSummary | { readonly trial: TrialResult };
+
 export const abortReason = 'stopped with its campaign';
 
 /** The process that `child-run.ts` starts. An error ends it. Resolves to the exit code. */
 export async function serveRuns(): Promise<number> {
-  const parent = new Parent<RunCall, RunSummary>(abortReason);
+  const parent = new Parent<RunCall, RunReply>(abortReason);
   const { signal } = parent;
   signal.addEventListener('abort', () => parent.endCalls());
   for await (const [{ unit, store, isShared }] of parent.calls) {
     // By default, a heap this small is collected in full during every run, and most of it is loaded code.
     if (isShared) setFlagsFromString('--heap-growing-percent=200');
     else requireWritable(store);
+    if (unit.isTrial) {
+      await parent.send({ trial: await runTrial(plan(unit.request), store, signal) });
+      return exitCodes.pass;
+    }
     const summary = summarise(await runUnit(unit, store, signal));
     // The parent of a shared process looks for an uncaught error only if it gets no reply. A proven violation counts more.
     if (isShared && signal.reason === uncaughtErrorReason && summary.verdict !== 'violation') break;

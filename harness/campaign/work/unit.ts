@@ -5,6 +5,7 @@ import type { RecordingRequest } from '../../race/derive/record/source.ts';
 import type { RaceRequest } from '../../race/plan.ts';
 import type { Selection } from '../../race/session.ts';
 import type { RunRequest } from '../../run/plan.ts';
+import type { TrialResult } from '../../run/trial/result.ts';
 import type { RaceRecord } from '../../store/race-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { EnvironmentError } from '../../support/errors.ts';
@@ -28,6 +29,8 @@ export interface RunUnit {
   readonly isRepetition?: true;
   /** The history is checked during the run, which ends at its first violation. */
   readonly stopOnViolation?: true;
+  /** Only measures the system; see `runTrial`. */
+  readonly isTrial?: true;
   /** Makes the run a replay for the shrinker; see `runUnit`. Not for a queue. */
   readonly scheduleFile?: string;
 }
@@ -57,6 +60,7 @@ export interface RunResult {
   readonly result:
     | { readonly kind: 'summary'; readonly summary: RunSummary }
     | { readonly kind: 'races'; readonly record: RaceRecord; readonly dir?: string }
+    | { readonly kind: 'trial'; readonly trial: TrialResult }
     | { readonly kind: 'error'; readonly why: string }
     | { readonly kind: 'interrupted' };
 }

@@ -70,6 +70,8 @@ export class NodeControl {
   readonly #hookTransport: Transport;
   readonly #closed = new AbortController();
   readonly #memberList: MemberListManager | undefined;
+  /** The nodes that claim to lead, newest first. Without terms, only that order tells a successor from a deposed leader. */
+  #claimants: NodeName[] = [];
   /** See `RunningCluster.shareStatuses`. */
   statusListener: StatusListener | undefined;
   readonly dataLoss: DataLossTracker | undefined;
@@ -185,7 +187,11 @@ export class NodeControl {
 
   async #leaderStatus(): Promise<NodeStatus | undefined> {
     const statuses = await this.statuses();
-    const [leader] = this.#env.system.health.roles?.leader?.(statuses) ?? [];
+    const leads = (node: NodeName): boolean => statuses.get(node)?.role === 'leader';
+    const earlier = this.#claimants.filter((node) => leads(node) || statuses.get(node) === undefined);
+    this.#claimants = [...this.#env.nodes.filter((node) => leads(node) && !earlier.includes(node)), ...earlier];
+    const newestFirst = new Map([...this.#claimants, ...statuses.keys()].map((node) => [node, statuses.get(node)]));
+    const [leader] = this.#env.system.health.roles?.leader?.(newestFirst) ?? [];
     return leader === undefined ? undefined : statuses.get(leader);
   }
 

@@ -10,7 +10,7 @@ import type {
 } from '../../../nemesis/cluster.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 
-export interface TracerSettings extends Pick<TracedCalls, 'clock' | 'slowestRate' | 'storage' | 'reads'> {
+export interface TracerSettings extends Pick<TracedCalls, 'clock' | 'slowestRate' | 'fast' | 'storage' | 'reads'> {
   readonly node: NodeName;
   readonly seed: number;
   /** The only directory that gets disk faults. */

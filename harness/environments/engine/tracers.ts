@@ -4,7 +4,13 @@ import type { ClockReading, Clocks, Cluster, HitCheck, HitObserver, NodeName } f
 import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { noDataWritten, observeClockReads } from '../../cluster/misses.ts';
-import { notInAll, type OptionalTracer, type SkipReason, type TracerSuspicion } from '../../cluster/tracing.ts';
+import {
+  notInAll,
+  type OptionalTracer,
+  type SkipReason,
+  type TracerSuspicion,
+  withoutFastClocks,
+} from '../../cluster/tracing.ts';
 import { UsageError } from '../../support/errors.ts';
 import { givenSetting } from '../../support/settings.ts';
 import { nowMs, type Time } from '../../support/time.ts';
@@ -51,6 +57,7 @@ export class ContainerTracers {
     if (!clock && !storage) return false;
     this.#obstacle = obstacle ?? settingObstacle() ?? (await findObstacle());
     if (this.#obstacle === undefined) this.#traces = { clock, storage };
+    else if (plan.traced?.fast !== undefined) throw withoutFastClocks(this.#obstacle);
     else if (!this.#isOptional)
       throw new UsageError(
         `${givenSetting('nemesis')}: ${clock ? 'clock' : 'a disk fault'} needs the tracer, but ${this.#obstacle}; ${remedy}`,
@@ -64,7 +71,8 @@ export class ContainerTracers {
 
   settingsOf(node: NodeName, directory: string): TracerSettings {
     const { seed, traced } = this.#options.plan;
-    return { ...this.#traces, node, seed, directory, slowestRate: traced?.slowestRate, reads: traced?.reads ?? false };
+    const { slowestRate, fast, reads = false } = traced ?? {};
+    return { ...this.#traces, node, seed, directory, slowestRate, fast, reads };
   }
 
   record(node: NodeName, report: TracerReport): void {
@@ -86,7 +94,7 @@ export class ContainerTracers {
 
   get #isOptional(): boolean {
     const { plan, hasFakedClocks = false } = this.#options;
-    return plan.traced?.isOptional === true || hasFakedClocks;
+    return plan.traced?.isOptional === true || (hasFakedClocks && plan.traced?.fast === undefined);
   }
 
   get #denied(): string[] {
@@ -118,7 +126,8 @@ export class ContainerTracers {
   get notes(): string[] {
     if (this.fallbackNote !== undefined) return [this.fallbackNote];
     const ofDisks = [...this.#reports.values()].flatMap(({ disk }) => disk?.notes ?? []);
-    return [...(this.#traces.clock ? [tracedClockNote] : []), ...mergeDiskNotes([...this.#earlierNotes, ...ofDisks])];
+    const ofClocks = this.#traces.clock && this.#options.plan.traced?.fast === undefined ? [tracedClockNote] : [];
+    return [...ofClocks, ...mergeDiskNotes([...this.#earlierNotes, ...ofDisks])];
   }
 
   get capabilities(): Partial<Cluster> {

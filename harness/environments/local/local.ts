@@ -160,7 +160,7 @@ export class LocalCluster implements RunningCluster {
         start: (node) => disks.damaged?.start(node) ?? startMember(node),
       }),
       ...links.capabilities(clients.proxies),
-      ...clockCapabilities(control.clocks, traced?.clocks),
+      ...clockCapabilities(this.#plan.traced?.fast ? undefined : control.clocks, traced?.clocks),
       ...disks.capabilities(control),
       ...hits.observe(),
     };

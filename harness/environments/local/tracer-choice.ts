@@ -6,7 +6,7 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { mockRoles, type Role, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
+import { notInAll, type SkipReason, withoutFastClocks } from '../../cluster/tracing.ts';
 import { linksNeedTracer, mayUseLinks } from '../../config/traced-calls.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
@@ -50,10 +50,11 @@ const tryBuild = (): Promise<TracerChoice> =>
 export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   const { traced, system } = plan;
   if (!traced?.clock && !traced?.storage && !traced?.network) return { obstacle: platformObstacle() };
-  const needsAllNodes = traced.storage || traceableNodes(plan).length === 0;
+  const needsAllNodes = traced.storage || traced.fast !== undefined || traceableNodes(plan).length === 0;
   const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };
   if (choice.obstacle === undefined || traced.isOptional) return choice;
+  if (traced.fast !== undefined) throw withoutFastClocks(choice.obstacle);
   if (plan.crash !== undefined) throw new UsageError(`crash points need the tracer, but ${choice.obstacle}`);
   throw new UsageError(
     `${givenSetting('nemesis')}: on local processes, this fault needs the tracer, but ${choice.obstacle}; ${alternative()}`,

@@ -14,6 +14,7 @@ export function Environment({ report }: { readonly report: Report }) {
     ['clients', String(run.concurrency)],
     ['requested rate', run.rate === undefined ? 'as fast as possible' : `${count(run.rate)} per second`],
     ['time limit', `${run.timeLimitMs / 1000} s`],
+    ["the nodes' clocks", run.speed === undefined ? undefined : `${run.speed} times as fast as the times shown here`],
     ['seed', String(run.seed)],
     ['planted bugs', run.bugs.length === 0 ? 'none' : run.bugs.join(', ')],
     ...Object.entries(run.options).map(([name, value]) => [`option ${name}`, value] as const),

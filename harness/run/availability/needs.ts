@@ -1,10 +1,12 @@
 /** Which nodes a system needs in order to serve, and how soon it must. */
+
 import { smallestMajority } from '../../../nemesis/faults/targets.ts';
 import type { Needs } from '../../../system-under-test/contract/health.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { clientNodes, servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
 import { UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';
+import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 
 /** The system with the value of `--progress-within`, if any, in place of its own bound. @throws UsageError */
 export function withProgressBound(system: System, given: string | undefined): System {
@@ -27,6 +29,9 @@ function needsOf({ health, topology }: System): Needs {
 /** True if the system must serve whichever minority of its nodes is lost. */
 export const toleratesAnyMinority = (system: System): boolean =>
   servingRole(system.topology) === undefined && (needsOf(system) === 'majority' || needsOf(system) === 'any');
+
+export const promisesFailover = (system: System, size: number): boolean =>
+  hasLeaderAndFollowers(system, size) && toleratesAnyMinority(system) && needsOf(system) === 'majority';
 
 export interface Requirement {
   /** The nodes that clients use. */

@@ -2,6 +2,7 @@ import type { RunningCluster } from '../../cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
 import type { RunState } from '../run-state.ts';
+import { timeDependentFindings } from '../speed/at-speed.ts';
 import { clockSkewNotes, drawnFaultNotes, tracingNotes } from '../tracing.ts';
 import { describeMiss } from '../verdict/coverage.ts';
 
@@ -75,6 +76,7 @@ function guaranteesOf({ options, progressBound }: RunState): Guarantees {
       ?.filter(({ needs }) => needs === undefined || workload.operations.includes(needs))
       .map(({ name }) => name),
     leaseMs: workload.leaseMs,
+    timeDependent: timeDependentFindings(options.plan),
     needs: requirementOf(system, nodes),
     progress: progressBound,
     logErrors: system.logErrors,

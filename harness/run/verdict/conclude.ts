@@ -13,7 +13,8 @@ export function conclude(findings: readonly Finding[], coverage: readonly Covera
     findings.find(({ verdict }) => verdict === kind)?.why;
   const violation = whyFirst('violation');
   // Missing coverage comes first: it usually explains why a checker could not decide.
-  const doubt = missingCoverage(coverage) ?? whyFirst('undecided');
+  const unconfirmed = findings.find(({ needsNormalSpeed }) => needsNormalSpeed)?.why;
+  const doubt = unconfirmed ?? missingCoverage(coverage) ?? whyFirst('undecided');
   return {
     version: 1,
     verdict: violation !== undefined ? 'violation' : doubt !== undefined ? 'undecided' : 'pass',

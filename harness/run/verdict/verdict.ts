@@ -13,6 +13,7 @@ import { conclude, excusing, lostHistory } from './conclude.ts';
 import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn, oomNotes } from './crashes.ts';
 import { type JudgedExit, judgeExits } from './exit-excuses.ts';
+import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
@@ -26,7 +27,7 @@ import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas
 import { requestCoverage } from './request-coverage.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
-import { walkNotes } from './walk-notes.ts';
+import { walkCoverage, walkNotes } from './walk-coverage.ts';
 import { loadStatsOf, weaknesses } from './weak-coverage.ts';
 import { mayHaveCrashed, stayedUp, wellFormed } from './witnesses.ts';
 
@@ -73,6 +74,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       earlyEnd,
     }),
     ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
+    ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
     ...(earlyEnd === undefined ? situationChecks(recordedRun) : []),
   ];
   checks.push(...weaknesses(loadStatsOf(recordedRun, checks)));
@@ -89,8 +91,9 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const figures = limits && figuresOf(history, run.messages, findings);
   if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
 
-  const verdict = conclude(findings, checksNamingTimeout(checks, errors, timeoutMs));
+  const verdict = conclude(unlessTimeDependent(recordedRun, findings), checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
+    ...speedNotes(recordedRun),
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
     ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),

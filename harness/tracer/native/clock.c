@@ -91,6 +91,29 @@ long node_monotonic_ns(void) {
   return now_ns + shift_at(shared, CLOCK_MONOTONIC, now_ns);
 }
 
+// The correct time of a run: `speed` times as fast as real time since an origin that all of its tracers share.
+static struct { long speed, origins_ns[CLOCKS]; } timeline = {.speed = 1};
+
+static long correct_shift(int clock, long now_ns) {
+  return (timeline.speed - 1) * (now_ns - timeline.origins_ns[clock]);
+}
+
+// Must precede the start of the program. The origin is on the wall clock, which containers share with their host.
+void set_speed(long speed, long origin_ms) {
+  timeline.speed = speed;
+  shared->drift_ppm = (speed - 1) * MILLION;
+  for (int clock = 0; clock < CLOCKS; clock++) {
+    if (precise_clock(clock) != clock) continue;
+    long offset_ns = clock == CLOCK_REALTIME ? 0 : real_ns(clock) - real_ns(CLOCK_REALTIME);
+    shared->clocks[clock].since_ns = timeline.origins_ns[clock] = origin_ms * MILLION + offset_ns;
+  }
+}
+
+static long error_ns(int clock) {
+  long now_ns = real_ns(clock);
+  return shift_at(shared, clock, now_ns) - correct_shift(clock, now_ns);
+}
+
 // A monotonic clock keeps its shift after a reset, because it must not go back.
 void set_clocks(long jump_ns, long drift_ppm, bool resets) {
   // The waits start again, with their deadlines on the new clocks. None of them returns before the change is complete.
@@ -104,7 +127,7 @@ void set_clocks(long jump_ns, long drift_ppm, bool resets) {
   for (int clock = 0; clock < CLOCKS; clock++) {
     if (precise_clock(clock) != clock) continue;
     long now_ns = real_ns(clock), shift_ns = shift_at(shared, clock, now_ns);
-    if (WALL_CLOCKS >> clock & 1) shift_ns = resets ? 0 : shift_ns + jump_ns;
+    if (WALL_CLOCKS >> clock & 1) shift_ns = resets ? correct_shift(clock, now_ns) : shift_ns + jump_ns;
     shared->clocks[clock].since_ns = now_ns;
     shared->clocks[clock].shift_ns = shift_ns;
   }
@@ -112,7 +135,7 @@ void set_clocks(long jump_ns, long drift_ppm, bool resets) {
   __atomic_add_fetch(&shared->version, 1, __ATOMIC_SEQ_CST);
 }
 
-// The arguments are the version, and for the wall and the monotonic clock: the shift and the last version read.
+// The arguments are the version, and for the wall and the monotonic clock: its error and the last version read.
 // The result is whether the program has set a timer.
 void emit_clocks(void) {
   long wall_read = 0, monotonic_read = 0;
@@ -120,8 +143,8 @@ void emit_clocks(void) {
     long *read = WALL_CLOCKS >> clock & 1 ? &wall_read : &monotonic_read;
     if (shared->clocks[clock].read_version > *read) *read = shared->clocks[clock].read_version;
   }
-  long wall = shift_at(shared, CLOCK_REALTIME, real_ns(CLOCK_REALTIME));
-  long monotonic = shift_at(shared, CLOCK_MONOTONIC, real_ns(CLOCK_MONOTONIC));
+  long wall = error_ns(CLOCK_REALTIME);
+  long monotonic = error_ns(CLOCK_MONOTONIC);
   struct event event = {.type = CLOCK, .arguments = {shared->version, wall, wall_read, monotonic, monotonic_read}};
   event.result = has_set_timer;
   emit(event, "", NULL);

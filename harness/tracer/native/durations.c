@@ -50,9 +50,9 @@ long release_held_waits(void) {
 // By default, the kernel may prolong any sleep by this much. See PR_SET_TIMERSLACK.
 enum { TIMER_SLACK_NS = 50 * 1000 };
 
-// Go's runtime takes thousands of these each second. While the clocks do not drift, they need no stop at their exit.
+// Go's runtime takes thousands of these each second. Unless the clocks are slow, they need no stop at their exit.
 static bool is_negligible_sleep(const struct wait *wait, long duration_ns) {
-  return wait->call == SYS_nanosleep && duration_ns < TIMER_SLACK_NS && shared->drift_ppm == 0;
+  return wait->call == SYS_nanosleep && duration_ns < TIMER_SLACK_NS && shared->drift_ppm >= 0;
 }
 
 // Each change of the clocks interrupts the wait, which then comes here again with what is left of its timeout.

@@ -135,6 +135,7 @@ static void read_command(void) {
       if (threads[at].id) kill(threads[at].id, SIGKILL);
   } else if (command.type == SET_RULE) memcpy(&rules[command.target], command.values, sizeof(struct rule));
   else if (command.type == SET_CLOCK) set_clocks(command.values[0], command.values[1], command.values[2]);
+  else if (command.type == SET_SPEED) set_speed(command.values[0], command.values[1]);
   else if (command.type == GET_CLOCK) emit_clocks();
   else if (command.type == SET_SLOWEST_DRIFT) slowest_drift_ppm = command.values[0];
   else if (command.type == SET_BOOT_ID) set_boot_id(command.values);

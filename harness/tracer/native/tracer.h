@@ -112,7 +112,8 @@ enum command_type {
   SHORTEN,
   SET_SLOWEST_DRIFT,
   SET_BOOT_ID,
-  SET_DIALED_PORT
+  SET_DIALED_PORT,
+  SET_SPEED
 };
 
 struct command {
@@ -343,6 +344,7 @@ void continue_mapping(struct thread *thread);
 long real_ns(int clock);
 long node_monotonic_ns(void);
 long stub_offset(const char *symbol);
+void set_speed(long speed, long origin_ms);
 void set_clocks(long jump_ns, long drift_ppm, bool resets);
 void emit_clocks(void);
 void answer_clock_call(struct thread *thread);

@@ -32,11 +32,11 @@ export class TracedNode {
   #problem: string | undefined;
 
   constructor(settings: TracerSettings, processOf: () => DiskUser, further: readonly Interceptor[] = []) {
-    const { node, seed, clock, slowestRate, storage, reads, directory } = settings;
+    const { node, seed, clock, slowestRate, fast, storage, reads, directory } = settings;
     this.#node = node;
     this.#directory = realpathSync(directory);
     this.#further = further;
-    if (clock) this.#clock = new TracedClock(realTime(), slowestRate);
+    if (clock) this.#clock = new TracedClock(realTime(), slowestRate, fast);
     if (storage)
       this.#disks = new TracedDisks({
         nodes: [node],

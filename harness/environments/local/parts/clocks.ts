@@ -18,12 +18,15 @@ export function clockCapabilities(
 /** Has no clock unless the run traces them. */
 export class TracedClocks {
   readonly #nodes: readonly NodeName[];
+  readonly #isFast: boolean;
   readonly #clocks = new Map<NodeName, TracedClock>();
 
   constructor(plan: ClusterPlan, time: Time) {
     this.#nodes = plan.nodes;
+    this.#isFast = plan.traced?.fast !== undefined;
     if (!plan.traced?.clock) return;
-    for (const node of traceableNodes(plan)) this.#clocks.set(node, new TracedClock(time, plan.traced.slowestRate));
+    for (const node of traceableNodes(plan))
+      this.#clocks.set(node, new TracedClock(time, plan.traced.slowestRate, plan.traced.fast));
   }
 
   of(node: NodeName): TracedClock | undefined {
@@ -58,7 +61,7 @@ export class TracedClocks {
   }
 
   get notes(): string[] {
-    if (this.#clocks.size === 0) return [];
+    if (this.#clocks.size === 0 || this.#isFast) return [];
     const spared = this.#nodes.filter((node) => !this.#clocks.has(node));
     const ofSpared = spared.length > 0 ? [`clock faults left out mocks and containers: ${spared.join(', ')}`] : [];
     return [tracedClockNote, ...ofSpared];

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import type { Replayer } from '../../../../harness/campaign/replay/attempts.ts';
 import { searchSmaller } from '../../../../harness/campaign/replay/search.ts';
 import { windowsOf } from '../../../../harness/campaign/replay/windows.ts';
-import { limitMs } from '../../../../harness/campaign/shrinking/times.ts';
 import type { Schedule } from '../../../../harness/schedule/schedule.ts';
+import { limitMs } from '../../../../harness/schedule/times.ts';
 import { randomFrom } from '../../../../harness/support/random.ts';
 import { simulate } from '../../environments/simulation.ts';
 

@@ -1,6 +1,6 @@
-import type { Span } from '../../../nemesis/actions/action.ts';
-import type { Leadership, Schedule } from '../../schedule/schedule.ts';
-import { durationMs } from '../../support/units.ts';
+import type { Span } from '../../nemesis/actions/action.ts';
+import { durationMs } from '../support/units.ts';
+import type { Leadership, Schedule } from './schedule.ts';
 
 /** The duration of the load. */
 export const limitMs = ({ request }: Schedule): number => durationMs(request.timeLimit, 'timeLimit');
@@ -12,7 +12,7 @@ export function timesOf(schedule: Schedule): number[] {
   return [...new Set(times)].sort((a, b) => a - b);
 }
 
-function mapTimes(schedule: Schedule, move: (ms: number) => number): Schedule {
+export function mapTimes(schedule: Schedule, move: (ms: number) => number): Schedule {
   const { request, endedMs, leaders, actions, operations } = schedule;
   const all = <Lasting extends Span>(some: readonly Lasting[]): Lasting[] =>
     some.map((one) => ({ ...one, atMs: move(one.atMs), untilMs: move(one.untilMs) }));
@@ -39,6 +39,15 @@ export function cutOut(schedule: Schedule, fromMs: number, toMs: number): Schedu
     operations: schedule.operations.filter(({ atMs }) => !inside(atMs)),
   };
   return mapTimes(rest, (ms) => toNanosecond(ms < fromMs ? ms : Math.max(fromMs, ms - (until - fromMs))));
+}
+
+/** Keeps only a time range. */
+export function between(schedule: Schedule, fromMs: number, untilMs: number): Schedule {
+  const actions = schedule.actions.filter(({ atMs }) => atMs < untilMs);
+  const endedMs = Math.min(schedule.endedMs, untilMs);
+  const endMs = limitMs(schedule);
+  const head = untilMs < endMs ? cutOut({ ...schedule, actions, endedMs }, untilMs, endMs) : schedule;
+  return fromMs > 0 ? cutOut(head, 0, fromMs) : head;
 }
 
 /** Drops the progress test, and treats its actions and operations as part of the ordinary load. */

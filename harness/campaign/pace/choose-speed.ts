@@ -1,0 +1,48 @@
+/** Finds the highest useful speed at which a cluster is stable without faults, and leaves room on its machine. */
+import type { TrialResult } from '../../run/trial/result.ts';
+import type { Pace } from './pace.ts';
+
+/** A shorter failover gains little, because requests, restarts and the scheduler take as long as before. */
+const targetFailoverMs = 500;
+const maxChosenSpeed = 30;
+/** For all idle nodes together. */
+const maxIdleCores = 0.7;
+const maxMachineShare = 0.35;
+const maxExtraErrorShare = 0.1;
+/** A failover must become at least this many times as fast, to make up for the tracer. */
+const minGain = 1.5;
+const minSpeed = 3;
+const maxTrials = 3;
+/** In real time, a progress bound must leave this much for a restart and a client's timeout. */
+const minBoundMs = 3000;
+
+/** `boundMs` is the declared progress bound. */
+export async function chooseSpeed(
+  base: TrialResult,
+  boundMs: number | undefined,
+  tryAt: (speed: number) => Promise<TrialResult>,
+): Promise<Pace> {
+  if (base.failoverMs === undefined) return { base, whyNotFaster: 'no failover was seen' };
+  const useful = Math.min(maxChosenSpeed, base.failoverMs / targetFailoverMs);
+  let speed = Math.floor(Math.min(useful, (boundMs ?? Infinity) / minBoundMs));
+  let whyNotFaster = useful < minSpeed ? 'fast clocks would gain little' : 'the progress bound leaves no room';
+  for (let trials = 0; trials < maxTrials && speed >= minSpeed; trials++) {
+    const fast = await tryAt(speed);
+    const objection = objectionTo(fast, base, boundMs);
+    if (objection === undefined) return { base, fast };
+    whyNotFaster = `at speed ${speed}, ${objection}`;
+    speed = Math.floor(speed / 2);
+  }
+  return { base, whyNotFaster };
+}
+
+function objectionTo(fast: TrialResult, base: TrialResult, boundMs = Infinity): string | undefined {
+  const { problem, speed, cores, idleCores = 0, errorShare = 0, restartMs = 0, failoverMs = Infinity } = fast;
+  if (problem !== undefined) return problem;
+  if (errorShare > (base.errorShare ?? 0) + maxExtraErrorShare)
+    return `${Math.round(100 * errorShare)}% of the operations failed without a fault`;
+  if (idleCores > Math.min(maxIdleCores, maxMachineShare * cores))
+    return `the idle nodes used ${idleCores.toFixed(1)} cores`;
+  if (2 * restartMs > boundMs / speed) return 'a restart took most of the progress bound';
+  return failoverMs * minGain > (base.failoverMs ?? 0) ? 'a failover was hardly faster' : undefined;
+}

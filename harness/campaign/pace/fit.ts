@@ -1,0 +1,86 @@
+/** Adapts a run of the search to the measured pace of its system. Pure. The user's flags override the result. */
+import { readyTimeoutMs } from '../../environments/catalogue.ts';
+import { defaults } from '../../run/plan.ts';
+import { durationMs } from '../../support/units.ts';
+import { workloadNamed } from '../../workloads/catalogue.ts';
+import { exclusionOf } from '../../workloads/exclusions.ts';
+import { fitToSystem } from '../../workloads/fit-to-system.ts';
+import type { CampaignOverrides } from '../campaign-file.ts';
+import type { DefaultRun } from '../default-matrix.ts';
+import { contextOf } from '../drawn-run.ts';
+import type { Pace } from './pace.ts';
+
+/** In real time. A client must be able to use a lock, and to renew it. */
+const minLeaseMs = 250;
+/** A run that is made longer keeps its number of operations, down to this rate. */
+const minStretchedRate = 15;
+/** A run of a system that cannot keep the rate still has this many. */
+const minOperations = 600;
+/** How many failovers fit into a run: a step of a walk takes about three, and deposing a leader about two. */
+const failoversPerRun = { walk: 16, other: 6 };
+
+const inSeconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
+
+function speedOf(run: DefaultRun, { base, fast }: Pace): number {
+  if (fast === undefined || run.keepsSpeed) return base.speed;
+  if (exclusionOf({ kind: 'fast-clocks' }, contextOf(run)) !== undefined) return base.speed;
+  const { leaseMs = Infinity } = fitToSystem(run.system, workloadNamed(run.workload));
+  return Math.max(1, Math.min(fast.speed, Math.floor(leaseMs / minLeaseMs)));
+}
+
+/** A duration is a wait, which shrinks with the speed, and work, which does not. Two trials determine both. */
+function durationAt(speed: number, figure: 'startMs' | 'restartMs' | 'failoverMs', { base, fast }: Pace): number {
+  const baseMs = base[figure] ?? 0;
+  if (fast === undefined) return baseMs;
+  const share = (1 - 1 / speed) / (1 - 1 / fast.speed);
+  return baseMs + share * ((fast[figure] ?? baseMs) - baseMs);
+}
+
+export function fitToPace(run: DefaultRun, pace: Pace | undefined, { settings }: CampaignOverrides): DefaultRun {
+  if (pace === undefined) return run;
+  const { system, environment = defaults.environment } = run;
+  const speed = speedOf(run, pace);
+  const failoverMs = durationAt(speed, 'failoverMs', pace);
+  const restartMs = durationAt(speed, 'restartMs', pace);
+  // Several runs share the machine, and an election can need several rounds.
+  const readyMs = 3 * (Math.max(durationAt(speed, 'startMs', pace), restartMs) + failoverMs);
+  const timeoutMs = 3 * (pace.base.latencyMs ?? 0);
+  const needsTimeout = system.requestTimeoutMs === undefined && timeoutMs > workloadNamed(run.workload).timeoutMs;
+  const timing = {
+    ...(speed > 1 && { speed }),
+    ...(failoverMs > 0 && { failover: `${Number(((failoverMs * speed) / 1000).toPrecision(2))}s` }),
+    ...(readyMs > readyTimeoutMs(system, environment) && { 'ready-within': inSeconds(readyMs) }),
+    ...(needsTimeout && { 'request-timeout': inSeconds(timeoutMs) }),
+  };
+
+  const { rate: usualRate = defaults.rate, 'time-limit': usualLimit = defaults.timeLimit } = run.load;
+  const usualMs = durationMs(usualLimit, 'the time limit of a drawn run');
+  // Half, because faults take nodes away, and other runs take CPU time.
+  const maxRate = Math.max(1, Math.floor((pace.base.maxRate ?? Infinity) / 2));
+  const sized = run.isFailover ? withHold(run, 3 * failoverMs) : run;
+  const neededMs = Math.max(
+    (run.isWalk ? failoversPerRun.walk : failoversPerRun.other) * failoverMs + (run.isWalk ? 4 * restartMs : 0),
+    (1000 * minOperations) / maxRate,
+  );
+  const isStretched = neededMs > usualMs && !run.isFailover && settings?.['time-limit'] === undefined;
+  const stretchedRate = isStretched
+    ? Math.max(minStretchedRate, Math.round((usualRate * usualMs) / neededMs))
+    : Infinity;
+  const rate = settings?.rate ?? Math.min(usualRate, maxRate, stretchedRate);
+  const load = {
+    ...sized.load,
+    ...timing,
+    ...(isStretched && { 'time-limit': inSeconds(neededMs) }),
+    ...run.clientsFor?.(rate),
+    rate,
+  };
+  return { ...sized, load };
+}
+
+/** A declared bound already says how long the leader must stay down. */
+function withHold(run: DefaultRun, minMs: number): DefaultRun {
+  const [fault] = run.faults;
+  const seconds = Math.ceil(minMs / 1000);
+  if (fault === undefined || run.system.health.progress?.isDeclared || seconds <= (fault.seconds ?? 0)) return run;
+  return { ...run, faults: [{ ...fault, seconds }], load: { ...run.load, 'time-limit': `${seconds + 4}s` } };
+}

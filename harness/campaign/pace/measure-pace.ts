@@ -1,0 +1,84 @@
+/** The trials with which a search measures its system, before its first run. */
+import { maxFailoverMs } from '../../../nemesis/faults/succession.ts';
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
+import { promisesFailover } from '../../run/availability/needs.ts';
+import { defaults, type RunRequest } from '../../run/plan.ts';
+import type { TrialResult } from '../../run/trial/result.ts';
+import { defined } from '../../support/defined.ts';
+import { durationMs } from '../../support/units.ts';
+import { allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
+import { type CampaignOverrides, plansOf } from '../campaign-file.ts';
+import { matrixOf, setupOf } from '../default-matrix.ts';
+import { contextOf, type RunSetup } from '../drawn-run.ts';
+import { searchedWorkloads } from '../search.ts';
+import type { Executor } from '../work/unit.ts';
+import { chooseSpeed } from './choose-speed.ts';
+import type { Pace } from './pace.ts';
+
+/** The last two are not injected, but give the nodes the tracer that most runs have. */
+const trialFaults = ['partition', 'kill', 'pause', 'power', 'clock'];
+const trialLoad = { concurrency: '10', rate: 100 };
+const trialRequestTimeout = '5s';
+
+function trialSetup(overrides: CampaignOverrides): RunSetup {
+  const workload = defined(searchedWorkloads(overrides)[0], 'a search has workloads');
+  return { ...setupOf(overrides, workload, 3), canSkipFaults: true };
+}
+
+/** The search was made for the default timeouts of the reference systems, and virtual time costs nothing. */
+export function needsTrial(overrides: CampaignOverrides): boolean {
+  const { system, options, environment = defaults.environment } = trialSetup(overrides);
+  return !isSimulated(environment) && (system.simulation === undefined || Object.keys(options).length > 0);
+}
+
+/** Trials are units of work, so a queue runs them on a worker, and a resumed campaign gets the same results. */
+export async function measurePace(
+  overrides: CampaignOverrides,
+  executor: Pick<Executor, 'run'>,
+  signal: AbortSignal,
+): Promise<Pace> {
+  async function execute(request: RunRequest): Promise<TrialResult> {
+    const { result } = await executor.run({ kind: 'run', request, place: 0, isTrial: true }, signal);
+    if (result.kind === 'trial') return result.trial;
+    return {
+      speed: request.speed ?? 1,
+      cores: 1,
+      problem: result.kind === 'error' ? result.why : 'it was interrupted',
+    };
+  }
+  const setup = trialSetup(overrides);
+  const { progress } = setup.system.health;
+  const boundMs = progress?.isDeclared ? progress.withinMs?.(setup.options) : undefined;
+  const request = firstRequest(setup, overrides, boundMs);
+  const base = await execute(request);
+  if (request.speed !== undefined || !promisesFailover(setup.system, setup.nodes)) return { base };
+  const exclusion = exclusionOf({ kind: 'fast-clocks' }, contextOf(setup));
+  if (exclusion !== undefined) return { base, whyNotFaster: exclusion.reason };
+
+  // A cluster that needs longer than at normal speed gains nothing.
+  const { failover: _, ...common } = request;
+  const limits = { timeLimit: inMs(base.failoverMs ?? 0), readyWithin: inMs(2 * (base.startMs ?? 0) + 5000) };
+  return chooseSpeed(base, boundMs, (speed) => execute({ ...common, ...limits, speed }));
+}
+
+const inMs = (ms: number): string => `${Math.ceil(ms)}ms`;
+
+function firstRequest(setup: RunSetup, overrides: CampaignOverrides, boundMs = Infinity): RunRequest {
+  const { system, nodes } = setup;
+  const faults = trialFaults.filter((name) => allowsFault(name, contextOf(setup))).map((name) => ({ name }));
+  const [planned] = plansOf(matrixOf({ ...setup, faults, load: trialLoad }, overrides), 0, overrides);
+  const { request } = defined(planned, 'the matrix of a trial has one run');
+  const timeLimit = overrides.settings?.['time-limit'];
+  const waitMs = Math.min(
+    maxFailoverMs,
+    timeLimit === undefined ? Infinity : 2 * durationMs(timeLimit, '--time-limit'),
+  );
+  // The first election can take as long as a failover.
+  const mayStartSlowly = promisesFailover(system, nodes) && system.processes?.readyWithinMs === undefined;
+  return {
+    ...(system.requestTimeoutMs === undefined && { requestTimeout: trialRequestTimeout }),
+    ...(mayStartSlowly && timeLimit === undefined && { readyWithin: inMs(maxFailoverMs) }),
+    ...request,
+    timeLimit: inMs(Math.min(waitMs, 2 * boundMs)),
+  };
+}

@@ -1,0 +1,25 @@
+import { z } from 'zod';
+
+const amount = z.number().nonnegative();
+
+/** What a trial measured, in real time. A figure is absent if it does not apply, or the trial ended before it. */
+export const trialResultSchema = z.object({
+  speed: z.int().positive(),
+  /** Of the machine that ran it. */
+  cores: amount,
+  /** Why the cluster did not start, or what went wrong without a fault. */
+  problem: z.string().optional(),
+  startMs: amount.optional(),
+  restartMs: amount.optional(),
+  failoverMs: amount.optional(),
+  /** The CPU usage of all nodes and their tracers, without clients. */
+  idleCores: amount.optional(),
+  /** Completed operations per second, if the cluster could not keep up with the load. */
+  maxRate: amount.optional(),
+  /** The 95th percentile of the successful operations. */
+  latencyMs: amount.optional(),
+  /** The share of the operations that did not succeed. */
+  errorShare: amount.optional(),
+});
+
+export type TrialResult = z.infer<typeof trialResultSchema>;
