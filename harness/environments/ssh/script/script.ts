@@ -81,7 +81,8 @@ main() {
     sleep 1 9<&- &
     wait $! || kill $!
     heartbeat=$(saved heartbeat)
-    last=\${heartbeat:-$last}
+    # The shell reads byte by byte, so it gets only the first digits if the worker rewrites the file meanwhile.
+    [ "\${heartbeat:-0}" -le "$last" ] || last=$heartbeat
   done
   # An operation in progress must not inject its fault after the heal.
   : >"$dir/worker"
