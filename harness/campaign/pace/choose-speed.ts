@@ -6,8 +6,7 @@ import type { Pace } from './pace.ts';
 const targetFailoverMs = 500;
 const maxChosenSpeed = 30;
 /** For all idle nodes together. */
-const maxIdleCores = 0.7;
-const maxMachineShare = 0.35;
+const maxIdleCores = ({ cores }: TrialResult): number => Math.min(1.5, cores / 2);
 const maxExtraErrorShare = 0.1;
 /** A failover must become at least this many times as fast, to make up for the tracer. */
 const minGain = 1.5;
@@ -24,25 +23,30 @@ export async function chooseSpeed(
 ): Promise<Pace> {
   if (base.failoverMs === undefined) return { base, whyNotFaster: 'no failover was seen' };
   const useful = Math.min(maxChosenSpeed, base.failoverMs / targetFailoverMs);
-  let speed = Math.floor(Math.min(useful, (boundMs ?? Infinity) / minBoundMs));
+  // The usage at normal speed is small, and so only a rough guide.
+  const affordable = Math.max(minSpeed, 1.3 * affordableSpeed(base));
+  let speed = Math.floor(Math.min(useful, affordable, (boundMs ?? Infinity) / minBoundMs));
   let whyNotFaster = useful < minSpeed ? 'fast clocks would gain little' : 'the progress bound leaves no room';
   for (let trials = 0; trials < maxTrials && speed >= minSpeed; trials++) {
     const fast = await tryAt(speed);
     const objection = objectionTo(fast, base, boundMs);
     if (objection === undefined) return { base, fast };
     whyNotFaster = `at speed ${speed}, ${objection}`;
-    speed = Math.floor(speed / 2);
+    speed = Math.floor(isTooBusy(fast) ? 0.85 * affordableSpeed(fast) : speed / 2);
   }
   return { base, whyNotFaster };
 }
 
+/** Idle nodes spend their time on timers, so their usage grows with the speed. */
+const affordableSpeed = (trial: TrialResult): number => (trial.speed * maxIdleCores(trial)) / (trial.idleCores ?? 0);
+const isTooBusy = (trial: TrialResult): boolean => affordableSpeed(trial) < trial.speed;
+
 function objectionTo(fast: TrialResult, base: TrialResult, boundMs = Infinity): string | undefined {
-  const { problem, speed, cores, idleCores = 0, errorShare = 0, restartMs = 0, failoverMs = Infinity } = fast;
+  const { problem, speed, idleCores = 0, errorShare = 0, restartMs = 0, failoverMs = Infinity } = fast;
   if (problem !== undefined) return problem;
   if (errorShare > (base.errorShare ?? 0) + maxExtraErrorShare)
     return `${Math.round(100 * errorShare)}% of the operations failed without a fault`;
-  if (idleCores > Math.min(maxIdleCores, maxMachineShare * cores))
-    return `the idle nodes used ${idleCores.toFixed(1)} cores`;
+  if (isTooBusy(fast)) return `the idle nodes used ${idleCores.toFixed(1)} cores`;
   if (2 * restartMs > boundMs / speed) return 'a restart took most of the progress bound';
   return failoverMs * minGain > (base.failoverMs ?? 0) ? 'a failover was hardly faster' : undefined;
 }

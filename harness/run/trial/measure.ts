@@ -19,7 +19,7 @@ import type { TrialResult } from './result.ts';
 
 const warmUpMs = 1000;
 const loadMs = 1500;
-const restMs = 700;
+const restMs = 1000;
 /** Some systems notice a lost leader only when a client needs it. */
 const rateDuringFaults = 10;
 const walkerUnitMs = 1000;

@@ -1,0 +1,109 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { chooseSpeed } from '../../../harness/campaign/pace/choose-speed.ts';
+import type { Pace } from '../../../harness/campaign/pace/pace.ts';
+import { type CampaignRequest, planAtPace, planCampaign } from '../../../harness/campaign/planning.ts';
+import { systemNamed } from '../../../harness/config/systems.ts';
+import { plan, type RunPlan } from '../../../harness/run/plan.ts';
+import type { TrialResult } from '../../../harness/run/trial/result.ts';
+import { exclusionOf } from '../../../harness/workloads/exclusions.ts';
+import { scaleDurations } from '../../../harness/workloads/scale-durations.ts';
+
+const trial = (speed: number, failoverMs: number, more: Partial<TrialResult> = {}): TrialResult => ({
+  speed,
+  cores: 4,
+  startMs: 1000,
+  restartMs: 200,
+  failoverMs: failoverMs / speed,
+  ...more,
+});
+
+describe('the speed', () => {
+  test.each<[string, number, (speed: number) => Partial<TrialResult>, number | RegExp]>([
+    ['mostly waits', 10_000, () => ({}), 20],
+    ['is fast already', 800, () => ({}), /gain little/],
+    ['gets busy', 10_000, (speed) => ({ idleCores: speed / 10 }), 12],
+    ['loses its sessions', 10_000, (speed) => ({ errorShare: speed > 10 ? 0.5 : 0 }), 10],
+    ['does not follow', 10_000, () => ({ failoverMs: 9000 }), /hardly faster/],
+    ['has no tracer', 10_000, () => ({ problem: 'no compiler' }), /no compiler/],
+  ])('of a system that %s', async (_, failoverMs, at, expected) => {
+    const pace = await chooseSpeed(trial(1, failoverMs), undefined, async (speed) =>
+      trial(speed, failoverMs, at(speed)),
+    );
+    if (typeof expected === 'number') expect(pace.fast?.speed).toBe(expected);
+    else expect([pace.fast, pace.whyNotFaster]).toEqual([undefined, expect.stringMatching(expected)]);
+  });
+
+  test('stays normal for a system that signs times or excludes pauses', () => {
+    const system = systemNamed('etcd');
+    const reasonWith = (more: object) =>
+      exclusionOf({ kind: 'fast-clocks' }, { system: { ...system, ...more } })?.reason;
+    expect(reasonWith({})).toBeUndefined();
+    expect(reasonWith({ signsRequests: true })).toContain('signed');
+    expect(reasonWith({ knownLimits: [{ faults: ['pause'], why: '', source: '' }] })).toContain('pause is excluded');
+  });
+
+  test('does not change the lease that a service is asked for', () => {
+    const property = fc.property(fc.integer({ min: 1, max: 100 }), fc.nat(3_600_000), (speed, ttlMs) => {
+      expect(scaleDurations({ f: 'acquire', value: { ttlMs: ttlMs / speed } }, speed).value).toEqual({ ttlMs });
+    });
+    fc.assert(property, { seed: 1, numRuns: 2000 });
+  });
+});
+
+describe('a search at its pace', () => {
+  const request: CampaignRequest = { file: undefined, shard: undefined, freshSeed: 1, seed: 1, system: 'etcd' };
+  const plansAt = (pace: Pace, more = {}) =>
+    planAtPace({ ...request, ...more }, pace).runs.map((run) => run.plan as RunPlan);
+  const slow = { base: trial(1, 12_000), fast: trial(20, 12_000) };
+
+  test.each([100, 5000, 60_000])('has time for failovers of %d ms', (failoverMs) => {
+    for (const { nemesis, timeLimitMs, system } of plansAt({ base: trial(1, failoverMs) })) {
+      expect(timeLimitMs / failoverMs, nemesis).toBeGreaterThanOrEqual(nemesis.includes('walk') ? 16 : 3);
+      expect(system.processes?.readyWithinMs ?? 15_000).toBeGreaterThan(2 * failoverMs);
+    }
+  });
+
+  test('stays within the load that the system sustains', () => {
+    for (const { rate, workload } of plansAt({ base: trial(1, 1000, { maxRate: 8, latencyMs: 2000 }) }))
+      expect([rate, workload.timeoutMs]).toEqual([4, 6000]);
+  });
+
+  test('keeps one run at normal speed, and leases that clients can use', () => {
+    const plans = plansAt(slow);
+    expect(plans.filter(({ request: { speed } }) => speed === undefined)).toHaveLength(1);
+    expect(plans[0]?.request).toMatchObject({ speed: 20, failover: '12s' });
+    expect(Math.min(...plans.map(({ workload }) => workload.leaseMs ?? Infinity))).toBe(250);
+  });
+
+  test('follows the flags', () => {
+    const settings = { rate: 7, 'time-limit': '9s', concurrency: '3', speed: 2 };
+    const [first] = plansAt({ base: trial(2, 60_000, { maxRate: 2 }) }, { settings, requestTimeout: '1s' });
+    expect(first?.request).toMatchObject({
+      rate: 7,
+      timeLimit: '9s',
+      concurrency: '3',
+      speed: 2,
+      requestTimeout: '1s',
+    });
+  });
+
+  test('gives a shard the same runs, whatever it measures', () => {
+    const sharded = { ...request, shard: '2/3' };
+    const outline = ({ runs, sharding }: ReturnType<typeof planCampaign>) => [
+      sharding,
+      runs.map((run) => [run.place, run.plan.seed, run.plan.workload.name, run.plan.nodes]),
+    ];
+    for (const pace of [slow, { base: trial(1, 60_000) }])
+      expect(outline(planAtPace(sharded, pace))).toEqual(outline(planCampaign(sharded)));
+  });
+
+  test.each([
+    [{ speed: 0 }, 'a whole number from 1 to 100'],
+    [{ speed: 2.5 }, 'a whole number from 1 to 100'],
+    [{ environment: 'simulated' }, 'a simulation already skips all waits'],
+    [{ failover: 'soon' }, '--failover'],
+  ])('refuses %j', (change, message) => {
+    expect(() => plan({ ...plansAt(slow)[0]!.request, ...change })).toThrow(message);
+  });
+});

@@ -1,0 +1,64 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { canTrace } from '../tracer/traced.ts';
+
+const store = temporaryStore();
+afterAll(store.remove);
+
+const testdata = join(import.meta.dirname, '../../testdata');
+const server = ['--system', join(testdata, 'systems/watchdog/watchdog.yaml'), '--store', store.path];
+const run = (defect: string) =>
+  summaryOfRun(...server, ...`--workload set --rate 60 --time-limit 3s --speed 3 --option defect=${defect}`.split(' '));
+const speedOf = ({ dir }: { dir: string }) => JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')).speed;
+
+describe.runIf(canTrace)('on fast clocks', () => {
+  test('lost data counts at once, and replays at normal speed', async () => {
+    const summary = await run('loss');
+    expect([summary.verdict, speedOf(summary)]).toEqual(['violation', 3]);
+    const { stdout } = await faultline('replay', summary.dir, '--speed', '1', '--json', '--store', store.path);
+    const [{ run: replayed }] = JSON.parse(stdout);
+    expect([replayed.verdict, speedOf(replayed)]).toEqual(['violation', undefined]);
+  });
+
+  test('a crash counts once it recurs at normal speed', async () => {
+    const summary = await run('crash');
+    expect([summary.verdict, speedOf(summary)]).toEqual(['violation', undefined]);
+    expect(summary.notes?.join()).toContain('confirms a finding of a run at speed 3');
+  });
+
+  test("a watchdog's exit is undecided, also when the run is checked again", async () => {
+    const summary = await run('watchdog');
+    expect(summary).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('the clocks ran at speed 3') });
+    expect(summary.notes?.join()).toContain('replay at normal speed showed no violation');
+    expect((await faultline('check', summary.dir)).code).toBe(2);
+  });
+
+  test('a correct service keeps its leases, which the history has in real time', async () => {
+    const flags = '--workload lock --rate 100 --time-limit 8s --speed 5 --seed 1'.split(' ');
+    const summary = await summaryOfRun(
+      '--system',
+      join(testdata, 'leases/leases.yaml'),
+      '--store',
+      store.path,
+      ...flags,
+    );
+    expect(summary.verdict, summary.why).toBe('pass');
+    expect(readFileSync(join(summary.dir, 'history.jsonl'), 'utf8')).toMatch(/"ttlMs":200\b/);
+  });
+
+  test('a search measures its system before the first run', async () => {
+    const flags = '--for 1ms --time-limit 3s --speed 2 --option defect=loss'.split(' ');
+    const { code, stdout, stderr } = await faultline('campaign', ...server, ...flags);
+    expect(stderr).toMatch(/^measured start [\d.]+ s, restart [\d.]+ s, .*; speed 2; .* in all$/m);
+    expect(code, stdout).toBe(1);
+  });
+});
+
+test('--plan lists the runs', async () => {
+  const { code, stdout, stderr } = await faultline('campaign', '--plan', '--seed', '1', '--shard', '1/16');
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/^(npx faultline run --system raft-kv .* --seed \d+.*\n){2}$/);
+  expect(stderr).toContain('2 runs of npx faultline campaign --seed 1');
+});
