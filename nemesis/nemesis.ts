@@ -43,6 +43,8 @@ export interface NemesisOptions {
   readonly hadLeader?: boolean;
   /** See `FaultSettings`. */
   readonly failoverMs?: number | undefined;
+  /** Waits until all nodes are back, so that the next solo turn does not take a second one away. */
+  readonly untilReady?: (() => Promise<unknown>) | undefined;
   /** How far the solo phase, and the wait for a fault's goal, may extend the schedule. */
   readonly maxExtensionMs?: number;
   /** Called after the solo phase with the time by which the schedule is extended, and again whenever that changes. */
@@ -258,10 +260,11 @@ async function runSoloTurns(track: FaultTrack, turn: Turn): Promise<void> {
 
 /** Runs a fault alone, and repeats it if its effect was not observed or the workload did not overlap with it. */
 async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
-  const { walk } = track.context;
+  const { walk, untilReady } = track.context;
   const lackedService = (): boolean => !track.isExercised && track.evidence.at(-1)?.inject.proven === true;
   for (let times = 0; times < maxSoloAttempts && !track.isExercised; times++) {
     await takeTurn(track, turn);
+    if (untilReady !== undefined) await untilReady();
     const miss = track.evidence.at(-1)?.inject.miss;
     track.isInapplicable =
       miss !== undefined && track.evidence.every(({ inject }) => inject.miss?.kind === 'inapplicable');

@@ -1,3 +1,4 @@
+import { untilReady } from './readiness.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Fault, Json, Stage } from '../../nemesis/fault.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
@@ -24,6 +25,7 @@ export const faultTime = (time: Time): Stage['time'] => ({
 
 /** In real time, a line may come this much earlier than in the recorded run. On virtual time, it comes at the same time. */
 const earlyLineMs = 1000;
+const minRejoinMs = 5000;
 
 /** Injects these faults, or those of the schedule being replayed. All are healed when the promise resolves. */
 export function injectFaults(
@@ -48,11 +50,15 @@ export function injectFaults(
     return playActions(roles === undefined ? withLeader(schedule, recording!.leader) : schedule, stage, roles);
   const turns = scheduleOf(faults, plan.timeLimitMs, plan.seed);
   state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
+  const { failoverMs, nodes, system } = plan;
+  const wait = { running, health: system.health, nodes, time, signal: stop, stopsAtCrash: true };
   return runFaults({
     ...stage,
     ...overtime,
     journal: options.journal,
-    failoverMs: plan.failoverMs,
+    failoverMs,
+    untilReady:
+      failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: minRejoinMs + 3 * failoverMs }),
     hadLeader: state.observer.statusLog.leaders.length > 0,
     watchLoad: () => {
       const unserved = clients!.watch(minOkDuringFault);
