@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { walkIn } from '../../nemesis/fault-list.ts';
+import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import { builtInSystems } from '../config/built-in-systems.ts';
 import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
@@ -156,6 +157,9 @@ function ignoredSettings(plans: readonly JobPlan[], { settings = {} }: CampaignO
   const warnings = plans.flatMap((plan) => {
     if ('races' in plan) return onlyForRuns.map(([flag]) => `${flag} is ignored for races`);
     if (settings.nodes === undefined || settings.nodes === plan.nodes.length) return [];
+    const sizes = clusterSizes(plan.system.processes) ?? [];
+    if (sizes.length > 1)
+      return `--nodes: system '${plan.system.name}' has the sizes ${sizes.join(', ')}, so it gets ${plan.nodes.length} nodes`;
     return `--nodes is ignored: system '${plan.system.name}' defines ${counted(plan.nodes.length, 'node')}`;
   });
   return [...new Set(warnings)];

@@ -109,8 +109,16 @@ export function exitMessage(log: string): string {
   return cause === undefined ? message : `${message}: ${cause}`;
 }
 
+const isUncaughtInNode = (lines: readonly string[]): boolean => /^Node\.js v\d/.test(lines.at(-1) ?? '');
+
+/** Whether a runtime has reported the error that ended the process, so that `exitMessage` is not a guess. */
+export function hasCrashReport(log: string): boolean {
+  const lines = linesOf(log);
+  return isUncaughtInNode(lines) || crashReportIn(lines.filter((line) => !isFrame(line))) !== undefined;
+}
+
 function reasonIn(all: readonly string[]): string {
-  if (/^Node\.js v\d/.test(all.at(-1) ?? '')) return uncaughtNodeError(all.slice(0, -1));
+  if (isUncaughtInNode(all)) return uncaughtNodeError(all.slice(0, -1));
   const lines = all.filter((line) => !isFrame(line));
   const report = crashReportIn(lines);
   if (report !== undefined) return joined(report);

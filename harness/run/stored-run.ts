@@ -16,6 +16,7 @@ import { files } from '../store/names.ts';
 import { writeObservations } from '../store/observations.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
+import { shellCommand } from '../support/format.ts';
 import { monotonicMs, now, watchLoopLag } from '../support/host.ts';
 import { removeTree } from '../support/locked-files.ts';
 import { adviseFor } from '../support/settings.ts';
@@ -78,11 +79,12 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   if (!work.quiet)
     process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${what}`)}
 `);
-  const notes = [`this replay at normal speed confirms a finding of a run at speed ${first.record.speed}`];
+  const notes = [`this replay at normal speed confirms a finding of a run at speed ${first.record.speed}: ${what}`];
   const second = await runOnce({ ...work, plan: planOf(schedule.request), schedule, notes, stopOnViolation: true });
   if (second.verdict.verdict === 'violation') return second;
   await rm(second.directory, { recursive: true });
-  const text = `one replay at normal speed showed no violation; to try again, use faultline replay --speed 1`;
+  const again = shellCommand([...replayCommand(first.directory), '--speed', '1']);
+  const text = `one replay at normal speed showed no violation (${second.verdict.verdict}); to replay all of the run: ${again}`;
   const noted = {
     ...first,
     verdict: { ...first.verdict, notes: [...(first.verdict.notes ?? []), text] },

@@ -1,7 +1,7 @@
 /** Measures the pace of a system for a search. It starts the cluster as a run does, but checks and stores nothing. */
 import { mkdtempSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { TracedStartError } from '../../cluster/tracing.ts';
 import { createEnvironment } from '../../environments/catalogue.ts';
 import { incidentIn } from '../../store/observations.ts';
@@ -24,6 +24,7 @@ export async function runTrial(
 ): Promise<TrialResult> {
   const result: TrialResult = { speed: plan.system.speed ?? 1, cores: availableParallelism() };
   const runDirectory = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
+  const withoutDirectory = (text: string | undefined): string | undefined => text?.replaceAll(runDirectory + sep, '');
   try {
     const { observations, state } = await runUnchecked({
       plan,
@@ -44,10 +45,11 @@ export async function runTrial(
     const [crash] = observations.crashes;
     const incident = incidentIn(observations, 'infrastructure-error', 'failed-start', 'not-ready', 'distortion');
     const problem = crash ? `${crash.node} terminated with ${crash.how}` : (incident?.what ?? result.problem);
-    return state.redactor.record({ ...result, problem });
+    return state.redactor.record({ ...result, problem: withoutDirectory(problem) });
   } catch (error) {
     if (error instanceof TracedStartError) return runTrial(plan, store, signal, error.obstacle);
-    if (error instanceof EnvironmentError || error instanceof UsageError) return { ...result, problem: error.message };
+    if (error instanceof EnvironmentError || error instanceof UsageError)
+      return { ...result, problem: withoutDirectory(error.message) };
     throw error;
   } finally {
     removeTree(runDirectory);

@@ -1,5 +1,5 @@
 /** Decides, for every environment, whether a fault excuses an exit. See "Excuses" in docs/reference/progress-rules.md. */
-import { exitMessage } from '../../cluster/node-log.ts';
+import { exitMessage, hasCrashReport } from '../../cluster/node-log.ts';
 import type { ExitFault, ExitUnderFault } from '../../store/observations.ts';
 import { diskFailure } from '../../support/disk-errors.ts';
 import { seconds } from '../../support/format.ts';
@@ -91,6 +91,8 @@ function afterDiskFault(exit: ExitUnderFault, sinceHeal: Interval, run: Recorded
       : crash(`after a disk fault, which is no excuse: ${served}`);
   }
   const isPrompt = runningNs(run, node, sinceHeal) < shutdownSeconds * nsPerSecond;
+  if (isPrompt && !namesDisk && hasCrashReport(logTail))
+    return doubtful(`soon after a disk fault, but of an error that does not name the disk: ${message}`);
   if (isPrompt || blamesDisk || (namesDisk && hasFailedRequest(run.history, node, sinceHeal)))
     return excused('after a disk fault, the assumed cause, and before it served again');
   const late = `over ${shutdownSeconds} s after a disk fault`;

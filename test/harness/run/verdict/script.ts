@@ -99,7 +99,7 @@ function exitOf({ from, words: [node = '', ...log], fields: { how = 1, under, he
     node,
     atNs: ns(from),
     how: typeof how === 'number' ? `exit code ${how}` : how,
-    logTail: log.join(' '),
+    logTail: log.join(' ').replaceAll(' | ', '\n'),
     faults: [
       ...(healed === undefined ? [] : [{ kind: 'healed-disk' as const, agoMs: 1000 * (from - healed) }]),
       ...(under === undefined ? [] : [{ kind: under }]),
