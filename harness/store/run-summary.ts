@@ -82,9 +82,11 @@ function weakEvidenceIn({ vacuity }: VerdictRecord): Pick<RunSummary, 'weakEvide
 const isUnrelatedToLoad = ({ kind, cause }: CoverageCheck): boolean =>
   kind === 'completed' || kind === 'understood' || cause === 'missed' || cause === 'never invoked';
 
-function overloadIn({ verdict, vacuity }: VerdictRecord): Pick<RunSummary, 'overload'> {
+function overloadIn({ verdict, vacuity, findings }: VerdictRecord): Pick<RunSummary, 'overload'> {
   const overload = vacuity.find(({ cause }) => cause === 'overload');
-  const hasOtherCause = vacuity.some((check) => !check.ok && isUnrelatedToLoad(check));
+  // A repetition that passes must not replace a rare crash on fast clocks.
+  const hasOtherCause =
+    vacuity.some((check) => !check.ok && isUnrelatedToLoad(check)) || findings.some((one) => one.needsNormalSpeed);
   return overload === undefined || verdict !== 'undecided' || hasOtherCause ? {} : { overload: overload.what };
 }
 

@@ -32,6 +32,7 @@ describe.runIf(canTrace)('on fast clocks', () => {
     const summary = await run('watchdog');
     expect(summary).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('the clocks ran at speed 3') });
     expect(summary.notes?.join()).toContain('replay at normal speed showed no violation');
+    expect(summary.overload).toBeUndefined();
     expect((await faultline('check', summary.dir)).code).toBe(2);
   });
 
