@@ -43,6 +43,8 @@ export interface NemesisOptions {
   readonly hadLeader?: boolean;
   /** See `FaultSettings`. */
   readonly failoverMs?: number | undefined;
+  /** How many times as fast as `time` the nodes' clocks run. */
+  readonly speed?: number | undefined;
   /** Waits until all nodes are back, so that the next solo turn does not take a second one away. */
   readonly untilReady?: (() => Promise<unknown>) | undefined;
   /** How far the solo phase, and the wait for a fault's goal, may extend the schedule. */
@@ -260,11 +262,13 @@ async function runSoloTurns(track: FaultTrack, turn: Turn): Promise<void> {
 
 /** Runs a fault alone, and repeats it if its effect was not observed or the workload did not overlap with it. */
 async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
-  const { walk, untilReady } = track.context;
+  const { walk, untilReady, failoverMs, time, signal } = track.context;
   const lackedService = (): boolean => !track.isExercised && track.evidence.at(-1)?.inject.proven === true;
   for (let times = 0; times < maxSoloAttempts && !track.isExercised; times++) {
     await takeTurn(track, turn);
     if (untilReady !== undefined) await untilReady();
+    // The target of an earlier turn may be ready, and still not vote.
+    if (failoverMs !== undefined && lackedService()) await time.sleep(2 * failoverMs, signal);
     const miss = track.evidence.at(-1)?.inject.miss;
     track.isInapplicable =
       miss !== undefined && track.evidence.every(({ inject }) => inject.miss?.kind === 'inapplicable');
@@ -416,14 +420,12 @@ async function injectAndHold(
 
 /** Waits until enough operations have overlapped with the active fault. Returns false on timeout or abort. */
 async function waitForOverlap({ context, evidence }: FaultTrack, loss: Loss): Promise<boolean> {
-  const { cluster, watchLoad, time, signal, timeline, walk, failoverMs = 0 } = context;
+  const { cluster, watchLoad, time, signal, timeline, walk, failoverMs = 0, speed = 1 } = context;
   if (!hasQuorum(cluster.nodes, loss)) return true; // no operation can succeed now
   const hasOverlap = watchLoad?.() ?? (() => true);
   const mayBeSlow = walk?.isServiceLost === false && evidence.length === 0;
-  const deadlineMs = Math.min(
-    timeline.endMs,
-    time.nowMs() + (mayBeSlow ? Math.max(slowOverlapTimeoutMs, 3 * failoverMs) : overlapTimeoutMs),
-  );
+  const slowMs = mayBeSlow ? Math.max(slowOverlapTimeoutMs / speed, 3 * failoverMs) : 0;
+  const deadlineMs = Math.min(timeline.endMs, time.nowMs() + Math.max(overlapTimeoutMs, slowMs));
   while (!hasOverlap()) {
     if (signal.aborted || time.nowMs() >= deadlineMs) return false;
     await time.sleep(overlapPollMs, signal);

@@ -5,6 +5,7 @@ import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
 import { describePace } from '../campaign/pace/describe.ts';
 import { measurePace, needsTrial } from '../campaign/pace/measure-pace.ts';
+import { maxRunsAt } from '../campaign/pace/pace.ts';
 import { maxPacedRuns, Pacer } from '../campaign/pacing.ts';
 import { type PlannedCampaign, type PlannedRun, planAtPace, planCampaign } from '../campaign/planning.ts';
 import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
@@ -102,8 +103,11 @@ export const campaign: Command = {
     const whole = pace === undefined ? unfitted : planAtPace(chosen, pace);
     const { runs } = whole;
     const timed = timedRunsOf(whole);
-    if (pace !== undefined && !json && !signal.aborted)
-      logToStderr(describePace(pace, runs, usesPlannedJobs ? pace.base.cores : executor.slots, timed?.leftMs()));
+    const maxFast = pace === undefined ? Infinity : maxRunsAt(pace);
+    if (pace !== undefined && !json && !signal.aborted) {
+      const jobs = usesPlannedJobs ? Math.min(maxFast, pace.base.cores) : executor.slots;
+      logToStderr(describePace(pace, runs, jobs, timed?.leftMs()));
+    }
 
     const plans = runs.map(({ plan }) => plan);
     const pacer = new Pacer();
@@ -128,7 +132,7 @@ export const campaign: Command = {
       stopOnViolation: flag(args, 'stop-on-violation'),
       signal,
       ...(usesPlannedJobs && {
-        maxActive: (plan) => maxActive(planned(plan)),
+        maxActive: (plan) => Math.min(maxFast, maxActive(planned(plan))),
         hasRoom: async (active, plan, runMs) => planned(plan).jobs !== 'auto' || pacer.hasRoom(active, runMs),
       }),
       // A queue takes thousands of jobs, and all of them would have to finish.

@@ -1,4 +1,3 @@
-import { untilReady } from './readiness.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Fault, Json, Stage } from '../../nemesis/fault.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
@@ -11,6 +10,7 @@ import { withLeader } from '../schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { logsOf } from './node-logs.ts';
+import { untilReady } from './readiness.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
@@ -57,6 +57,7 @@ export function injectFaults(
     ...overtime,
     journal: options.journal,
     failoverMs,
+    speed: system.speed,
     untilReady:
       failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: minRejoinMs + 3 * failoverMs }),
     hadLeader: state.observer.statusLog.leaders.length > 0,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseSpeed } from '../../../harness/campaign/pace/choose-speed.ts';
-import type { Pace } from '../../../harness/campaign/pace/pace.ts';
+import { maxRunsAt, type Pace } from '../../../harness/campaign/pace/pace.ts';
 import { type CampaignRequest, planAtPace, planCampaign } from '../../../harness/campaign/planning.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { plan, type RunPlan } from '../../../harness/run/plan.ts';
@@ -74,6 +74,11 @@ describe('a search at its pace', () => {
     expect(plans.filter(({ request: { speed } }) => speed === undefined)).toHaveLength(1);
     expect(plans[0]?.request).toMatchObject({ speed: 20, failover: '12s' });
     expect(Math.min(...plans.map(({ workload }) => workload.leaseMs ?? Infinity))).toBe(250);
+  });
+
+  test('reserves the CPU time of nodes on fast clocks', () => {
+    const limits = [1, 10].map((speed) => maxRunsAt({ base: trial(speed, 12_000, { idleCores: 1.2 }) }));
+    expect(limits).toEqual([Infinity, 2]);
   });
 
   test('follows the flags', () => {
