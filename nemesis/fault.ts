@@ -45,7 +45,8 @@ export interface Stage {
   readonly turnMs?: number;
   /** How much longer it may last in order to reach its goal. */
   readonly overtimeMs?: number;
-  /** See `NemesisOptions`. */
+  /** For these, see `NemesisOptions`. */
+  readonly hadLeader?: boolean | undefined;
   readonly watchLoad?: (() => () => boolean) | undefined;
 }
 

@@ -372,13 +372,13 @@ async function injectAndHold(
   { untilMs, solo, firing }: { readonly untilMs: number; readonly solo: boolean; readonly firing?: Firing },
 ): Promise<Injection> {
   const { fault, context } = track;
-  const { cluster, time, signal, note, journal, watchLoad, timeline } = context;
+  const { cluster, time, signal, note, journal, watchLoad, hadLeader, timeline } = context;
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
   if (mayExtendRun) timeline.extend();
   const lengths = { turnMs: untilMs - startedAtMs, overtimeMs: timeline.endMs - untilMs };
-  const stage: Stage = { cluster, time, signal, journal, watchLoad, ...lengths };
+  const stage: Stage = { cluster, time, signal, journal, watchLoad, hadLeader, ...lengths };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;

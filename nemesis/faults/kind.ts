@@ -19,7 +19,7 @@ export interface FaultSettings {
   readonly leaseMs: number;
   /** The system's progress bound. A random walk ends its outages well before that. */
   readonly progressMs?: number | undefined;
-  /** The system has a leader, and must replace it when it is lost. */
+  /** If the system has a leader, it must replace a lost one. */
   readonly promisesFailover?: boolean;
   /** How long that is expected to take. */
   readonly failoverMs?: number | undefined;

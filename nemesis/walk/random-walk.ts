@@ -76,7 +76,7 @@ export function randomWalk(
     async inject(stage, { seed }) {
       const { turnMs = 0, overtimeMs = 0 } = stage;
       const walker = walkerOn(stage, seed);
-      const isDue = promisesFailover && canDepose(walker);
+      const isDue = promisesFailover && stage.hadLeader === true && canDepose(walker);
       const waitMs = Math.max(
         Math.min(maxFailoverWaitMs, Math.max(minFailoverWaitMs, turnMs / 3)),
         isDue ? Math.min(maxFailoverMs, overtimeMs / 3) : 0,

@@ -34,6 +34,7 @@ async function run(nemesis: string, failoverMs: number, promisesFailover = true)
     time,
     random: stream(1, 'nemesis'),
     note: (f, value) => events.push({ process: 'nemesis', type: 'info', time: time.nowMs() * 1e6, f, value }),
+    hadLeader: true,
     maxExtensionMs: 80_000,
     signal: new AbortController().signal,
   });

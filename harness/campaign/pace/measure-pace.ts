@@ -1,4 +1,5 @@
 /** The trials with which a search measures its system, before its first run. */
+
 import { maxFailoverMs } from '../../../nemesis/faults/succession.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { promisesFailover } from '../../run/availability/needs.ts';
@@ -7,6 +8,7 @@ import type { TrialResult } from '../../run/trial/result.ts';
 import { defined } from '../../support/defined.ts';
 import { durationMs } from '../../support/units.ts';
 import { allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
+import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 import { type CampaignOverrides, plansOf } from '../campaign-file.ts';
 import { matrixOf, setupOf } from '../default-matrix.ts';
 import { contextOf, type RunSetup } from '../drawn-run.ts';
@@ -74,7 +76,7 @@ function firstRequest(setup: RunSetup, overrides: CampaignOverrides, boundMs = I
     timeLimit === undefined ? Infinity : 2 * durationMs(timeLimit, '--time-limit'),
   );
   // The first election can take as long as a failover.
-  const mayStartSlowly = promisesFailover(system, nodes) && system.processes?.readyWithinMs === undefined;
+  const mayStartSlowly = hasLeaderAndFollowers(system, nodes) && system.processes?.readyWithinMs === undefined;
   return {
     ...(system.requestTimeoutMs === undefined && { requestTimeout: trialRequestTimeout }),
     ...(mayStartSlowly && timeLimit === undefined && { readyWithin: inMs(maxFailoverMs) }),

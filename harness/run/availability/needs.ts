@@ -6,7 +6,6 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { clientNodes, servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
 import { UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';
-import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 
 /** The system with the value of `--progress-within`, if any, in place of its own bound. @throws UsageError */
 export function withProgressBound(system: System, given: string | undefined): System {
@@ -30,8 +29,9 @@ function needsOf({ health, topology }: System): Needs {
 export const toleratesAnyMinority = (system: System): boolean =>
   servingRole(system.topology) === undefined && (needsOf(system) === 'majority' || needsOf(system) === 'any');
 
+/** Whether the system must replace its leader. Only a running cluster shows for certain whether it has one. */
 export const promisesFailover = (system: System, size: number): boolean =>
-  hasLeaderAndFollowers(system, size) && toleratesAnyMinority(system) && needsOf(system) === 'majority';
+  size >= 3 && toleratesAnyMinority(system) && needsOf(system) === 'majority';
 
 export interface Requirement {
   /** The nodes that clients use. */

@@ -72,7 +72,7 @@ async function measureFaults(state: RunState, started: StartedSystem, result: Tr
   await walker.findLeader();
   // It has to rejoin after the failover anyway, and its restart causes no further election.
   const node = walker.leader;
-  if (promisesFailover(plan.system, plan.nodes.length)) {
+  if (state.observer.statusLog.leaders.length > 0 && promisesFailover(plan.system, plan.nodes.length)) {
     result.failoverMs = plan.failoverMs ?? (await measureFailover(walker, plan.timeLimitMs));
   }
   if (walker.has('kill')) await walker.context().kill(node);
