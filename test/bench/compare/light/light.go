@@ -53,7 +53,9 @@ var (
 
 func must(err error) {
 	if err != nil {
-		panic(err)
+		// net/http would recover from a panic, and leave the mutex locked.
+		println("fatal:", err.Error())
+		os.Exit(1)
 	}
 }
 
