@@ -8,6 +8,7 @@ start:
   command: [node, server.mjs, '{{node}}', '{{clientPort}}', '{{directory}}', '{{nodes[0].peer}}']
   environment: { DEFECT: '{{options.defect}}', VICTIM: '{{options.victim}}', AT_MS: '{{options.at}}' }
 status: { request: { path: /status }, leads: body.leads }
+progress: { needs: leader }
 logErrors: [assertion failed, ENOSPC]
 operations:
   read:
