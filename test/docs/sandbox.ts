@@ -173,11 +173,12 @@ export function shell(line: string, { directory, programs, more, interruptAfterM
   });
   let output = '';
   let timer: NodeJS.Timeout | undefined;
+  // The output can stay open after the command has exited.
+  const interrupt = () => (child.exitCode ?? child.signalCode) === null && process.kill(-child.pid!, 'SIGINT');
   for (const stream of [child.stdout, child.stderr]) {
     stream.on('data', (chunk) => {
       output += chunk;
-      if (interruptAfterMs !== undefined)
-        timer ??= setTimeout(() => process.kill(-child.pid!, 'SIGINT'), interruptAfterMs);
+      if (interruptAfterMs !== undefined) timer ??= setTimeout(interrupt, interruptAfterMs);
     });
   }
   return new Promise((resolve) => {
