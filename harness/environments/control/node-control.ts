@@ -70,7 +70,7 @@ export class NodeControl {
   readonly #hookTransport: Transport;
   readonly #closed = new AbortController();
   readonly #memberList: MemberListManager | undefined;
-  /** The nodes that claim to lead, newest first. Without terms, only that order tells a successor from a deposed leader. */
+  /** The nodes that claim to lead, newest first. Without terms, only this order distinguishes the new leader from the old. */
   #claimants: NodeName[] = [];
   /** See `RunningCluster.shareStatuses`. */
   statusListener: StatusListener | undefined;
