@@ -66,6 +66,14 @@ export interface Partitioning {
 export interface Processes {
   /** Kills the process with SIGKILL. */
   kill(node: NodeName): Promise<void>;
+  /**
+   * Sends SIGTERM, and SIGKILL after `graceMs`. Resolves to whether the program shut down by itself.
+   *
+   * @internal
+   */
+  stop?(node: NodeName, graceMs: number): Promise<boolean>;
+  /** Whether the node's status shows that it is ready. Present if `stop` is. @internal */
+  isReady?(node: NodeName): Promise<boolean>;
   /** Restarts the node with its existing data. Resolves once the process is running, with or without a leader. */
   start(node: NodeName): Promise<void>;
   /** Suspends the process. */
@@ -335,6 +343,25 @@ export interface Roles {
   term?(): Promise<number>;
 }
 
+/** Nodes that replicate the same data: a `group` of their statuses, or else their role. @internal */
+export interface Group {
+  readonly name: string;
+  readonly nodes: readonly NodeName[];
+  readonly leader: NodeName | undefined;
+  /** The highest term that a member has reported, or 0. */
+  readonly term: number;
+  readonly hasHadLeader: boolean;
+}
+
+/** A count that rises while a node works. @internal */
+export interface ActivityCounter {
+  /** `traffic` is what `from` sends to `to`, in bytes or messages. For `syncs`, both name the same node. */
+  readonly kind: 'traffic' | 'syncs';
+  readonly from: NodeName;
+  readonly to: NodeName;
+  readonly count: number;
+}
+
 /** Why an injection does not count, although the fault's own measurement may have succeeded. */
 export interface Miss {
   /**
@@ -394,6 +421,10 @@ export interface Cluster {
   leader(): Promise<NodeName | undefined>;
   /** Finds nodes by role. */
   readonly roles?: Roles;
+  /** The groups as of the latest statuses, which `leader` requests. They may overlap. @internal */
+  groups?(): readonly Group[];
+  /** Reads the counters that this environment has. Cheap enough to be polled every few milliseconds. @internal */
+  activity?(): Promise<readonly ActivityCounter[]>;
   /** The node's client address. Absent if the nodes are simulated. */
   addressOf?(node: NodeName): { readonly host: string; readonly port: number } | undefined;
   /** Why links cannot get faults, if the environment usually supports that. */

@@ -3,11 +3,11 @@
  * never what it requested.
  */
 
-import type { Cluster, DiskUse, HitCheck, Miss, NodeName } from './cluster.ts';
+import type { Cluster, DamageKind, DiskUse, HitCheck, Miss, NodeName } from './cluster.ts';
 import type { Journal } from './journal.ts';
 import type { RandomSource } from './random.ts';
 import type { Draw } from './shuffled-choices.ts';
-import type { Trigger } from './trigger.ts';
+import type { Logs, Trigger } from './trigger.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
@@ -47,7 +47,9 @@ export interface Stage {
   readonly overtimeMs?: number;
   /** For these, see `NemesisOptions`. */
   readonly hadLeader?: boolean | undefined;
-  readonly watchLoad?: (() => () => boolean) | undefined;
+  readonly watchLoad?: ((needs?: 'successes') => () => boolean) | undefined;
+  readonly varyLoad?: ((factor: number, forMs: number) => void) | undefined;
+  readonly logs?: Logs | undefined;
 }
 
 /** The information available to a fault when it chooses its targets. */
@@ -108,6 +110,8 @@ export interface Fault<Target extends Json = Json> {
   readonly needsDiskUse?: DiskUse;
   /** The fault waits for a log line instead of following a schedule. */
   readonly trigger?: Trigger;
+  /** What it does to the files of a user's program. @internal */
+  readonly damage?: DamageKind;
   /** For a random walk: the faults that it takes over once each has been proven. */
   readonly drives?: readonly string[];
   readonly goal?: Goal<Target> | undefined;

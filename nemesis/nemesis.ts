@@ -12,6 +12,7 @@ import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
 import { confirmHit, missed, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
 import { type Evidence, type Fault, type Json, type Stage, type Time, unproven } from './fault.ts';
 import { diskUsers, nodesOfTarget, susceptibleNodes } from './faults/disk-users.ts';
+import { severalGroups } from './faults/targets.ts';
 import { type HealResult, healAll } from './heal-all.ts';
 import type { Journal } from './journal.ts';
 import { hasQuorum, type Loss, lossOf } from './quorum.ts';
@@ -36,9 +37,11 @@ export interface NemesisOptions {
   note(f: string, value: Json): void;
   /**
    * Starts watching the workload. The returned function reports whether enough operations have since started and
-   * succeeded.
+   * succeeded. Behind several roles, failures count too, unless the caller needs `successes`.
    */
-  watchLoad?(): () => boolean;
+  watchLoad?(needs?: 'successes'): () => boolean;
+  /** Multiplies the rate of operations for a time; 0 stops them. Absent if the rate must stay as it is. */
+  readonly varyLoad?: ((factor: number, forMs: number) => void) | undefined;
   /** A node reported being the leader before the faults began. */
   readonly hadLeader?: boolean;
   /** See `FaultSettings`. */
@@ -326,7 +329,7 @@ const aimAtLogger = ({ fault, context: { cluster, random, draw } }: FaultTrack, 
 async function findTarget(track: FaultTrack, solo: boolean, untilMs: number): Promise<Json | undefined> {
   const { fault, context } = track;
   while (!context.signal.aborted && context.time.nowMs() < untilMs) {
-    const leader = fault.trigger?.aim === 'others' ? undefined : await context.cluster.leader().catch(() => undefined);
+    const leader = fault.trigger?.aim === 'others' ? undefined : await leaderFor(track).catch(() => undefined);
     if (leader !== undefined) track.hasSeenLeader = true;
     if (lacksLeader(track) && context.hadLeader) {
       await context.time.sleep(targetRetryMs, context.signal);
@@ -347,6 +350,20 @@ async function findTarget(track: FaultTrack, solo: boolean, untilMs: number): Pr
     await context.time.sleep(targetRetryMs, context.signal);
   }
   return undefined;
+}
+
+/** If several groups elect their own leaders, they take turns. A fault for the role `leader` chooses for itself. */
+async function leaderFor({ fault, context: { cluster, draw } }: FaultTrack): Promise<NodeName | undefined> {
+  const leader = await cluster.leader();
+  const electing = severalGroups(cluster).filter(({ hasHadLeader }) => hasHadLeader);
+  const members = electing.flatMap(({ nodes }) => nodes);
+  const areSeparate = electing.length > 1 && new Set(members).size === members.length;
+  if (!areSeparate || fault.role !== undefined) return leader;
+  const leaders = (await cluster.roles?.nodesIn('leader')) ?? [];
+  const led = electing.filter((group) => group.nodes.some((node) => leaders.includes(node)));
+  if (led.length === 0) return leader;
+  const name = draw(led.map((group) => group.name));
+  return leaders.find((node) => led.some((group) => group.name === name && group.nodes.includes(node)));
 }
 
 /** A single node is its own leader. */
@@ -372,13 +389,13 @@ async function injectAndHold(
   { untilMs, solo, firing }: { readonly untilMs: number; readonly solo: boolean; readonly firing?: Firing },
 ): Promise<Injection> {
   const { fault, context } = track;
-  const { cluster, time, signal, note, journal, watchLoad, hadLeader, timeline } = context;
+  const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, timeline } = context;
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
   if (mayExtendRun) timeline.extend();
   const lengths = { turnMs: untilMs - startedAtMs, overtimeMs: timeline.endMs - untilMs };
-  const stage: Stage = { cluster, time, signal, journal, watchLoad, hadLeader, ...lengths };
+  const stage: Stage = { cluster, time, signal, journal, watchLoad, varyLoad, hadLeader, logs, ...lengths };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;

@@ -153,13 +153,17 @@ export function parseNemesis(text: string, settings: FaultSettings = defaultFaul
   return withWalk(faults, names, settings);
 }
 
-/** The walk takes over the built-in faults that are listed without a variant, a duration or a trigger. */
+/**
+ * The walk takes over the built-in faults that are listed without a variant, a duration or a trigger. The variants of
+ * `disk` that damage files are faults of their own.
+ */
 function withWalk(faults: readonly Fault[], specs: readonly string[], settings: FaultSettings): Nemesis {
   const at = faults.findIndex(({ drives }) => drives !== undefined);
   const spec = specs[at];
   if (spec === undefined) return { kind: 'faults', faults };
   if (/[=@]/.test(spec)) return { kind: 'unknown', why: `${walkName} takes no duration or trigger` };
-  const plain = faults.filter(({ name }, index) => index !== at && specs.includes(name) && !isOwnFault(name));
+  const isPlain = ({ name, damage }: Fault): boolean => specs.includes(name) || specs.includes(`${name}:${damage}`);
+  const plain = faults.filter((fault, index) => index !== at && isPlain(fault) && !isOwnFault(fault.name));
   const walk = randomWalk(firstScenarioIn(spec.split(':').slice(1)), plain, settings);
   if (walk.drives?.length) return { kind: 'faults', faults: faults.with(at, walk) };
   return {

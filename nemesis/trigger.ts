@@ -23,6 +23,8 @@ export type LogLine = {
 export interface Logs {
   /** Resolves to the first matching line that any node logs from now on, or to undefined when the signal aborts. */
   nextMatch(pattern: string, signal: AbortSignal): Promise<LogLine | undefined>;
+  /** Passes on each line that any node logs from now on, until the signal aborts. The lines may hold secrets. */
+  follow?(onLine: (node: NodeName, line: string) => void, signal: AbortSignal): void;
 }
 
 /** The field `trigger` of a fault's note in the history. */

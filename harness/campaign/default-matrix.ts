@@ -3,7 +3,12 @@ import { skewedLeaderKind } from '../../nemesis/faults/skewed-leader.ts';
 import { staleLeaderKind } from '../../nemesis/faults/stale-leader.ts';
 import { chosenSize, requestedSize } from '../../system-under-test/contract/nodes.ts';
 import { systemNamed } from '../config/systems.ts';
-import { failoverSeconds, toleratesAnyMinority, withProgressBound } from '../run/availability/needs.ts';
+import {
+  failoverSeconds,
+  hasElectingRole,
+  toleratesAnyMinority,
+  withProgressBound,
+} from '../run/availability/needs.ts';
 import { defaults } from '../run/plan.ts';
 import { workloadNamesWith } from '../workloads/catalogue.ts';
 import { allowsFault } from '../workloads/exclusions.ts';
@@ -29,6 +34,8 @@ export interface DefaultRun extends DrawnRun {
   /** Its fault must fit into its time limit, and both follow from the options. Neither may change. */
   readonly isFailover?: true;
   readonly isWalk?: true;
+  /** Its values are as large as the system turns out to accept. */
+  readonly padsValues?: boolean;
   /** It stays at normal speed, even if the search chooses another. */
   readonly keepsSpeed?: true;
   /** If the number of clients follows the rate. */
@@ -126,7 +133,7 @@ function failoverRun(setup: RunSetup): DefaultRun[] {
   const { progress } = system.health;
   // A system in TypeScript shows only in a run whether it has a leader.
   const mayFailOver = hasLeaderAndFollowers(system, nodes) || (progress?.isDeclared && nodes >= 3);
-  if (!mayFailOver || !toleratesAnyMinority(system)) return [];
+  if (!(mayFailOver && toleratesAnyMinority(system)) && !hasElectingRole(system)) return [];
   const withinMs = progress?.withinMs?.(options);
   const seconds = withinMs === undefined ? defaultFailoverSeconds : failoverSeconds(withinMs);
   return runWith('kill', { ...setup, canSkipFaults: true }).map((run) => ({

@@ -7,11 +7,13 @@ import { type FaultSpec, walkName } from '../../nemesis/fault-list.ts';
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { stream } from '../../nemesis/random.ts';
 import { type Draw, shuffledChoices } from '../../nemesis/shuffled-choices.ts';
+import { optInFaults } from '../../system-under-test/contract/known-limit.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { hasElectingRole } from '../run/availability/needs.ts';
 import { defaults } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
 import { durationMs } from '../support/units.ts';
@@ -107,7 +109,12 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
 
   function walk(setup: RunSetup, drawn: readonly string[], variant?: string): DefaultRun {
     const context = contextOf(setup);
-    const faults = drawn.filter((fault) => allowsFault(fault, context)).map((fault) => ({ name: fault }));
+    const faults = drawn
+      .filter((fault) => allowsFault(fault, context))
+      .map((fault): FaultSpec => {
+        const [name = fault, variant] = fault.split(':');
+        return { name, variant };
+      });
     const canWalk = allowsFault(walkName, context) && faults.some((fault) => baseFaults.includes(fault.name));
     return {
       ...setup,
@@ -122,14 +129,35 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
     const workload = defined(workloads[round % workloads.length], 'a search has workloads');
     const setup = drawSetup(workload, walkName);
     const coversWorkload = round < workloads.length;
-    yield { ...walk(setup, drawFaults(deal, setup, coversWorkload)), coversWorkload };
-    if (system.topology === undefined && hasLeaderAndFollowers(system, setup.nodes)) {
+    yield { ...withDrawnData(walk(setup, drawFaults(deal, setup, coversWorkload)), deal), coversWorkload };
+    // The scenarios were written for nodes that elect their leader themselves, which roles often do not.
+    const hasScenarios =
+      system.topology === undefined
+        ? hasLeaderAndFollowers(system, setup.nodes)
+        : hasElectingRole(system) && round % 3 === 2;
+    if (hasScenarios) {
       const scripted = drawSetup(basic[(round + 1) % basic.length] ?? workload, `${walkName}:scenarios`);
-      yield walk(scripted, scenarioFaults, `scenarios:${nextScenario(scripted.nodes)}`);
+      const faults = scenarioFaults.filter((fault) => !system.includedFaults?.some((one) => one === fault));
+      yield walk(scripted, faults, `scenarios:${nextScenario(scripted.nodes)}`);
     }
     const run = fixed[round % fixedPeriod];
     if (run !== undefined) yield run.isFailover ? run : withDrawnOptions(run, run.faults);
   }
+}
+
+/** The options of the workload, unless the system has one of the same name. */
+function withDrawnData(run: DefaultRun, deal: Deal): DefaultRun {
+  const { system, workload } = run;
+  const own = Object.entries(workloadNamed(workload).options ?? {}).filter(
+    ([name]) => !Object.hasOwn(system.options, name),
+  );
+  const drawn = own.flatMap(([name, { default: usual, worthTrying = [] }]) => {
+    const value = deal(`option ${name} of the workload ${workload}`, [usual, ...worthTrying]);
+    return value === usual ? [] : [[name, value]];
+  });
+  const mayPad = own.some(([name]) => name === 'value-bytes');
+  const padsValues = mayPad && (workload === manyKeys || deal('padded values', ['yes', 'no']) === 'yes');
+  return { ...run, options: { ...Object.fromEntries(drawn), ...run.options }, padsValues };
 }
 
 function secondsOf({ system, nodes, environment = defaults.environment }: RunSetup): number {
@@ -142,14 +170,16 @@ function secondsOf({ system, nodes, environment = defaults.environment }: RunSet
 
 const basicWorkloads = workloadNamesWith('isBasic');
 const basicRate = 75;
+const manyKeys = 'keyspace';
 
 /**
  * Requests hang during a failover, and a new leader gets none unless clients are still idle by then. So the basic workloads
  * have enough clients for one second without any response.
  */
-function loadOf(workload: string, nodes: number, rate = basicRate): Pick<Matrix, 'concurrency' | 'rate'> {
+function loadOf(workload: string, nodes: number, given?: number): Pick<Matrix, 'concurrency' | 'rate'> {
+  const rate = given ?? (workload === manyKeys ? 2 * basicRate : basicRate);
   const clients = Math.min(basicRate, Math.max(2 * nodes, Math.ceil(rate)));
-  if (basicWorkloads.includes(workload) && nodes >= 3) return { concurrency: String(clients), rate };
+  if ([...basicWorkloads, manyKeys].includes(workload) && nodes >= 3) return { concurrency: String(clients), rate };
   return { concurrency: workloadNamed(workload).clients === 'processes' ? '4' : '6n', rate: 100 };
 }
 
@@ -185,7 +215,15 @@ export function searchedWorkloads(overrides: CampaignOverrides): string[] {
   const hasFeed =
     ['feed-put', 'feed-watch'].every((operation) => Object.hasOwn(context.system.operations, operation)) &&
     exclusionOf({ kind: 'workload', workload: workloadNamed('watch') }, context) === undefined;
-  return [...new Set([...matrixWorkloads(overrides), transactions ?? [], hasFeed ? 'watch' : [], others].flat())];
+  // A user's own operation `lookup` may mean anything.
+  const placement = context.system.simulation !== undefined && offered.includes('placement') ? ['placement'] : [];
+  const usual = matrixWorkloads(overrides).flatMap((workload) =>
+    workload === 'register' &&
+    exclusionOf({ kind: 'workload', workload: workloadNamed(manyKeys) }, context) === undefined
+      ? [workload, manyKeys]
+      : workload,
+  );
+  return [...new Set([...usual, transactions ?? [], hasFeed ? 'watch' : [], others, placement].flat())];
 }
 
 type Deal = (deck: string, cards: readonly string[]) => string;
@@ -212,16 +250,36 @@ function drawOptions({ options }: System, deal: Deal, workload: string): Record<
 const baseFaults = ['partition', 'kill', 'pause'];
 const scenarioFaults = [...baseFaults, 'power', 'link', 'slow-disk', 'membership', 'admin', 'data-loss'];
 /** These follow their own rhythm beside the walk. */
-const sideFaults = ['membership', 'disk', 'lost-reply', 'connection-reset', 'stuck-disk'];
-const frequentFaults = ['power', 'link', 'slow-disk', 'clock', 'admin'];
+const sideFaults = ['disk', 'connection-reset', 'stuck-disk'];
+/** The decks of the other faults that a walk drives. */
+const drivenFaults: Readonly<Record<string, readonly ('yes' | 'no')[]>> = {
+  power: ['yes', 'yes', 'no'],
+  link: ['yes', 'yes', 'yes', 'no'],
+  'slow-disk': ['yes', 'yes', 'no'],
+  clock: ['yes', 'yes', 'no'],
+  admin: ['yes', 'yes', 'yes', 'no'],
+  restart: ['yes', 'yes', 'no'],
+  'lost-reply': ['yes', 'no'],
+  membership: ['yes', 'no', 'no'],
+};
 
 /** The faults that a search of any length could combine with each workload. */
-export const walkFaults = [...baseFaults, ...frequentFaults, ...sideFaults, 'client-pause'];
+export const walkFaults = [...baseFaults, ...Object.keys(drivenFaults), ...sideFaults, 'client-pause'];
 
-function drawFaults(deal: Deal, setup: RunSetup, needsUsualFaults: boolean): string[] {
+function drawFaults(deal: Deal, setup: RunSetup, coversWorkload: boolean): string[] {
   const context = contextOf(setup);
-  const isNeeded = (fault: string): boolean => needsUsualFaults && faultKindNamed(fault)?.inDefaultCampaign === true;
-  const frequent = frequentFaults.filter((fault) => deal(fault, ['yes', 'yes', 'no']) === 'yes' || isNeeded(fault));
+  const isNeeded = (fault: string): boolean =>
+    coversWorkload && (faultKindNamed(fault)?.inDefaultCampaign === true || ['power', 'admin'].includes(fault));
+  const driven = Object.entries(drivenFaults).flatMap(([fault, cards]) =>
+    deal(fault, cards) === 'yes' || isNeeded(fault) ? fault : [],
+  );
+  const damaging = optInFaults.filter((fault) => allowsFault(fault, context));
+  // Damage shows best in data that is not written again.
+  if (damaging.length > 0 && (setup.workload === manyKeys || deal('damage', ['yes', 'no', 'no', 'no']) === 'yes')) {
+    // A change of members also deletes data, so together they could take it from a majority.
+    const others = driven.filter((fault) => fault !== 'membership' || setup.system.simulation !== undefined);
+    return [...baseFaults, ...others, deal('kind of damage', damaging), 'client-pause'];
+  }
   const side = deal('side', [...sideFaults.filter((fault) => allowsFault(fault, context)), 'none']);
-  return [...baseFaults, ...frequent, ...(side === 'none' ? [] : [side]), 'client-pause'];
+  return [...baseFaults, ...driven, ...(side === 'none' ? [] : [side]), 'client-pause'];
 }

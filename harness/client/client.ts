@@ -3,6 +3,7 @@ import type { ObjectKind, Operation } from '../../system-under-test/contract/ope
 import type { ClientOperation } from '../workloads/generator/generator.ts';
 import { scaleDurations, scaleResult } from '../workloads/scale-durations.ts';
 import type { Exchange } from './exchange.ts';
+import { unpadded, withPaddedValues } from './padded-values.ts';
 import type { Attempt, Outcome, Performer } from './performer.ts';
 import type { ResponseShape } from './response-shapes.ts';
 
@@ -50,6 +51,8 @@ export interface ClientOptions {
   readonly keepsAllFields?: boolean;
   /** See `System.speed`. Operations and their results are in real time. */
   readonly speed?: number | undefined;
+  /** See `Workload.valueBytes`. */
+  readonly valueBytes?: number | undefined;
   /** Called for a 2xx response that the system file cannot interpret. */
   readonly onMisread?: (f: string, error: string) => void;
 }
@@ -72,13 +75,13 @@ export class Client {
   /** Adds the HTTP requests of all attempts to `exchanges`. */
   async perform(operation: ClientOperation, exchanges?: Exchange[]): Promise<ClientResult> {
     this.#exchanges = exchanges;
-    const { nodes, attempts, object, speed = 1, seeksServer = false } = this.#options;
+    const { nodes, attempts, object, speed = 1, valueBytes, seeksServer = false } = this.#options;
     const first = operation.node === undefined ? 0 : Math.max(0, nodes.indexOf(operation.node));
     if (this.#options.sessions && this.#client === undefined) {
       const refusal = await this.#openSession(first);
       if (refusal !== undefined) return { type: 'fail', error: `no session: ${refusal}`, node: nodes[first]! };
     }
-    const sent = scaleDurations(operation, speed);
+    const sent = scaleDurations(valueBytes === undefined ? operation : withPaddedValues(operation, valueBytes), speed);
     const named = (object === undefined ? sent : { ...sent, object }) as Operation;
     const session = this.#client === undefined ? undefined : { client: this.#client, sequence: ++this.#sequence };
     let indefinite: Omit<Extract<ClientResult, { type: 'info' }>, 'type'> | undefined;
@@ -89,8 +92,10 @@ export class Client {
       const outcome = await this.#attempt({ node: target, operation: named, session, thinkMs });
       const node = outcome.servedBy ?? target;
       const redirect = outcome.wasRedirected ? { redirectedBy: target } : undefined;
-      if (outcome.kind === 'ok')
-        return Object.assign(okResult(scaleResult(operation.f, outcome, 1 / speed), node), redirect);
+      if (outcome.kind === 'ok') {
+        const seen = valueBytes === undefined ? outcome : withoutPadding(outcome, operation, valueBytes);
+        return Object.assign(okResult(scaleResult(operation.f, seen, 1 / speed), node), redirect);
+      }
       // A node that rejects a later attempt is not the one that may have executed the operation.
       if (outcome.kind === 'info') indefinite = { error: indefinite?.error ?? outcome.error, node, ...redirect };
       else if (outcome.sessionOver) this.#client = undefined; // the next operation opens another
@@ -138,7 +143,15 @@ export class Client {
   }
 }
 
-function okResult({ value, result, look, origin }: Extract<Outcome, { kind: 'ok' }>, node: string): ClientResult {
+type Success = Extract<Outcome, { kind: 'ok' }>;
+
+/** Other operations may echo the value that was sent. */
+function withoutPadding(outcome: Success, { f, key, value }: ClientOperation, valueBytes: number): Success {
+  if (outcome.value === undefined) return outcome;
+  return { ...outcome, value: f === 'read' ? unpadded(outcome.value, key, valueBytes) : (value ?? null) };
+}
+
+function okResult({ value, result, look, origin }: Success, node: string): ClientResult {
   type Ok = Extract<ClientResult, { type: 'ok' }>;
   const ok: { -readonly [Field in keyof Ok]: Ok[Field] } = { type: 'ok', node };
   if (value !== undefined) ok.value = value;

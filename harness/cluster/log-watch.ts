@@ -15,6 +15,15 @@ export type FollowLog = (node: string, onText: (text: string) => void, signal: A
 
 export function watchedLogs(nodes: readonly string[], follow: FollowLog, system: Pick<System, 'redact'>): Logs {
   return {
+    follow(onLine, signal) {
+      for (const node of nodes)
+        follow(
+          node,
+          byLine((line) => onLine(node, line)),
+          signal,
+        );
+    },
+
     async nextMatch(pattern, signal) {
       const expression = compilePattern(pattern);
       if (typeof expression === 'string') throw new Error(`invalid trigger ${pattern}: ${expression}`);

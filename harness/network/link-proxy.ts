@@ -92,6 +92,10 @@ export class LinkProxy {
     return (this.#server.address() as net.AddressInfo).port;
   }
 
+  get forwardedBytes(): number {
+    return this.#forwardedBytes;
+  }
+
   get counters(): LinkCounters {
     const bufferedBytes = [...this.#flows].reduce((sum, flow) => sum + flow.bufferedBytesOn(this.#forward), 0);
     return { connections: this.#connections, forwardedBytes: this.#forwardedBytes, bufferedBytes };

@@ -2,7 +2,7 @@
  * Connection faults on a set of link proxies. The proxies may be in the harness, the supervisor or a container, so
  * requests and reports are JSON.
  */
-import type { Cluster, ConnectionEvent, Disruption, Link } from '../../nemesis/cluster.ts';
+import type { ActivityCounter, Cluster, ConnectionEvent, Disruption, Link } from '../../nemesis/cluster.ts';
 import { linkName } from './link-capabilities.ts';
 import type { LinkProxy } from './link-proxy.ts';
 
@@ -15,6 +15,8 @@ export interface ProxyReport {
   readonly events: readonly ConnectionEvent[];
   /** The links over which a connection has been opened, apart from probes. */
   readonly used: readonly UsedLink[];
+  /** The bytes that each link has delivered, if any. */
+  readonly traffic: readonly ActivityCounter[];
 }
 
 export interface UsedLink extends Link {
@@ -42,12 +44,20 @@ export function controlProxies(all: readonly ProxiedLink[], request: ProxyReques
       (kind === undefined ? [] : proxy.disruptor.agesMs(kind)).map((agoMs) => ({ ...link, agoMs })),
     ),
     used: all.map(({ link, proxy }) => ({ ...link, activity: proxy.activity })).filter(({ activity }) => activity > 0),
+    traffic: all
+      .map(({ link, proxy }): ActivityCounter => ({ kind: 'traffic', ...link, count: proxy.forwardedBytes }))
+      .filter(({ count }) => count > 0),
   };
 }
 
 export async function usedLinksOf(controls: readonly ProxyControl[]): Promise<UsedLink[]> {
   const reports = await Promise.all(controls.map((control) => control({ do: 'report' })));
   return reports.flatMap(({ used }) => used);
+}
+
+export async function trafficOf(controls: readonly ProxyControl[]): Promise<ActivityCounter[]> {
+  const reports = await Promise.all(controls.map((control) => control({ do: 'report' })));
+  return reports.flatMap(({ traffic }) => traffic);
 }
 
 /** The links that were used between two readings. A count starts again if its proxy or rule is replaced. */

@@ -22,7 +22,8 @@ import { type Signal, waitForSignal } from './tree-signals.ts';
 /** A process that is not listening by then is assumed to be waiting for something else, such as its peers. */
 const listenTimeoutMs = 3000;
 /** Time to exit after SIGTERM. */
-const graceMs = 10_000;
+const upgradeGraceMs = 10_000;
+const exitPollMs = 10;
 const haltGraceMs = 2000;
 
 export interface NodeProcessOptions {
@@ -62,7 +63,7 @@ export interface NodeProcessOptions {
 /** What a cluster needs of a node, which for a `service` may also be a container. */
 export type LocalNode = Pick<
   NodeProcess,
-  'name' | 'state' | 'clientAddress' | 'start' | 'kill' | 'pause' | 'resume' | 'restart' | 'halt'
+  'name' | 'state' | 'clientAddress' | 'start' | 'kill' | 'stop' | 'pause' | 'resume' | 'restart' | 'halt'
 >;
 
 export class NodeProcess {
@@ -83,6 +84,8 @@ export class NodeProcess {
    * Settles once the last process's descendants are dead. They are killed immediately, before its pid can be reused.
    */
   #descendantsKilled: Promise<void> | undefined;
+  /** Settles at the end of the latest graceful stop. A kill need not wait for that, but a start must. */
+  #stopping: Promise<unknown> | undefined;
   #halted = false;
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -117,7 +120,8 @@ export class NodeProcess {
   }
 
   /** @throws with the reason from its log if the node exits or times out before announcing itself. */
-  start(): Promise<void> {
+  async start(): Promise<void> {
+    if (this.#stopping !== undefined) await this.#stopping;
     return this.exclusively(async () => {
       if (this.#halted || this.state !== 'gone') return;
       // The kernel may show the previous incarnation as dead before its exit event fires. Report that exit first.
@@ -177,15 +181,32 @@ export class NodeProcess {
     await this.kill();
   }
 
-  /** Sends SIGTERM, then SIGKILL after a grace period, and starts the node again. A node that is down stays down. */
-  async restart(): Promise<void> {
+  /**
+   * Sends SIGTERM, and SIGKILL after the grace period or a pause. Resolves to whether the process exited before that. A
+   * wrapper that dies of the signal has not passed it on, so its children are killed, and that does not count.
+   */
+  async stop(graceMs: number): Promise<boolean> {
     const child = this.#child;
-    if (child?.pid === undefined || this.state === 'gone') return;
+    if (child?.pid === undefined || this.state === 'gone') return true;
     this.#expectedToExit = child;
-    send(child.pid, 'SIGTERM');
-    for (let waitedMs = 0; waitedMs < graceMs && this.#child === child && this.state === 'running'; waitedMs += 20)
-      await wait(20);
-    await this.kill();
+    const { pid } = child;
+    const isWrapper = this.#options.descendants?.(pid).some((other) => other.pid !== pid) ?? false;
+    send(pid, 'SIGTERM');
+    const isRunning = (): boolean => !hasExited(child) && processState(pid) === 'running';
+    const stopped = (async (): Promise<boolean> => {
+      for (let waitedMs = 0; waitedMs < graceMs && isRunning(); waitedMs += exitPollMs) await wait(exitPollMs);
+      const hasEnded = hasExited(child) || processState(pid) === 'gone';
+      await this.#killChild(child);
+      return hasEnded && !(isWrapper && child.signalCode === 'SIGTERM');
+    })();
+    this.#stopping = stopped.catch(() => undefined);
+    return stopped;
+  }
+
+  /** Stops the node gracefully, and starts it again. A node that is down stays down. */
+  async restart(): Promise<void> {
+    if (this.state === 'gone') return;
+    await this.stop(upgradeGraceMs);
     await this.start();
   }
 

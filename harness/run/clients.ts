@@ -147,7 +147,7 @@ export class Clients {
     await Promise.race([working, aborted(signal).then(() => sleep(time, interruptGraceMs))]);
   }
 
-  /** Only before the load, and only for reads. */
+  /** Only for reads before the load, and in a trial, whose history is not checked. */
   async performUnrecorded(operation: ClientOperation & { readonly node: string }): Promise<ClientResult> {
     const result = await this.#clientOf(0, 0).perform(operation);
     // Its connection may still get the response.
@@ -291,6 +291,7 @@ export class Clients {
       sessions: workload.sessions && system.openSession !== undefined,
       object: workload.object,
       speed: system.speed,
+      valueBytes: workload.valueBytes,
       keepsAllFields: this.#hasOwnCheckers,
       onMisread: (f, error) => {
         const { count, first } = this.#unrecognised.get(f) ?? { count: 0, first: error };

@@ -60,13 +60,14 @@ export function injectFaults(
     speed: system.speed,
     untilReady:
       failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: minRejoinMs + 3 * failoverMs }),
+    varyLoad: state.variedLoad?.vary,
     hadLeader: state.observer.statusLog.leaders.length > 0,
-    watchLoad: () => {
+    watchLoad: (needs) => {
       const unserved = clients!.watch(minOkDuringFault);
       // Maelstrom nodes need not be available. Two events per operation, and one more for the time to prove the fault.
       const attempts = minCountsOf(plan)?.duringFault;
       if (attempts !== undefined) return () => clients!.eventsSinceWatch > 2 * attempts;
-      if (servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
+      if (needs === 'successes' || servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
       // While a dependency is down, nothing can succeed, so the verdict accepts failures instead. Slow successes are
       // not such an outage. Each attempt has an invocation and a completion.
       const isEveryKindTried = () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);

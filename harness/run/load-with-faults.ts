@@ -22,6 +22,7 @@ import { queryStatuses, untilReady } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import { sampleClocks } from './sample-clocks.ts';
 import { excludedFrom } from './select-faults.ts';
+import { VariedLoad } from './varied-load.ts';
 
 /**
  * Runs the client load while faults are injected and healed:
@@ -90,6 +91,7 @@ export async function loadWithFaults(
 
   state.roles = roleTrackerOf(state);
   const throttle = throttleOf(state);
+  state.variedLoad = variedLoadOf(state, faults);
   const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs);
   const load = clients.work('load', throttle?.limit(generator) ?? generator, stopLoad);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
@@ -144,6 +146,15 @@ function throttleOf({ options: { plan, schedule }, observer: { host } }: RunStat
   const throttle = new LoadThrottle(plan.rate);
   host.onSample = (sample) => throttle.onSample(sample);
   return throttle;
+}
+
+/** Only for a walk that a campaign has drawn. */
+function variedLoadOf({ options: { plan, environment } }: RunState, faults: readonly Fault[]): VariedLoad | undefined {
+  const { leaseMs, object, isOwn } = plan.workload;
+  const isWalk = faults.some(({ drives }) => drives !== undefined);
+  if (!isWalk || !plan.request.hasDrawnFaults || isOwn) return undefined;
+  // A client that holds a lease or a subscription must not be held up.
+  return new VariedLoad(environment.time, leaseMs === undefined && object !== 'feed');
 }
 
 /** A simulated replay repeats the recorded elections, so it swaps only the first leader. */
@@ -212,14 +223,19 @@ export const forLaterPhase = ({ leaseMs }: Workload, generator: Generator): Gene
 const idle: Generator = { next: () => ({ kind: 'wait', rest: idle }), update: () => idle };
 
 /** Generates the load until `endNs`, and continues until `lastNs` if progress is checked under load. */
-function generatorOf({ options, recording, roles, observer }: RunState, endNs: number, lastNs: number): Generator {
+function generatorOf(
+  { options, recording, roles, observer, variedLoad }: RunState,
+  endNs: number,
+  lastNs: number,
+): Generator {
   const { plan, schedule, environment } = options;
   const { rate, seed, workload } = plan;
   const nodes = clientNodes(plan.system.topology, plan.nodes);
   const observed = (generator: Generator): Generator => observer.host?.watchPace(generator) ?? generator;
+  const paced = (generator: Generator): Generator => variedLoad?.pace(rate, generator) ?? stagger(rate, generator);
   const load =
     schedule === undefined
-      ? until(endNs, rate === 0 ? idle : stagger(rate, observed(workload.load(undefined, nodes))))
+      ? until(endNs, rate === 0 ? idle : paced(observed(workload.load(undefined, nodes))))
       : playbackGenerator({
           operations: (roles === undefined ? withLeader(schedule, recording!.leader) : schedule).operations,
           adapt: workload.adapt ?? asRecorded,

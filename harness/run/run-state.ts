@@ -19,6 +19,7 @@ import { type HistorySink, Recorder } from './recorder.ts';
 import { Redactor } from './redactor.ts';
 import type { StartedSystem } from './started-system.ts';
 import { UsedKeys } from './used-keys.ts';
+import type { VariedLoad } from './varied-load.ts';
 import type { ViolationRecorder } from './violation/violation-recorder.ts';
 
 /** The inputs and host services that a run needs. */
@@ -102,6 +103,7 @@ export class RunState {
   recording: ScheduleRecording | undefined;
   /** Only for a replay on real processes. */
   roles: RoleTracker | undefined;
+  variedLoad: VariedLoad | undefined;
 
   readonly phases: { name: string; startNs: number; endNs?: number }[] = [];
   plannedFaults: PlannedFaults = { names: [], steps: [] };

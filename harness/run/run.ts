@@ -12,6 +12,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { type HostObservations, incidentIn, type LogSearch, type Observations } from '../store/observations.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
+import { count } from '../support/format.ts';
 import { rejectNeedOfLeader } from './availability/needs.ts';
 import { checkRun } from './check-run.ts';
 import { Clients } from './clients.ts';
@@ -191,6 +192,13 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   if (running.beginLoad !== undefined) await running.beginLoad(signal);
   const clients = startClients(state, running);
   if (!state.isVirtualTime) observer.report('old-data', await findOldData(plan, clients, server));
+
+  const { valueBytes } = plan.workload;
+  if (valueBytes !== undefined)
+    observer.note(
+      [`each value was sent as a string of up to ${count(valueBytes)} bytes, and is shown as its number`],
+      ['violation'],
+    );
 
   state.phase('load');
   state.recording = recordingOf(state, running, leader);

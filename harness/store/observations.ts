@@ -221,8 +221,8 @@ const schema = z.object({
   /** The node that the workload chose for a final operation, and the one that redirected an operation. */
   finalTargets: operationsByNode,
   redirectedBy: operationsByNode,
-  /** The first leader, and each change. A node that is elected again in a later term is a change. */
-  leaders: list(z.object(nodeAt)),
+  /** The first leader of each group, and each change. A node that is elected again in a later term is a change. */
+  leaders: list(z.object({ ...nodeAt, group: z.string().optional() })),
   /** Statuses were also sampled during the load. */
   hasLoadSamples: flag,
   statuses: list(statusSample),

@@ -1,6 +1,15 @@
 /** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
 
-import type { Cluster, DiskUse, HitCheck, HitObserver, Miss, NodeName, TracedRemains } from '../../nemesis/cluster.ts';
+import type {
+  ActivityCounter,
+  Cluster,
+  DiskUse,
+  HitCheck,
+  HitObserver,
+  Miss,
+  NodeName,
+  TracedRemains,
+} from '../../nemesis/cluster.ts';
 import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../cluster/misses.ts';
 import type { Loss } from '../config/losses.ts';
 import { isDataFile } from '../processes/data-files/live-data.ts';
@@ -121,6 +130,10 @@ export class TracedDisks {
       },
       ...(this.#tracesReads && { diskErrors }),
     };
+  }
+
+  get syncCounters(): ActivityCounter[] {
+    return Array.from(this.#disks, ([node, { syncs }]) => ({ kind: 'syncs', from: node, to: node, count: syncs }));
   }
 
   get hits(): HitObserver {

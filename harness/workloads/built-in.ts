@@ -8,6 +8,7 @@ import { fencedLock } from './fenced-lock.ts';
 import { idempotencyWorkload } from './idempotency.ts';
 import { jobQueueWorkload } from './job-queue.ts';
 import { jobsWorkload } from './jobs.ts';
+import { keyspace } from './keyspace.ts';
 import { ledgerWorkload } from './ledger.ts';
 import { lock } from './lock.ts';
 import { logWorkload } from './log.ts';
@@ -39,4 +40,5 @@ export const workloads: readonly Workload[] = [
   ...[queueWorkload, fifoQueueWorkload, logWorkload, idempotencyWorkload, jobQueueWorkload, watchWorkload],
   requestsWorkload,
   deletes,
+  keyspace,
 ];

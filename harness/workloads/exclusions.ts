@@ -13,7 +13,7 @@ import { applicableLimits, isLimitOfFault } from './known-limits.ts';
 import { whyUnsuitable } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
-/** One thing that faultline would like to add to a run. A fault is named without a variant, and may be a scenario. */
+/** One thing that faultline would like to add to a run. A fault may be a scenario, and has no variant unless it is in `optInFaults`. */
 export type Choice =
   | { readonly kind: 'workload'; readonly workload: Workload }
   | { readonly kind: 'fault'; readonly name: string }
@@ -104,7 +104,15 @@ function whyTooWeaklyIsolated(
   return `workload '${name}' needs ${needed.description}, which the isolation level ${level} does not guarantee`;
 }
 
-function ofFault(name: string, { system, workload, options = {}, cluster }: RunContext): Exclusion | undefined {
+function ofFault(name: string, context: RunContext): Exclusion | undefined {
+  const { system, workload, options = {}, cluster } = context;
+  const [kind = name, variant] = name.split(':');
+  if (variant !== undefined) {
+    if (!system.includedFaults?.some((fault) => fault === name))
+      return notPromised('the system does not claim to survive it', "list it in 'includeFaults'");
+    const ofKind = ofFault(kind, context);
+    if (ofKind !== undefined) return ofKind;
+  }
   const obstacle = cluster && obstacleTo(name, { system, workload, cluster });
   if (obstacle !== undefined) return obstacle;
   const limit = applicableLimits(system, workload?.name, options).find((one) => isLimitOfFault(one, name));

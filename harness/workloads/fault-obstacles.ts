@@ -63,6 +63,8 @@ function whyInapplicable(need: FaultKind['needs'], { system, workload, cluster }
       );
     case 'power':
       return unless(system.simulation === undefined, 'the kill of a reference system is a power loss already');
+    case 'shutdown':
+      return unless(system.simulation === undefined, 'a reference system does nothing at a shutdown');
     case 'stalls':
       return unless(system.simulation === undefined, 'a reference system runs without the tracer');
     case 'membership':
@@ -70,7 +72,10 @@ function whyInapplicable(need: FaultKind['needs'], { system, workload, cluster }
     case 'administration':
       return unless(system.admin !== undefined, 'the system has no admin actions');
     case 'dataLoss':
-      return unless(system.hasRecovered !== undefined, 'nodes do not restore their data from their peers');
+      return unless(
+        system.hasRecovered !== undefined || system.includedFaults?.includes('data-loss') === true,
+        'nodes do not restore their data from their peers',
+      );
     case 'clientProcesses':
       return unless(workload?.clients === 'processes', 'the clients are not processes');
     default:
@@ -102,6 +107,7 @@ function whyUnsupported(need: FaultKind['needs'], { system, cluster }: Subject):
     case 'administration':
     case 'clientProcesses':
     case 'stalls':
+    case 'shutdown':
     case 'upgrades':
       return unless(hosting !== 'virtual' || isReference, 'it is not simulated');
     default:

@@ -1,7 +1,7 @@
 import { withParts } from '../../nemesis/faults/catalogue.ts';
 import { nemesisNames } from '../../nemesis/parse-nemesis.ts';
 import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
-import type { KnownLimit } from '../../system-under-test/contract/known-limit.ts';
+import { type KnownLimit, optInFaults } from '../../system-under-test/contract/known-limit.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 
@@ -44,7 +44,7 @@ export const exceededLimit = (
 /** @throws UsageError for a misspelt name in `excludeFaults` */
 export function checkExcludedFaults({ knownLimits = [] }: SystemLimits): void {
   for (const { faults, source } of knownLimits) {
-    const unknown = faults.find((fault) => !nemesisNames.includes(documentedScenarioName(fault)));
+    const unknown = faults.find((fault) => ![...nemesisNames, ...optInFaults].includes(documentedScenarioName(fault)));
     if (unknown !== undefined)
       throw new UsageError(`${source}: ${unknownName('fault', unknown, nemesisNames).message}`);
   }

@@ -6,6 +6,7 @@ import { withContests } from './generator/contests.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { type RegisterFeatures, registerContests, valueAfter } from './register-contests.ts';
 import { registerSituations } from './situations/registers.ts';
+import { paddingOf, valueBytesOption } from './value-bytes.ts';
 import { areWeak, weakRegisterCheckers } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 
@@ -28,7 +29,15 @@ export const register: Workload = {
   attempts: 1,
   timeoutMs: 1500,
   load: loadWith(withoutDeletes),
-  configured(_, { operations, reads, hasOwnDelete, reusesVersions }) {
+  options: {
+    keys: {
+      summary: 'how many registers the steady load uses at a time',
+      default: String(activeKeys),
+      worthTrying: ['1'],
+    },
+    'value-bytes': valueBytesOption,
+  },
+  configured(options, { operations, reads, hasOwnDelete, reusesVersions }) {
     const has = (name: string): boolean => Object.hasOwn(operations, name);
     // The checkers for stale reads take a missing key for one that was never written.
     const mayDelete = !areWeak(reads) && !hasOwnDelete;
@@ -38,7 +47,8 @@ export const register: Workload = {
       compareAndDelete: mayDelete && has('compare-and-delete'),
       recreate: !reusesVersions,
     };
-    return { load: loadWith(features), situations: registerSituations(features) };
+    const load = loadWith(features, Number(options.keys ?? activeKeys));
+    return { load, situations: registerSituations(features), ...paddingOf(options) };
   },
   situations: registerSituations({ cas: true, delete: true, compareAndDelete: true, recreate: true }),
   // Many systems acknowledge the delete of a missing key, but to the model, true means that the key existed.
@@ -55,10 +65,10 @@ export const register: Workload = {
  */
 const onlyReads = (worker: number, workers: number): boolean => worker >= workers / 2;
 
-function loadWith(features: RegisterFeatures): Workload['load'] {
+function loadWith(features: RegisterFeatures, active = activeKeys): Workload['load'] {
   return (series = '') => {
     const start = (number: number): Generator => registerKey(`r${series}${number}`, 1, null);
-    const steady = perKey({ active: activeKeys, operationsPerKey, start });
+    const steady = perKey({ active, operationsPerKey, start });
     if (!features.cas && !features.delete && !features.compareAndDelete) return steady;
     return withContests(steady, {
       scripts: registerContests(`r${series}x`, features),

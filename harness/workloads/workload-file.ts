@@ -101,6 +101,7 @@ const rules: Readonly<Record<Field, Rule>> = {
   attempts: positive,
   timeoutMs: positive,
   leaseMs: positive,
+  valueBytes: positive,
   settleMs: delay,
   options: record,
   maelstrom: record,

@@ -59,11 +59,13 @@ export interface Workload {
       System,
       'operations' | 'watch' | 'jobs' | 'leases' | 'speed' | 'reads' | 'hasOwnDelete' | 'reusesVersions'
     >,
-  ): Generators & Pick<Workload, 'settleMs' | 'leaseMs' | 'situations'>;
+  ): Generators & Pick<Workload, 'settleMs' | 'leaseMs' | 'situations' | 'valueBytes'>;
   /** A user's copy inherits them. @internal */
   readonly assumptions?: (system: Pick<System, 'operations' | 'application'>) => Assumptions;
   /** What the load exists to bring about. `configured` may select among them. @internal */
   readonly situations?: readonly Situation[];
+  /** Its clients send each number as a string of up to this many bytes. @internal */
+  readonly valueBytes?: number;
   /** Corrects the `result` of a successful operation before it is recorded. @internal */
   recordedResult?(f: string, result: Value): Value | undefined;
   /**

@@ -3,7 +3,10 @@ import type { Cluster, NodeName } from '../cluster.ts';
 import type { ActionWording } from './wording.ts';
 
 export type Capabilities = Required<
-  Omit<Cluster, 'nodes' | 'links' | 'clients' | 'leader' | 'roles' | 'hits' | `${string}Obstacle`>
+  Omit<
+    Cluster,
+    'nodes' | 'links' | 'clients' | 'leader' | 'roles' | 'groups' | 'activity' | 'hits' | `${string}Obstacle`
+  >
 >;
 export type CapabilityName = keyof Capabilities;
 

@@ -16,6 +16,7 @@ type Recorded = { [Kind in ActionKind]: keyof (typeof actionKinds)[Kind]['record
  */
 const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]: true } = {
   'processes.state': true,
+  'processes.isReady': true,
   'clientProcesses.state': true,
   'partitioning.probe': true,
   'linkQualities.probe': true,
@@ -66,7 +67,7 @@ type RecorderOf = (kind: ActionKind) => ActionRecorder<Action>;
 
 function recordingCluster(cluster: Cluster, recorderOf: RecorderOf): Cluster {
   const { networkObstacle: _network, killObstacle, pauseObstacle, hits, ...rest } = cluster;
-  const { nodes, links, clients, leader: _, roles, addressOf, ...capabilities } = rest;
+  const { nodes, links, clients, leader: _, roles, groups, activity, addressOf, ...capabilities } = rest;
   const names = [...recordedMethods, ...Object.keys(readOnlyMethods)] as readonly CapabilityMethod[];
   const wrapped = Object.entries(capabilities).map(([capability, methods]) => [
     capability,
@@ -87,6 +88,8 @@ function recordingCluster(cluster: Cluster, recorderOf: RecorderOf): Cluster {
     leader: () => cluster.leader(),
     ...(links === undefined ? {} : { links }),
     ...(roles === undefined ? {} : { roles }),
+    ...(groups === undefined ? {} : { groups }),
+    ...(activity === undefined ? {} : { activity }),
     ...(hits === undefined ? {} : { hits }),
     ...(addressOf === undefined ? {} : { addressOf }),
     ...(killObstacle === undefined ? {} : { killObstacle }),

@@ -12,6 +12,7 @@ import { membershipKind } from './membership.ts';
 import { partitionKind } from './partition.ts';
 import { pauseKind } from './pause.ts';
 import { powerKind } from './power.ts';
+import { restartKind } from './restart.ts';
 import { skewedLeaderKind } from './skewed-leader.ts';
 import { slowCpuKind } from './slow-cpu.ts';
 import { slowDiskKind } from './slow-disk.ts';
@@ -40,6 +41,7 @@ export const faultKinds: readonly FaultKind[] = [
   lostReplyKind,
   connectionResetKind,
   skewedLeaderKind,
+  restartKind,
 ];
 
 /** Undefined for scenarios and user-defined faults. */

@@ -20,7 +20,7 @@ import { chooseTargets, minorityTargetSets, type TargetSet } from './targets.ts'
 export type DamageTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[]; readonly damage: Damage };
 
 /** Many flips likely hit a current record. A single one is less likely to also hit something that the program checks. */
-const bitCounts = [64, 64, 64, 1] as const;
+export const bitCounts = [64, 64, 64, 1] as const;
 const maxListed = 3;
 const maxMeasuredFiles = 20;
 
@@ -36,6 +36,7 @@ export function orFileDamage<Target extends { readonly [field: string]: Json }>(
     summary: fault.summary,
     rhythm: fault.rhythm,
     needsDiskUse: 'writes',
+    damage: how,
     possible: (cluster) => (cluster.fileDamage ? possible(cluster, how) : fault.possible(cluster)),
     aim: (context) => (context.cluster.fileDamage ? aim(context, how, only) : fault.aim(context)),
     inject: (stage, target) => (isDamage(target) ? inject(stage, target) : fault.inject(stage, target)),

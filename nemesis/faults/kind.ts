@@ -50,8 +50,11 @@ export interface FaultFactory<Target extends Json = Json, Variant extends string
   readonly hasOwnTarget?: boolean;
 }
 
-/** A capability of the cluster, nodes that keep their data across a restart, or a leader that can be replaced. */
-type Feature = CapabilityName | 'durability' | 'leader';
+/**
+ * A capability of the cluster, nodes that keep their data across a restart, nodes that can be asked to shut down, or a
+ * leader that can be replaced.
+ */
+type Feature = CapabilityName | 'durability' | 'shutdown' | 'leader';
 
 export interface FaultKind<Target extends Json = Json, Variant extends string = string>
   extends FaultFactory<Target, Variant> {

@@ -2,15 +2,16 @@
  * Partition shapes: pure functions from the nodes, the leader and a random generator to the directed links to cut.
  * Shapes that also exist in Jepsen have the same names.
  */
-import type { Link, NodeName } from '../cluster.ts';
+import type { Cluster, Link, NodeName } from '../cluster.ts';
 import type { RandomSource } from '../random.ts';
 import { between, intBetween, pick, shuffled } from '../random.ts';
-import { largestMinority, smallestMajority } from './targets.ts';
+import { largestMinority, smallestMajority, withinMinorities } from './targets.ts';
 
 export interface ShapeInput {
   /** At least two nodes. */
   readonly nodes: readonly NodeName[];
   readonly leader: NodeName | undefined;
+  readonly groups?: Cluster['groups'];
   readonly random: RandomSource;
 }
 
@@ -39,8 +40,14 @@ export const shapes = {
     summary: 'a minority of random size, partitioned from the rest',
     minNodes: 2,
     weight: 1,
-    links: ({ nodes, random }) =>
-      split(nodes, shuffled(random, nodes).slice(0, intBetween(random, 1, largestMinority(nodes.length)))),
+    links: ({ nodes, groups, random }) =>
+      split(
+        nodes,
+        withinMinorities({ groups }, shuffled(random, nodes)).slice(
+          0,
+          intBetween(random, 1, largestMinority(nodes.length)),
+        ),
+      ),
   },
   'leader-alone': {
     summary: 'the leader, isolated; it may not notice for a while',
@@ -96,13 +103,13 @@ export function split(nodes: readonly NodeName[], group: readonly NodeName[]): L
   return [...crossing(group, rest), ...crossing(rest, group)];
 }
 
-function leaderWithMinority({ nodes, leader, random }: ShapeInput): Link[] {
+function leaderWithMinority({ nodes, leader, groups, random }: ShapeInput): Link[] {
   const first = leader ?? pick(random, nodes);
   const others = shuffled(
     random,
     nodes.filter((node) => node !== first),
   );
-  return split(nodes, [first, ...others.slice(0, largestMinority(nodes.length) - 1)]);
+  return split(nodes, withinMinorities({ groups }, [first, ...others]).slice(0, largestMinority(nodes.length)));
 }
 
 function bridge({ nodes, random }: ShapeInput): Link[] {

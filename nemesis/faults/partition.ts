@@ -57,7 +57,11 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
       .filter((name) => shapes[name].minNodes <= nodes.length)
       .flatMap((name) => Array<ShapeName>(shapes[name].weight).fill(name));
     const shape = only ?? context.draw(choices);
-    return target(cluster, shape, shapes[shape].links({ nodes, leader: context.leader, random: context.random }));
+    return target(
+      cluster,
+      shape,
+      shapes[shape].links({ nodes, leader: context.leader, groups: cluster.groups, random: context.random }),
+    );
   },
 
   observe: ({ hits }, target) => hits?.links?.(linksOf(target), 'cut'),

@@ -15,6 +15,7 @@ export const restartedVoter: Scenario = {
   summary: 'the leader is partitioned just as a voter restarts, while a candidate is requesting its vote',
   sizes: [3],
   needs: ['partitioning', 'processes', 'disks'],
+  failoverMs: 1350,
   stepsMs: 3300,
   observeMs: 600,
 

@@ -36,6 +36,8 @@ export interface Scenario {
   readonly onlyTransfers?: true;
   /** For leaderless systems: any node may take the first role. */
   readonly leaderless?: true;
+  /** The failover for which its times were written, if that is not the usual one. A walk scales them from it. */
+  readonly failoverMs?: number;
   /** The typical duration of the steps. */
   readonly stepsMs: number;
   /** How long clients keep running in the resulting state. */

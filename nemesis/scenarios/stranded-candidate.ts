@@ -19,6 +19,7 @@ export const strandedCandidate: Scenario = {
   summary: 'a candidate is alone in its term, and the others continue in the previous one',
   sizes: [3],
   needs: ['partitioning', 'processes'],
+  failoverMs: 1350,
   stepsMs: 2200,
   observeMs: 2500,
 

@@ -2,7 +2,7 @@ import type { Walker } from './walker.ts';
 
 /** Whether the walker has a way to take a leader out of a cluster that could elect another. */
 export const canDepose = (walker: Walker): boolean =>
-  walker.nodes.length >= 3 && ['partition', 'kill', 'pause'].some((fault) => walker.has(fault));
+  walker.whole.nodes.length >= 3 && ['partition', 'kill', 'pause'].some((fault) => walker.has(fault));
 
 /**
  * Takes the leader away, and does not heal that. Undefined if there is no leader within `leaderWaitMs`, or no successor

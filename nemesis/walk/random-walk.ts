@@ -9,12 +9,12 @@ import { walkName } from '../fault-list.ts';
 import type { FaultFactory, FaultSettings } from '../faults/kind.ts';
 import { maxFailoverMs } from '../faults/succession.ts';
 import { repair } from '../heal-all.ts';
-import { intBetween, pick, shuffled, stream } from '../random.ts';
+import { intBetween, stream } from '../random.ts';
 import { scenarios } from '../scenarios/catalogue.ts';
-import { ScenarioMissed } from '../scenarios/context.ts';
 import { faultOf, type Scenario } from '../scenarios/scenario.ts';
+import { canStep, Episodes, type WalkLog } from './episodes.ts';
 import { canDepose, measureFailover } from './failover.ts';
-import { type Step, slowDown, steps } from './steps.ts';
+import { electingGroups } from './focus.ts';
 import { Walker } from './walker.ts';
 
 export const walkSummary =
@@ -22,16 +22,23 @@ export const walkSummary =
 
 type FaultsByCapability = Readonly<Partial<Record<CapabilityName, readonly string[]>>>;
 
-const ofSteps: FaultsByCapability = {
+const ofAnyWalk: FaultsByCapability = {
   partitioning: ['partition'],
   processes: ['kill', 'pause'],
   power: ['power'],
   linkQualities: ['link'],
   disks: ['slow-disk'],
   administration: ['admin'],
+  membership: ['membership'],
+};
+const ofSteps: FaultsByCapability = {
+  ...ofAnyWalk,
+  processes: ['kill', 'pause', 'restart'],
+  connections: ['lost-reply'],
+  fileDamage: ['damage'],
 };
 /** Without clocks: the one scenario that uses them slows a clock by more than any lease allows. */
-const ofScenarios: FaultsByCapability = { ...ofSteps, membership: ['membership'], dataLoss: ['data-loss'] };
+const ofScenarios: FaultsByCapability = { ...ofAnyWalk, dataLoss: ['data-loss'] };
 
 /** The unit of a system without a leader, and the failover for which the scenarios were written. */
 const usualUnitMs = 500;
@@ -39,7 +46,6 @@ const minUnitMs = 150;
 /** The walk waits for a failover for a third of its time, within these limits, or longer for one that is promised. */
 const minFailoverWaitMs = 5000;
 const maxFailoverWaitMs = 30_000;
-const stepsPerEpisode = 6;
 /** After this many units without service, the walk heals the cluster. */
 const maxOutage = 6;
 
@@ -54,28 +60,31 @@ export function randomWalk(
   const { progressMs = Infinity, isExcluded, promisesFailover = false, failoverMs: expectedMs } = settings;
   const usesScenarios = firstScenario !== undefined;
   const table = usesScenarios ? ofScenarios : ofSteps;
-  const driven = others.filter(({ name }) => Object.values(table).flat().includes(name));
+  // A reference system has its own faults under the names of those that damage files.
+  const damaging = usesScenarios || !settings.pluggedIn ? [] : others.filter(({ damage }) => damage !== undefined);
+  const driven = others.filter((fault) => Object.values(table).flat().includes(fault.name) || damaging.includes(fault));
   const log: WalkLog = { steps: {}, errors: [] };
+  let episodes: Episodes | undefined;
   const hasStepped = (): boolean => Object.keys(log.steps).length > 0;
   let unitMs = expectedMs ?? usualUnitMs;
   const walkerOn = (stage: Stage, seed: number): Walker => {
-    const possible = driven
-      .filter((fault) => fault.possible(stage.cluster) === true && !isExcluded?.(fault.name))
-      .map(({ name }) => name);
-    return new Walker(stage, stream(seed, walkName), possible, unitMs);
+    const possible = driven.filter((fault) => fault.possible(stage.cluster) === true && !isExcluded?.(fault.name));
+    const faults = possible.map(({ name }) => name);
+    const damages = possible.flatMap((fault) => (damaging.includes(fault) ? (fault.damage ?? []) : []));
+    return new Walker(stage, { random: stream(seed, walkName), faults, damages, unitMs });
   };
   return {
     name: walkName,
     summary: walkSummary,
     rhythm: defaultRhythm,
     drives: driven.map(({ name }) => name),
-    goal: { isReached: (stage, { seed }) => hasStepped() || possibleSteps(walkerOn(stage, seed)).length === 0 },
+    goal: { isReached: (stage, { seed }) => hasStepped() || !canStep(walkerOn(stage, seed)) },
     possible: () => true,
     aim: ({ random }) => ({ seed: intBetween(random, 0, 2 ** 31) }),
 
     async inject(stage, { seed }) {
       const { turnMs = 0, overtimeMs = 0 } = stage;
-      const walker = walkerOn(stage, seed);
+      const walker = walkerOn(stage, seed).forEpisode(electingGroups(stage.cluster)[0]);
       const isDue = promisesFailover && stage.hadLeader === true && canDepose(walker);
       const waitMs = Math.max(
         Math.min(maxFailoverWaitMs, Math.max(minFailoverWaitMs, turnMs / 3)),
@@ -93,26 +102,31 @@ export function randomWalk(
 
     async hold(stage, { seed }) {
       const walker = walkerOn(stage, seed);
-      const applicable = usesScenarios
-        ? scenarios.filter((one) => applies(one, walker) && !isExcluded?.(one.name))
-        : [];
-      const maxOutageMs = Math.min(maxOutage * unitMs, progressMs / 4);
-      let used = capabilitiesOf(walker, ofSteps);
+      episodes = new Episodes(walker, log, Math.min(maxOutage * unitMs, progressMs / 4));
+      // A repair of the members would add each node again.
+      const usual = capabilitiesOf(walker, table).filter((name) => name !== 'membership' && name !== 'dataLoss');
+      let used: readonly CapabilityName[] = usual;
       const halfTimeMs = stage.time.nowMs() + (stage.turnMs ?? Infinity) / 2;
       for (let episode = firstScenario ?? 0; !stage.signal.aborted; episode++) {
-        await recover(walker, used);
+        await episodes.recover(used);
         // Some systems follow none of the scenarios.
         const isFruitless = !hasStepped() && stage.time.nowMs() > halfTimeMs;
+        const groups = electingGroups(stage.cluster);
+        const cast = usesScenarios ? walker.forEpisode(groups[episode % groups.length], 1) : undefined;
+        const applicable = scenarios.filter((one) => cast && applies(one, cast) && !isExcluded?.(one.name));
         const scenario =
-          (await walker.findLeader()) && !isFruitless ? applicable[episode % applicable.length] : undefined;
-        used = scenario?.needs ?? capabilitiesOf(walker, ofSteps);
-        if (scenario === undefined) await takeSteps(walker, maxOutageMs, log);
-        else await attempt(log, scenario.name, () => play(scenario, walker));
+          (await cast?.findLeader()) && !isFruitless ? applicable[episode % applicable.length] : undefined;
+        used = scenario?.needs ?? usual;
+        if (cast === undefined || scenario === undefined) await episodes.next(!usesScenarios);
+        else await episodes.attempt(scenario.name, () => play(scenario, cast));
       }
     },
 
     async heal(stage, { seed }) {
-      const failures = await repair(stage.cluster, capabilitiesOf(walkerOn(stage, seed), table));
+      const walker = walkerOn(stage, seed);
+      const used = capabilitiesOf(walker, table);
+      await episodes?.end(walker, used);
+      const failures = await repair(stage.cluster, used);
       const taken = Object.values(log.steps).reduce((sum, count) => sum + count, 0);
       return failures.length === 0
         ? proven(`healed after ${taken} steps`, { ...log })
@@ -145,59 +159,10 @@ const applies = (scenario: Scenario, walker: Walker): boolean =>
   scenario.needs.every((need) => ofScenarios[need]?.every((fault) => walker.has(fault))) &&
   faultOf(scenario).possible(walker.stage.cluster) === true;
 
-const possibleSteps = (walker: Walker, all = steps): readonly Step[] => all.filter(({ needs }) => walker.has(needs));
-
-/** Waits as long as it takes, so that the next restart does not cure a cluster that is stuck. */
-async function recover(walker: Walker, used: readonly CapabilityName[]): Promise<void> {
-  await repair(walker.stage.cluster, used);
-  await walker.until(walker.stage.watchLoad?.() ?? (() => true), Infinity);
-  await walker.sleep(0.05, 0.5);
-}
-
-/** Each episode has its own subset of the steps, because one kind of step can undo what another prepares. */
-async function takeSteps(walker: Walker, maxOutageMs: number, log: WalkLog): Promise<void> {
-  const { time, signal, watchLoad } = walker.stage;
-  const possible = possibleSteps(walker, shuffled(walker.random, steps));
-  const chosen = possible.filter(({ isFrequent }, at) => at === 0 || walker.chance(isFrequent ? 0.8 : 0.45));
-  await attempt({ ...log, steps: {} }, 'slow down', () => slowDown(walker));
-  if (chosen.length === 0) return walker.sleep(2, 5);
-  let isServed = watchLoad?.();
-  let servedMs = time.nowMs();
-  for (let count = 0; count < stepsPerEpisode && !signal.aborted && time.nowMs() - servedMs < maxOutageMs; count++) {
-    const { name, take } = pick(walker.random, chosen);
-    await walker.findLeader();
-    if (!(await attempt(log, name, () => take(walker)))) return;
-    if (isServed?.() === false) continue;
-    isServed = watchLoad?.();
-    servedMs = time.nowMs();
-  }
-}
-
 async function play(scenario: Scenario, walker: Walker): Promise<void> {
-  const context = walker.context([walker.leader, ...walker.followers()], Math.max(0.6, walker.unitMs / usualUnitMs));
+  const { failoverMs } = scenario;
+  const timeScale = failoverMs === undefined ? Math.max(0.6, walker.unitMs / usualUnitMs) : walker.unitMs / failoverMs;
+  const context = walker.context([walker.leader, ...walker.followers()], timeScale);
   await scenario.steps(context);
   await context.sleep(scenario.observeMs);
-}
-
-interface WalkLog {
-  /** How often each step was completed. */
-  readonly steps: Record<string, number>;
-  readonly errors: string[];
-  /** The system promises a failover, but had none at the start of the walk. */
-  missedFailover?: true;
-}
-
-const maxErrors = 10;
-
-/** A step may fail because another fault has taken its node down. */
-async function attempt(log: WalkLog, name: string, step: () => Promise<void>): Promise<boolean> {
-  try {
-    await step();
-    log.steps[name] = (log.steps[name] ?? 0) + 1;
-    return true;
-  } catch (error) {
-    if (!(error instanceof ScenarioMissed) && log.errors.length < maxErrors)
-      log.errors.push(`${name}: ${(error as Error).message}`);
-    return false;
-  }
 }

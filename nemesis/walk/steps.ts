@@ -1,15 +1,22 @@
 /** The steps of a random walk. Each starts from the links that the previous one left, and knows no particular bug. */
-import type { Link } from '../cluster.ts';
+import type { Link, NodeName } from '../cluster.ts';
+import { linksIn } from '../faults/link-scope.ts';
+import { severalGroups } from '../faults/targets.ts';
 import { intBetween, pick, shuffled } from '../random.ts';
+import { faultInside } from './aimed-fault.ts';
+import { burst, delayEachLink } from './conditions.ts';
+import { disturbShutdown, needDamagedNode, restartSome, rollingRestart } from './node-steps.ts';
+import type { Operator } from './operator.ts';
 import type { Walker } from './walker.ts';
 
 export interface Step {
   readonly name: string;
   /** The fault that it cannot do without. */
   readonly needs: string;
+  applies?(walker: Walker): boolean;
   /** It is part of most episodes. */
-  readonly isFrequent?: true;
-  take(walker: Walker): Promise<void>;
+  isFrequent?(walker: Walker): boolean;
+  take(walker: Walker, operator: Operator): Promise<void>;
 }
 
 const largestMinority = ({ nodes }: Walker): number => Math.max(1, Math.floor((nodes.length - 1) / 2));
@@ -75,32 +82,27 @@ async function holdMessages(walker: Walker): Promise<void> {
   }
 }
 
-/** A follower misses so many entries that it may need a snapshot, and is then needed for a majority. */
-async function leaveBehind(walker: Walker): Promise<void> {
-  const away = walker.chance(0.4) ? walker.leader : pick(walker.random, walker.nodes);
-  await walker.split([away]);
-  await walker.sleep(2, 5);
-  await walker.findLeader();
-  if (walker.has('admin')) await walker.context().administer(walker.leader);
-  const others = shuffled(walker.random, walker.nodes).filter((node) => node !== away);
-  await walker.split(others.slice(0, largestMinority(walker)));
-  await walker.sleep(0.1, 2.5);
-}
+const maxAbsence = 8;
 
-/** Nodes return within the same term, so a forgotten vote or entry still matters. */
-async function restart(walker: Walker): Promise<void> {
-  const { leader, nodes, random } = walker;
-  const followers = walker.followers();
-  const majority = shuffled(random, nodes).slice(0, Math.floor(nodes.length / 2) + 1);
-  const victims = pick(
-    random,
-    [[leader], followers.slice(0, 1), followers, majority, nodes].filter(({ length }) => length > 0),
-  );
-  await walker.context().kill(...victims);
-  // Otherwise the leader would replace what the others have lost.
-  if (walker.has('partition') && walker.chance(0.4)) await walker.split([leader]);
-  await walker.context().start(...victims);
-  if (walker.chance(0.6)) await walker.react();
+/** A node misses so many entries that it may need a snapshot, and is then needed. */
+async function leaveBehind(walker: Walker, operator: Operator): Promise<void> {
+  const { nodes, whole } = walker;
+  const away = walker.chance(0.4) ? walker.leader : pick(walker.random, nodes);
+  // A cut link only delays its messages, whereas a node that is down never gets them.
+  const killed = walker.has('kill') && walker.chance(0.35) ? [away] : [];
+  await walker.split(killed.length > 0 ? [] : [away]);
+  await walker.context().kill(...killed);
+  if (walker.chance(0.5)) burst(walker, maxAbsence * walker.unitMs);
+  await walker.sleep(2, maxAbsence);
+  await walker.findLeader();
+  // A compaction, for example, discards what the node has missed.
+  await operator.administer(walker);
+  const others = shuffled(walker.random, nodes).filter((node) => node !== away);
+  // A coordinator outside the group may promote a node that has no majority.
+  const isAlone = nodes.length < whole.nodes.length && walker.chance(0.5);
+  await walker.split(isAlone ? others : others.slice(0, largestMinority(walker)));
+  await walker.context().start(...killed);
+  await walker.sleep(isAlone ? 2 : 0.1, 3);
 }
 
 /** The leader sleeps through an election, and may wake up behind a partition. */
@@ -113,34 +115,99 @@ async function pauseLeader(walker: Walker): Promise<void> {
   await walker.sleep(0.1, 0.5);
 }
 
-async function administer(walker: Walker): Promise<void> {
-  await walker.context().administer(pick(walker.random, walker.nodes));
-  await walker.sleep(0.01, 0.5);
+/** Each node reaches a majority of its own, and these change faster than the replicas can converge. */
+async function varyQuorums(walker: Walker): Promise<void> {
+  const { nodes, random } = walker;
+  for (let rounds = intBetween(random, 3, 6); rounds > 0; rounds--) {
+    const unreachable = nodes.flatMap((from) => {
+      const others = shuffled(random, nodes).filter((to) => to !== from);
+      return others.slice(0, largestMinority(walker)).map((to) => `${from}>${to}`);
+    });
+    await walker.connect(({ from, to }) => !unreachable.includes(`${from}>${to}`));
+    await walker.sleep(0.1, 0.8);
+  }
 }
+
+async function varyDelays(walker: Walker): Promise<void> {
+  if (walker.has('partition')) await walker.split([]);
+  for (let rounds = intBetween(walker.random, 2, 4); rounds > 0; rounds--) {
+    await delayEachLink(walker);
+    await walker.sleep(0.5, 1.5);
+  }
+}
+
+/** A node keeps its peers, but loses another part of the system, such as its coordinator. */
+async function separateGroups(walker: Walker): Promise<void> {
+  const { leader, nodes, random, whole } = walker;
+  const others = severalGroups(whole).map((group) => group.nodes.filter((node) => !nodes.includes(node)));
+  const linksTo = (group: readonly NodeName[]): Link[] =>
+    linksIn(whole).filter(
+      ({ from, to }) => [from, to].includes(leader) && group.some((end) => [from, to].includes(end)),
+    );
+  const choices = others.map(linksTo).filter(({ length }) => length > 0);
+  if (choices.length === 0) return walker.skip(`${leader} has no link to another group`);
+  await walker.split([]);
+  await walker.whileCut(pick(random, choices), async () => {
+    await walker.untilNewLeader();
+    await walker.sleep(0.2, 1.5);
+  });
+}
+
+async function disturbElection(walker: Walker): Promise<void> {
+  await walker.split([]);
+  await faultInside(walker, 'election', () =>
+    walker
+      .split([walker.leader])
+      .then(() => walker.untilNewLeader())
+      .catch(() => undefined),
+  );
+  await walker.react();
+}
+
+/** The node that returns receives entries or a snapshot, and is then needed for a majority. */
+async function disturbCatchUp(walker: Walker): Promise<void> {
+  const away = pick(walker.random, walker.nodes);
+  await walker.split([away]);
+  if (walker.chance(0.5)) burst(walker);
+  await walker.sleep(1, 4);
+  await faultInside(walker, 'catch-up', () =>
+    walker
+      .split([])
+      .then(() => walker.sleep(0.5, 0.5))
+      .catch(() => undefined),
+  );
+  await walker.findLeader();
+  const others = [walker.leader, ...walker.followers()].filter((node) => node !== away);
+  await walker.split(others.slice(0, largestMinority(walker)));
+  await walker.react();
+}
+
+const always = (): boolean => true;
+const electsAlone = ({ hasLeader, nodes, whole }: Walker): boolean => hasLeader && nodes.length === whole.nodes.length;
+const withLeader = ({ hasLeader }: Walker): boolean => hasLeader;
+const withoutLeader = ({ hasLeader, nodes }: Walker): boolean => !hasLeader && nodes.length >= 3;
 
 export const steps: readonly Step[] = [
   { name: 'isolate the leader', needs: 'partition', take: isolateLeader },
-  { name: 'depose leaders', needs: 'partition', isFrequent: true, take: deposeLeaders },
+  { name: 'depose leaders', needs: 'partition', applies: withLeader, isFrequent: always, take: deposeLeaders },
   { name: 'favor a follower', needs: 'partition', take: favorFollower },
   { name: 'cut random links', needs: 'partition', take: cutRandomLinks },
-  { name: 'hold messages', needs: 'partition', take: holdMessages },
-  { name: 'leave a node behind', needs: 'partition', take: leaveBehind },
-  { name: 'restart', needs: 'kill', isFrequent: true, take: restart },
+  { name: 'hold messages', needs: 'partition', applies: withLeader, take: holdMessages },
+  { name: 'leave a node behind', needs: 'partition', isFrequent: (walker) => !electsAlone(walker), take: leaveBehind },
+  { name: 'disturb an election', needs: 'partition', applies: withLeader, take: disturbElection },
+  { name: 'disturb a catch-up', needs: 'partition', take: disturbCatchUp },
+  { name: 'vary the quorums', needs: 'partition', applies: withoutLeader, isFrequent: always, take: varyQuorums },
+  { name: 'vary the delays', needs: 'link', applies: withoutLeader, take: varyDelays },
+  {
+    name: 'separate two groups',
+    needs: 'partition',
+    applies: ({ nodes, whole }) => nodes.length < whole.nodes.length,
+    isFrequent: always,
+    take: separateGroups,
+  },
+  { name: 'restart', needs: 'kill', isFrequent: always, take: restartSome },
+  { name: 'rolling restart', needs: 'restart', take: rollingRestart },
+  { name: 'disturb a shutdown', needs: 'restart', take: disturbShutdown },
+  { name: 'need a damaged node', needs: 'damage', isFrequent: always, take: needDamagedNode },
   { name: 'pause the leader', needs: 'pause', take: pauseLeader },
-  { name: 'administer', needs: 'admin', take: administer },
 ];
-
-/** Slow links and disks widen the windows that the steps must hit. */
-export async function slowDown(walker: Walker): Promise<void> {
-  const context = walker.context();
-  if (walker.has('link') && walker.chance(0.7)) {
-    const hasDatagrams = walker.stage.cluster.linkQualities?.volley !== undefined && walker.chance(0.6);
-    await context.shape(walker.links, {
-      delayMs: Math.ceil(walker.spanMs(0.005, 0.06)),
-      jitterMs: Math.ceil(walker.spanMs(0.005, 0.06)),
-      ...(hasDatagrams && { duplication: 0.4, reordering: 0.15 }),
-    });
-  }
-  if (walker.has('slow-disk') && walker.chance(0.7))
-    for (const node of walker.nodes) if (walker.chance(0.6)) await context.slowSync(walker.spanMs(0.03, 0.4), node);
-}

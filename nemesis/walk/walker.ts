@@ -1,32 +1,81 @@
-import type { Link, NodeName } from '../cluster.ts';
+import { capabilityOf } from '../capability.ts';
+import type { Cluster, DamageKind, Group, Link, NodeName } from '../cluster.ts';
 import type { Stage } from '../fault.ts';
 import { linksIn } from '../faults/link-scope.ts';
+import { severalGroups } from '../faults/targets.ts';
 import { logBetween, pick, type RandomSource, shuffled } from '../random.ts';
-import { ScenarioContext } from '../scenarios/context.ts';
+import { ScenarioContext, ScenarioMissed } from '../scenarios/context.ts';
+import { viewOfGroup } from './focus.ts';
 
 /** Polls per unit of time. */
 const pollRate = 25;
 /** A new leader's first moments are as short in a slow system as in a fast one. */
 const maxPollMs = 100;
 
+/** What the earlier executions of an operation have shown about its length. */
+interface OperationLength {
+  /** How often a source of activity stood out. */
+  readonly points: number;
+  readonly ms: number;
+}
+
+/** What the walkers of all episodes share. */
+export interface Walk {
+  readonly random: RandomSource;
+  /** The names of the faults that the steps may use. */
+  readonly faults: readonly string[];
+  readonly damages?: readonly DamageKind[];
+  readonly unitMs: number;
+  /** By the name of the operation. */
+  readonly lengths?: Map<string, OperationLength>;
+}
+
 /** What the steps of a walk act through. Durations are in units of the time that a failover takes. */
 export class Walker {
+  /** Its cluster may be only one group of `whole`. */
   readonly stage: Stage;
+  readonly whole: Cluster;
   readonly random: RandomSource;
   readonly unitMs: number;
   readonly links: readonly Link[];
+  readonly damages: readonly DamageKind[];
+  readonly lengths: Map<string, OperationLength>;
   readonly #faults: readonly string[];
+  #cut: readonly Link[] = [];
   /** The last node that was seen to lead. Any node, in a system without a leader. */
   leader: NodeName;
-  #hasLeader = false;
+  hasLeader = false;
 
-  constructor(stage: Stage, random: RandomSource, faults: readonly string[], unitMs: number) {
+  constructor(
+    stage: Stage,
+    { random, faults, damages = [], unitMs, lengths = new Map() }: Walk,
+    whole = stage.cluster,
+  ) {
     this.stage = stage;
+    this.whole = whole;
+    this.damages = damages;
+    this.lengths = lengths;
     this.random = random;
     this.#faults = faults;
     this.unitMs = unitMs;
     this.links = linksIn(stage.cluster);
     this.leader = pick(random, stage.cluster.nodes);
+  }
+
+  /**
+   * A walker for a new episode, on one group or else on the whole cluster. With this probability, each other group keeps
+   * its links to both sides of a partition.
+   */
+  forEpisode(group: Group | undefined, sparedShare = 0): Walker {
+    const { random, damages, unitMs, lengths, whole } = this;
+    const walk = { random, faults: this.#faults, damages, unitMs, lengths };
+    const spared = (group === undefined ? [] : severalGroups(whole))
+      .flatMap(({ nodes }) => (this.chance(sparedShare) ? nodes : []))
+      .filter((node) => !group?.nodes.includes(node));
+    const cluster = group === undefined ? whole : viewOfGroup(whole, group, spared);
+    const walker = new Walker({ ...this.stage, cluster }, walk, whole);
+    walker.hasLeader = group?.hasHadLeader ?? (this.hasLeader || this.stage.hadLeader === true);
+    return walker;
   }
 
   get nodes(): readonly NodeName[] {
@@ -41,14 +90,24 @@ export class Walker {
     );
   }
 
-  /** A power loss is a kill too. */
+  /** A power loss is a kill too. `damage` stands for any fault that damages files. */
   has(fault: string): boolean {
+    if (fault === 'damage') return this.damages.length > 0;
     return this.#faults.includes(fault) || (fault === 'kill' && this.has('power'));
   }
 
   /** The actions of a scenario. They throw `ScenarioMissed` once the walk is over. */
   context(cast: readonly NodeName[] = [], timeScale = 1): ScenarioContext {
     return new ScenarioContext(this.stage, cast, this.random, { timeScale, cutsPower: this.has('power') });
+  }
+
+  throwIfOver(): void {
+    if (this.stage.signal.aborted) this.skip('the walk is over');
+  }
+
+  /** Ends a step that cannot be taken now. */
+  skip(why: string): never {
+    throw new ScenarioMissed(why);
   }
 
   chance(probability: number): boolean {
@@ -65,7 +124,21 @@ export class Walker {
 
   /** Cuts all other links. A cut link holds its messages, and delivers them when it opens. */
   connect(isOpen: (link: Link) => boolean): Promise<void> {
-    return this.context().connectOnly(this.links.filter(isOpen));
+    this.#cut = this.links.filter((link) => !isOpen(link));
+    return this.#setCut(this.#cut);
+  }
+
+  /** Cuts these links in addition, until `wait` has ended. */
+  async whileCut(links: readonly Link[], wait: () => Promise<void>): Promise<void> {
+    const isCut = ({ from, to }: Link): boolean => this.#cut.some((link) => link.from === from && link.to === to);
+    await this.#setCut([...this.#cut, ...links.filter((link) => !isCut(link))]);
+    await wait();
+    await this.#setCut(this.#cut);
+  }
+
+  async #setCut(links: readonly Link[]): Promise<void> {
+    this.throwIfOver();
+    await capabilityOf(this.whole, 'partitioning').cut(links);
   }
 
   split(side: readonly NodeName[]): Promise<void> {
@@ -75,8 +148,8 @@ export class Walker {
   /** Resolves to whether some node leads. */
   async findLeader(): Promise<boolean> {
     const leader = await this.stage.cluster.leader();
-    this.#hasLeader ||= leader !== undefined;
-    this.leader = leader ?? (this.#hasLeader ? this.leader : pick(this.random, this.nodes));
+    this.hasLeader ||= leader !== undefined;
+    this.leader = leader ?? (this.hasLeader ? this.leader : pick(this.random, this.nodes));
     return leader !== undefined;
   }
 
@@ -105,7 +178,7 @@ export class Walker {
   /** Usually ends at an election or soon after it, so that the next step hits the start of a term. */
   async react(): Promise<void> {
     const roll = this.random();
-    if (roll < 0.2 || !this.#hasLeader) await this.sleep(0.5, 3);
+    if (roll < 0.2 || !this.hasLeader) await this.sleep(0.5, 3);
     else if (roll < 0.35) await this.untilNewTerm();
     else if (await this.untilNewLeader()) await this.sleep(0.01, 1);
   }

@@ -14,3 +14,7 @@ export interface KnownLimit {
   /** The workloads whose checked property the limit affects. Default: all. */
   readonly workloads?: readonly string[];
 }
+
+/** Many systems do not promise to survive these, so they are tested unasked only if a system lists them. */
+export const optInFaults = ['disk:flip', 'disk:truncate', 'data-loss'] as const;
+export type OptInFault = (typeof optInFaults)[number];

@@ -6,7 +6,7 @@ import type { External } from './external.ts';
 import type { Health, NodeStatus } from './health.ts';
 import type { Tls } from './http.ts';
 import type { JobGuarantees } from './jobs.ts';
-import type { KnownLimit } from './known-limit.ts';
+import type { KnownLimit, OptInFault } from './known-limit.ts';
 import type { Leases } from './leases.ts';
 import type { MaelstromProgram } from './maelstrom.ts';
 import type { Members } from './members.ts';
@@ -38,6 +38,8 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly bugs: readonly PlantedBug[];
   /** Limits of its guarantees. `all` excludes faults beyond these limits, and violations under them are expected. */
   readonly knownLimits?: readonly KnownLimit[];
+  /** The damage to its files that it claims to survive, so that a search may inject it. @internal */
+  readonly includedFaults?: readonly OptInFault[];
   /**
    * The isolation level that its transactions guarantee, named as for `--isolation`. Default: `strict-serializable`.
    */

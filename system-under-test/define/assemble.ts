@@ -112,6 +112,7 @@ export function assemble(
       ...(logErrors && { logErrors }),
       ...(logEvents && { logEvents }),
       ...(knownLimits.length > 0 && { knownLimits }),
+      ...(definition.includeFaults && { includedFaults: definition.includeFaults }),
       ...(definition.guard && { isGuarded: true }),
       ...stepsOf(),
       ...(hasSteps && { savedSecrets: secrets }),

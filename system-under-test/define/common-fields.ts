@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { durationPattern, expectedDuration, parseDurationMs } from '../contract/duration.ts';
 import { methods, requestMethods } from '../contract/http.ts';
+import { optInFaults } from '../contract/known-limit.ts';
 import { serviceKinds } from '../contract/service.ts';
 import { readGuarantees } from '../contract/system.ts';
 import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
@@ -255,6 +256,12 @@ export const commonFields = {
     .array(z.string())
     .optional()
     .describe('faults that the system does not claim to survive, such as power; they are injected only by name'),
+  includeFaults: z
+    .array(z.enum(optInFaults))
+    .optional()
+    .describe(
+      'damage to files that the system claims to survive, such as disk:flip; the default campaign then injects it',
+    ),
   guard: z
     .boolean()
     .optional()

@@ -406,6 +406,8 @@ interface SystemParts<Client, Role extends string> {
   readonly logEvents?: Readonly<Record<string, string>>;
   /** Faults that the system does not claim to survive, such as `power`. They are injected only by name. */
   readonly excludeFaults?: readonly string[];
+  /** Damage to files that the system claims to survive. The default campaign then injects it. */
+  readonly includeFaults?: readonly ('disk:flip' | 'disk:truncate' | 'data-loss')[];
   /** Stops a role's local process before it reaches a database that is not the run's. Needs Linux. Default: false. */
   readonly guard?: boolean;
   /** For the lock workloads: the leases that the service grants. */

@@ -114,6 +114,7 @@ const optionalFields = {
   logErrors: true,
   logEvents: true,
   excludeFaults: true,
+  includeFaults: true,
   guard: true,
   members: true,
   admin: true,

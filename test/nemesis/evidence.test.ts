@@ -13,6 +13,7 @@ import { partition } from '../../nemesis/faults/partition.ts';
 import { shapeNames } from '../../nemesis/faults/partition-shapes.ts';
 import { pause } from '../../nemesis/faults/pause.ts';
 import { power } from '../../nemesis/faults/power.ts';
+import { restart } from '../../nemesis/faults/restart.ts';
 import { skewedLeader } from '../../nemesis/faults/skewed-leader.ts';
 import { slowCpu } from '../../nemesis/faults/slow-cpu.ts';
 import { slowDisk } from '../../nemesis/faults/slow-disk.ts';
@@ -50,6 +51,8 @@ const honest: readonly (readonly [string, Fault])[] = [
   ...shapeNames.map((shape) => [`partition:${shape}`, partition(shape)] as const),
   ['kill', kill()],
   ['kill:all', kill('all')],
+  ['restart', restart()],
+  ['restart:all', restart('all')],
   ['pause', pause()],
   ['pause:all', pause('all')],
   ['clock:jump', clock('jump')],
@@ -88,6 +91,12 @@ describe('a fault that takes effect', () => {
 test('a disk error that no call meets counts neither way', async () => {
   const { inject } = await injectAndHeal(disk('error'), { failsNoCalls: true });
   expect(inject).toMatchObject({ proven: false, unmeasurable: true });
+});
+
+test('a restart is not proven by nodes that had to be killed', async () => {
+  const { inject, left } = await injectAndHeal(restart('all'), { ignoresSigterm: true });
+  expect(inject).toMatchObject({ proven: false, miss: { kind: 'inapplicable' } });
+  expect(left).toEqual([]);
 });
 
 describe('a skewed leader', () => {

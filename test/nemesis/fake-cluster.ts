@@ -16,6 +16,7 @@ export interface Lies {
   readonly cutsBothWays?: boolean;
   readonly healsNothing?: boolean;
   readonly killsNothing?: boolean;
+  readonly ignoresSigterm?: boolean;
   readonly pausesNothing?: boolean;
   readonly skewsNothing?: boolean;
   readonly shapesNothing?: boolean;
@@ -110,6 +111,11 @@ export class FakeCluster implements Cluster {
       this.#act(`kill ${node}`);
       if (!this.#lies.killsNothing) this.#of(node).process = 'gone';
     },
+    stop: async (node: NodeName) => {
+      await this.processes.kill(node);
+      return !this.#lies.ignoresSigterm;
+    },
+    isReady: async (node: NodeName) => this.#of(node).process === 'running',
     start: async (node: NodeName) => {
       this.#act(`start ${node}`);
       if (this.#of(node).process !== 'gone') return;

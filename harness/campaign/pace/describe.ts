@@ -1,3 +1,4 @@
+import type { TrialResult } from '../../run/trial/result.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
 import type { PlannedRun } from '../planning.ts';
@@ -5,6 +6,12 @@ import { roughly } from '../progress.ts';
 import type { Pace } from './pace.ts';
 
 const inSeconds = (ms: number): string => `${ms < 10_000 ? (ms / 1000).toFixed(1) : Math.round(ms / 1000)} s`;
+
+function describeValues({ valueBytes, valueLimit }: TrialResult): string | undefined {
+  if (valueBytes === undefined) return undefined;
+  const size = valueBytes < 1024 ? `${valueBytes} bytes` : `${valueBytes / 1024} KiB`;
+  return `${valueBytes === 0 ? 'only integer values' : `values of up to ${size}`}${valueLimit === undefined ? '' : ` (${valueLimit})`}`;
+}
 
 /** To prove each fault, recover and check the history. */
 const overheadMs = 12_000;
@@ -20,6 +27,7 @@ export function describePace(pace: Pace, runs: readonly PlannedRun[], jobs: numb
     failoverMs !== undefined && `failover ${inSeconds(failoverMs)}`,
     maxRate !== undefined && `at most ${Math.ceil(maxRate)} operations/s`,
     idleCores !== undefined && `idle CPU ${Math.round(100 * idleCores)}%`,
+    describeValues(base),
     problem,
   ].filter(Boolean);
   const why = fast === undefined ? whyNotFaster : `failover ${inSeconds(fast.failoverMs ?? 0)}`;

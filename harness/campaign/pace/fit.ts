@@ -74,7 +74,12 @@ export function fitToPace(run: DefaultRun, pace: Pace | undefined, { settings }:
     ...run.clientsFor?.(rate),
     rate,
   };
-  return { ...sized, load };
+  return { ...sized, load, options: { ...valueOptions(run, pace), ...run.options } };
+}
+
+function valueOptions({ padsValues }: DefaultRun, { base, fast }: Pace): Record<string, string> {
+  const valueBytes = Math.min(base.valueBytes ?? 0, fast?.valueBytes ?? Infinity);
+  return padsValues && valueBytes > 0 ? { 'value-bytes': String(valueBytes) } : {};
 }
 
 /** A declared bound already says how long the leader must stay down. */

@@ -243,7 +243,8 @@ export class NetworkFaults {
     const reports = await this.#callAll((rpc) => rpc.control(request));
     const used = reports.flatMap((report) => report?.used ?? []);
     for (const link of used) this.#usedRoutes.set(linkName(link), link);
-    return { events: reports.flatMap((report) => report?.events ?? []), used };
+    const traffic = reports.flatMap((report) => report?.traffic ?? []);
+    return { events: reports.flatMap((report) => report?.events ?? []), used, traffic };
   };
 
   async #observe(links: readonly Link[], effect: LinkEffect): Promise<HitCheck> {

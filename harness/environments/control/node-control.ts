@@ -7,6 +7,7 @@ import type {
   Cluster,
   DiskSpace,
   Disks,
+  Group,
   Membership,
   NodeName,
   ProcessState,
@@ -27,6 +28,7 @@ import type { ExitFault } from '../../store/observations.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
 import { administrationOf } from './administration.ts';
 import { DataLossTracker } from './data-loss.ts';
+import { GroupTracker } from './group-tracker.ts';
 import { type Hosts, MemberListManager } from './member-list.ts';
 import { selfIdentifyingMembership } from './self-identifying-membership.ts';
 import { StartStepRunner } from './start-steps.ts';
@@ -72,6 +74,9 @@ export class NodeControl {
   readonly #memberList: MemberListManager | undefined;
   /** The nodes that claim to lead, newest first. Without terms, only this order distinguishes the new leader from the old. */
   #claimants: NodeName[] = [];
+  readonly #groups: GroupTracker;
+  /** The group whose leader is that of the cluster. */
+  #mainGroup: string | undefined;
   /** See `RunningCluster.shareStatuses`. */
   statusListener: StatusListener | undefined;
   readonly dataLoss: DataLossTracker | undefined;
@@ -80,6 +85,7 @@ export class NodeControl {
 
   constructor(env: NodeControlContext) {
     this.#env = env;
+    this.#groups = new GroupTracker(env.system, env.nodes);
     this.#statusTransport = env.transport();
     this.#leaderTransport = env.transport();
     this.#clockTransport = env.transport();
@@ -131,7 +137,17 @@ export class NodeControl {
     return this.#fetchStatus(this.#statusTransport, node, timeoutMs);
   }
 
-  async #fetchStatus(transport: Transport, node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
+  #fetchStatus(transport: Transport, node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
+    const response = this.#requestStatus(transport, node, timeoutMs);
+    // Beside the caller's continuation, since a further step before it would reorder the events of a simulation.
+    response.then(
+      (status) => this.#groups.record(node, status),
+      () => this.#groups.record(node, undefined),
+    );
+    return response;
+  }
+
+  async #requestStatus(transport: Transport, node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     const { system, cluster, state } = this.#env;
     if (state(node) !== 'running') return undefined;
     const role = roleOf(system.topology, node);
@@ -176,13 +192,14 @@ export class NodeControl {
     return (await this.#leaderStatus())?.id;
   }
 
-  get roles(): Pick<Cluster, 'roles'> {
+  get roles(): Pick<Cluster, 'roles' | 'groups'> {
     const { roles } = this.#env.system.health;
-    if (roles === undefined) return {};
+    const groups = (): readonly Group[] => this.#groups.groups;
+    if (roles === undefined) return { groups };
     const nodesIn = async (role: string): Promise<readonly NodeName[]> => roles[role]?.(await this.statuses()) ?? [];
     const term = async (): Promise<number> =>
       Math.max(...Array.from((await this.statuses()).values(), (status) => Number(status?.term ?? 0)));
-    return { roles: { names: Object.keys(roles), nodesIn, term } };
+    return { roles: { names: Object.keys(roles), nodesIn, term }, groups };
   }
 
   async #leaderStatus(): Promise<NodeStatus | undefined> {
@@ -191,8 +208,11 @@ export class NodeControl {
     const earlier = this.#claimants.filter((node) => leads(node) || statuses.get(node) === undefined);
     this.#claimants = [...this.#env.nodes.filter((node) => leads(node) && !earlier.includes(node)), ...earlier];
     const newestFirst = new Map([...this.#claimants, ...statuses.keys()].map((node) => [node, statuses.get(node)]));
-    const [leader] = this.#env.system.health.roles?.leader?.(newestFirst) ?? [];
-    return leader === undefined ? undefined : statuses.get(leader);
+    const leaders = (this.#env.system.health.roles?.leader?.(newestFirst) ?? []).map((node) => statuses.get(node));
+    // Otherwise an election in one group would look like a handover to the leader of another.
+    const hasGroups = this.#groups.groups.length > 1;
+    if (hasGroups) this.#mainGroup ??= leaders[0]?.group;
+    return leaders.find((leader) => !hasGroups || this.#mainGroup === undefined || leader?.group === this.#mainGroup);
   }
 
   async statuses(): Promise<Statuses> {

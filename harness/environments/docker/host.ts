@@ -113,6 +113,8 @@ export interface SetupCalls {
 export interface ProcessCalls {
   start(): Promise<void>;
   kill(): Promise<void>;
+  /** See `Processes.stop`. */
+  stop(graceMs: number): Promise<boolean>;
   /** Kills the node and restarts it without its data. */
   restartWithoutData(): Promise<void>;
   /** Kills the node and deletes its data. */

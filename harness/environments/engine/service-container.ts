@@ -113,6 +113,12 @@ export class ServiceContainer implements LocalNode {
     return this.#change('CONT', 'running');
   }
 
+  /** The server's wrapper passes no signal on, so this is a kill. */
+  async stop(): Promise<boolean> {
+    await this.kill();
+    return false;
+  }
+
   async restart(): Promise<void> {
     if (this.#state === 'gone') return;
     await this.kill();

@@ -143,12 +143,13 @@ export class LocalCluster implements RunningCluster {
   }
 
   #capabilities(): Cluster {
-    const { nodes, control, clients, links, disks, hits, commands, traced, startMember } = this.#parts;
+    const { nodes, control, clients, links, disks, hits, commands, traced, isReady, startMember } = this.#parts;
     return {
       nodes: this.#plan.nodes,
       leader: () => control.leader(),
       addressOf: (node) => nodes.address(node),
       ...control.roles,
+      activity: async () => [...(await links.traffic()), ...(traced?.disks?.syncCounters ?? [])],
       ...control.administration,
       ...clients.capabilities(),
       ...processCapabilities({
@@ -157,6 +158,7 @@ export class LocalCluster implements RunningCluster {
         nodes,
         control,
         upgraded: commands.upgraded,
+        isReady,
         start: (node) => disks.damaged?.start(node) ?? startMember(node),
       }),
       ...links.capabilities(clients.proxies),

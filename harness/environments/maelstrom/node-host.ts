@@ -9,7 +9,7 @@ export interface NodeEvents {
 }
 
 /** Runs the processes of Maelstrom nodes, on this machine or on virtual time. */
-export interface NodeHost extends Timing, Omit<Processes, 'state' | 'start'> {
+export interface NodeHost extends Timing, Omit<Processes, 'state' | 'start' | 'stop'> {
   /** Calls `onSpawn` as soon as the process has an input. Nodes that start together are spawned before any runs. */
   start(node: NodeName, onSpawn: () => void): Promise<void>;
   /** Faults that this host supports besides those of processes and links. */

@@ -270,6 +270,7 @@ export class ProgramCluster implements RunningCluster {
       nodes,
       clients: [],
       leader: async () => (await nodesIn('leader'))[0],
+      ...this.#control.roles,
       roles: { names: Object.keys(roles), nodesIn },
       addressOf: this.#addressOf,
       ...linksOfTopology(system, routes),

@@ -42,7 +42,7 @@ export class Attempts {
     all.sort((a, b) => this.endedNs[a]! - this.endedNs[b]! || a - b);
     // Only the user knows what the operations of an own workload do.
     const isOpaque = workload.isOwn || this.#countsRefusals;
-    const reads = (op: number): boolean => isRead(this.#nameOf(op), valueAt(history, history.input[op]));
+    const reads = (op: number): boolean => isRead(this.nameOf(op), valueAt(history, history.input[op]));
     this.#writes = all.filter((op) => !isOpaque && !reads(op));
     const groups = isOpaque ? { operation: all } : { write: this.#withoutRefusalsInOutages(), read: all.filter(reads) };
     this.kinds = Object.entries(groups).map(([name, operations]) => new AttemptsOfKind(name, operations, this));
@@ -78,16 +78,16 @@ export class Attempts {
 
   /** Each kind of write by itself. */
   writesByName(): AttemptsOfKind[] {
-    const byName = Map.groupBy(this.#writes, (op) => this.#nameOf(op));
+    const byName = Map.groupBy(this.#writes, (op) => this.nameOf(op));
     return Array.from(byName, ([name, operations]) => new AttemptsOfKind(name, Int32Array.from(operations), this));
   }
 
-  #nameOf(op: number): string {
+  nameOf(op: number): string {
     return this.history.names.get(this.history.f[op]!);
   }
 
   #isRefusal(op: number): boolean {
-    return isRefusal(this.history, op, this.#nameOf(op));
+    return isRefusal(this.history, op, this.nameOf(op));
   }
 
   intervalOf(op: number): Interval {

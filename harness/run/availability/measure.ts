@@ -13,6 +13,11 @@ const namesOf = ({ faults }: Period): readonly string[] => (faults.length === 0 
 
 export const toMs = (ns: number): number => Math.round(ns / nsPerMs);
 
+/** All sightings but the first of each group. */
+export function leaderChangesIn(leaders: readonly NodeSighting[]): NodeSighting[] {
+  return [...Map.groupBy(leaders, ({ group }) => group).values()].flatMap((own) => own.slice(1));
+}
+
 /** `periods` are those of the load. `leaders` is empty for a system without a leader. */
 export function availabilityByFault(
   attempts: Attempts,
@@ -20,8 +25,7 @@ export function availabilityByFault(
   leaders: readonly NodeSighting[],
 ): FaultAvailability[] {
   // An election may end after the fault that caused it.
-  const causes = leaders
-    .slice(1)
+  const causes = leaderChangesIn(leaders)
     .map(({ atNs }) => periods.findLast(({ faults, fromNs }) => faults.length > 0 && fromNs <= atNs))
     .flatMap((period) => period?.faults ?? [noFault]);
   return [...new Set(periods.flatMap(namesOf))].map((fault) => {

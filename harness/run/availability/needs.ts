@@ -3,7 +3,8 @@
 import { smallestMajority } from '../../../nemesis/faults/targets.ts';
 import type { Needs } from '../../../system-under-test/contract/health.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { clientNodes, servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
+import { clientNodes, type Role, servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
+import type { StatusSample } from '../../store/observations.ts';
 import { UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';
 
@@ -28,6 +29,15 @@ function needsOf({ health, topology }: System): Needs {
 /** True if the system must serve whichever minority of its nodes is lost. */
 export const toleratesAnyMinority = (system: System): boolean =>
   servingRole(system.topology) === undefined && (needsOf(system) === 'majority' || needsOf(system) === 'any');
+
+/** Whether one of several roles may have a leader that its other nodes can replace. Only a run shows whether it does. */
+export function hasElectingRole({ topology, health }: System): boolean {
+  const { needs = 'majority' } = health.progress ?? {};
+  if (servingRole(topology) === undefined || needs !== 'majority') return false;
+  const mayLead = ({ name, status }: Role): boolean =>
+    name === topology?.clientsUse ? health.hasLeader === true : status !== undefined;
+  return topology?.roles.some((role) => role.nodes.length >= 3 && mayLead(role)) ?? false;
+}
 
 /** Whether the system must replace its leader. Only a running cluster shows for certain whether it has one. */
 export const promisesFailover = (system: System, size: number): boolean =>
@@ -74,22 +84,49 @@ export interface Impairment {
   readonly nodes: ReadonlySet<string>;
   /** Whether the link between two nodes has no fault in either direction. */
   areConnected(one: string, other: string): boolean;
-  readonly leader: string | undefined;
+  /** One for each group. */
+  readonly leaders: readonly string[];
+}
+
+/** The nodes whose statuses have named the same group. */
+export interface ReportedGroup {
+  readonly nodes: readonly string[];
+  readonly hasLeader: boolean;
+}
+
+export function groupsIn(samples: readonly StatusSample[]): ReportedGroup[] {
+  const named = samples.filter(({ group }) => group !== undefined);
+  return Array.from(Map.groupBy(named, ({ group }) => group).values(), (own) => ({
+    nodes: [...new Set(own.map(({ node }) => node))],
+    hasLeader: own.some(({ leads }) => leads),
+  }));
 }
 
 /** The nodes that must serve clients despite the faults. Empty if the system lacks what it needs. */
-export function healthyNodes({ serving, required, quorum }: Requirement, impairment: Impairment): readonly string[] {
-  const { nodes: impaired, areConnected, leader } = impairment;
+export function healthyNodes(
+  { serving, required: listed, quorum }: Requirement,
+  { nodes: impaired, areConnected, leaders }: Impairment,
+  groups: readonly ReportedGroup[] = [],
+): readonly string[] {
+  // Behind the nodes that clients use, only a group that elects a leader is known to tolerate a minority.
+  const counted = groups.filter(({ nodes, hasLeader }) => hasLeader || nodes.some((node) => serving.includes(node)));
+  const voters = quorum === 'majority' ? counted.flatMap(({ nodes }) => nodes) : [];
+  const required = listed.filter((node) => !voters.includes(node));
   const isUsable = (node: string): boolean => !impaired.has(node) && required.every((one) => areConnected(node, one));
   if (!required.every(isUsable)) return [];
-  const usable = serving.filter(isUsable);
+  const usable = [...new Set([...serving, ...voters])].filter(isUsable);
   if (quorum === 'any') return usable;
-  if (quorum === 'leader') return usable.filter((node) => node === leader);
+  if (quorum === 'leader')
+    return leaders.every((node) => usable.includes(node)) ? usable.filter((node) => leaders.includes(node)) : [];
+  const electorates = [serving.filter((node) => !voters.includes(node)), ...counted.map(({ nodes }) => nodes)];
   // The search is greedy, so it can miss a majority but never invents one.
   for (const first of usable) {
-    const group = [first];
-    for (const node of usable) if (node !== first && group.every((one) => areConnected(node, one))) group.push(node);
-    if (group.length >= smallestMajority(serving.length)) return usable.filter((node) => group.includes(node));
+    const connected = [first];
+    for (const node of usable)
+      if (node !== first && connected.every((one) => areConnected(node, one))) connected.push(node);
+    const hasMajority = (nodes: readonly string[]): boolean =>
+      nodes.length === 0 || nodes.filter((node) => connected.includes(node)).length >= smallestMajority(nodes.length);
+    if (electorates.every(hasMajority)) return serving.filter((node) => connected.includes(node));
   }
   return [];
 }

@@ -6,7 +6,7 @@ import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from '../../diagnosi
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
 import type { NodeSighting, ProcessEvent, StatusSample } from '../../store/observations.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { healthyNodes, type Requirement } from './needs.ts';
+import { healthyNodes, type Impairment, type ReportedGroup, type Requirement } from './needs.ts';
 
 export interface Interval {
   readonly fromNs: number;
@@ -36,6 +36,7 @@ interface Disturbance extends Interval {
 export interface PeriodInput {
   readonly facts: RunFacts;
   readonly requirement: Requirement;
+  readonly groups?: readonly ReportedGroup[];
   readonly crashes: readonly Pick<Crash, 'node' | 'atNs'>[];
   readonly leaders: readonly NodeSighting[];
   readonly processes: readonly ProcessEvent[];
@@ -45,7 +46,7 @@ export interface PeriodInput {
 
 /** The periods of a phase with load, in order. */
 export function periodsOf(load: Interval, input: PeriodInput): Period[] {
-  const { facts, requirement, crashes, leaders } = input;
+  const { facts, requirement, groups, crashes, leaders } = input;
   const episodes = faultEpisodesOf(facts);
   const disturbances: Disturbance[] = [
     ...episodes.flatMap((episode) => disturbancesOf(episode, input)),
@@ -67,11 +68,13 @@ export function periodsOf(load: Interval, input: PeriodInput): Period[] {
     const fromNs = bounds[at]!;
     const active = disturbances.filter((one) => one.fromNs <= fromNs && fromNs < one.toNs);
     const apart = new Set(active.flatMap(({ links }) => links.map((link) => link.join())));
-    const healthy = healthyNodes(requirement, {
+    const leaderByGroup = new Map(leaders.filter(({ atNs }) => atNs <= fromNs).map(({ group, node }) => [group, node]));
+    const impairment: Impairment = {
       nodes: new Set(active.flatMap(({ nodes }) => nodes)),
       areConnected: (one, other) => !apart.has(`${one},${other}`) && !apart.has(`${other},${one}`),
-      leader: leaders.findLast(({ atNs }) => atNs <= fromNs)?.node,
-    });
+      leaders: [...leaderByGroup.values()],
+    };
+    const healthy = healthyNodes(requirement, impairment, groups);
     const faults = [...new Set(active.flatMap(({ fault }) => fault ?? []))];
     const withBadClientLinks = endsOfClientLinks(active.flatMap(({ links }) => links));
     return { fromNs, toNs, faults, healthy, ...(withBadClientLinks.length > 0 && { withBadClientLinks }) };

@@ -12,14 +12,15 @@ const maxKeptRivals = 100;
 
 /** What the nodes reported, from the moment at which the cluster was ready. */
 export class StatusLog {
-  /** The first leader, and each change. */
+  /** The first leader of each group, and each change. */
   readonly leaders: NodeSighting[] = [];
   #samples: StatusSample[] = [];
   /** By node, the samples of its last response. */
   readonly #lastSamples = new Map<string, StatusSample[]>();
   readonly #latest = new Map<string, NodeStatus | undefined>();
   readonly #applied = new Map<string, { readonly index: number; readonly atNs: number }>();
-  #leaderTerm: number | undefined;
+  /** By group. */
+  readonly #leaderTerms = new Map<string | undefined, number | undefined>();
 
   get samples(): readonly StatusSample[] {
     return this.#samples;
@@ -44,7 +45,8 @@ export class StatusLog {
     if (index !== undefined && index !== this.#applied.get(node)?.index)
       this.#applied.set(node, { index, atNs: interval.fromNs });
     this.#latest.set(node, status);
-    if (health.roles?.leader?.(this.#latest)[0] === node) this.#recordLeader(node, status?.term, interval.fromNs);
+    if (status !== undefined && health.roles?.leader?.(this.#latest).includes(node))
+      this.#recordLeader(node, status, interval.fromNs);
   }
 
   /** The nodes that are behind the others of their group in `statuses`, and have applied nothing for a second. */
@@ -58,13 +60,15 @@ export class StatusLog {
       .sort((a, b) => a.atNs - b.atNs);
   }
 
-  #recordLeader(node: string, term: number | undefined, atNs: number): void {
+  #recordLeader(node: string, { term, group }: NodeStatus, atNs: number): void {
+    const lastTerm = this.#leaderTerms.get(group);
     // A deposed leader may be the only one to claim the role for a moment.
-    const isDeposed = (term ?? 0) < (this.#leaderTerm ?? 0);
-    const last = this.leaders.at(-1);
-    if (isDeposed || (last?.node === node && this.#leaderTerm === term)) return;
-    this.leaders.push({ node, atNs: Math.max(atNs, last?.atNs ?? 0) });
-    this.#leaderTerm = term;
+    const isDeposed = (term ?? 0) < (lastTerm ?? 0);
+    const last = this.leaders.findLast((leader) => leader.group === group);
+    if (isDeposed || (last?.node === node && lastTerm === term)) return;
+    const sighting = { node, atNs: Math.max(atNs, this.leaders.at(-1)?.atNs ?? 0) };
+    this.leaders.push(group === undefined ? sighting : { ...sighting, group });
+    this.#leaderTerms.set(group, term);
   }
 
   #thinOut(): void {

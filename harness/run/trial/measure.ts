@@ -68,7 +68,8 @@ async function measureFaults(state: RunState, started: StartedSystem, result: Tr
   const time = faultTime(environment.time);
   const faults = selectFaults(plan, cluster, started.running).faults.map(({ name }) => name);
   const withoutPower = faults.filter((name) => name !== 'power');
-  const walker = new Walker({ cluster, time, signal }, randomFrom(plan.seed, 'trial'), withoutPower, walkerUnitMs);
+  const walk = { random: randomFrom(plan.seed, 'trial'), faults: withoutPower, unitMs: walkerUnitMs };
+  const walker = new Walker({ cluster, time, signal }, walk);
   await walker.findLeader();
   // It has to rejoin after the failover anyway, and its restart causes no further election.
   const node = walker.leader;

@@ -18,6 +18,10 @@ export const trialResultSchema = z.object({
   maxRate: amount.optional(),
   /** The 95th percentile of the successful operations. */
   latencyMs: amount.optional(),
+  /** The size of the largest string that the system stored as a value; 0 if it stored none. */
+  valueBytes: amount.optional(),
+  /** What happened to the next size. */
+  valueLimit: z.string().optional(),
   /** The share of the operations that did not succeed. */
   errorShare: amount.optional(),
 });

@@ -14,6 +14,7 @@ import type { RunPlan } from '../plan.ts';
 import { runUnchecked } from '../run.ts';
 import { measure } from './measure.ts';
 import type { TrialResult } from './result.ts';
+import { probeValueSizes } from './value-sizes.ts';
 
 /** The plan's faults are those that the trial may use, and its time limit is the wait for a failover. */
 export async function runTrial(
@@ -25,10 +26,16 @@ export async function runTrial(
   const result: TrialResult = { speed: plan.system.speed ?? 1, cores: availableParallelism() };
   const runDirectory = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
   const withoutDirectory = (text: string | undefined): string | undefined => text?.replaceAll(runDirectory + sep, '');
+  let probeNs = Number.POSITIVE_INFINITY;
   try {
     const { observations, state } = await runUnchecked({
       plan,
-      trial: (running, started) => measure(running, started, result),
+      async trial(state, started) {
+        await measure(state, started, result);
+        if (result.problem !== undefined) return;
+        probeNs = state.nowNs;
+        Object.assign(result, await probeValueSizes(state));
+      },
       environment: await createEnvironment(plan.environment),
       runDirectory,
       storeDirectory: store,
@@ -42,7 +49,14 @@ export async function runTrial(
       onPhase: () => undefined,
       persist: async () => undefined,
     });
-    const [crash] = observations.crashes;
+    const [crash] = observations.crashes.filter(({ atNs }) => atNs < probeNs);
+    const [late] = observations.crashes.filter(({ atNs }) => atNs >= probeNs);
+    // A replica may fail on a value after the probe has gone on to the next size.
+    if (late !== undefined)
+      Object.assign(result, {
+        valueBytes: 0,
+        valueLimit: `${late.node} terminated with ${late.how} when it got strings`,
+      });
     const incident = incidentIn(observations, 'infrastructure-error', 'failed-start', 'not-ready', 'distortion');
     const problem = crash ? `${crash.node} terminated with ${crash.how}` : (incident?.what ?? result.problem);
     return state.redactor.record({ ...result, problem: withoutDirectory(problem) });

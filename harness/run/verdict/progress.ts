@@ -10,9 +10,10 @@ import { incidentIn, type NodeSighting, nodeByOperation, type Observations } fro
 import { setting } from '../../support/settings.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { Attempts } from '../availability/attempts.ts';
-import { availabilityByFault, joined, toMs } from '../availability/measure.ts';
+import { keyOutages } from '../availability/key-outages.ts';
+import { availabilityByFault, joined, leaderChangesIn, toMs } from '../availability/measure.ts';
 import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts';
-import { failoverSeconds, type Requirement } from '../availability/needs.ts';
+import { failoverSeconds, groupsIn, type Requirement } from '../availability/needs.ts';
 import { describeOutage } from '../availability/outages.ts';
 import { type Interval, lengthOf, type Period, type PeriodInput, periodsOf } from '../availability/periods.ts';
 import { type ProgressFailure, stalled } from '../progress-test.ts';
@@ -235,7 +236,7 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
     faults: availabilityByFault(attempts, periods, leaders),
     okDuringFaults: countOk(history, undefined, windows),
     ...(recover && hasFaults && recoveredNs !== undefined && { recoveryMs: toMs(recoveredNs - recover.fromNs) }),
-    ...(leaders.length > 0 && { leaderChanges: leaders.length - 1 }),
+    ...(leaders.length > 0 && { leaderChanges: leaderChangesIn(leaders).length }),
   };
   // After a failed healing or a failure of the environment, the state of the nodes is unknown.
   const isBroken = (infrastructureErrorIn(observations) ?? incidentIn(observations, 'heal-failed')) !== undefined;
@@ -254,6 +255,7 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
     availability,
     missed: [
       ...missedBounds(attempts, periods, rules),
+      ...(workload.isOwn ? [] : keyOutages(attempts, periods, rules)),
       ...missedBounds(ofFinal, finalPeriods, rules).map((outage) => ({ ...outage, doubt })),
     ],
     notes: [
@@ -269,6 +271,7 @@ function periodInputOf(observations: Observations, facts: RunFacts): PeriodInput
   return {
     facts,
     requirement: guarantees.needs,
+    groups: groupsIn(observations.statuses),
     leaders: leadersOf(observations, facts),
     crashes,
     processes,
@@ -277,12 +280,21 @@ function periodInputOf(observations: Observations, facts: RunFacts): PeriodInput
 }
 
 /** On virtual time, further status requests would change the run, so the leaders that faults saw count too. */
-function leadersOf({ leaders, isVirtualTime }: Observations, { schedule, beganNs }: RunFacts): readonly NodeSighting[] {
+function leadersOf(
+  { leaders, statuses, isVirtualTime }: Observations,
+  { schedule, beganNs }: RunFacts,
+): readonly NodeSighting[] {
   if (!isVirtualTime) return leaders;
-  const seen = (schedule?.leaders ?? []).map(({ node, atMs }) => ({ node, atNs: beganNs + atMs * nsPerMs }));
-  return [...seen, ...leaders]
-    .sort((a, b) => a.atNs - b.atNs)
-    .filter(({ node }, at, all) => node !== all[at - 1]?.node);
+  const seen = (schedule?.leaders ?? []).map(({ node, atMs }) => {
+    const group = statuses.find(
+      (sample) => sample.node === node && leaders.some((one) => one.group === sample.group),
+    )?.group;
+    return { node, atNs: beganNs + atMs * nsPerMs, group };
+  });
+  const byTime = (a: NodeSighting, b: NodeSighting): number => a.atNs - b.atNs;
+  return [...Map.groupBy([...seen, ...leaders].sort(byTime), ({ group }) => group).values()]
+    .flatMap((own) => own.filter(({ node }, at) => node !== own[at - 1]?.node))
+    .sort(byTime);
 }
 
 function untestedBound(periods: readonly Period[], withinMs: number, hasFaults: boolean): string[] {

@@ -10,7 +10,7 @@ export interface LinkContext {
   readonly carriesMessages: boolean;
 }
 
-export function linkCapabilities(context: LinkContext): Pick<Cluster, 'partitioning' | 'linkQualities'> {
+export function linkCapabilities(context: LinkContext): Pick<Cluster, 'partitioning' | 'linkQualities' | 'activity'> {
   const { simulation, network, state, carriesMessages } = context;
   const probe: LinkQualities['probe'] = (links, payloadBytes = 0) =>
     Promise.all(
@@ -23,6 +23,7 @@ export function linkCapabilities(context: LinkContext): Pick<Cluster, 'partition
   const volley: LinkQualities['volley'] = (links, probes) =>
     Promise.all(links.map((link) => network.volley(link, probes)));
   return {
+    activity: async () => network.traffic,
     partitioning: { cut: (links) => simulation.atOnce(() => network.cut(links)), probe },
     linkQualities: {
       shape: (links, quality) => simulation.atOnce(() => network.shape(links, quality)),

@@ -1,4 +1,4 @@
-import type { Link, LinkProbe, LinkQuality } from '../../../nemesis/cluster.ts';
+import type { ActivityCounter, Link, LinkProbe, LinkQuality } from '../../../nemesis/cluster.ts';
 import type { Time } from '../../support/time.ts';
 
 const probeTimeoutMs = 300;
@@ -32,6 +32,9 @@ export class LinkSet {
   readonly #createLink: (from: string, to: string) => NetworkLink;
   /** By sender, then by receiver. */
   readonly #links = new Map<string, Map<string, NetworkLink>>();
+  readonly #cut = new Set<NetworkLink>();
+  /** The messages that were sent over each link while it was not cut. */
+  readonly #sent = new Map<NetworkLink, number>();
 
   constructor(time: LinkClock, createLink: (from: string, to: string) => NetworkLink) {
     this.#time = time;
@@ -39,14 +42,24 @@ export class LinkSet {
   }
 
   send(from: string, to: string, message: unknown, bytes?: number): void {
-    this.#link(from, to).send(message, bytes);
+    const link = this.#link(from, to);
+    if (!this.#cut.has(link)) this.#sent.set(link, (this.#sent.get(link) ?? 0) + 1);
+    link.send(message, bytes);
+  }
+
+  get traffic(): ActivityCounter[] {
+    const counters: ActivityCounter[] = [];
+    for (const [from, links] of this.#links)
+      for (const [to, link] of links) counters.push({ kind: 'traffic', from, to, count: this.#sent.get(link) ?? 0 });
+    return counters;
   }
 
   /** Cuts exactly these links and heals all others. */
   cut(links: readonly Link[]): void {
-    const toCut = new Set(links.map(({ from, to }) => this.#link(from, to)));
+    this.#cut.clear();
+    for (const { from, to } of links) this.#cut.add(this.#link(from, to));
     for (const link of this.#all()) {
-      if (toCut.has(link)) link.cut();
+      if (this.#cut.has(link)) link.cut();
       else link.heal();
     }
   }

@@ -114,30 +114,35 @@ export function mix(parts: readonly { readonly weight: number; readonly generato
  * avoid bursts, it catches up on at most 100 ms of backlog.
  */
 export function stagger(perSecond: number, inner: Generator, dueNs?: number): Generator {
+  return staggerBy(() => perSecond, inner, dueNs);
+}
+
+/** Like `stagger`, for a rate that changes. @internal */
+export function staggerBy(perSecond: () => number, inner: Generator, dueNs?: number): Generator {
   return {
     next(context) {
       const due = Math.max(dueNs ?? context.nowNs, context.nowNs - nsPerSecond / 10);
       if (due > context.nowNs) return { kind: 'wait', untilNs: due, rest: this };
       const next = inner.next(context);
       if (next.kind === 'done') return done;
-      if (next.kind === 'wait') return withRest(next, stagger(perSecond, next.rest, dueNs));
-      const gapNs = (exponential(context.random) * nsPerSecond) / perSecond;
+      if (next.kind === 'wait') return withRest(next, staggerBy(perSecond, next.rest, dueNs));
+      const gapNs = (exponential(context.random) * nsPerSecond) / perSecond();
       const rest = next.isPaired
         ? withoutGap(perSecond, next.rest, due + gapNs)
-        : stagger(perSecond, next.rest, due + gapNs);
+        : staggerBy(perSecond, next.rest, due + gapNs);
       return withRest(next, rest);
     },
-    update: (completed) => stagger(perSecond, inner.update(completed), dueNs),
+    update: (completed) => staggerBy(perSecond, inner.update(completed), dueNs),
   };
 }
 
 /** Emits one operation at once. Its gap is made up for afterwards, so that the rate stays the same. */
-const withoutGap = (perSecond: number, inner: Generator, dueNs: number): Generator => ({
+const withoutGap = (perSecond: () => number, inner: Generator, dueNs: number): Generator => ({
   next(context) {
     const next = inner.next(context);
     if (next.kind === 'done') return done;
-    const pace = next.kind === 'operation' && next.isPaired ? withoutGap : stagger;
-    return withRest(next, pace(perSecond, next.rest, dueNs + nsPerSecond / perSecond));
+    const pace = next.kind === 'operation' && next.isPaired ? withoutGap : staggerBy;
+    return withRest(next, pace(perSecond, next.rest, dueNs + nsPerSecond / perSecond()));
   },
   update: (completed) => withoutGap(perSecond, inner.update(completed), dueNs),
 });

@@ -1,12 +1,18 @@
 import { z } from 'zod';
 import type { NodeName } from '../../cluster.ts';
-import { type ActionRecorder, at, define, node, type ReplayState, repairEach, share } from '../definition.ts';
+import { type ActionRecorder, at, define, ms, node, type ReplayState, repairEach, share } from '../definition.ts';
 import { percent } from '../wording.ts';
 
 type NodeFields = { readonly node: NodeName };
 
-type KillFields = NodeFields & { readonly power?: true };
-type KillMethod = 'processes.kill' | 'processes.start' | 'power.cut' | 'dataLoss.destroy' | 'membership.replace';
+type KillFields = NodeFields & { readonly power?: true; readonly graceMs?: number };
+type KillMethod =
+  | 'processes.kill'
+  | 'processes.stop'
+  | 'processes.start'
+  | 'power.cut'
+  | 'dataLoss.destroy'
+  | 'membership.replace';
 
 export const startUnlessKilled = async (
   { node }: NodeFields,
@@ -21,16 +27,27 @@ function recordKill(log: ActionRecorder<NodeFields>, node: NodeName): void {
   log.begin({ node });
 }
 
-/** The node stays down until it is restarted. With `power`, it also loses unsynced writes, where the cluster can do that. */
+/**
+ * The node stays down until it is restarted. With `power`, it also loses unsynced writes, and with `graceMs`, it first
+ * gets SIGTERM, where the cluster can do that.
+ */
 export const kill = define<KillFields, 'processes', KillMethod>({
-  fields: { node, power: z.literal(true).exactOptional() },
+  fields: { node, power: z.literal(true).exactOptional(), graceMs: ms.exactOptional() },
   capability: 'processes',
   stopsNode: true,
-  begin: (processes, { node, power }, { cluster }) => (power && cluster.power?.cut(node)) || processes.kill(node),
+  begin(processes, { node, power, graceMs }, { cluster }) {
+    if (graceMs !== undefined && processes.stop !== undefined) return processes.stop(node, graceMs);
+    return (power && cluster.power?.cut(node)) || processes.kill(node);
+  },
   end: (_, action, now) => startUnlessKilled(action, now),
   heal: (processes, { nodes }) => repairEach(nodes, 'start', (node) => processes.start(node)),
   recorders: {
     'processes.kill': recordKill,
+    'processes.stop'(log, node, graceMs) {
+      if (log.isActive(at(node))) return;
+      log.endProcess(node);
+      log.begin({ node, graceMs });
+    },
     // The disk of a node that is down already can still lose its unsynced writes.
     'power.cut'(log, node) {
       log.endProcess(node);
@@ -47,8 +64,10 @@ export const kill = define<KillFields, 'processes', KillMethod>({
   wording: {
     state: 'killed',
     one: {
-      started: (be, [action], fault) =>
-        fault === 'power' || action?.power ? `${be} killed by a power loss` : `${be} killed`,
+      started(be, [action], fault) {
+        if (action?.graceMs !== undefined) return `${be} stopped with SIGTERM`;
+        return fault === 'power' || action?.power ? `${be} killed by a power loss` : `${be} killed`;
+      },
       ended: (be) => `${be} restarted`,
     },
   },

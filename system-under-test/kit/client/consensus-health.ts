@@ -46,10 +46,11 @@ export function leaderIn(statuses: Statuses): NodeStatus | undefined {
   return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0))[0];
 }
 
+/** One node for each group that has a leader, ordered by the groups' names. Their terms are unrelated. */
 export const leaderRole: NonNullable<Health['roles']> = {
   leader: (statuses) => {
-    const leader = leaderIn(statuses);
-    return leader === undefined ? [] : [leader.id];
+    const groups = Map.groupBy(statuses, ([, status]) => status?.group ?? '');
+    return [...groups.keys()].sort().flatMap((name) => leaderIn(new Map(groups.get(name)))?.id ?? []);
   },
 };
 

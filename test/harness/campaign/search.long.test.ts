@@ -46,6 +46,16 @@ test('a plugged-in system gets disk and connection faults, unless its file exclu
   );
 });
 
+test('files are damaged only if the system opts in', () => {
+  const damageOf = (fields: string) =>
+    [...faultsOf({ system: systemWith(fields) })].filter((name) => /flip|truncate|data-loss/.test(name));
+  expect(damageOf('')).toEqual([]);
+  expect(damageOf('includeFaults: [disk:flip, data-loss]').sort()).toEqual(['data-loss', 'disk:flip']);
+  expect(damageOf('includeFaults: [disk:flip]\nexcludeFaults: [kill]')).toEqual([]);
+  expect(damageOf('excludeFaults: [disk:truncate]')).toEqual([]);
+  expect(() => planned({ system: systemWith('includeFaults: [disk:flop]') })).toThrow(/notes.yaml:\d+.*disk:flip/s);
+});
+
 test('a lower rate needs fewer clients', () => {
   const runAt = (rate: number) => firstOf(1, { settings: { rate, nodes: 3 } })[0];
   expect([1, 30, 500].map(runAt)).toMatchObject(['6', '30', '75'].map((concurrency) => ({ concurrency })));

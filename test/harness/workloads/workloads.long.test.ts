@@ -374,6 +374,7 @@ const faultsOf: Record<string, readonly Fault[]> = {
   'unfenced-lock': ['two holders'],
   'write-once': ['lost update'],
   deletes: ['lost update'],
+  keyspace: ['lost update', 'stale read'],
   archive: ['lost update', 'stale read'],
   'pn-counter': ['lost update', 'done twice'],
   'unique-ids': ['done twice'],

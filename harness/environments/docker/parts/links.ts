@@ -4,7 +4,7 @@ import { allLinks } from '../../../../nemesis/faults/partition-shapes.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { linksOfTopology, routesBetween } from '../../../cluster/topology-links.ts';
 import { type LinkCapabilities, type Links, linkCapabilities } from '../../../network/link-capabilities.ts';
-import { connectionCapability, type ProxyControl } from '../../../network/proxy-control.ts';
+import { connectionCapability, type ProxyControl, trafficOf } from '../../../network/proxy-control.ts';
 import type { LinkCalls } from '../host.ts';
 import { mayUse } from './may-use.ts';
 
@@ -33,6 +33,7 @@ export function networkCapabilities(options: LinksOptions): Partial<Cluster> {
     ...probedCapabilities(options),
     ...linksOfTopology(plan.system, routes),
     ...(usesProxies(plan) && connectionCapability([...routes, ...clientProxies.routes], controls)),
+    ...(usesProxies(plan) && { activity: () => trafficOf(plan.nodes.map(controlOf)) }),
   };
 }
 

@@ -8,6 +8,8 @@ import { limitCpu, throttledMs } from '../containers.ts';
 import type { ProcessCalls } from '../host.ts';
 import type { NodeCommands } from './commands.ts';
 
+const readyCheckTimeoutMs = 2000;
+
 export interface NodeProcessesOptions {
   readonly plan: Pick<ClusterPlan, 'system' | 'upgraded'>;
   readonly time: Time;
@@ -57,7 +59,7 @@ export class NodeProcesses {
   capabilities(
     damaged: { start(node: NodeName): Promise<void> } | undefined,
   ): Pick<Cluster, 'processes' | 'upgrades' | 'processors'> {
-    const { hostOf, containerOf, supportsCpuLimit } = this.#options;
+    const { plan, hostOf, containerOf, status, supportsCpuLimit } = this.#options;
     const processors: Processors = {
       limit: (node, share) => limitCpu(containerOf(node), share),
       withheldMs: (node) => throttledMs(containerOf(node)),
@@ -69,6 +71,10 @@ export class NodeProcesses {
         pause: (node) => hostOf(node).pause(),
         resume: (node) => hostOf(node).resume(),
         state: (node) => hostOf(node).state(),
+        ...(plan.system.simulation === undefined && {
+          stop: (node, graceMs) => hostOf(node).stop(graceMs),
+          isReady: async (node) => (await status(node, readyCheckTimeoutMs)) !== undefined,
+        }),
       },
       ...this.#upgrades(),
       ...(supportsCpuLimit ? { processors } : {}),

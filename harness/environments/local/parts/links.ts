@@ -1,4 +1,4 @@
-import type { Cluster, Link, NodeName } from '../../../../nemesis/cluster.ts';
+import type { ActivityCounter, Cluster, Link, NodeName } from '../../../../nemesis/cluster.ts';
 import { allLinks } from '../../../../nemesis/faults/partition-shapes.ts';
 import type { ProxyLogin } from '../../../../system-under-test/contract/service.ts';
 import {
@@ -15,7 +15,7 @@ import { linksOfTopology, routesBetween } from '../../../cluster/topology-links.
 import { decodableRoutes } from '../../../databases/proxy/protocols.ts';
 import type { ClientProxies } from '../../../network/client-proxies.ts';
 import { linkCapabilities, linkName } from '../../../network/link-capabilities.ts';
-import { connectionCapability } from '../../../network/proxy-control.ts';
+import { connectionCapability, trafficOf } from '../../../network/proxy-control.ts';
 import { canIdentifySocketOwners } from '../../../network/socket-owners.ts';
 import { unusedServiceNotes } from '../../../processes/once-role.ts';
 import { userIdsOf } from '../../../support/os-user.ts';
@@ -88,6 +88,10 @@ export class LocalLinks {
   async used(): Promise<readonly Link[]> {
     const { supervisor, intercepted } = this.#options;
     return [...(await supervisor.handle.control({ do: 'report' })).used, ...intercepted.used];
+  }
+
+  async traffic(): Promise<readonly ActivityCounter[]> {
+    return trafficOf([this.#options.supervisor.handle.control]);
   }
 
   /** Call it once the roles with `once` have run. */

@@ -13,6 +13,7 @@ export interface ProcessFaultsOptions {
   readonly control: Pick<NodeControl, 'status' | 'membership'>;
   /** See `NodeCommands.upgraded`. */
   readonly upgraded: Set<NodeName>;
+  isReady(node: NodeName): Promise<boolean>;
   /** Starts the node, unless another fault keeps it down. */
   start(node: NodeName): Promise<void>;
 }
@@ -20,7 +21,7 @@ export interface ProcessFaultsOptions {
 export function processCapabilities(
   options: ProcessFaultsOptions,
 ): Pick<Cluster, 'processes' | 'membership' | 'upgrades'> {
-  const { nodes, control, start } = options;
+  const { plan, nodes, control, start } = options;
   const { membership } = control;
   const processes: Processes = {
     kill: (node) => nodes.of(node).kill(),
@@ -28,6 +29,10 @@ export function processCapabilities(
     pause: (node) => nodes.of(node).pause(),
     resume: (node) => nodes.of(node).resume(),
     state: async (node) => nodes.state(node),
+    ...(plan.system.simulation === undefined && {
+      stop: (node, graceMs) => nodes.of(node).stop(graceMs),
+      isReady: options.isReady,
+    }),
   };
   return { processes, ...(membership && { membership }), ...upgradeCapability(options) };
 }

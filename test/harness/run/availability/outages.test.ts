@@ -89,7 +89,7 @@ describe('the nodes that must serve', () => {
   const impairmentOf = (down: string[], cut: string[][] = []) => ({
     nodes: new Set(down),
     areConnected: (a: string, b: string) => a === b || !cut.some((link) => link.includes(a) && link.includes(b)),
-    leader: 'n1',
+    leaders: ['n1'],
   });
   const majority = { serving, required: [], quorum: 'majority' } as const;
 
@@ -118,5 +118,23 @@ describe('the nodes that must serve', () => {
     [{ required: ['db1'] }, ['db1'], []],
   ] as const)('with %j and %j down are %j', (needs, down, expected) => {
     expect(healthyNodes({ ...majority, ...needs }, impairmentOf([...down]))).toEqual(expected);
+  });
+
+  test('need a majority of every group, also behind routers', () => {
+    const shards = ['a', 'b'].map((name) => ({ nodes: [1, 2, 3].map((at) => `${name}${at}`), hasLeader: true }));
+    const stores = shards.flatMap(({ nodes }) => nodes);
+    fc.assert(
+      fc.property(fc.subarray(stores), (down) => {
+        const hasMajorities = ['a', 'b'].every((name) => down.filter((node) => node.startsWith(name)).length < 2);
+        const up = stores.filter((node) => !down.includes(node));
+        const direct = { ...majority, serving: stores };
+        const routed = { ...majority, serving: ['router1'], required: stores };
+        expect(healthyNodes(direct, impairmentOf(down), shards)).toEqual(hasMajorities ? up : []);
+        expect(healthyNodes(routed, impairmentOf(down), shards)).toEqual(hasMajorities ? ['router1'] : []);
+        const unreplicated = shards.map(({ nodes }) => ({ nodes, hasLeader: false }));
+        expect(healthyNodes(routed, impairmentOf(down), unreplicated)).toEqual(down.length === 0 ? ['router1'] : []);
+      }),
+      { seed: 1 },
+    );
   });
 });

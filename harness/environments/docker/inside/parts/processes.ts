@@ -106,6 +106,10 @@ export class HostProcess {
     // The harness explains a failed start by the exit, so that must arrive first.
     start: () => this.node.start().finally(() => this.#exitReported),
     kill: () => this.node.kill(),
+    stop: async (graceMs) => {
+      await this.#options.diskTracer.reset();
+      return this.node.stop(graceMs);
+    },
     restartWithoutData: () => this.node.restartWithoutData(),
     wipe: () => this.node.wipe(),
     join: (command) => {

@@ -1,0 +1,64 @@
+import { linearizable } from '../../checkers/index.ts';
+import { integer } from '../support/random.ts';
+import { finalReadsOnEveryNode } from './final-reads.ts';
+import type { ClientOperation, Generator } from './generator/generator.ts';
+import { paddingOf, valueBytesOption } from './value-bytes.ts';
+import { areWeak, weakRegisterCheckers } from './weak-reads.ts';
+import type { Workload } from './workload.ts';
+
+/** A recent key may still be on its way to a replica. */
+const recentKeys = 20;
+
+/**
+ * The data keeps growing, and most keys are not written again. So no later write hides a lost one or a deleted key that
+ * returns, and snapshots, compactions and migrations have something to move.
+ */
+export const keyspace: Workload = {
+  name: 'keyspace',
+  summary:
+    'write thousands of keys, overwrite or delete old ones, and read them again at every node; linearizable per key',
+  operations: ['read', 'write'],
+  occasional: ['delete'],
+  traits: { weakReadCheckers: weakRegisterCheckers },
+  onRequest: true,
+  options: { 'value-bytes': valueBytesOption },
+  configured(options, { reads, hasOwnDelete }) {
+    // As in `register`.
+    const mayDelete = !areWeak(reads) && !hasOwnDelete;
+    return { load: loadWith(mayDelete), ...paddingOf(options) };
+  },
+  clients: 'in-process',
+  sessions: false,
+  attempts: 1,
+  timeoutMs: 1500,
+  load: loadWith(false),
+  recordedResult: (f, result) => (f === 'delete' && result === true ? undefined : result),
+  final: finalReadsOnEveryNode,
+  finalSample: true,
+  checkers: () => [linearizable('kv', { vacuous: 'pass' })],
+};
+
+function loadWith(mayDelete: boolean): Workload['load'] {
+  /** `count` numbers the operations, which makes every written value unique. */
+  const load = (prefix: string, keys: number, count: number): Generator => ({
+    next({ free, random }) {
+      const roll = random();
+      const isNew = keys === 0 || roll < 0.4;
+      const oldest = random() < 0.4 ? Math.max(0, keys - recentKeys) : 0;
+      const key = `${prefix}${isNew ? keys : integer(random, oldest, keys)}`;
+      let operation: ClientOperation = { f: 'read', key };
+      if (isNew || roll < 0.52) operation = { f: 'write', key, value: count };
+      else if (mayDelete && roll < 0.67) operation = { f: 'delete', key };
+      return {
+        kind: 'operation',
+        worker: free[0] ?? 0,
+        operation,
+        rest: load(prefix, keys + Number(isNew), count + 1),
+      };
+    },
+    update() {
+      return this;
+    },
+  });
+  return (series = '') => load(`k${series}`, 0, 1);
+}

@@ -1,0 +1,166 @@
+/** The episodes of a random walk. Each starts from a healthy cluster, and heals nothing between its steps. */
+import type { CapabilityName } from '../actions/definition.ts';
+import { repair } from '../heal-all.ts';
+import { pick, shuffled } from '../random.ts';
+import { ScenarioMissed } from '../scenarios/context.ts';
+import { faultInside } from './aimed-fault.ts';
+import { delayAllLinks, drawConditions, drawLoad } from './conditions.ts';
+import { drawGroup } from './focus.ts';
+import { restartAll } from './node-steps.ts';
+import { Operator } from './operator.ts';
+import { type Step, steps } from './steps.ts';
+import type { Walker } from './walker.ts';
+
+export interface WalkLog {
+  /** How often each step was completed. */
+  readonly steps: Record<string, number>;
+  /** How often each admin action and change of members succeeded. */
+  operations?: Record<string, number>;
+  readonly errors: string[];
+  /** The system promises a failover, but had none at the start of the walk. */
+  missedFailover?: true;
+}
+
+const stepsPerEpisode = 6;
+const operationsPerEpisode = 4;
+const maxErrors = 10;
+/** In units. After that, a system with several roles may go on without successes, as it may during any fault. */
+const serviceWait = 12;
+
+const possibleSteps = (walker: Walker, all = steps): readonly Step[] =>
+  all.filter(({ needs, applies }) => walker.has(needs) && (applies?.(walker) ?? true));
+
+const hasOperations = (walker: Walker): boolean => walker.has('admin') || walker.has('membership');
+
+export const canStep = (walker: Walker): boolean => possibleSteps(walker).length > 0 || hasOperations(walker);
+
+export class Episodes {
+  readonly #walker: Walker;
+  readonly #log: WalkLog;
+  readonly #maxOutageMs: number;
+  readonly #operator: Operator;
+  #count = 0;
+
+  /** An episode ends early after `maxOutageMs` without service. */
+  constructor(walker: Walker, log: WalkLog, maxOutageMs: number) {
+    this.#walker = walker;
+    this.#log = log;
+    this.#maxOutageMs = maxOutageMs;
+    this.#operator = new Operator((name) => {
+      log.operations = { ...log.operations, [name]: (log.operations?.[name] ?? 0) + 1 };
+    });
+  }
+
+  /** Waits as long as it takes, so that the next restart does not cure a cluster that is stuck. */
+  async recover(used: readonly CapabilityName[]): Promise<void> {
+    const walker = this.#walker;
+    const watch = (needs?: 'successes'): (() => boolean) => walker.stage.watchLoad?.(needs) ?? (() => true);
+    await repair(walker.whole, used);
+    await this.#operator.restoreMembers(walker);
+    if (!(await walker.until(watch('successes'), serviceWait))) {
+      const isServed = watch();
+      do await this.#operator.restoreMembers(walker);
+      while (!(await walker.until(isServed, serviceWait)));
+    }
+    await walker.sleep(0.05, 0.5);
+  }
+
+  /** Lets a change of members finish, which needs a healthy cluster. `walker` belongs to the heal. */
+  async end(walker: Walker, used: readonly CapabilityName[]): Promise<void> {
+    if (!walker.has('membership')) return;
+    await repair(
+      walker.whole,
+      used.filter((name) => name !== 'membership'),
+    );
+    await this.#operator.restoreMembers(walker).catch(() => undefined);
+  }
+
+  /** Without `isFreeWalk`, it only takes steps, in place of a scenario. */
+  async next(isFreeWalk: boolean): Promise<void> {
+    const whole = this.#walker;
+    const count = this.#count++;
+    const walker = whole.forEpisode(drawGroup(whole.whole, whole.random), 0.4);
+    const hasSteps = possibleSteps(walker).length > 0;
+    if (isFreeWalk && count === 0 && walker.has('kill'))
+      await this.attempt('restart all nodes', () => restartAll(walker));
+    else if (hasOperations(walker) && (!hasSteps || (isFreeWalk && walker.chance(walker.has('admin') ? 0.5 : 0.25))))
+      await this.#disturbOperations(whole.forEpisode(undefined));
+    else if (hasSteps) await this.#takeSteps(walker, isFreeWalk && walker.chance(0.6));
+    else {
+      await this.#tryTo('slow down', () => drawConditions(walker));
+      await walker.sleep(2, 5);
+    }
+  }
+
+  /** Each episode has its own subset of the steps, because one kind of step can undo what another prepares. */
+  async #takeSteps(walker: Walker, withOperations: boolean): Promise<void> {
+    const { time, signal, watchLoad } = walker.stage;
+    const possible = possibleSteps(walker, shuffled(walker.random, steps));
+    const chosen = possible.filter(
+      ({ isFrequent }, at) => at === 0 || walker.chance(isFrequent?.(walker) ? 0.8 : 0.45),
+    );
+    await this.#tryTo('slow down', () => drawConditions(walker));
+    const over = new AbortController();
+    if (withOperations && hasOperations(walker))
+      void this.#operator.keepBusy(walker, AbortSignal.any([signal, over.signal]));
+    let isServed = watchLoad?.('successes');
+    let servedMs = time.nowMs();
+    try {
+      for (let count = 0; count < stepsPerEpisode && time.nowMs() - servedMs < this.#maxOutageMs; count++) {
+        const { name, take } = pick(walker.random, chosen);
+        await walker.findLeader();
+        drawLoad(walker, this.#maxOutageMs / 2);
+        if (signal.aborted || !(await this.attempt(name, () => take(walker, this.#operator)))) return;
+        if (isServed?.() === false) continue;
+        isServed = watchLoad?.('successes');
+        servedMs = time.nowMs();
+      }
+    } finally {
+      over.abort('the episode is over');
+    }
+  }
+
+  /** An operation gets far only in a healthy cluster, so each starts in one, and meets a single fault. */
+  async #disturbOperations(walker: Walker): Promise<void> {
+    if (walker.has('link') && walker.chance(0.8)) await this.#tryTo('slow down', () => delayAllLinks(walker));
+    for (let count = 0; count < operationsPerEpisode; count++) {
+      await this.#operator.untilIdle(walker);
+      const operation = this.#operator.draw(walker);
+      if (operation === undefined) return;
+      let wasInside = false;
+      const disturb = async (): Promise<void> => {
+        wasInside = await faultInside(walker, operation.name, () => this.#operator.run(operation));
+      };
+      if (!(await this.#tryTo(operation.name, disturb))) return;
+      this.#countStep(`${wasInside ? 'disturb' : 'run'}: ${operation.name}`);
+      if (
+        !(await walker.until(walker.stage.watchLoad?.('successes') ?? (() => true), this.#maxOutageMs / walker.unitMs))
+      )
+        return;
+    }
+  }
+
+  /** Counts the step if it completes. */
+  async attempt(name: string, step: () => Promise<void>): Promise<boolean> {
+    const hasCompleted = await this.#tryTo(name, step);
+    if (hasCompleted) this.#countStep(name);
+    return hasCompleted;
+  }
+
+  #countStep(name: string): void {
+    this.#log.steps[name] = (this.#log.steps[name] ?? 0) + 1;
+  }
+
+  /** A step may fail because another fault has taken its node down. */
+  async #tryTo(name: string, step: () => Promise<void>): Promise<boolean> {
+    const { errors } = this.#log;
+    try {
+      await step();
+      return true;
+    } catch (error) {
+      if (!(error instanceof ScenarioMissed) && errors.length < maxErrors)
+        errors.push(`${name}: ${(error as Error).message}`);
+      return false;
+    }
+  }
+}

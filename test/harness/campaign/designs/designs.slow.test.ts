@@ -1,0 +1,68 @@
+/** Bugs that need large values, a graceful stop or a shard that is down, on real processes. */
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { faultline, temporaryStore } from '../../../support/command-line.ts';
+
+const store = temporaryStore();
+afterAll(store.remove);
+
+const common = ['--system', join(import.meta.dirname, 'store.yaml'), '--seed', '1', '--store', store.path];
+
+async function run(flags: string) {
+  const { stdout, stderr } = await faultline('run', ...common, '--json', ...flags.split(' '));
+  if (stdout === '') throw new Error(stderr);
+  return JSON.parse(stdout);
+}
+
+describe('restart', () => {
+  const flags = '--nodes 1 --workload keyspace --nemesis restart --rate 50 --time-limit 4s';
+
+  test('passes a correct shutdown, and catches one that loses data, also in a replay', async () => {
+    expect(await run(flags)).toMatchObject({ verdict: 'pass' });
+    const { verdict, diagnosis } = await run(`${flags} --option behavior=forgets-at-shutdown`);
+    expect(verdict).toBe('violation');
+    expect(JSON.stringify(diagnosis.story)).toContain('stopped with SIGTERM');
+    expect(await faultline('replay', 'latest', '--store', store.path)).toMatchObject({ code: 1 });
+  });
+
+  test('does not pass if the signal only ends a wrapper', async () => {
+    const { verdict, why } = await run(`${flags} --option behavior=forgets-at-shutdown --option start=command`);
+    expect(verdict).toBe('undecided');
+    expect(why).toContain('only ended a wrapper');
+  });
+});
+
+test('the first walk with power catches a store that never syncs', async () => {
+  const flags = '--nodes 1 --workload register --nemesis random-walk,pause,power --rate 100 --time-limit 4s';
+  expect(await run(`${flags} --option behavior=never-syncs`)).toMatchObject({ verdict: 'violation' });
+});
+
+test('keys that stay unavailable beyond the bound do not pass, and are named', async () => {
+  const flags = '--nodes 3 --workload register --nemesis kill:n1=5s --rate 60 --time-limit 7s --progress-within 2s';
+  const { verdict, why } = await run(flags);
+  expect(verdict).toBe('undecided');
+  expect(why).toMatch(/^no operation on the keys? "r\w+".* although 2 of 3 nodes were healthy/);
+});
+
+describe('the search sends values as large as the server accepts', () => {
+  const search = (behavior: string) =>
+    faultline(
+      ...['campaign', ...common, '--option', `behavior=${behavior}`],
+      ...'--nodes 1 --workload keyspace --time-limit 6s --for 1ms --jobs 1'.split(' '),
+    );
+
+  test.each([
+    ['small-values', 'values of up to 1 KiB (a string of 4096 bytes was not accepted by write)'],
+    ['crashes-on-strings', 'only integer values'],
+  ])('%s passes', async (behavior, measured) => {
+    const { code, stdout, stderr } = await search(behavior);
+    expect(stderr).toContain(measured);
+    expect(code, stdout).toBe(0);
+  });
+
+  test('and notices one that is damaged', async () => {
+    const { code, stdout } = await search('truncates-at-start');
+    expect(code, stdout).toBe(1);
+    expect(stdout).toMatch(/damaged\s+copy/);
+  });
+});

@@ -1,0 +1,50 @@
+// A small store. A key belongs to one of OWNERS, to which the other nodes forward it. BEHAVIOR selects a limit or a bug.
+import { appendFileSync, existsSync, fsyncSync, openSync, readFileSync, truncateSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+
+const { PORT, DIRECTORY, NODE, BEHAVIOR, OWNERS = '' } = process.env;
+const owners = OWNERS.split(',').filter(Boolean).map((owner) => owner.split('='));
+const path = `${DIRECTORY}/log`;
+const values = new Map();
+
+if (existsSync(path)) {
+  const log = readFileSync(path, 'latin1');
+  for (const line of log.split('\n').slice(0, -1)) {
+    const [key, value] = JSON.parse(line);
+    values.set(key, BEHAVIOR === 'truncates-at-start' && typeof value === 'string' ? value.slice(0, 1000) : value);
+  }
+  truncateSync(path, log.lastIndexOf('\n') + 1);
+}
+const file = openSync(path, 'a');
+fsyncSync(file);
+fsyncSync(openSync(DIRECTORY, 'r'));
+
+process.on('SIGTERM', () => {
+  if (BEHAVIOR === 'forgets-at-shutdown') truncateSync(path, 0);
+  process.exit(0);
+});
+
+function write(key, value) {
+  if (BEHAVIOR === 'crashes-on-strings' && typeof value === 'string') process.exit(1);
+  if (BEHAVIOR === 'small-values' && String(value).length > 2000) return 413;
+  appendFileSync(file, `${JSON.stringify([key, value])}\n`);
+  if (BEHAVIOR !== 'never-syncs') fsyncSync(file);
+  values.set(key, value);
+  return 200;
+}
+
+createServer(async (request, response) => {
+  const { method, url } = request;
+  const key = url.slice(1);
+  const body = await text(request).catch(() => undefined);
+  if (body === undefined || key === '') return response.end('{}');
+  const [owner, address] = owners[key.charCodeAt(key.length - 1) % owners.length] ?? [NODE];
+  if (owner !== NODE) {
+    const options = { method, body: body || undefined, signal: AbortSignal.timeout(500) };
+    const answer = await fetch(`http://${address}${url}`, options).then((reply) => reply.text(), () => undefined);
+    return response.writeHead(answer === undefined ? 504 : 200).end(answer);
+  }
+  if (method === 'PUT') return response.writeHead(write(key, JSON.parse(body).value)).end('{}');
+  response.end(JSON.stringify({ value: values.get(key) ?? null }));
+}).listen(PORT, '127.0.0.1');

@@ -1,0 +1,175 @@
+import { describe, expect, test } from 'vitest';
+import { record } from '../../nemesis/actions/recording.ts';
+import type { ActivityCounter, Cluster, Group } from '../../nemesis/cluster.ts';
+import type { Stage } from '../../nemesis/fault.ts';
+import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
+import { hasQuorum } from '../../nemesis/quorum.ts';
+import { stream } from '../../nemesis/random.ts';
+import { faultInside } from '../../nemesis/walk/aimed-fault.ts';
+import { needDamagedNode } from '../../nemesis/walk/node-steps.ts';
+import { Walker } from '../../nemesis/walk/walker.ts';
+import { FakeCluster } from './fake-cluster.ts';
+import { VirtualTime } from './virtual-time.ts';
+
+const seeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
+const never = new AbortController().signal;
+
+/** Lets the walk act for a while, and returns what it did. */
+async function walk(nemesis: string, seed: number, more: (time: VirtualTime) => Partial<Cluster>, forMs = 20_000) {
+  const time = new VirtualTime();
+  const fake = Object.assign(new FakeCluster(time, 6), more(time));
+  const { cluster, actions } = record(fake, () => time.nowMs());
+  const parsed = parseNemesis(`random-walk,${nemesis}`, { leaseMs: 1000, pluggedIn: true });
+  if (parsed.kind === 'unknown') throw new Error(parsed.why);
+  const fault = parsed.faults[0]!;
+  const over = new AbortController();
+  const stage = { cluster, time, signal: never, hadLeader: true };
+  const holding = fault.hold!({ ...stage, signal: over.signal }, { seed }).catch(() => undefined);
+  await time.run(Promise.all([holding, time.sleep(forMs).then(() => over.abort())]));
+  const { measured } = await time.run(fault.heal(stage, { seed }));
+  return { actions: actions(), log: measured, harm: fake.harm };
+}
+
+describe('a fault inside an operation', () => {
+  /** n1 and n2 always exchange data. For 100 ms, the operation is visible in the given way. */
+  async function aim(seed: number, sign: 'traffic' | 'burst' | 'syncs' | 'log line') {
+    const time = new VirtualTime();
+    let startMs = Number.POSITIVE_INFINITY;
+    const steps = () => Math.max(0, Math.min(5, Math.floor((time.nowMs() - startMs) / 20)));
+    const countOf = (own: typeof sign, size = 1) => (sign === own ? size * steps() : 0);
+    const activity = async (): Promise<ActivityCounter[]> => [
+      { kind: 'traffic', from: 'n1', to: 'n2', count: 10 * time.nowMs() },
+      { kind: 'traffic', from: 'n3', to: 'n4', count: countOf('traffic') },
+      { kind: 'traffic', from: 'n4', to: 'n3', count: time.nowMs() + countOf('burst', 1000) },
+      { kind: 'syncs', from: 'n4', to: 'n4', count: countOf('syncs') },
+    ];
+    const logs: Stage['logs'] = {
+      nextMatch: async () => undefined,
+      async follow(onLine, signal) {
+        for (; !signal.aborted; await time.sleep(20, signal)) {
+          onLine('n1', `${time.nowMs()} served request 0x${time.nowMs().toString(16)}`);
+          if (countOf('log line') > 0) onLine('n3', `${time.nowMs()} moving a range`);
+        }
+      },
+    };
+    const { cluster, actions } = record(Object.assign(new FakeCluster(time), { activity }), () => time.nowMs());
+    const faults = ['partition', 'kill', 'pause'];
+    const walker = new Walker(
+      { cluster, time, signal: never, logs },
+      { random: stream(seed, 'walk'), faults, unitMs: 500 },
+    );
+    const wasInside = await time.run(
+      faultInside(walker, 'move', () => {
+        startMs = time.nowMs();
+        return time.sleep(130);
+      }),
+    );
+    return { wasInside, actions: actions(), startMs };
+  }
+
+  test.each(['traffic', 'burst', 'syncs', 'log line'] as const)(
+    'follows its %s, and ignores steady work',
+    async (sign) => {
+      const times = new Set<number>();
+      for (const seed of seeds(20)) {
+        const { wasInside, actions, startMs } = await aim(seed, sign);
+        expect([wasInside, actions.length]).toEqual([true, 1]);
+        const action = actions[0]!;
+        const ends = 'links' in action ? action.links : 'node' in action ? [[action.node]] : [];
+        expect(ends.filter((some) => some.includes('n3') || some.includes('n4'))).toEqual(ends);
+        times.add(Math.floor((action.atMs - startMs) / 20));
+      }
+      expect(times.size).toBeGreaterThanOrEqual(4);
+    },
+  );
+});
+
+test('a walk with power first cuts that of all nodes at once', async () => {
+  for (const seed of seeds(5)) {
+    const { actions } = await walk('partition,kill,power', seed, () => ({}), 1000);
+    const first = actions.slice(0, 6);
+    expect(first).toMatchObject(seeds(6).map((at) => ({ kind: 'kill', node: `n${at}`, power: true })));
+    expect(new Set(first.map(({ atMs }) => atMs)).size).toBe(1);
+  }
+});
+
+test('faults begin while admin actions run, and those never overlap', async () => {
+  const runs: { fromMs: number; toMs: number }[] = [];
+  const { actions, log, harm } = await walk(
+    'partition,kill,pause,admin',
+    1,
+    (time) => ({
+      administration: {
+        orders: () => ['move'],
+        async carryOut() {
+          const fromMs = time.nowMs();
+          await time.sleep(150);
+          runs.push({ fromMs, toMs: time.nowMs() });
+          return 'moved';
+        },
+      },
+    }),
+    60_000,
+  );
+  const disturbed = runs.filter(({ fromMs, toMs }) =>
+    actions.some(({ kind, atMs }) => kind !== 'administer' && atMs > fromMs && atMs < toMs),
+  );
+  expect(disturbed.length).toBeGreaterThan(5);
+  expect(runs.filter(({ fromMs }, at) => fromMs < (runs[at - 1]?.toMs ?? 0))).toEqual([]);
+  expect(log.operations).toEqual({ 'admin action move': runs.length });
+  expect(harm).toEqual([]);
+});
+
+test('a walk takes at most one member out at a time, and brings it back', async () => {
+  for (const seed of seeds(3)) {
+    const { actions, harm } = await walk('partition,kill,membership', seed, () => ({}), 40_000);
+    const removals = actions.filter(({ kind }) => kind === 'take-out');
+    expect(removals.length).toBeGreaterThan(0);
+    for (const [at, { atMs }] of removals.entries())
+      expect(atMs).toBeGreaterThanOrEqual(removals[at - 1]?.untilMs ?? 0);
+    expect(harm).toEqual([]);
+  }
+});
+
+test('a rolling restart stops one node at a time', async () => {
+  const { actions } = await walk('restart', 1, () => ({}));
+  expect(
+    new Set(actions.map((action) => action.kind === 'kill' && action.graceMs !== undefined && action.node)).size,
+  ).toBe(6);
+  for (const [at, { atMs }] of actions.entries()) expect(atMs).toBeGreaterThanOrEqual(actions[at - 1]?.untilMs ?? 0);
+});
+
+test('a walk pauses the leader of each group', async () => {
+  const group = (nodes: string[], leader: string): Group => ({
+    name: leader,
+    nodes,
+    leader,
+    term: 1,
+    hasHadLeader: true,
+  });
+  const groups = () => [group(['n1', 'n2', 'n3'], 'n1'), group(['n4', 'n5', 'n6'], 'n5')];
+  const { actions } = await walk('pause', 1, () => ({ groups }), 60_000);
+  expect(new Set(actions.map((action) => 'node' in action && action.node))).toEqual(new Set(['n1', 'n5']));
+});
+
+test.each([3, 4, 5])('among %i nodes, no majority remains without the damaged one', async (size) => {
+  for (const seed of seeds(10)) {
+    const time = new VirtualTime();
+    const fileDamage = {
+      candidates: () => ['n1', 'n2', 'n3'],
+      findLiveData: async () => true,
+      damage: async () => ({ files: [], reaction: 'serves' as const }),
+      repair: async () => undefined,
+    };
+    const { cluster, actions } = record(Object.assign(new FakeCluster(time, size), { fileDamage }), () => time.nowMs());
+    const settings = { random: stream(seed, 'walk'), faults: ['partition'], damages: ['flip' as const], unitMs: 500 };
+    await time.run(needDamagedNode(new Walker({ cluster, time, signal: never }, settings)));
+    const victims = actions().flatMap((action) => (action.kind === 'damage-files' ? action.node : []));
+    const cut = actions().flatMap((action) =>
+      action.kind === 'cut' && action.untilMs > time.nowMs() - 1 ? action.links : [],
+    );
+    expect(victims).toHaveLength(1);
+    expect(hasQuorum(cluster.nodes, { gone: [], cut })).toBe(true);
+    expect(hasQuorum(cluster.nodes, { gone: victims, cut })).toBe(false);
+  }
+});
