@@ -40,6 +40,8 @@ export interface NemesisOptions {
    * succeeded. Behind several roles, failures count too, unless the caller needs `successes`.
    */
   watchLoad?(needs?: 'successes'): () => boolean;
+  /** Whether the system still has the nodes that it needs, so that only successes show the fault to be exercised. */
+  mustServe?(loss: Loss): boolean;
   /** Multiplies the rate of operations for a time; 0 stops them. Absent if the rate must stay as it is. */
   readonly varyLoad?: ((factor: number, forMs: number) => void) | undefined;
   /** A node reported being the leader before the faults began. */
@@ -437,9 +439,9 @@ async function injectAndHold(
 
 /** Waits until enough operations have overlapped with the active fault. Returns false on timeout or abort. */
 async function waitForOverlap({ context, evidence }: FaultTrack, loss: Loss): Promise<boolean> {
-  const { cluster, watchLoad, time, signal, timeline, walk, failoverMs = 0, speed = 1 } = context;
+  const { cluster, watchLoad, mustServe, time, signal, timeline, walk, failoverMs = 0, speed = 1 } = context;
   if (!hasQuorum(cluster.nodes, loss)) return true; // no operation can succeed now
-  const hasOverlap = watchLoad?.() ?? (() => true);
+  const hasOverlap = watchLoad?.(mustServe?.(loss) ? 'successes' : undefined) ?? (() => true);
   const mayBeSlow = walk?.isServiceLost === false && evidence.length === 0;
   const slowMs = mayBeSlow ? Math.max(slowOverlapTimeoutMs / speed, 3 * failoverMs) : 0;
   const deadlineMs = Math.min(timeline.endMs, time.nowMs() + Math.max(overlapTimeoutMs, slowMs));

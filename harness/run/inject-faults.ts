@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Fault, Json, Stage } from '../../nemesis/fault.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
+import type { Loss } from '../../nemesis/quorum.ts';
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
 import type { Firing } from '../../nemesis/trigger.ts';
 import { servingRole } from '../../system-under-test/contract/topology.ts';
@@ -9,6 +10,7 @@ import { playActions } from '../schedule/playback.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
+import { groupsIn, healthyNodes, type Impairment, requirementOf } from './availability/needs.ts';
 import { logsOf } from './node-logs.ts';
 import { untilReady } from './readiness.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
@@ -62,6 +64,7 @@ export function injectFaults(
       failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: minRejoinMs + 3 * failoverMs }),
     varyLoad: state.variedLoad?.vary,
     hadLeader: state.observer.statusLog.leaders.length > 0,
+    mustServe: (loss) => mustServe(state, loss),
     watchLoad: (needs) => {
       const unserved = clients!.watch(minOkDuringFault);
       // Maelstrom nodes need not be available. Two events per operation, and one more for the time to prove the fault.
@@ -77,6 +80,18 @@ export function injectFaults(
     schedule: turns,
     random: randomFrom(plan.seed, 'nemesis'),
   });
+}
+
+/** As the verdict decides it. False for a fault that takes no node or link away, whose effect is unknown. */
+function mustServe({ options: { plan }, observer }: RunState, { gone, cut }: Loss): boolean {
+  if (gone.length + cut.length === 0) return false;
+  const { samples, leaders } = observer.statusLog;
+  const impairment: Impairment = {
+    nodes: new Set(gone),
+    areConnected: (one, other) => one === other || !cut.some((link) => link.includes(one) && link.includes(other)),
+    leaders: leaders.slice(-1).map(({ node }) => node),
+  };
+  return healthyNodes(requirementOf(plan.system, plan.nodes), impairment, groupsIn(samples)).length > 0;
 }
 
 const plannedFrom = (startNs: number, faults: readonly Fault[], turns: readonly Turn[]): PlannedFaults => ({

@@ -38,6 +38,12 @@ export function mergeDiskNotes(notes: readonly string[]): string[] {
 /** Draws the first fate of the model for every change. */
 const loseEverything: Random = () => 0;
 
+/**
+ * This many power losses of all nodes discard everything, since one node that happens to keep its data would restore it
+ * to the others. For a single node, the first is only the proof of the fault, before much was written.
+ */
+const totalBlackouts = 2;
+
 /** What disk faults need of a node's process. */
 export type DiskUser = Pick<NodeProcess, 'state' | 'kill' | 'killAnd' | 'exclusively' | 'diskFault'>;
 
@@ -68,6 +74,10 @@ export class TracedDisks {
   readonly #random: ReadonlyMap<NodeName, Random>;
   readonly #ownPaths: readonly string[];
   readonly #boots = new Map<NodeName, NewBoot>();
+  /** The nodes whose power is being cut. */
+  readonly #cutting = new Set<NodeName>();
+  readonly #mustLoseAll = new Set<NodeName>();
+  #blackouts = 0;
   #hasLostPower = false;
   #hasKilledAfterError = false;
   /** The largest change that each node lost, the last time that it lost any. */
@@ -112,7 +122,7 @@ export class TracedDisks {
       failedCalls,
     };
     return {
-      power: { cut: (node) => this.#processOf(node).killAnd(async () => this.#losePower(node)) },
+      power: { cut: (node) => this.#cutPower(node) },
       disks: {
         slowSync: async (node, delayMs) => this.of(node)?.slowSyncs(delayMs),
         syncMs: async (node) => this.of(node)?.gate.medianMs ?? 0,
@@ -212,11 +222,23 @@ export class TracedDisks {
     );
   }
 
+  async #cutPower(node: NodeName): Promise<TracedRemains> {
+    this.#cutting.add(node);
+    if ([...this.#disks.keys()].every((one) => this.#cutting.has(one)) && this.#blackouts++ < totalBlackouts)
+      for (const one of this.#cutting) this.#mustLoseAll.add(one);
+    try {
+      return await this.#processOf(node).killAnd(async () => this.#losePower(node));
+    } finally {
+      this.#cutting.delete(node);
+    }
+  }
+
   #losePower(node: NodeName): TracedRemains {
     const { cache, changes = 0, syncs = 0 } = this.of(node) ?? {};
     this.#hasLostPower = true;
     // Otherwise a short run could pass because all its power losses happened to keep the unsynced data.
-    const random = this.#losses.has(node)
+    const mayKeepSome = !this.#mustLoseAll.delete(node) && this.#losses.has(node);
+    const random = mayKeepSome
       ? defined(this.#random.get(node), 'a node that has lost data has a traced disk')
       : loseEverything;
     const discarded = this.#applying(node, () => cache?.losePower(random) ?? []);

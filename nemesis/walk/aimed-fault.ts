@@ -46,7 +46,9 @@ export async function faultInside(walker: Walker, name: string, operation: () =>
   }
   const wasInside = !isOver;
   const node = pick(walker.random, walker.nodes);
-  const target = seen[drawn - 1] ?? seen.at(-1) ?? { from: node, to: node };
+  // A node that has done its part may be waiting for the outcome.
+  const earlier = seen.length > 0 && walker.chance(0.3) ? pick(walker.random, seen) : undefined;
+  const target = earlier ?? seen[drawn - 1] ?? seen.at(-1) ?? { from: node, to: node };
   // The receiver may still have to act on the message, and to sync.
   if (walker.chance(0.4)) await walker.sleep(0.003, 0.1);
   const possible = faults.filter((fault) => fault.isPossible(walker, target));

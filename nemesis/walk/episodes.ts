@@ -4,7 +4,7 @@ import { repair } from '../heal-all.ts';
 import { pick, shuffled } from '../random.ts';
 import { ScenarioMissed } from '../scenarios/context.ts';
 import { faultInside } from './aimed-fault.ts';
-import { delayAllLinks, drawConditions, drawLoad } from './conditions.ts';
+import { burst, delayAllLinks, drawConditions, drawLoad } from './conditions.ts';
 import { drawGroup } from './focus.ts';
 import { restartAll } from './node-steps.ts';
 import { Operator } from './operator.ts';
@@ -40,6 +40,7 @@ export class Episodes {
   readonly #maxOutageMs: number;
   readonly #operator: Operator;
   #count = 0;
+  #operationEpisodes = 0;
 
   /** An episode ends early after `maxOutageMs` without service. */
   constructor(walker: Walker, log: WalkLog, maxOutageMs: number) {
@@ -122,6 +123,8 @@ export class Episodes {
 
   /** An operation gets far only in a healthy cluster, so each starts in one, and meets a single fault. */
   async #disturbOperations(walker: Walker): Promise<void> {
+    if (walker.has('admin') && (this.#operationEpisodes++ === 0 || walker.chance(0.4)))
+      await this.#runBackToBack(walker);
     if (walker.has('link') && walker.chance(0.8)) await this.#tryTo('slow down', () => delayAllLinks(walker));
     for (let count = 0; count < operationsPerEpisode; count++) {
       await this.#operator.untilIdle(walker);
@@ -138,6 +141,15 @@ export class Episodes {
       )
         return;
     }
+  }
+
+  /** Without faults, so that many complete, each before the system has cleaned up after the previous one. */
+  async #runBackToBack(walker: Walker): Promise<void> {
+    const { time } = walker.stage;
+    const forMs = walker.spanMs(2, 5);
+    if (walker.chance(0.5)) burst(walker, forMs);
+    for (const endMs = time.nowMs() + forMs; time.nowMs() < endMs; await walker.sleep(0.01, 0.1))
+      await this.#operator.administer(walker, walker.random());
   }
 
   /** Counts the step if it completes. */

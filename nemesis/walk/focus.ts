@@ -14,7 +14,7 @@ export const electingGroups = (cluster: Cluster): Group[] =>
 /** Undefined if the cluster has only one group. */
 export function drawGroup(cluster: Cluster, random: RandomSource): Group | undefined {
   const cards = severalGroups(cluster).flatMap((group) =>
-    Array.from({ length: group.hasHadLeader ? leaderWeight * group.nodes.length : 1 }, () => group),
+    Array.from({ length: group.nodes.length * (group.hasHadLeader ? leaderWeight : 1) }, () => group),
   );
   return cards.length === 0 ? undefined : pick(random, cards);
 }

@@ -42,10 +42,10 @@ export class Operator {
     this.#running = undefined;
   }
 
-  /** Runs every admin action, on the leader if possible. It stops at one that takes long. */
-  async administer(walker: Walker): Promise<void> {
+  /** Runs every admin action, by default on the leader if possible. It stops at one that takes long. */
+  async administer(walker: Walker, choice?: number): Promise<void> {
     const { nodes } = walker.whole;
-    for (const operation of adminActions(walker, (nodes.indexOf(walker.leader) + 0.5) / nodes.length)) {
+    for (const operation of adminActions(walker, choice ?? (nodes.indexOf(walker.leader) + 0.5) / nodes.length)) {
       if (this.#running !== undefined) return;
       void this.run(operation);
       await this.untilIdle(walker);

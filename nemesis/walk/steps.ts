@@ -101,8 +101,11 @@ async function leaveBehind(walker: Walker, operator: Operator): Promise<void> {
   // A coordinator outside the group may promote a node that has no majority.
   const isAlone = nodes.length < whole.nodes.length && walker.chance(0.5);
   await walker.split(isAlone ? others : others.slice(0, largestMinority(walker)));
-  await walker.context().start(...killed);
-  await walker.sleep(isAlone ? 2 : 0.1, 3);
+  const outward = linksIn(whole).filter(({ from, to }) => isAlone && others.includes(from) !== others.includes(to));
+  await walker.whileCut(outward, async () => {
+    await walker.context().start(...killed);
+    await walker.sleep(isAlone ? 2 : 0.1, 3);
+  });
 }
 
 /** The leader sleeps through an election, and may wake up behind a partition. */

@@ -63,6 +63,6 @@ describe('the search sends values as large as the server accepts', () => {
   test('and notices one that is damaged', async () => {
     const { code, stdout } = await search('truncates-at-start');
     expect(code, stdout).toBe(1);
-    expect(stdout).toMatch(/damaged\s+copy/);
+    expect(stdout).toContain('values that were never written');
   });
 });
