@@ -3,8 +3,10 @@
  * from a shuffled deck, so that a few runs cover every choice, and more runs cover more combinations.
  */
 
+import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { type FaultSpec, walkName } from '../../nemesis/fault-list.ts';
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
+import { isOwnFault } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { type Draw, shuffledChoices } from '../../nemesis/shuffled-choices.ts';
 import { optInFaults } from '../../system-under-test/contract/known-limit.ts';
@@ -110,7 +112,7 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
   function walk(setup: RunSetup, drawn: readonly string[], variant?: string): DefaultRun {
     const context = contextOf(setup);
     const faults = drawn
-      .filter((fault) => allowsFault(fault, context))
+      .filter((fault) => !isOwnFault(faultNameIn(fault)) && allowsFault(fault, context))
       .map((fault): FaultSpec => {
         const [name = fault, variant] = fault.split(':');
         return { name, variant };
@@ -148,9 +150,9 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
 /** The options of the workload, unless the system has one of the same name. */
 function withDrawnData(run: DefaultRun, deal: Deal): DefaultRun {
   const { system, workload } = run;
-  const own = Object.entries(workloadNamed(workload).options ?? {}).filter(
-    ([name]) => !Object.hasOwn(system.options, name),
-  );
+  const { options = {}, isOwn } = workloadNamed(workload);
+  if (isOwn) return run;
+  const own = Object.entries(options).filter(([name]) => !Object.hasOwn(system.options, name));
   const drawn = own.flatMap(([name, { default: usual, worthTrying = [] }]) => {
     const value = deal(`option ${name} of the workload ${workload}`, [usual, ...worthTrying]);
     return value === usual ? [] : [[name, value]];
@@ -217,11 +219,12 @@ export function searchedWorkloads(overrides: CampaignOverrides): string[] {
     exclusionOf({ kind: 'workload', workload: workloadNamed('watch') }, context) === undefined;
   // A user's own operation `lookup` may mean anything.
   const placement = context.system.simulation !== undefined && offered.includes('placement') ? ['placement'] : [];
+  // A config may replace either with a workload of its own.
+  const hasManyKeys =
+    !['register', manyKeys].some((workload) => workloadNamed(workload).isOwn) &&
+    exclusionOf({ kind: 'workload', workload: workloadNamed(manyKeys) }, context) === undefined;
   const usual = matrixWorkloads(overrides).flatMap((workload) =>
-    workload === 'register' &&
-    exclusionOf({ kind: 'workload', workload: workloadNamed(manyKeys) }, context) === undefined
-      ? [workload, manyKeys]
-      : workload,
+    workload === 'register' && hasManyKeys ? [workload, manyKeys] : workload,
   );
   return [...new Set([...usual, transactions ?? [], hasFeed ? 'watch' : [], others, placement].flat())];
 }
@@ -258,7 +261,7 @@ const drivenFaults: Readonly<Record<string, readonly ('yes' | 'no')[]>> = {
   'slow-disk': ['yes', 'yes', 'no'],
   clock: ['yes', 'yes', 'no'],
   admin: ['yes', 'yes', 'yes', 'no'],
-  restart: ['yes', 'yes', 'no'],
+  'graceful-restart': ['yes', 'yes', 'no'],
   'lost-reply': ['yes', 'no'],
   membership: ['yes', 'no', 'no'],
 };

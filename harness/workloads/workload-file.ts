@@ -59,9 +59,10 @@ const keepingReplacements =
     const isKept = (field: keyof Workload): boolean => copy[field] === original[field];
     // Other checkers may not know deletes.
     const configured = original.configured!(options, isKept('checkers') ? system : { ...system, hasOwnDelete: true });
+    const followsLoad = ['situations', 'valueBytes'];
     return Object.fromEntries(
       Object.entries(configured).filter(
-        ([field]) => field === 'settleMs' || isKept(field === 'situations' ? 'load' : (field as keyof Workload)),
+        ([field]) => field === 'settleMs' || isKept(followsLoad.includes(field) ? 'load' : (field as keyof Workload)),
       ),
     );
   };

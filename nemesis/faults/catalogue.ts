@@ -5,6 +5,7 @@ import { clockKind } from './clock.ts';
 import { connectionResetKind, lostReplyKind } from './connection.ts';
 import { dataLossKind } from './data-loss.ts';
 import { diskKind } from './disk.ts';
+import { gracefulRestartKind } from './graceful-restart.ts';
 import { killKind } from './kill.ts';
 import type { FaultKind } from './kind.ts';
 import { linkKind } from './link.ts';
@@ -12,7 +13,6 @@ import { membershipKind } from './membership.ts';
 import { partitionKind } from './partition.ts';
 import { pauseKind } from './pause.ts';
 import { powerKind } from './power.ts';
-import { restartKind } from './restart.ts';
 import { skewedLeaderKind } from './skewed-leader.ts';
 import { slowCpuKind } from './slow-cpu.ts';
 import { slowDiskKind } from './slow-disk.ts';
@@ -41,7 +41,7 @@ export const faultKinds: readonly FaultKind[] = [
   lostReplyKind,
   connectionResetKind,
   skewedLeaderKind,
-  restartKind,
+  gracefulRestartKind,
 ];
 
 /** Undefined for scenarios and user-defined faults. */

@@ -21,6 +21,8 @@ export interface WalkLog {
   missedFailover?: true;
 }
 
+export const openingStep = 'restart all nodes';
+
 const stepsPerEpisode = 6;
 const operationsPerEpisode = 4;
 const maxErrors = 10;
@@ -82,8 +84,7 @@ export class Episodes {
     const count = this.#count++;
     const walker = whole.forEpisode(drawGroup(whole.whole, whole.random), 0.4);
     const hasSteps = possibleSteps(walker).length > 0;
-    if (isFreeWalk && count === 0 && walker.has('kill'))
-      await this.attempt('restart all nodes', () => restartAll(walker));
+    if (isFreeWalk && count === 0 && walker.has('kill')) await this.attempt(openingStep, () => restartAll(walker));
     else if (hasOperations(walker) && (!hasSteps || (isFreeWalk && walker.chance(walker.has('admin') ? 0.5 : 0.25))))
       await this.#disturbOperations(whole.forEpisode(undefined));
     else if (hasSteps) await this.#takeSteps(walker, isFreeWalk && walker.chance(0.6));
@@ -136,10 +137,8 @@ export class Episodes {
       };
       if (!(await this.#tryTo(operation.name, disturb))) return;
       this.#countStep(`${wasInside ? 'disturb' : 'run'}: ${operation.name}`);
-      if (
-        !(await walker.until(walker.stage.watchLoad?.('successes') ?? (() => true), this.#maxOutageMs / walker.unitMs))
-      )
-        return;
+      const isServed = walker.stage.watchLoad?.('successes') ?? (() => true);
+      if (!(await walker.until(isServed, this.#maxOutageMs / walker.unitMs))) return;
     }
   }
 

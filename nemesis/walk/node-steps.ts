@@ -2,7 +2,7 @@
 import { capabilityOf } from '../capability.ts';
 import type { NodeName } from '../cluster.ts';
 import { bitCounts } from '../faults/file-damage.ts';
-import { untilReady, usualGraceMs } from '../faults/restart.ts';
+import { untilReady, usualGraceMs } from '../faults/graceful-restart.ts';
 import { largestMinority, smallestMajority } from '../faults/targets.ts';
 import { intBetween, pick, shuffled } from '../random.ts';
 import { faultInside } from './aimed-fault.ts';

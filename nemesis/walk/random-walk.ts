@@ -12,7 +12,7 @@ import { repair } from '../heal-all.ts';
 import { intBetween, stream } from '../random.ts';
 import { scenarios } from '../scenarios/catalogue.ts';
 import { faultOf, type Scenario } from '../scenarios/scenario.ts';
-import { canStep, Episodes, type WalkLog } from './episodes.ts';
+import { canStep, Episodes, openingStep, type WalkLog } from './episodes.ts';
 import { canDepose, measureFailover } from './failover.ts';
 import { electingGroups } from './focus.ts';
 import { Walker } from './walker.ts';
@@ -33,7 +33,7 @@ const ofAnyWalk: FaultsByCapability = {
 };
 const ofSteps: FaultsByCapability = {
   ...ofAnyWalk,
-  processes: ['kill', 'pause', 'restart'],
+  processes: ['kill', 'pause', 'graceful-restart'],
   connections: ['lost-reply'],
   fileDamage: ['damage'],
 };
@@ -65,7 +65,7 @@ export function randomWalk(
   const driven = others.filter((fault) => Object.values(table).flat().includes(fault.name) || damaging.includes(fault));
   const log: WalkLog = { steps: {}, errors: [] };
   let episodes: Episodes | undefined;
-  const hasStepped = (): boolean => Object.keys(log.steps).length > 0;
+  const hasStepped = (): boolean => Object.keys(log.steps).some((name) => name !== openingStep);
   let unitMs = expectedMs ?? usualUnitMs;
   const walkerOn = (stage: Stage, seed: number): Walker => {
     const possible = driven.filter((fault) => fault.possible(stage.cluster) === true && !isExcluded?.(fault.name));

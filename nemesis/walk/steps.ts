@@ -209,8 +209,8 @@ export const steps: readonly Step[] = [
     take: separateGroups,
   },
   { name: 'restart', needs: 'kill', isFrequent: always, take: restartSome },
-  { name: 'rolling restart', needs: 'restart', take: rollingRestart },
-  { name: 'disturb a shutdown', needs: 'restart', take: disturbShutdown },
+  { name: 'rolling restart', needs: 'graceful-restart', take: rollingRestart },
+  { name: 'disturb a shutdown', needs: 'graceful-restart', take: disturbShutdown },
   { name: 'need a damaged node', needs: 'damage', isFrequent: always, take: needDamagedNode },
   { name: 'pause the leader', needs: 'pause', take: pauseLeader },
 ];

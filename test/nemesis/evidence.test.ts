@@ -5,6 +5,7 @@ import { clientPause } from '../../nemesis/faults/client-pause.ts';
 import { clock } from '../../nemesis/faults/clock.ts';
 import { dataLoss } from '../../nemesis/faults/data-loss.ts';
 import { disk, diskFaultKinds } from '../../nemesis/faults/disk.ts';
+import { gracefulRestart } from '../../nemesis/faults/graceful-restart.ts';
 import { kill } from '../../nemesis/faults/kill.ts';
 import { link } from '../../nemesis/faults/link.ts';
 import { linkDefects } from '../../nemesis/faults/link-target.ts';
@@ -13,7 +14,6 @@ import { partition } from '../../nemesis/faults/partition.ts';
 import { shapeNames } from '../../nemesis/faults/partition-shapes.ts';
 import { pause } from '../../nemesis/faults/pause.ts';
 import { power } from '../../nemesis/faults/power.ts';
-import { restart } from '../../nemesis/faults/restart.ts';
 import { skewedLeader } from '../../nemesis/faults/skewed-leader.ts';
 import { slowCpu } from '../../nemesis/faults/slow-cpu.ts';
 import { slowDisk } from '../../nemesis/faults/slow-disk.ts';
@@ -51,8 +51,8 @@ const honest: readonly (readonly [string, Fault])[] = [
   ...shapeNames.map((shape) => [`partition:${shape}`, partition(shape)] as const),
   ['kill', kill()],
   ['kill:all', kill('all')],
-  ['restart', restart()],
-  ['restart:all', restart('all')],
+  ['graceful-restart', gracefulRestart()],
+  ['graceful-restart:all', gracefulRestart('all')],
   ['pause', pause()],
   ['pause:all', pause('all')],
   ['clock:jump', clock('jump')],
@@ -94,7 +94,7 @@ test('a disk error that no call meets counts neither way', async () => {
 });
 
 test('a restart is not proven by nodes that had to be killed', async () => {
-  const { inject, left } = await injectAndHeal(restart('all'), { ignoresSigterm: true });
+  const { inject, left } = await injectAndHeal(gracefulRestart('all'), { ignoresSigterm: true });
   expect(inject).toMatchObject({ proven: false, miss: { kind: 'inapplicable' } });
   expect(left).toEqual([]);
 });

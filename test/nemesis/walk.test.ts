@@ -132,7 +132,7 @@ test('a walk takes at most one member out at a time, and brings it back', async 
 });
 
 test('a rolling restart stops one node at a time', async () => {
-  const { actions } = await walk('restart', 1, () => ({}));
+  const { actions } = await walk('graceful-restart', 1, () => ({}));
   expect(
     new Set(actions.map((action) => action.kind === 'kill' && action.graceMs !== undefined && action.node)).size,
   ).toBe(6);

@@ -17,7 +17,7 @@ export async function probeValueSizes(state: RunState): Promise<ValueSizes> {
   const { plan, environment, signal } = state.options;
   if (plan.workload.options?.['value-bytes'] === undefined || plan.workload.valueBytes !== undefined) return {};
   const node = await findServer(state);
-  if (node === undefined) return { valueBytes: 0, valueLimit: 'no node accepted a write after the restart' };
+  if (node === undefined) return { valueBytes: 0, valueLimit: 'no node returned a value just after it was written' };
   let valueBytes = 0;
   for (const bytes of sizes) {
     const startMs = nowMs(environment.time);

@@ -21,8 +21,9 @@ export const startUnlessKilled = async (
   if (!isKilled(node)) await cluster.processes?.start(node);
 };
 
-function recordKill(log: ActionRecorder<NodeFields>, node: NodeName): void {
-  if (log.isActive(at(node))) return;
+function recordKill(log: ActionRecorder<KillFields>, node: NodeName): void {
+  // A kill may cut a graceful stop short.
+  if (log.isActive((action) => action.node === node && action.graceMs === undefined)) return;
   log.endProcess(node);
   log.begin({ node });
 }

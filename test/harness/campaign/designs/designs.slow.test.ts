@@ -14,8 +14,8 @@ async function run(flags: string) {
   return JSON.parse(stdout);
 }
 
-describe('restart', () => {
-  const flags = '--nodes 1 --workload keyspace --nemesis restart --rate 50 --time-limit 4s';
+describe('graceful-restart', () => {
+  const flags = '--nodes 1 --workload keyspace --nemesis graceful-restart --rate 50 --time-limit 4s';
 
   test('passes a correct shutdown, and catches one that loses data, also in a replay', async () => {
     expect(await run(flags)).toMatchObject({ verdict: 'pass' });

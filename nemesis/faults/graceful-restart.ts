@@ -15,8 +15,8 @@ export const usualGraceMs = 10_000;
 const readyTimeoutMs = 60_000;
 const readyPollMs = 50;
 
-export const restart = (only?: TargetSet): Fault<KillTarget> => ({
-  name: 'restart',
+export const gracefulRestart = (only?: TargetSet): Fault<KillTarget> => ({
+  name: 'graceful-restart',
   summary: `stops nodes one by one with SIGTERM, and restarts each on its data: ${targetSets.join(', ')}`,
   // The restarts use up part of the gap.
   rhythm: { holdMs: [500, 2000], gapMs: [1500, 4000] },
@@ -70,9 +70,9 @@ export async function untilReady({ cluster, time, signal }: Stage, node: NodeNam
   return true;
 }
 
-export const restartKind: FaultKind<KillTarget, TargetSet> = {
-  name: 'restart',
-  ...byTargetSet(restart),
+export const gracefulRestartKind: FaultKind<KillTarget, TargetSet> = {
+  name: 'graceful-restart',
+  ...byTargetSet(gracefulRestart),
   // A node that does not exit in time is killed.
   combines: ['kill'],
   needs: 'shutdown',
