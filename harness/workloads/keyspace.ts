@@ -8,6 +8,7 @@ import type { Workload } from './workload.ts';
 
 /** A recent key may still be on its way to a replica. */
 const recentKeys = 20;
+const maxConcurrentFinalReads = 10;
 
 /**
  * The data keeps growing, and most keys are not written again. So no later write hides a lost one or a deleted key that
@@ -33,10 +34,22 @@ export const keyspace: Workload = {
   timeoutMs: 1500,
   load: loadWith(false),
   recordedResult: (f, result) => (f === 'delete' && result === true ? undefined : result),
-  final: finalReadsOnEveryNode,
+  final: (nodes, keys) => fewAtOnce(finalReadsOnEveryNode(nodes, keys)),
   finalSample: true,
   checkers: () => [linearizable('kv', { vacuous: 'pass' })],
 };
+
+/** Thousands of reads from all clients at once can overload a small cluster until every one of them times out. */
+function fewAtOnce(inner: Generator): Generator {
+  return {
+    next(context) {
+      if (context.workers - context.free.length >= maxConcurrentFinalReads) return { kind: 'wait', rest: this };
+      const next = inner.next(context);
+      return next.kind === 'done' ? next : { ...next, rest: fewAtOnce(next.rest) };
+    },
+    update: (completed) => fewAtOnce(inner.update(completed)),
+  };
+}
 
 function loadWith(mayDelete: boolean): Workload['load'] {
   /** `count` numbers the operations, which makes every written value unique. */

@@ -159,7 +159,7 @@ test('a campaign says what it leaves out, and why', () => {
     expect.stringMatching(/^pause, stale-leader .*does not claim to survive 'pause'/),
     expect.stringMatching(/^clock with unfenced-lock.*assume correct clocks/),
     expect.stringMatching(/^client-pause with unfenced-lock .*fencing tokens/),
-    'register with clock, lost-reply, connection-reset; unfenced-lock (search longer, as in faultline campaign --for 1h)',
+    'register with clock, graceful-restart, lost-reply, connection-reset; keyspace; unfenced-lock (search longer, as in faultline campaign --for 1h)',
   ]);
 });
 
