@@ -26,7 +26,7 @@ export const openingStep = 'restart all nodes';
 const stepsPerEpisode = 6;
 const operationsPerEpisode = 4;
 const maxErrors = 10;
-/** In units. After that, a system with several roles may go on without successes, as it may during any fault. */
+/** In units. */
 const serviceWait = 12;
 
 const possibleSteps = (walker: Walker, all = steps): readonly Step[] =>
@@ -41,6 +41,7 @@ export class Episodes {
   readonly #log: WalkLog;
   readonly #maxOutageMs: number;
   readonly #operator: Operator;
+  #hasServed = false;
   #count = 0;
   #operationEpisodes = 0;
 
@@ -60,10 +61,13 @@ export class Episodes {
     const watch = (needs?: 'successes'): (() => boolean) => walker.stage.watchLoad?.(needs) ?? (() => true);
     await repair(walker.whole, used);
     await this.#operator.restoreMembers(walker);
-    if (!(await walker.until(watch('successes'), serviceWait))) {
-      const isServed = watch();
-      do await this.#operator.restoreMembers(walker);
-      while (!(await walker.until(isServed, serviceWait)));
+    let isServed = watch('successes');
+    if (await walker.until(isServed, serviceWait)) this.#hasServed = true;
+    // Behind several roles, some kind of operation may never have succeeded. Failures must then be enough.
+    else if (!this.#hasServed) isServed = watch();
+    while (!isServed()) {
+      await this.#operator.restoreMembers(walker);
+      await walker.until(isServed, serviceWait);
     }
     await walker.sleep(0.05, 0.5);
   }

@@ -15,7 +15,13 @@ const seeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1
 const never = new AbortController().signal;
 
 /** Lets the walk act for a while, and returns what it did. */
-async function walk(nemesis: string, seed: number, more: (time: VirtualTime) => Partial<Cluster>, forMs = 20_000) {
+async function walk(
+  nemesis: string,
+  seed: number,
+  more: (time: VirtualTime) => Partial<Cluster>,
+  forMs = 20_000,
+  watchLoad?: Stage['watchLoad'],
+) {
   const time = new VirtualTime();
   const fake = Object.assign(new FakeCluster(time, 6), more(time));
   const { cluster, actions } = record(fake, () => time.nowMs());
@@ -23,7 +29,7 @@ async function walk(nemesis: string, seed: number, more: (time: VirtualTime) => 
   if (parsed.kind === 'unknown') throw new Error(parsed.why);
   const fault = parsed.faults[0]!;
   const over = new AbortController();
-  const stage = { cluster, time, signal: never, hadLeader: true };
+  const stage = { cluster, time, signal: never, hadLeader: true, watchLoad };
   const holding = fault.hold!({ ...stage, signal: over.signal }, { seed }).catch(() => undefined);
   await time.run(Promise.all([holding, time.sleep(forMs).then(() => over.abort())]));
   const { measured } = await time.run(fault.heal(stage, { seed }));
@@ -129,6 +135,16 @@ test('a walk takes at most one member out at a time, and brings it back', async 
       expect(atMs).toBeGreaterThanOrEqual(removals[at - 1]?.untilMs ?? 0);
     expect(harm).toEqual([]);
   }
+});
+
+test('a walk does not restart a cluster that has stopped serving, even if failures would count as load', async () => {
+  let watches = 0;
+  const watchLoad: Stage['watchLoad'] = (needs) => {
+    const isServed = watches++ === 0 || needs !== 'successes';
+    return () => isServed;
+  };
+  const { log } = await walk('partition,kill', 1, () => ({}), 60_000, watchLoad);
+  expect(log.steps).toEqual({ 'restart all nodes': 1 });
 });
 
 test('a rolling restart stops one node at a time', async () => {
