@@ -82,16 +82,17 @@ export function injectFaults(
   });
 }
 
-/** As the verdict decides it. False for a fault that takes no node or link away, whose effect is unknown. */
+/** As the verdict decides it. A fault that takes nothing away may still impair its minority, as a slow link does. */
 function mustServe({ options: { plan }, observer }: RunState, { gone, cut }: Loss): boolean {
-  if (gone.length + cut.length === 0) return false;
+  const requirement = requirementOf(plan.system, plan.nodes);
+  if (gone.length + cut.length === 0) return requirement.quorum === 'majority';
   const { samples, leaders } = observer.statusLog;
   const impairment: Impairment = {
     nodes: new Set(gone),
     areConnected: (one, other) => one === other || !cut.some((link) => link.includes(one) && link.includes(other)),
     leaders: leaders.slice(-1).map(({ node }) => node),
   };
-  return healthyNodes(requirementOf(plan.system, plan.nodes), impairment, groupsIn(samples)).length > 0;
+  return healthyNodes(requirement, impairment, groupsIn(samples)).length > 0;
 }
 
 const plannedFrom = (startNs: number, faults: readonly Fault[], turns: readonly Turn[]): PlannedFaults => ({
