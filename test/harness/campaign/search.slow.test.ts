@@ -11,7 +11,7 @@ test('a pass says what it reached, and what it did not', async () => {
   const { code, stdout } = await run('campaign --for 1ms --jobs 1 --nodes 1');
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/^reached +concurrent operations on one key: \d+/m);
-  expect(stdout).toMatch(/^never +keyspace; set; counter; .*\(search longer/m);
+  expect(stdout).toMatch(/^never +keyspace; set; counter; .*\s+\(search longer/m);
   expect(stdout).not.toMatch(/^never +leader changes/m);
 });
 
