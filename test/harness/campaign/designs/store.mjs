@@ -4,7 +4,9 @@ import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 const { PORT, DIRECTORY, NODE, BEHAVIOR, OWNERS = '' } = process.env;
-const owners = OWNERS.split(',').filter(Boolean).map((owner) => owner.split('='));
+const owners = OWNERS.split(',')
+  .filter(Boolean)
+  .map((owner) => owner.split('='));
 const path = `${DIRECTORY}/log`;
 const values = new Map();
 
@@ -42,7 +44,10 @@ createServer(async (request, response) => {
   const [owner, address] = owners[key.charCodeAt(key.length - 1) % owners.length] ?? [NODE];
   if (owner !== NODE) {
     const options = { method, body: body || undefined, signal: AbortSignal.timeout(500) };
-    const answer = await fetch(`http://${address}${url}`, options).then((reply) => reply.text(), () => undefined);
+    const answer = await fetch(`http://${address}${url}`, options).then(
+      (reply) => reply.text(),
+      () => undefined,
+    );
     return response.writeHead(answer === undefined ? 504 : 200).end(answer);
   }
   if (method === 'PUT') return response.writeHead(write(key, JSON.parse(body).value)).end('{}');
