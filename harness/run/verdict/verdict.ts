@@ -25,6 +25,7 @@ import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
+import { shutdownNotes } from './shutdowns.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { walkCoverage, walkNotes } from './walk-coverage.ts';
@@ -96,7 +97,9 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...speedNotes(recordedRun),
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
-    ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),
+    ...(verdict.verdict === 'pass'
+      ? [...situationNotes(checks), ...walkNotes(history.named), ...shutdownNotes(recordedRun)]
+      : []),
     ...leases.notes,
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),

@@ -25,6 +25,12 @@ describe('graceful-restart', () => {
     expect(await faultline('replay', 'latest', '--store', store.path)).toMatchObject({ code: 1 });
   });
 
+  test('names an exit that reports a failure', async () => {
+    const { verdict, notes } = await run(`${flags} --option behavior=fails-at-shutdown`);
+    expect(verdict).toBe('pass');
+    expect(notes).toContainEqual(expect.stringContaining('n1 terminated with exit code 3 after SIGTERM'));
+  });
+
   test('does not pass if the signal only ends a wrapper', async () => {
     const { verdict, why } = await run(`${flags} --option behavior=forgets-at-shutdown --option start=command`);
     expect(verdict).toBe('undecided');

@@ -24,7 +24,7 @@ fsyncSync(openSync(DIRECTORY, 'r'));
 
 process.on('SIGTERM', () => {
   if (BEHAVIOR === 'forgets-at-shutdown') truncateSync(path, 0);
-  process.exit(0);
+  process.exit(BEHAVIOR === 'fails-at-shutdown' ? 3 : 0);
 });
 
 function write(key, value) {

@@ -4,7 +4,7 @@ options:
   behavior:
     summary: a limit or a bug
     default: correct
-    values: [correct, small-values, crashes-on-strings, truncates-at-start, forgets-at-shutdown, never-syncs]
+    values: [correct, small-values, crashes-on-strings, truncates-at-start, forgets-at-shutdown, fails-at-shutdown, never-syncs]
   start: { summary: how the shell starts the server, default: exec, values: [exec, command] }
 start:
   command: [sh, -c, '{{options.start}} node store.mjs; exit']
