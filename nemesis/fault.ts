@@ -3,6 +3,7 @@
  * never what it requested.
  */
 
+import type { StepRecorder } from './actions/step.ts';
 import type { Cluster, DamageKind, DiskUse, HitCheck, Miss, NodeName } from './cluster.ts';
 import type { Journal } from './journal.ts';
 import type { RandomSource } from './random.ts';
@@ -50,6 +51,8 @@ export interface Stage {
   readonly watchLoad?: ((needs?: 'successes') => () => boolean) | undefined;
   readonly varyLoad?: ((factor: number, forMs: number) => void) | undefined;
   readonly logs?: Logs | undefined;
+  /** @internal */
+  readonly steps?: StepRecorder | undefined;
 }
 
 /** The information available to a fault when it chooses its targets. */

@@ -7,6 +7,7 @@
  * the caller.
  */
 
+import type { StepRecorder } from './actions/step.ts';
 import { waitForLine } from './actions/wait-for-line.ts';
 import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
 import { confirmHit, missed, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
@@ -63,6 +64,7 @@ export interface NemesisOptions {
   readonly logs?: Logs | undefined;
   /** Returns the cluster through which a triggered injection acts, so that its actions are recorded with the trigger. */
   triggeredBy?(firing: Firing): Cluster;
+  readonly steps?: StepRecorder | undefined;
 }
 
 export interface Injection {
@@ -391,13 +393,13 @@ async function injectAndHold(
   { untilMs, solo, firing }: { readonly untilMs: number; readonly solo: boolean; readonly firing?: Firing },
 ): Promise<Injection> {
   const { fault, context } = track;
-  const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, timeline } = context;
+  const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, steps, timeline } = context;
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
   if (mayExtendRun) timeline.extend();
   const lengths = { turnMs: untilMs - startedAtMs, overtimeMs: timeline.endMs - untilMs };
-  const stage: Stage = { cluster, time, signal, journal, watchLoad, varyLoad, hadLeader, logs, ...lengths };
+  const stage: Stage = { cluster, time, signal, journal, watchLoad, varyLoad, hadLeader, logs, steps, ...lengths };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;

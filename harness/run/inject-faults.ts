@@ -36,20 +36,21 @@ export function injectFaults(
   faults: readonly Fault[],
   { stop, overtime }: { readonly stop: AbortSignal; readonly overtime: Overtime | undefined },
 ): Promise<NemesisReport> {
-  const { options, recorder, clients, recording, roles } = state;
+  const { options, recorder, activeClients: clients, activeRecording: recording, roles } = state;
   const { plan, environment, schedule } = options;
   const { time } = environment;
   const stage = {
-    cluster: recording!.cluster,
+    cluster: recording.cluster,
     time: faultTime(time),
     note: (f: string, value: Json) => recorder.note(f, value as Value),
     signal: stop,
     earlyMs: environment.isVirtualTime ? 0 : earlyLineMs,
     logs: logsOf(options, running),
-    triggeredBy: (firing: Firing) => recording!.triggeredBy(firing),
+    triggeredBy: (firing: Firing) => recording.triggeredBy(firing),
+    steps: recording,
   };
   if (schedule !== undefined)
-    return playActions(roles === undefined ? withLeader(schedule, recording!.leader) : schedule, stage, roles);
+    return playActions(roles === undefined ? withLeader(schedule, recording.leader) : schedule, stage, roles);
   const turns = scheduleOf(faults, plan.timeLimitMs, plan.seed);
   state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
   const { failoverMs, nodes, system } = plan;
@@ -66,15 +67,15 @@ export function injectFaults(
     hadLeader: state.observer.statusLog.leaders.length > 0,
     mustServe: (loss) => mustServe(state, loss),
     watchLoad: (needs) => {
-      const unserved = clients!.watch(minOkDuringFault);
+      const unserved = clients.watch(minOkDuringFault);
       // Maelstrom nodes need not be available. Two events per operation, and one more for the time to prove the fault.
       const attempts = minCountsOf(plan)?.duringFault;
-      if (attempts !== undefined) return () => clients!.eventsSinceWatch > 2 * attempts;
+      if (attempts !== undefined) return () => clients.eventsSinceWatch > 2 * attempts;
       if (needs === 'successes' || servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
       // While a dependency is down, nothing can succeed, so the verdict accepts failures instead. Slow successes are
       // not such an outage. Each attempt has an invocation and a completion.
       const isEveryKindTried = () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
-      return () => unserved().size === 0 || (clients!.failuresSinceWatch >= minOkDuringFault && isEveryKindTried());
+      return () => unserved().size === 0 || (clients.failuresSinceWatch >= minOkDuringFault && isEveryKindTried());
     },
     faults,
     schedule: turns,

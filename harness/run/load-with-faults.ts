@@ -126,7 +126,7 @@ export async function loadWithFaults(
   over.abort();
   if (throttle !== undefined) state.observer.note(throttle.notes);
   const delayMs = state.roles?.clock.delayMs ?? 0;
-  if (delayMs > 0 && !early.aborted) recording.loadEnded(plan.timeLimitMs + delayMs);
+  if (delayMs !== 0 && !early.aborted) recording.loadEnded(plan.timeLimitMs + delayMs);
   const ofInvariants = checking && (await checking);
   recording.end();
   const [, progressTest] = await Promise.all(all);
@@ -170,6 +170,7 @@ function roleTrackerOf({ options, recording }: RunState): RoleTracker | undefine
     cluster,
     leader,
     peersOf,
+    steps: recording,
     failoverMs: plan.failoverMs,
     time: faultTime(environment.time),
   });

@@ -7,6 +7,8 @@ import type { Schedule } from './schedule.ts';
 export interface Sighting {
   /** Undefined if there was no leader. */
   readonly node: string | undefined;
+  /** Absent for the leader of the whole cluster. */
+  readonly group?: string;
   readonly atMs: number;
   readonly untilMs: number;
 }
@@ -22,7 +24,9 @@ const injectionMs = 250;
  */
 export function withSightedLeaders(actions: readonly Action[], sightings: readonly Sighting[]): Action[] {
   return actions.map((action) => {
-    const sighting = sightings.findLast(({ atMs }) => toNanosecond(atMs) <= action.atMs);
+    const sighting = sightings.findLast(
+      ({ group, atMs }) => group === action.step?.group && toNanosecond(atMs) <= action.atMs,
+    );
     if (sighting?.node === undefined || action.atMs - sighting.untilMs > maxAgeMs) return action;
     const seenMs = toNanosecond(sighting.untilMs);
     const isOutdated = actions.some(({ atMs }) => atMs >= seenMs && atMs < action.atMs - injectionMs);

@@ -66,7 +66,7 @@ export function playbackGenerator({ operations, adapt, beganNs, endNs, roles }: 
 /** Replays operations unchanged, regardless of earlier responses. */
 export const asRecorded: Adapt = (operation) => operation;
 
-interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'triggeredBy'> {
+interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'triggeredBy' | 'steps'> {
   readonly cluster: Cluster;
   readonly time: Time;
   readonly note: (f: string, value: Json) => void;
@@ -88,7 +88,7 @@ export async function playActions(
   const check = observing && (await observing);
   const beganAtMs = time.nowMs();
   const note = (action: Action, end: 'start' | 'stop', firing?: Firing): void => {
-    const { kind, atMs: _, untilMs: __, leader: _leader, trigger: _trigger, ...target } = action;
+    const { kind, atMs: _, untilMs: __, leader: _leader, trigger: _trigger, step: _step, ...target } = action;
     stage.note(`${kind}-${end}`, {
       target: target as Json,
       ...(firing && end === 'start' && { trigger: notedTrigger(firing) }),
@@ -104,6 +104,7 @@ export async function playActions(
       actions: roles?.actions ?? actions,
       untilMs: endedMs,
       retarget: roles && ((starting, active) => roles.retarget(starting, active, signal)),
+      beforeWait: roles && ((untilMs, active) => roles.followElections(untilMs, active, signal)),
       retargetTriggered: roles && ((injection) => roles.retargetTriggered(injection, signal)),
       onMissedTrigger: (missed) => stage.note(missedTriggerNote, missed),
       note,

@@ -1,11 +1,14 @@
 import { type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
+import type { AwaitedElection, RecordedStep, StepRecorder } from '../../nemesis/actions/step.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { withoutDurations } from '../../nemesis/fault-length.ts';
+import { severalGroups } from '../../nemesis/faults/targets.ts';
 import type { Firing } from '../../nemesis/trigger.ts';
 import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
+import { durationMs } from '../support/units.ts';
 import { type Sighting, withSightedLeaders } from './action-leaders.ts';
-import type { Leadership, Schedule, ScheduledOperation } from './schedule.ts';
+import type { Election, Leadership, Schedule, ScheduledOperation } from './schedule.ts';
 
 type FinalPhases = Pick<Schedule, 'majority' | 'final' | 'stopsAtCrash'>;
 const allFinalPhases: FinalPhases = { majority: true, final: true };
@@ -23,7 +26,7 @@ export interface ScheduleRecordingOptions {
 }
 
 /** Records a run as a schedule, from the start of its load. */
-export class ScheduleRecording {
+export class ScheduleRecording implements StepRecorder {
   #after: FinalPhases;
   readonly leader: string | undefined;
   readonly #nowMs: () => number;
@@ -31,6 +34,7 @@ export class ScheduleRecording {
   readonly #operations: ScheduledOperation[] = [];
   #leaders: readonly Leadership[];
   readonly #sightings: Sighting[] | undefined;
+  readonly #elections: Election[] = [];
   readonly #beganMs: number;
   #endedMs: number | undefined;
   #ended = false;
@@ -58,14 +62,29 @@ export class ScheduleRecording {
     return this.#withLeaders(this.#actions.triggeredBy(firing));
   }
 
-  #withLeaders(cluster: Cluster): Cluster {
-    return { ...cluster, leader: async () => this.#seen(await cluster.leader()) };
+  inStep(stepNow: () => RecordedStep | undefined): Cluster {
+    return this.#withLeaders(this.#actions.inStep(stepNow));
   }
 
-  #seen(node: string | undefined): string | undefined {
+  elected(election: AwaitedElection, waitedMs: number): void {
+    // A simulated replay repeats the elections exactly.
+    if (this.#sightings === undefined) return;
+    const untilMs = toNanosecond(this.#nowMs());
+    this.#elections.push({ ...election, atMs: toNanosecond(Math.max(0, untilMs - waitedMs)), untilMs });
+  }
+
+  #withLeaders(cluster: Cluster): Cluster {
+    return { ...cluster, leader: async () => this.#seen(await cluster.leader(), cluster) };
+  }
+
+  #seen(node: string | undefined, cluster: Cluster): string | undefined {
     const last = this.#leaders.at(-1);
     const nowMs = this.#nowMs();
-    this.#sightings?.push({ node, atMs: nowMs, untilMs: nowMs });
+    const now = { atMs: nowMs, untilMs: nowMs };
+    this.#sightings?.push(
+      { node, ...now },
+      ...severalGroups(cluster).map(({ name, leader }) => ({ node: leader, group: name, ...now })),
+    );
     if (node === undefined) return node;
     if (node === last?.node) this.#leaders = [...this.#leaders.slice(0, -1), { ...last, untilMs: nowMs }];
     else this.#leaders = [...this.#leaders, { node, atMs: nowMs, untilMs: nowMs }];
@@ -83,14 +102,18 @@ export class ScheduleRecording {
 
   /** Moves the time limit, at which the load of a replay ends, to this time or to now. */
   loadEnded(atMs = this.#nowMs()): void {
-    this.#request = { ...this.#request, timeLimit: `${Math.max(1, toNanosecond(atMs))}ms` };
+    const { nemesis, timeLimit } = this.#request;
+    this.#request = {
+      ...this.#request,
+      // A duration that does not fit into the time limit is refused.
+      nemesis: atMs < durationMs(timeLimit, 'timeLimit') ? withoutDurations(nemesis) : nemesis,
+      timeLimit: `${Math.max(1, toNanosecond(atMs))}ms`,
+    };
   }
 
   /** Makes a replay end now too, without the progress test. */
   loadStopped(): void {
     this.loadEnded();
-    // A duration that does not fit into the time limit is refused.
-    this.#request = { ...this.#request, nemesis: withoutDurations(this.#request.nemesis) };
     this.#after = { ...this.#after, majority: false };
   }
 
@@ -107,6 +130,7 @@ export class ScheduleRecording {
       version: 1,
       request: this.#request,
       leaders: this.#leaders,
+      ...(this.#elections.length > 0 && { elections: this.#elections }),
       ...this.#after,
       endedMs,
       actions: this.#sightings === undefined ? actions : withSightedLeaders(actions, this.#sightings),

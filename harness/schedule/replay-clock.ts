@@ -13,7 +13,7 @@ export class ReplayClock implements Time {
     this.#beganMs = time.nowMs();
   }
 
-  /** The total of all waits. */
+  /** The total of all waits, less the time that was skipped. */
   get delayMs(): number {
     return this.#delayMs;
   }
@@ -35,6 +35,11 @@ export class ReplayClock implements Time {
       isDone = true;
     });
     await this.holdUntil(() => isDone, Number.POSITIVE_INFINITY, signal);
+  }
+
+  /** Moves the clock forward, so that everything within this time is due at once. */
+  skip(ms: number): void {
+    this.#delayMs -= Math.max(0, ms);
   }
 
   /** Keeps the clock from advancing until `isOver` is true, for at most `limitMs`. */

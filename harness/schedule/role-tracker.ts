@@ -1,15 +1,17 @@
 /** Gives the nodes of a replay on real processes the roles that they had in the schedule. */
 
-import { type Action, type DirectedLink, linkName, swapNodes } from '../../nemesis/actions/action.ts';
+import { type Action, type DirectedLink, linkName, nodesIn, swapNodes } from '../../nemesis/actions/action.ts';
+import type { StepRecorder } from '../../nemesis/actions/step.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Time } from '../../nemesis/fault.ts';
 import { defined } from '../support/defined.ts';
 import { seconds } from '../support/format.ts';
 import { nsPerMs } from '../support/time.ts';
 import { withActionLeaders } from './action-leaders.ts';
-import { type Alignment, NodeMapping } from './node-mapping.ts';
+import { awaitElection, electionsWithCause } from './elections.ts';
+import { type Alignment, type AlignmentRequest, NodeMapping } from './node-mapping.ts';
 import { ReplayClock } from './replay-clock.ts';
-import type { Schedule } from './schedule.ts';
+import type { Election, Schedule } from './schedule.ts';
 
 /** Queries start this long before an action, because one takes its full timeout while a node is paused. */
 const lookaheadMs = 1000;
@@ -24,7 +26,8 @@ export const missedRolesNote = 'the replay could not give the nodes their record
 
 export interface RoleTrackerOptions {
   readonly schedule: Schedule;
-  readonly cluster: Pick<Cluster, 'leader'>;
+  readonly cluster: Pick<Cluster, 'leader' | 'groups'>;
+  readonly steps?: StepRecorder | undefined;
   /** The leader at the start of the load. */
   readonly leader: string | undefined;
   /** The nodes that can replace a node, including itself. */
@@ -38,13 +41,16 @@ export class RoleTracker {
   /** The schedule's actions, with their recorded leaders. */
   readonly actions: readonly Action[];
   readonly clock: ReplayClock;
-  readonly #cluster: Pick<Cluster, 'leader'>;
+  readonly #cluster: RoleTrackerOptions['cluster'];
+  readonly #steps: StepRecorder | undefined;
+  /** Those that are still to come. */
+  #elections: readonly Election[];
   readonly #mapping: NodeMapping;
   readonly #peersOf: (node: string) => readonly string[];
   readonly #beganMs: number;
   readonly #electionWaitMs: number;
-  /** The latest response. Undefined if there was no leader, or the response is too old for the next action. */
-  #leader: string | undefined;
+  /** The latest response, by group and for the whole cluster. Empty if it is too old for the next action. */
+  #leaders = new Map<string | undefined, string | undefined>();
   #last: { readonly recorded: string; readonly atMs: number; readonly alignment: Alignment } | undefined;
   /** The time of the latest actions that have started. */
   #startedMs = -1;
@@ -52,15 +58,17 @@ export class RoleTracker {
   #hasTimedOut = false;
   readonly #misses = new Set<string>();
 
-  constructor({ schedule, cluster, leader, peersOf, time, failoverMs = 0 }: RoleTrackerOptions) {
+  constructor({ schedule, cluster, steps, leader, peersOf, time, failoverMs = 0 }: RoleTrackerOptions) {
     this.#electionWaitMs = Math.max(minElectionWaitMs, 3 * failoverMs);
     this.actions = withActionLeaders(schedule).actions;
     this.clock = new ReplayClock(time);
     this.#cluster = cluster;
+    this.#steps = steps;
+    this.#elections = electionsWithCause(schedule);
     this.#mapping = new NodeMapping(this.actions, peersOf);
     this.#peersOf = schedule.leaders.length === 0 ? (node) => [node] : peersOf;
     this.#beganMs = time.nowMs();
-    this.#leader = leader;
+    this.#leaders.set(undefined, leader);
     const recorded = schedule.leaders[0]?.node;
     if (recorded !== undefined)
       this.#mapping.align({ recorded, actual: leader, atMs: 0, active: [], acceptsIsolated: true });
@@ -88,24 +96,49 @@ export class RoleTracker {
       Math.min(...times.filter((ms) => ms > this.#startedMs)) - (this.clock.nowMs() - this.#beganMs);
     while (!stop.aborted && Number.isFinite(leftMs())) {
       if (leftMs() > lookaheadMs + pollMs) {
-        this.#leader = undefined;
+        this.#leaders.clear();
         await this.clock.sleep(leftMs() - lookaheadMs, stop);
       } else {
-        this.#leader = await this.#cluster.leader().catch(() => undefined);
+        await this.#queryLeaders();
         // The queries become more frequent as the action approaches.
         await this.clock.sleep(Math.max(pollMs, Math.min(leftMs(), lookaheadMs) / 2), stop);
       }
     }
   }
 
+  async #queryLeaders(): Promise<void> {
+    const leader = await this.#cluster.leader().catch(() => undefined);
+    this.#leaders = new Map(this.#cluster.groups?.().map(({ name, leader }) => [name, leader]));
+    this.#leaders.set(undefined, leader);
+  }
+
+  /** Waits for the recorded elections up to this time, so that what followed each keeps its distance from it. */
+  async followElections(untilMs: number, active: readonly Action[], signal: AbortSignal): Promise<void> {
+    const due = this.#elections.filter((election) => election.untilMs <= untilMs);
+    this.#elections = this.#elections.filter((election) => !due.includes(election));
+    for (const election of due) {
+      const { group, leader: recorded, untilMs: atMs } = election;
+      const candidates = election.candidates.map(this.#mapping.actualOf);
+      const findWinner = async (): Promise<string | undefined> => {
+        await this.#queryLeaders();
+        return candidates.find((node) => node === this.#leaders.get(group));
+      };
+      const won = await awaitElection(election, { clock: this.clock, beganMs: this.#beganMs, findWinner, signal });
+      if (won === undefined) continue;
+      this.#steps?.elected({ candidates, leader: won.leader, ...(group !== undefined && { group }) }, won.waitedMs);
+      this.#mapping.align({ recorded, actual: won.leader, atMs, active, acceptsIsolated: true });
+    }
+  }
+
   /** Returns the actions that start now with their actual nodes. Waits if the leader has yet to be elected. */
   async retarget(starting: readonly Action[], active: readonly Action[], signal: AbortSignal): Promise<Action[]> {
     const { atMs } = starting[0]!;
-    const recorded = starting.find(({ leader }) => leader !== undefined)?.leader;
+    const { leader: recorded, step } = starting.find(({ leader }) => leader !== undefined) ?? {};
     if (recorded !== undefined) {
+      const actual = (): string | undefined => this.#leaders.get(step?.group);
       if (this.#last?.recorded !== recorded || atMs - this.#last.atMs > simultaneousMs)
-        this.#last = { recorded, atMs, alignment: await this.#align(recorded, atMs, active, signal) };
-      if (!signal.aborted) this.#noteMisses(starting, recorded);
+        this.#last = { recorded, atMs, alignment: await this.#align({ recorded, atMs, active }, actual, signal) };
+      if (!signal.aborted) this.#noteMisses(starting, recorded, actual());
     }
     this.#startedMs = atMs;
     return starting.map((action) => this.#mapping.apply(action));
@@ -128,18 +161,21 @@ export class RoleTracker {
     return mapped();
   }
 
-  async #align(recorded: string, atMs: number, active: readonly Action[], signal: AbortSignal): Promise<Alignment> {
+  async #align(
+    request: Pick<AlignmentRequest, 'recorded' | 'atMs' | 'active'>,
+    actual: () => string | undefined,
+    signal: AbortSignal,
+  ): Promise<Alignment> {
     const align = (acceptsIsolated: boolean): Alignment =>
-      this.#mapping.align({ recorded, actual: this.#leader, atMs, active, acceptsIsolated });
+      this.#mapping.align({ ...request, actual: actual(), acceptsIsolated });
     await this.clock.holdUntil(() => align(false) !== 'electing', this.#hasTimedOut ? 0 : this.#electionWaitMs, signal);
     const alignment = align(true);
     if (alignment === 'electing' || alignment === 'found') this.#hasTimedOut = alignment === 'electing';
     return alignment;
   }
 
-  #noteMisses(starting: readonly Action[], recorded: string): void {
+  #noteMisses(starting: readonly Action[], recorded: string, actual: string | undefined): void {
     const { alignment, atMs } = defined(this.#last, 'an alignment precedes its use');
-    const actual = this.#leader;
     // A fault that has deposed the leader leaves the cluster without one, in the recorded run too.
     if (alignment === 'found' || (alignment === 'deposed' && actual === undefined)) return;
     const expected = this.actualOf(recorded);
@@ -159,6 +195,3 @@ export class RoleTracker {
     return [`${missedRolesNote} ${misses.slice(0, maxListed).join(', ')}${more}`];
   }
 }
-
-const nodesIn = (action: Action): readonly string[] =>
-  'links' in action ? action.links.flat() : 'node' in action ? [action.node] : [];

@@ -9,6 +9,7 @@ import { z } from 'zod';
 import type { Value } from '../../checkers/history/operation.ts';
 import { type Action, actionKinds, type Span } from '../../nemesis/actions/action.ts';
 import { ms, node } from '../../nemesis/actions/definition.ts';
+import type { AwaitedElection, RecordedStep } from '../../nemesis/actions/step.ts';
 import { compilePattern } from '../../nemesis/fault-list.ts';
 import { type RecordedTrigger, triggerAims } from '../../nemesis/trigger.ts';
 import { isNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
@@ -27,6 +28,9 @@ export interface Leadership extends Span {
   readonly node: string;
 }
 
+/** From the start of the wait until the new leader was seen. */
+export type Election = AwaitedElection & Span;
+
 export interface Schedule {
   readonly version: 1;
   readonly request: RunRequest;
@@ -36,6 +40,8 @@ export interface Schedule {
    * leaderless systems.
    */
   readonly leaders: readonly Leadership[];
+  /** The elections that steps and scenarios waited for in real time. A replay in real time waits for them too. */
+  readonly elections?: readonly Election[];
   /**
    * Whether the progress test follows: on virtual time, a majority must make progress under load without the other
    * nodes. Its actions and operations are recorded too, but a replay derives them from the seed again.
@@ -65,6 +71,21 @@ const trigger = z.strictObject({
   delayMs: ms,
 } satisfies Record<keyof RecordedTrigger, z.ZodType>);
 
+const step = z.strictObject({
+  number: z.int(),
+  name: z.string(),
+  seed: z.int(),
+  group: z.string().exactOptional(),
+} satisfies Record<keyof RecordedStep, z.ZodType>);
+
+const election = z.strictObject({
+  candidates: z.array(node),
+  leader: node,
+  group: z.string().exactOptional(),
+  atMs: ms,
+  untilMs: ms,
+} satisfies Record<keyof Election, z.ZodType>);
+
 const action = z.discriminatedUnion(
   'kind',
   Object.entries(actionKinds).map(([kind, { fields }]) =>
@@ -75,6 +96,7 @@ const action = z.discriminatedUnion(
       untilMs: ms,
       leader: node.exactOptional(),
       trigger: trigger.exactOptional(),
+      step: step.exactOptional(),
     }),
   ) as never,
 ) as unknown as z.ZodType<Action>;
@@ -116,6 +138,7 @@ const file = z.strictObject({
   version: z.literal(1),
   request,
   leaders: z.array(z.strictObject({ node, atMs: ms, untilMs: ms })),
+  elections: z.array(election).exactOptional(),
   majority: z.boolean(),
   final: z.boolean(),
   stopsAtCrash: z.literal(true).exactOptional(),

@@ -13,7 +13,7 @@ export function timesOf(schedule: Schedule): number[] {
 }
 
 export function mapTimes(schedule: Schedule, move: (ms: number) => number): Schedule {
-  const { request, endedMs, leaders, actions, operations } = schedule;
+  const { request, endedMs, leaders, elections, actions, operations } = schedule;
   const all = <Lasting extends Span>(some: readonly Lasting[]): Lasting[] =>
     some.map((one) => ({ ...one, atMs: move(one.atMs), untilMs: move(one.untilMs) }));
   return {
@@ -21,6 +21,7 @@ export function mapTimes(schedule: Schedule, move: (ms: number) => number): Sche
     request: { ...request, timeLimit: `${Math.max(1, move(limitMs(schedule)))}ms` },
     endedMs: move(endedMs),
     leaders: all(leaders),
+    ...(elections && { elections: all(elections) }),
     actions: all(actions),
     operations: operations
       .map((operation) => ({ ...operation, atMs: move(operation.atMs) }))
@@ -35,6 +36,7 @@ export function cutOut(schedule: Schedule, fromMs: number, toMs: number): Schedu
   const rest = {
     ...schedule,
     leaders: fromMs > 0 ? schedule.leaders : leadersFrom(until, schedule.leaders),
+    ...(schedule.elections && { elections: schedule.elections.filter(({ untilMs }) => !inside(untilMs)) }),
     actions: schedule.actions.filter(({ atMs, untilMs }) => !(inside(atMs) && inside(untilMs))),
     operations: schedule.operations.filter(({ atMs }) => !inside(atMs)),
   };
@@ -105,7 +107,8 @@ function mapPauses(schedule: Schedule, pause: (ms: number, at: number, all: numb
   if (times.every((ms) => later.get(ms) === ms)) return undefined;
   // No time is cut out after this, so only the first leader matters.
   const leaders = schedule.leaders.slice(0, 1).map(({ node }) => ({ node, atMs: 0, untilMs: 0 }));
-  return mapTimes({ ...schedule, leaders }, (ms) => later.get(ms) ?? 0);
+  const { elections: _, ...rest } = schedule;
+  return mapTimes({ ...rest, leaders }, (ms) => later.get(ms) ?? 0);
 }
 
 const toNanosecond = (ms: number): number => Math.round(ms * 1e6) / 1e6;

@@ -27,6 +27,7 @@ import {
 import { cut, type DirectedLink, shape } from './kinds/links.ts';
 import { add, handOver, order, takeOut } from './kinds/membership.ts';
 import { kill, pause, pauseClient, starveCpu, upgrade } from './kinds/processes.ts';
+import type { RecordedStep } from './step.ts';
 
 export type { DirectedLink };
 
@@ -80,6 +81,8 @@ interface Recorded extends Span {
   readonly leader?: NodeName;
   /** The action followed a log line. A replay waits for such a line, and starts the action after it. */
   readonly trigger?: RecordedTrigger;
+  /** The step of a walk that took the action. */
+  readonly step?: RecordedStep;
 }
 
 export type UntimedAction = { [Kind in ActionKind]: { readonly kind: Kind } & ActionKinds[Kind] }[ActionKind];
@@ -94,9 +97,15 @@ export const definitionOf = (kind: ActionKind): ActionDefinition<Action, Capabil
 export const victimOf = (action: Action): NodeName | undefined =>
   'node' in action && definitionOf(action.kind).endsWithProcess ? action.node : undefined;
 
-/** Maps every string in an action. This is safe because no other string in an action can equal a node name. */
+/** Maps every string in an action. This is safe because only the name of a group can equal that of a node. */
 export const renameNodes = (action: Action, name: (text: string) => string): Action =>
-  JSON.parse(JSON.stringify(action), (_, value) => (typeof value === 'string' ? name(value) : value));
+  JSON.parse(JSON.stringify(action), (key, value) =>
+    typeof value === 'string' && key !== 'group' ? name(value) : value,
+  );
+
+/** The node that the action targets, or the ends of its links. */
+export const nodesIn = (action: Action): readonly NodeName[] =>
+  'links' in action ? action.links.flat() : 'node' in action ? [action.node] : [];
 
 export const swapNodes = (action: Action, a: NodeName, b: NodeName): Action =>
   renameNodes(action, (name) => (name === a ? b : name === b ? a : name));

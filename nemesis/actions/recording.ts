@@ -4,6 +4,7 @@ import type { Cluster } from '../cluster.ts';
 import type { Firing, RecordedTrigger } from '../trigger.ts';
 import { type Action, type ActionKind, actionKinds, definitionOf, victimOf } from './action.ts';
 import type { ActionRecorder, CapabilityMethod, CapabilityName } from './definition.ts';
+import type { RecordedStep, StepRecorder } from './step.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: must match the parameters of every capability method
 type Method = (...args: any[]) => unknown;
@@ -41,7 +42,7 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
   'membership.isUserDefined': true,
 };
 
-export interface Recording {
+export interface Recording extends Pick<StepRecorder, 'inStep'> {
   /** A wrapper with the same capabilities that records their use. */
   readonly cluster: Cluster;
   /** Like `cluster`, for the actions that follow a line which has just been logged. */
@@ -57,11 +58,16 @@ export function record(cluster: Cluster, nowMs: () => number): Recording {
     cluster: recordingCluster(cluster, (kind) => log.of(kind)),
     triggeredBy(firing) {
       const triggerAt = log.fire(firing);
-      return recordingCluster(cluster, (kind) => log.of(kind, triggerAt));
+      return recordingCluster(cluster, (kind) => log.of(kind, (atMs) => ({ trigger: triggerAt(atMs) })));
     },
+    inStep: (stepNow) => recordingCluster(cluster, (kind) => log.of(kind, () => originOf(stepNow()))),
     actions: () => log.actions(),
   };
 }
+
+type Origin = Pick<Action, 'trigger' | 'step'>;
+
+const originOf = (step: RecordedStep | undefined): Origin => (step === undefined ? {} : { step });
 
 type RecorderOf = (kind: ActionKind) => ActionRecorder<Action>;
 
@@ -136,10 +142,10 @@ class ActionLog {
     return (atMs) => ({ ...common, waitedMs: toNanosecond(waitedMs), delayMs: toNanosecond(atMs - lineMs) });
   }
 
-  of(kind: ActionKind, triggerAt?: (atMs: number) => RecordedTrigger): ActionRecorder<Action> {
+  of(kind: ActionKind, originAt?: (atMs: number) => Origin): ActionRecorder<Action> {
     const begin = (action: Action, atMs: number, untilMs: number): void => {
-      const trigger = triggerAt && { trigger: triggerAt(atMs) };
-      this.#actions = [...this.#actions, { kind, ...(action as object), atMs, untilMs, ...trigger } as Action];
+      const origin = originAt?.(atMs);
+      this.#actions = [...this.#actions, { kind, ...(action as object), atMs, untilMs, ...origin } as Action];
     };
     const isOwn = (predicate: (action: Action) => boolean) => (action: Action) =>
       action.kind === kind && predicate(action);

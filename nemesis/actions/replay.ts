@@ -6,6 +6,7 @@ import type { Firing } from '../trigger.ts';
 import { type Action, definitionOf, victimOf } from './action.ts';
 import type { ReplayState } from './definition.ts';
 import { replayTriggered, type TriggerOptions } from './replay-triggered.ts';
+import type { RecordedStep, StepRecorder } from './step.ts';
 
 export interface ReplayOptions extends TriggerOptions {
   readonly cluster: Cluster;
@@ -18,6 +19,9 @@ export interface ReplayOptions extends TriggerOptions {
    * stand still, or the following actions are late.
    */
   retarget?: ((starting: readonly Action[], active: readonly Action[]) => Promise<readonly Action[]>) | undefined;
+  /** Called before the replay waits for its next action, with the active ones. It may move `time` in either direction. */
+  beforeWait?: ((untilMs: number, active: readonly Action[]) => Promise<void>) | undefined;
+  readonly steps?: StepRecorder | undefined;
   /** See `NemesisOptions`. */
   triggeredBy?(firing: Firing): Cluster;
   /** Called when an action starts and when it ends. `firing` is the line that it has waited for. */
@@ -28,7 +32,7 @@ export interface ReplayOptions extends TriggerOptions {
 
 /** Resolves when the replay has finished. Actions that are still active are left to `healAll`. */
 export async function replayActions(options: ReplayOptions): Promise<void> {
-  const { time, retarget, note, signal } = options;
+  const { time, retarget, beforeWait, note, signal } = options;
   const startMs = time.nowMs();
   const work: Promise<void>[] = [];
   let active: readonly Action[] = [];
@@ -36,7 +40,8 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
   const replacements = new Map<Action, Action>();
   const replaced = (action: Action): Action => replacements.get(action) ?? action;
   const playerFor = (firing?: Firing) => {
-    const cluster = (firing && options.triggeredBy?.(firing)) ?? options.cluster;
+    let step: RecordedStep | undefined;
+    const cluster = (firing && options.triggeredBy?.(firing)) ?? options.steps?.inStep(() => step) ?? options.cluster;
     const apply = (action: Action, end: 'begin' | 'end'): void => {
       note(action, end === 'begin' ? 'start' : 'stop', firing);
       if (end === 'end' && isKilled(victimOf(action), active)) return;
@@ -45,6 +50,7 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
     return async (actions: readonly Action[], untilMs: number): Promise<void> => {
       for (const transition of transitions(actions)) {
         if (transition.ms >= untilMs) break;
+        if (beforeWait !== undefined && firing === undefined) await beforeWait(transition.ms, active);
         await time.sleep(Math.max(0, startMs + transition.ms - time.nowMs()), signal);
         const starting = [...transition.started, ...transition.instants];
         if (retarget !== undefined && firing === undefined && starting.length > 0 && !signal.aborted)
@@ -54,6 +60,7 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
         const ended = transition.ended.map(replaced);
         const started = transition.started.map(replaced);
         const instants = transition.instants.map(replaced);
+        step = [...starting, ...ended][0]?.step;
         // Apply simultaneous changes in one synchronous step, as in the original run, so that nothing runs in between.
         active = [...active.filter((action) => !ended.includes(action)), ...started];
         for (const action of ended) apply(action, 'end');

@@ -134,18 +134,22 @@ export class ScenarioContext {
 
   /** Sleeps for `ms`, or for a random time between `ms` and `maxMs`. */
   async sleep(ms: number, maxMs = ms): Promise<void> {
-    await this.#stage.time.sleep(between(this.#random, ms, maxMs) * this.#adaptation.timeScale, this.#stage.signal);
+    // A poll must not draw, or the number of polls would change all later choices.
+    const drawnMs = ms === maxMs ? ms : between(this.#random, ms, maxMs);
+    await this.#stage.time.sleep(drawnMs * this.#adaptation.timeScale, this.#stage.signal);
     this.#throwIfAborted();
   }
 
   /** Waits until one of these nodes is the leader with the highest term, and returns it. */
   async waitForLeader(nodes: readonly NodeName[], withinMs: number): Promise<NodeName> {
     const timeoutMs = Math.round(withinMs * this.#adaptation.timeScale);
-    const deadlineMs = this.#stage.time.nowMs() + timeoutMs;
+    const startMs = this.#stage.time.nowMs();
+    const deadlineMs = startMs + timeoutMs;
     for (;;) {
       const leader = await this.#cluster.leader();
       if (leader !== undefined && nodes.includes(leader)) {
         this.#log(`${leader} is the leader`);
+        this.#stage.steps?.elected({ candidates: nodes, leader }, this.#stage.time.nowMs() - startMs);
         return leader;
       }
       if (this.#stage.time.nowMs() >= deadlineMs)

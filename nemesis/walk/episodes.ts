@@ -1,7 +1,8 @@
 /** The episodes of a random walk. Each starts from a healthy cluster, and heals nothing between its steps. */
 import type { CapabilityName } from '../actions/definition.ts';
+import type { RecordedStep } from '../actions/step.ts';
 import { repair } from '../heal-all.ts';
-import { pick, shuffled } from '../random.ts';
+import { intBetween, pick, type RandomSource, shuffled, stream } from '../random.ts';
 import { ScenarioMissed } from '../scenarios/context.ts';
 import { faultInside } from './aimed-fault.ts';
 import { burst, delayAllLinks, drawConditions, drawLoad } from './conditions.ts';
@@ -23,6 +24,12 @@ export interface WalkLog {
 
 export const openingStep = 'restart all nodes';
 
+const slowDown = 'slow down';
+
+type Take = (walker: Walker) => Promise<void>;
+
+const drawSeed = ({ random }: Walker): number => intBetween(random, 0, 2 ** 31);
+
 const stepsPerEpisode = 6;
 const operationsPerEpisode = 4;
 const maxErrors = 10;
@@ -36,6 +43,10 @@ const hasOperations = (walker: Walker): boolean => walker.has('admin') || walker
 
 export const canStep = (walker: Walker): boolean => possibleSteps(walker).length > 0 || hasOperations(walker);
 
+/**
+ * Each episode draws its steps and their seeds from its own stream, and each step its choices from that seed. So nothing
+ * that depends on timing, such as a wait or an early end, changes the choices of a later step.
+ */
 export class Episodes {
   readonly #walker: Walker;
   readonly #log: WalkLog;
@@ -44,6 +55,9 @@ export class Episodes {
   #hasServed = false;
   #count = 0;
   #operationEpisodes = 0;
+  #stepCount = 0;
+  /** The step that is under way. */
+  step: RecordedStep | undefined;
 
   /** An episode ends early after `maxOutageMs` without service. */
   constructor(walker: Walker, log: WalkLog, maxOutageMs: number) {
@@ -58,6 +72,7 @@ export class Episodes {
   /** Waits as long as it takes, so that the next restart does not cure a cluster that is stuck. */
   async recover(used: readonly CapabilityName[]): Promise<void> {
     const walker = this.#walker;
+    this.step = undefined;
     const watch = (needs?: 'successes'): (() => boolean) => walker.stage.watchLoad?.(needs) ?? (() => true);
     await repair(walker.whole, used);
     await this.#operator.restoreMembers(walker);
@@ -74,6 +89,7 @@ export class Episodes {
 
   /** Lets a change of members finish, which needs a healthy cluster. `walker` belongs to the heal. */
   async end(walker: Walker, used: readonly CapabilityName[]): Promise<void> {
+    this.step = undefined;
     if (!walker.has('membership')) return;
     await repair(
       walker.whole,
@@ -83,17 +99,17 @@ export class Episodes {
   }
 
   /** Without `isFreeWalk`, it only takes steps, in place of a scenario. */
-  async next(isFreeWalk: boolean): Promise<void> {
+  async next(isFreeWalk: boolean, random: RandomSource): Promise<void> {
     const whole = this.#walker;
     const count = this.#count++;
-    const walker = whole.forEpisode(drawGroup(whole.whole, whole.random), 0.4);
+    const walker = whole.forEpisode(drawGroup(whole.whole, random), 0.4, random);
     const hasSteps = possibleSteps(walker).length > 0;
-    if (isFreeWalk && count === 0 && walker.has('kill')) await this.attempt(openingStep, () => restartAll(walker));
+    if (isFreeWalk && count === 0 && walker.has('kill')) await this.attempt(walker, openingStep, restartAll);
     else if (hasOperations(walker) && (!hasSteps || (isFreeWalk && walker.chance(walker.has('admin') ? 0.5 : 0.25))))
-      await this.#disturbOperations(whole.forEpisode(undefined));
+      await this.#disturbOperations(whole.forEpisode(undefined, 0, random));
     else if (hasSteps) await this.#takeSteps(walker, isFreeWalk && walker.chance(0.6));
     else {
-      await this.#tryTo('slow down', () => drawConditions(walker));
+      await this.#tryTo(walker, slowDown, drawConditions);
       await walker.sleep(2, 5);
     }
   }
@@ -105,18 +121,24 @@ export class Episodes {
     const chosen = possible.filter(
       ({ isFrequent }, at) => at === 0 || walker.chance(isFrequent?.(walker) ? 0.8 : 0.45),
     );
-    await this.#tryTo('slow down', () => drawConditions(walker));
+    await this.#tryTo(walker, slowDown, drawConditions);
     const over = new AbortController();
     if (withOperations && hasOperations(walker))
-      void this.#operator.keepBusy(walker, AbortSignal.any([signal, over.signal]));
+      void this.#operator.keepBusy(
+        walker,
+        stream(drawSeed(walker), 'operator'),
+        AbortSignal.any([signal, over.signal]),
+      );
     let isServed = watchLoad?.('successes');
     let servedMs = time.nowMs();
     try {
       for (let count = 0; count < stepsPerEpisode && time.nowMs() - servedMs < this.#maxOutageMs; count++) {
         const { name, take } = pick(walker.random, chosen);
-        await walker.findLeader();
-        drawLoad(walker, this.#maxOutageMs / 2);
-        if (signal.aborted || !(await this.attempt(name, () => take(walker, this.#operator)))) return;
+        const step = (): Promise<void> => {
+          drawLoad(walker, this.#maxOutageMs / 2);
+          return take(walker, this.#operator);
+        };
+        if (signal.aborted || !(await this.attempt(walker, name, step))) return;
         if (isServed?.() === false) continue;
         isServed = watchLoad?.('successes');
         servedMs = time.nowMs();
@@ -129,17 +151,17 @@ export class Episodes {
   /** An operation gets far only in a healthy cluster, so each starts in one, and meets a single fault. */
   async #disturbOperations(walker: Walker): Promise<void> {
     if (walker.has('admin') && (this.#operationEpisodes++ === 0 || walker.chance(0.4)))
-      await this.#runBackToBack(walker);
-    if (walker.has('link') && walker.chance(0.8)) await this.#tryTo('slow down', () => delayAllLinks(walker));
+      await this.#tryTo(walker, 'run admin actions back to back', () => this.#runBackToBack(walker));
+    if (walker.has('link') && walker.chance(0.8)) await this.#tryTo(walker, slowDown, delayAllLinks);
     for (let count = 0; count < operationsPerEpisode; count++) {
       await this.#operator.untilIdle(walker);
-      const operation = this.#operator.draw(walker);
+      const operation = this.#operator.draw(walker, walker.random);
       if (operation === undefined) return;
       let wasInside = false;
       const disturb = async (): Promise<void> => {
         wasInside = await faultInside(walker, operation.name, () => this.#operator.run(operation));
       };
-      if (!(await this.#tryTo(operation.name, disturb))) return;
+      if (!(await this.#tryTo(walker, `disturb: ${operation.name}`, disturb))) return;
       this.#countStep(`${wasInside ? 'disturb' : 'run'}: ${operation.name}`);
       const isServed = walker.stage.watchLoad?.('successes') ?? (() => true);
       if (!(await walker.until(isServed, this.#maxOutageMs / walker.unitMs))) return;
@@ -156,8 +178,8 @@ export class Episodes {
   }
 
   /** Counts the step if it completes. */
-  async attempt(name: string, step: () => Promise<void>): Promise<boolean> {
-    const hasCompleted = await this.#tryTo(name, step);
+  async attempt(walker: Walker, name: string, take: Take): Promise<boolean> {
+    const hasCompleted = await this.#tryTo(walker, name, take);
     if (hasCompleted) this.#countStep(name);
     return hasCompleted;
   }
@@ -167,15 +189,21 @@ export class Episodes {
   }
 
   /** A step may fail because another fault has taken its node down. */
-  async #tryTo(name: string, step: () => Promise<void>): Promise<boolean> {
+  async #tryTo(walker: Walker, name: string, take: Take): Promise<boolean> {
     const { errors } = this.#log;
+    const { random: ofEpisode, group } = walker;
+    const seed = drawSeed(walker);
+    this.step = { number: ++this.#stepCount, name, seed, ...(group !== undefined && { group }) };
     try {
-      await step();
+      await walker.beginStep(stream(seed, name));
+      await take(walker);
       return true;
     } catch (error) {
       if (!(error instanceof ScenarioMissed) && errors.length < maxErrors)
         errors.push(`${name}: ${(error as Error).message}`);
       return false;
+    } finally {
+      walker.random = ofEpisode;
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Runs admin actions and membership changes beside a walk, one at a time. The walk does not wait for them. */
 import { capabilityOf } from '../capability.ts';
 import type { NodeName } from '../cluster.ts';
-import { pick } from '../random.ts';
+import { logBetween, pick, type RandomSource } from '../random.ts';
 import type { Walker } from './walker.ts';
 
 export interface Operation {
@@ -24,12 +24,12 @@ export class Operator {
   }
 
   /** Undefined while one is running, or if the walk has no such fault. */
-  draw(walker: Walker): Operation | undefined {
+  draw(walker: Walker, random: RandomSource): Operation | undefined {
     if (this.#running !== undefined) return undefined;
-    const kinds = [adminActions(walker, walker.random()), this.#memberChanges(walker)].filter(
+    const kinds = [adminActions(walker, random()), this.#memberChanges(walker, random)].filter(
       ({ length }) => length > 0,
     );
-    return kinds.length === 0 ? undefined : pick(walker.random, pick(walker.random, kinds));
+    return kinds.length === 0 ? undefined : pick(random, pick(random, kinds));
   }
 
   /** Never rejects: under faults, an operation may well fail. */
@@ -52,13 +52,13 @@ export class Operator {
     }
   }
 
-  /** Starts one operation after another until the signal aborts. */
-  async keepBusy(walker: Walker, over: AbortSignal): Promise<void> {
+  /** Starts one operation after another until the signal aborts. It runs beside the steps, so it needs its own stream. */
+  async keepBusy(walker: Walker, random: RandomSource, over: AbortSignal): Promise<void> {
     const { time } = walker.stage;
     // At times, one follows before the system has cleaned up after the previous one.
-    const maxGap = walker.chance(0.5) ? 0.15 : 1.5;
-    for (; !over.aborted; await time.sleep(walker.spanMs(maxGap / 10, maxGap), over)) {
-      const operation = this.draw(walker);
+    const maxGapMs = walker.unitMs * (random() < 0.5 ? 0.15 : 1.5);
+    for (; !over.aborted; await time.sleep(logBetween(random, maxGapMs / 10, maxGapMs), over)) {
+      const operation = this.draw(walker, random);
       if (operation !== undefined) void this.run(operation);
     }
   }
@@ -77,11 +77,11 @@ export class Operator {
         .catch(() => undefined);
   }
 
-  #memberChanges(walker: Walker): Operation[] {
+  #memberChanges(walker: Walker, random: RandomSource): Operation[] {
     if (!walker.has('membership')) return [];
     if (this.#removed !== undefined) return [this.#addition(walker, this.#removed)];
     const membership = capabilityOf(walker.whole, 'membership');
-    const node = pick(walker.random, walker.whole.nodes);
+    const node = pick(random, walker.whole.nodes);
     const removal = (method: 'remove' | 'replace'): Operation => ({
       name: `${method} a member`,
       changesMembers: true,

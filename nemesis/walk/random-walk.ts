@@ -101,7 +101,8 @@ export function randomWalk(
     },
 
     async hold(stage, { seed }) {
-      const walker = walkerOn(stage, seed);
+      const cluster = stage.steps?.inStep(() => episodes?.step) ?? stage.cluster;
+      const walker = walkerOn({ ...stage, cluster }, seed);
       episodes = new Episodes(walker, log, Math.min(maxOutage * unitMs, progressMs / 4));
       // A repair of the members would add each node again.
       const usual = capabilitiesOf(walker, table).filter((name) => name !== 'membership' && name !== 'dataLoss');
@@ -111,14 +112,15 @@ export function randomWalk(
         await episodes.recover(used);
         // Some systems follow none of the scenarios.
         const isFruitless = !hasStepped() && stage.time.nowMs() > halfTimeMs;
+        const random = stream(seed, `episode ${episode}`);
         const groups = electingGroups(stage.cluster);
-        const cast = usesScenarios ? walker.forEpisode(groups[episode % groups.length], 1) : undefined;
+        const cast = usesScenarios ? walker.forEpisode(groups[episode % groups.length], 1, random) : undefined;
         const applicable = scenarios.filter((one) => cast && applies(one, cast) && !isExcluded?.(one.name));
         const scenario =
           (await cast?.findLeader()) && !isFruitless ? applicable[episode % applicable.length] : undefined;
         used = scenario?.needs ?? usual;
-        if (cast === undefined || scenario === undefined) await episodes.next(!usesScenarios);
-        else await episodes.attempt(scenario.name, () => play(scenario, cast));
+        if (cast === undefined || scenario === undefined) await episodes.next(!usesScenarios, random);
+        else await episodes.attempt(cast, scenario.name, () => play(scenario, cast));
       }
     },
 

@@ -1,3 +1,4 @@
+import type { StepRecorder } from '../actions/step.ts';
 import { capabilityOf } from '../capability.ts';
 import type { Cluster, DamageKind, Group, Link, NodeName } from '../cluster.ts';
 import type { Stage } from '../fault.ts';
@@ -30,12 +31,20 @@ export interface Walk {
   readonly lengths?: Map<string, OperationLength>;
 }
 
+const recorderOfGroup = (steps: StepRecorder, group: string): StepRecorder => ({
+  inStep: (stepNow) => steps.inStep(stepNow),
+  elected: (election, waitedMs) => steps.elected({ ...election, group }, waitedMs),
+});
+
 /** What the steps of a walk act through. Durations are in units of the time that a failover takes. */
 export class Walker {
   /** Its cluster may be only one group of `whole`. */
   readonly stage: Stage;
   readonly whole: Cluster;
-  readonly random: RandomSource;
+  /** Each step replaces it with its own stream. */
+  random: RandomSource;
+  /** The name of the group, if the cluster of `stage` is one. */
+  group: string | undefined;
   readonly unitMs: number;
   readonly links: readonly Link[];
   readonly damages: readonly DamageKind[];
@@ -66,20 +75,23 @@ export class Walker {
    * A walker for a new episode, on one group or else on the whole cluster. With this probability, each other group keeps
    * its links to both sides of a partition.
    */
-  forEpisode(group: Group | undefined, sparedShare = 0): Walker {
-    const { random, damages, unitMs, lengths, whole } = this;
+  forEpisode(group: Group | undefined, sparedShare = 0, random = this.random): Walker {
+    const { damages, unitMs, lengths, whole } = this;
     const walk = { random, faults: this.#faults, damages, unitMs, lengths };
     const spared = (group === undefined ? [] : severalGroups(whole))
-      .flatMap(({ nodes }) => (this.chance(sparedShare) ? nodes : []))
+      .flatMap(({ nodes }) => (random() < sparedShare ? nodes : []))
       .filter((node) => !group?.nodes.includes(node));
     const cluster = group === undefined ? whole : viewOfGroup(whole, group, spared);
-    const walker = new Walker({ ...this.stage, cluster }, walk, whole);
+    const steps = group && this.stage.steps && recorderOfGroup(this.stage.steps, group.name);
+    const walker = new Walker({ ...this.stage, cluster, ...(steps && { steps }) }, walk, whole);
+    walker.group = group?.name;
     walker.hasLeader = group?.hasHadLeader ?? (this.hasLeader || this.stage.hadLeader === true);
     return walker;
   }
 
+  /** The leader comes first, so that a seed draws the same roles whichever node leads. */
   get nodes(): readonly NodeName[] {
-    return this.stage.cluster.nodes;
+    return [this.leader, ...this.stage.cluster.nodes.filter((node) => node !== this.leader)];
   }
 
   /** In a random order. */
@@ -149,8 +161,16 @@ export class Walker {
   async findLeader(): Promise<boolean> {
     const leader = await this.stage.cluster.leader();
     this.hasLeader ||= leader !== undefined;
-    this.leader = leader ?? (this.hasLeader ? this.leader : pick(this.random, this.nodes));
+    this.leader = leader ?? this.leader;
     return leader !== undefined;
+  }
+
+  /** Starts a step with its own random stream. Without a leader, it draws the node that takes the leader's place. */
+  async beginStep(random: RandomSource): Promise<void> {
+    this.random = random;
+    const substitute = pick(random, this.stage.cluster.nodes);
+    await this.findLeader();
+    if (!this.hasLeader) this.leader = substitute;
   }
 
   /** Resolves to false after `units`. */
@@ -164,9 +184,13 @@ export class Walker {
     return true;
   }
 
-  untilNewLeader(units = 3): Promise<boolean> {
-    const previous = this.leader;
-    return this.until(async () => (await this.findLeader()) && this.leader !== previous, units);
+  async untilNewLeader(units = 3): Promise<boolean> {
+    const { time, steps } = this.stage;
+    const [previous, ...candidates] = this.nodes;
+    const startMs = time.nowMs();
+    const isElected = await this.until(async () => (await this.findLeader()) && this.leader !== previous, units);
+    if (isElected) steps?.elected({ candidates, leader: this.leader }, time.nowMs() - startMs);
+    return isElected;
   }
 
   async untilNewTerm(): Promise<boolean> {

@@ -24,12 +24,12 @@ async function walk(
 ) {
   const time = new VirtualTime();
   const fake = Object.assign(new FakeCluster(time, 6), more(time));
-  const { cluster, actions } = record(fake, () => time.nowMs());
+  const { cluster, actions, inStep } = record(fake, () => time.nowMs());
   const parsed = parseNemesis(`random-walk,${nemesis}`, { leaseMs: 1000, pluggedIn: true });
   if (parsed.kind === 'unknown') throw new Error(parsed.why);
   const fault = parsed.faults[0]!;
   const over = new AbortController();
-  const stage = { cluster, time, signal: never, hadLeader: true, watchLoad };
+  const stage = { cluster, time, signal: never, hadLeader: true, watchLoad, steps: { inStep, elected: () => undefined } };
   const holding = fault.hold!({ ...stage, signal: over.signal }, { seed }).catch(() => undefined);
   await time.run(Promise.all([holding, time.sleep(forMs).then(() => over.abort())]));
   const { measured } = await time.run(fault.heal(stage, { seed }));
@@ -145,6 +145,24 @@ test('a walk does not restart a cluster that has stopped serving, even if failur
   };
   const { log } = await walk('partition,kill', 1, () => ({}), 60_000, watchLoad);
   expect(log.steps).toEqual({ 'restart all nodes': 1 });
+});
+
+test.each(seeds(5))('seed %i takes the same steps, however long a query of the leader takes', async (seed) => {
+  const stepsAt = async (latencyMs: number) => {
+    const leaderAt = (time: VirtualTime) => ({ leader: () => time.sleep(latencyMs).then(() => 'n2') });
+    const { actions } = await walk('partition,kill,pause,link', seed, leaderAt, 90_000);
+    const early = actions.filter(({ step }) => step!.number <= 16);
+    expect(early.length).toBeLessThan(actions.length);
+    return early.map(({ atMs: _, untilMs: __, ...action }) => action);
+  };
+  const [fast, slow] = [await stepsAt(1), await stepsAt(130)];
+  expect(new Set(fast.map(({ step }) => step!.seed)).size).toBeGreaterThan(8);
+  const stepsOf = (actions: typeof fast) => [...new Set(actions.map(({ step }) => JSON.stringify(step)))];
+  expect(stepsOf(slow)).toEqual(stepsOf(fast));
+  // An aimed fault follows the activity that it has seen.
+  const unaimed = (actions: typeof fast) =>
+    actions.filter(({ kind, step }) => kind !== 'cut' && !step!.name.startsWith('disturb'));
+  expect(unaimed(slow)).toEqual(unaimed(fast));
 });
 
 test('a rolling restart stops one node at a time', async () => {

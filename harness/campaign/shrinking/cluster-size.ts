@@ -15,7 +15,7 @@ export function hasNumberedNodes({ request }: Schedule): boolean {
 
 /** Removes nodes. Operations that were sent to a removed node go to a remaining one. */
 export function fewerNodes(schedule: Schedule, from: number, count: number): Schedule | undefined {
-  const { request, leaders, actions, operations } = schedule;
+  const { request, leaders, elections, actions, operations } = schedule;
   const all = request.system.startsWith(maelstromPrefix)
     ? plan(request).nodes
     : Array.from({ length: request.nodes }, (_, at) => `n${at + 1}`);
@@ -43,6 +43,11 @@ export function fewerNodes(schedule: Schedule, from: number, count: number): Sch
     leaders: leaders
       .filter(({ node }) => stays(node))
       .map((leadership) => ({ ...leadership, node: name(leadership.node) })),
+    ...(elections && {
+      elections: elections
+        .filter(({ leader }) => stays(leader))
+        .map((one) => ({ ...one, leader: name(one.leader), candidates: one.candidates.filter(stays).map(name) })),
+    }),
     actions: fewer,
     operations: operations.map((operation, at) => ({
       ...operation,

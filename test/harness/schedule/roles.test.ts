@@ -11,6 +11,7 @@ import type { Context } from '../../../harness/workloads/generator/generator.ts'
 import type { Action } from '../../../nemesis/actions/action.ts';
 import type { Cluster } from '../../../nemesis/cluster.ts';
 import { between, pick, stream } from '../../../nemesis/random.ts';
+import { Walker } from '../../../nemesis/walk/walker.ts';
 import { sweep } from '../../checkers/sweep.ts';
 import { VirtualTime } from '../../nemesis/virtual-time.ts';
 
@@ -42,6 +43,8 @@ class ElectingCluster {
   readonly time = new VirtualTime();
   readonly hits: Hit[] = [];
   readonly victims = new Map<string, Hit['kind']>();
+  readonly electedMs: number[] = [];
+  readonly healedMs: number[] = [];
   leader: string | undefined;
   /** The next leaders; random ones follow. */
   successors: string[] = [];
@@ -61,12 +64,15 @@ class ElectingCluster {
     if (kind !== 'cut') this.leader = undefined;
     void this.time.sleep(between(this.#random, ...this.electionMs)).then(() => {
       const healthy = this.nodes.filter((one) => !this.victims.has(one));
+      this.electedMs.push(this.time.nowMs());
       this.leader = this.successors.shift() ?? pick(this.#random, healthy);
     });
   }
 
   get cluster(): Cluster {
-    const heal = async (node: string) => void this.victims.delete(node);
+    const heal = async (node: string) => {
+      if (this.victims.delete(node)) this.healedMs.push(this.time.nowMs());
+    };
     return {
       nodes: this.nodes,
       clients: [],
@@ -139,10 +145,68 @@ async function replay(schedule: Schedule, world: ElectingCluster, peersOf = (_: 
   const { time, leader } = world;
   const recording = world.record();
   const { cluster } = recording;
-  const roles = new RoleTracker({ schedule, cluster, leader, peersOf, time });
-  await time.run(playActions(schedule, { cluster, time, signal, note: () => undefined }, roles));
+  const roles = new RoleTracker({ schedule, cluster, steps: recording, leader, peersOf, time });
+  await time.run(playActions(schedule, { cluster, steps: recording, time, signal, note: () => undefined }, roles));
   return { roles, hits: world.hits, victims: world.victims, schedule: recording.schedule };
 }
+
+describe('a step that restarts the leader 300 ms after the election of its successor', () => {
+  const step = { number: 1, name: 'depose', seed: 7 };
+  const electingIn = (ms: number) => Object.assign(new ElectingCluster(ms), { electionMs: [ms, ms] as const });
+  async function recordStep() {
+    const world = electingIn(600);
+    const { time } = world;
+    const recording = world.record();
+    const stage = { cluster: recording.inStep(() => step), time, signal, steps: recording };
+    const walker = new Walker(stage, { random: stream(1, 'step'), faults: ['kill'], unitMs: 500 });
+    const take = async () => {
+      await walker.findLeader();
+      const { leader } = walker;
+      await walker.context().kill(leader);
+      await walker.untilNewLeader();
+      await time.sleep(300);
+      await walker.context().start(leader);
+      await time.sleep(100);
+    };
+    await time.run(take());
+    return recording.schedule;
+  }
+
+  test.each([50, 600, 1900])('keeps that distance, and its name, if the election takes %i ms', async (ms) => {
+    let schedule = await recordStep();
+    for (const electionMs of [ms, 1000]) {
+      expect(parseSchedule(serialiseSchedule(schedule))).toEqual({ schedule });
+      const world = electingIn(electionMs);
+      ({ schedule } = await replay(schedule, world));
+      expect(Math.abs(world.healedMs[0]! - world.electedMs[0]! - 300)).toBeLessThan(50);
+      expect(schedule.actions).toMatchObject([{ kind: 'kill', step }]);
+    }
+  });
+
+  test('is not waited for once its fault is removed', async () => {
+    const schedule = await recordStep();
+    const later = { kind: 'pause', node: schedule.elections![0]!.leader, atMs: 900, untilMs: 950 } as const;
+    const { roles } = await replay({ ...schedule, actions: [later] }, electingIn(600));
+    expect(roles.clock.delayMs).toBe(0);
+  });
+});
+
+test("a step on one group follows that group's leader", async () => {
+  const world = new ElectingCluster(1, 'n1');
+  const groupsLedBy = (second: string) => () =>
+    [
+      { name: 'first', nodes: ['n1', 'n2'], leader: 'n1' },
+      { name: 'second', nodes: ['n3', 'n4', 'n5'], leader: second },
+    ].map((group) => ({ ...group, term: 1, hasHadLeader: true }));
+  const withGroups = (one: ElectingCluster, second: string) =>
+    Object.defineProperty(one, 'cluster', { value: { ...one.cluster, groups: groupsLedBy(second) } });
+  const recording = withGroups(world, 'n4').record();
+  const cluster = recording.inStep(() => ({ number: 1, name: 'pause the leader', seed: 1, group: 'second' }));
+  await world.time.run(cluster.leader().then(() => cluster.processes!.pause('n4')));
+  await world.time.run(world.time.sleep(100));
+  const { hits } = await replay(recording.schedule, withGroups(new ElectingCluster(2, 'n1'), 'n5'));
+  expect(hits).toMatchObject([{ kind: 'pause', node: 'n5' }]);
+});
 
 const rolesOf = (hits: readonly Hit[]) => hits.map(({ kind, wasLeader }) => [kind, wasLeader]);
 
