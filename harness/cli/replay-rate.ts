@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { conditionsOf } from '../campaign/replay/conditions.ts';
 import { cleanReplaysNeeded, luckOf, maxLuck, whyNotClean } from '../campaign/replay/luck.ts';
-import { showsKind } from '../campaign/replay/search.ts';
+import { recurs } from '../campaign/replay/same-violation.ts';
 import { type CheckedRun, weakerChecks } from '../campaign/replay/weaker-checks.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { RunRequest } from '../run/plan.ts';
@@ -131,7 +131,7 @@ async function storeRate(replays: Replays, original: ReplayedRun): Promise<strin
   const { directory, stored, request, runs } = replays;
   const kind = original.verdict.diagnosis?.kind;
   const checked = runs.filter(({ infrastructureError }) => infrastructureError === undefined);
-  const failed = checked.filter(({ verdict }) => kind !== undefined && showsKind(verdict, kind)).length;
+  const failed = checked.filter(({ verdict }) => kind !== undefined && recurs(verdict, kind)).length;
   if ((stored?.failed ?? 0) > 0 || hasOtherSettings(replays) || checked.length < 2 || failed === 0) return [];
   const rate = { failed, replays: checked.length };
   try {

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { threadProgram } from '../api/thread-program.ts';
 import { isExclusive } from '../campaign/campaign.ts';
+import { maxPacedRuns } from '../campaign/pacing.ts';
 import { ExecutorReplayer } from '../campaign/replay/attempts.ts';
 import { cleanReplaysNeeded } from '../campaign/replay/luck.ts';
 import { type FailedRun, type ShrinkOutcome, shrinkStored } from '../campaign/replay/shrink-stored.ts';
@@ -11,16 +12,20 @@ import { Simulators } from '../campaign/simulate/simulators.ts';
 import { commandCode } from '../campaign/work/command-code.ts';
 import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
 import { watchingLocally } from '../campaign/work/watching-executor.ts';
+import { environmentNamed } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { describeCause } from '../report/data/cause.ts';
 import { readRunFiles } from '../report/run-files.ts';
+import { wrapWithPrefix } from '../report/wrap.ts';
 import { plan } from '../run/plan.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes } from '../support/exit-codes.ts';
-import { counted, shellCommand } from '../support/format.ts';
+import { counted, duration, shellCommand } from '../support/format.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { oneLine, printable } from '../support/terminal.ts';
+import { nsPerMs } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';
 import { type Args, flag, logToStderr, text } from './command.ts';
 import { parallelRuns } from './parallel-runs.ts';
@@ -86,7 +91,11 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   const { schedule, store, times } = request;
   const run = await failedRunOf(request);
   const planned = plan(schedule.request);
-  const fitting = parallelRuns(args, availableParallelism(), [planned], Number.POSITIVE_INFINITY);
+  const cores = availableParallelism();
+  // Nodes on fast clocks need the CPU time that a replay would otherwise spend waiting.
+  const hasFastClocks = (planned.request.speed ?? 1) > 1;
+  const maxJobs = hasFastClocks ? cores : maxPacedRuns(await environmentNamed(planned.environment).cores?.());
+  const fitting = parallelRuns(args, maxJobs, [planned], Number.POSITIVE_INFINITY);
   const local = new LocalExecutor({ jobs: isExclusive(planned) ? 1 : fitting, store });
   const progress = new StatusLine(process.stderr);
   const notify = (line: string): void => progress.log(line);
@@ -96,7 +105,7 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
       `shrinking '${run.diagnosis.kind}' for up to ${text(args, 'shrink-time') ?? shrinkDefaults.time}; Ctrl-C keeps the best run so far`,
     ),
   );
-  const replayer = new ExecutorReplayer(executor);
+  const replayer = new ExecutorReplayer(executor, args.jobs === undefined ? cores : fitting);
   const result = await shrinkStored(run, { replayer, store, limitMs, times, signal, progress });
   progress.clear();
   if (result.error !== undefined) notify(`faultline: ${result.error}`);
@@ -116,7 +125,7 @@ async function failedRunOf({ schedule, directory }: ShrinkRequest): Promise<Fail
 }
 
 function formatOutcome(outcome: ShrinkOutcome): string {
-  const { shrunk, rate, others } = outcome;
+  const { shrunk, rate, cause, loadMs, others } = outcome;
   const otherLines = others.map(
     ({ dir, headline }) => `A replay showed another violation, kept in ${relative('', dir)}: ${oneLine(headline)}`,
   );
@@ -125,9 +134,11 @@ function formatOutcome(outcome: ShrinkOutcome): string {
   const needed = rate && cleanReplaysNeeded(rate);
   return [
     formatShrunk(shrunk, 'the original'),
+    ...(loadMs === undefined ? [] : [`Its load takes ${formatMs(loadMs.to)} instead of ${formatMs(loadMs.from)}.`]),
     rate === undefined
       ? `How often it fails was not measured. To measure it: ${shrunk.replay} --times ${shrinkDefaults.times}`
       : `It failed in ${rate.failed} of ${counted(rate.replays, 'fresh replay')}.`,
+    ...(rate && cause ? describeCause(cause, rate) : []).flatMap((line) => wrapWithPrefix('- ', oneLine(line), 80)),
     ...otherLines,
     '',
     `report   ${shrunk.report}`,
@@ -136,6 +147,8 @@ function formatOutcome(outcome: ShrinkOutcome): string {
     '',
   ].join('\n');
 }
+
+const formatMs = (ms: number): string => duration(Math.round(ms * nsPerMs));
 
 function notShrunkLines({ failed, replays, stoppedEarly }: ShrinkOutcome): string[] {
   const found = `Not shrunk: the violation appeared in ${failed} of ${counted(replays, 'replay')} of the run and its parts.`;

@@ -51,7 +51,11 @@ export const replay: Command = {
         defaultDescription: shrinkDefaults.time,
         describe: 'with --shrink: time limit, including the final attempts',
       })
-      .option('jobs', { type: 'number', defaultDescription: 'one per core', describe: 'with --shrink: runs at a time' })
+      .option('jobs', {
+        type: 'number',
+        defaultDescription: 'as many as the CPUs have time for',
+        describe: 'with --shrink: runs at a time',
+      })
       .option('swarm', { type: 'boolean', describe: 'the seeds come from simulate --swarm' })
       .option('json', {
         type: 'boolean',

@@ -65,6 +65,7 @@ function diagnoseFailure({ failure, finding, others }: FoundFailure, history: Hi
     story: story.lines,
     operations: operations.map(({ operation, role }) => ({ operation, role })),
     affected: { what, count: affected.length, histogram: histogramOf(times, window) },
+    ...(proof && { proof: { fromNs: proof.fromNs, toNs: proof.toNs } }),
     window,
   };
 }

@@ -1,8 +1,9 @@
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { preparationMs } from '../../nemesis/minority.ts';
-import { clientNodes, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
+import { clientNodes, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
+import { peersOf } from '../schedule/peers.ts';
 import { asRecorded, playbackGenerator } from '../schedule/playback.ts';
 import { RoleTracker } from '../schedule/role-tracker.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
@@ -162,14 +163,11 @@ function roleTrackerOf({ options, recording }: RunState): RoleTracker | undefine
   const { plan, schedule, environment } = options;
   if (schedule === undefined || environment.isVirtualTime) return undefined;
   const { cluster, leader } = recording!;
-  const { topology } = plan.system;
-  const peersOf = (node: string): readonly string[] =>
-    topology === undefined && plan.nodes.includes(node) ? plan.nodes : (roleOf(topology, node)?.nodes ?? [node]);
   return new RoleTracker({
     schedule,
     cluster,
     leader,
-    peersOf,
+    peersOf: peersOf(plan),
     steps: recording,
     failoverMs: plan.failoverMs,
     time: faultTime(environment.time),

@@ -59,21 +59,6 @@ export function tracingNotes({ options, observer }: RunState, running: RunningCl
   return ['the nodes ran under the tracer; if they start only without it, set FAULTLINE_TRACER=off'];
 }
 
-const demandingFaults = ['power', 'disk', 'stuck-disk', 'clock'];
-
-/** For a violation under faults that a search chose, and that many systems do not claim to survive. */
-export function drawnFaultNotes({ options: { plan }, nemesis }: RunState): string[] {
-  if (!plan.request.hasDrawnFaults || plan.system.simulation !== undefined) return [];
-  const names = (nemesis?.faults ?? [])
-    .filter(({ name, injections }) => injections > 0 && demandingFaults.includes(name))
-    .map(({ name }) => name);
-  return names.length === 0
-    ? []
-    : [
-        `the faults included ${names.join(', ')}; list those that the system does not claim to survive in 'excludeFaults'`,
-      ];
-}
-
 /** For a violation, since the user has not asked for clock faults by name. */
 export function clockSkewNotes({ options: { plan, environment }, nemesis }: RunState): string[] {
   const isImplied = faultNameIn(plan.nemesis) === 'all' && plan.system.clocks?.hooks === undefined;

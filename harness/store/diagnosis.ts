@@ -95,6 +95,8 @@ export const diagnosisSchema = z.object({
     count: z.number(),
     histogram,
   }),
+  /** From the last correct observation to the first wrong one. Absent if the failure has no time. */
+  proof: z.object({ fromNs: atNs, toNs: atNs }).exactOptional(),
   /** The interval of the run that contains the counterexample. */
   window: z.object({ fromNs: atNs, toNs: atNs }),
 });

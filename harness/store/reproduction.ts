@@ -6,6 +6,27 @@ import { UsageError } from '../support/errors.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import { files } from './names.ts';
 
+/** The replays of a shrunk run in which one kind of fault was changed. */
+const need = z.object({
+  fault: z.string(),
+  change: z.enum(['removed', 'plain kill', 'on a follower']),
+  failed: z.int(),
+  replays: z.int(),
+  result: z.enum(['needed', 'not needed', 'unknown']),
+});
+
+/** What shrinking has shown about the cause. */
+const cause = z.object({
+  needs: z.array(need),
+  /** The kinds of fault of the original run that the shrunk one lacks. */
+  absent: z.array(z.string()),
+  /** The needed faults that a search chose, and that many systems do not claim to survive. */
+  excludable: z.array(z.string()),
+  /** The kind of violation of the original run, and how many fresh replays failed only with each other kind. */
+  kind: z.string(),
+  otherKinds: z.record(z.string(), z.int()),
+});
+
 const schema = z
   .object({
     version: z.literal(1),
@@ -14,9 +35,12 @@ const schema = z
     environment: z.string(),
     /** A digest of the system file and the config, in which a fix may be made. */
     definitions: z.string(),
+    cause: cause.exactOptional(),
   })
   .refine(({ failed, replays }) => failed <= replays);
 
+export type Need = z.infer<typeof need>;
+export type Cause = z.infer<typeof cause>;
 export type Reproduction = z.infer<typeof schema>;
 
 export const writeReproduction = (directory: string, reproduction: Reproduction): Promise<void> =>

@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { type Schedule, serialiseSchedule } from '../../schedule/schedule.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
+import { monotonicMs } from '../../support/host.ts';
 import { removeTree } from '../../support/locked-files.ts';
+import { Pacer } from '../pacing.ts';
 import type { Executor } from '../work/unit.ts';
 
 export type Attempt =
@@ -19,8 +21,8 @@ export interface CheckedRun {
 }
 
 export interface Replayer {
-  /** The number of replays that can run at once. */
-  readonly slots: number;
+  /** Waits until this machine can take another replay. Resolves to false once the signal has aborted. */
+  untilRoom(signal: AbortSignal): Promise<boolean>;
   replay(schedule: Schedule, signal: AbortSignal): Promise<Attempt>;
   /** Removes a run from the store. */
   discard(run: Pick<CheckedRun, 'directory'>): Promise<void>;
@@ -28,20 +30,38 @@ export interface Replayer {
 
 /** The runs are in the user's store, where `faultline clean` finds their faults if this process is killed. */
 export class ExecutorReplayer implements Replayer {
-  readonly slots: number;
   readonly #executor: Executor;
-  readonly #running = new Set<Promise<Attempt>>();
+  readonly #minRunning: number;
+  readonly #pacer = new Pacer();
+  /** With their start times. */
+  readonly #running = new Map<Promise<Attempt>, number>();
+  #finishedMs = 0;
   #place = 0;
 
-  constructor(executor: Executor) {
+  /** Beyond `minRunning`, the executor's slots are used only while the CPUs have time. */
+  constructor(executor: Executor, minRunning: number) {
     this.#executor = executor;
-    this.slots = executor.slots;
+    this.#minRunning = minRunning;
+  }
+
+  async untilRoom(signal: AbortSignal): Promise<boolean> {
+    while (!signal.aborted) {
+      const active = this.#running.size;
+      const runMs = [...this.#running.values()].reduce((sum, ms) => sum + monotonicMs() - ms, this.#finishedMs);
+      if (active >= this.#executor.slots) await Promise.race(this.#running.keys());
+      else if (active < this.#minRunning || (await this.#pacer.hasRoom(active, runMs))) break;
+    }
+    return !signal.aborted;
   }
 
   async replay(schedule: Schedule, signal: AbortSignal): Promise<Attempt> {
-    while (this.#running.size >= this.slots) await Promise.race(this.#running);
-    const attempt: Promise<Attempt> = this.#execute(schedule, signal).finally(() => this.#running.delete(attempt));
-    this.#running.add(attempt);
+    while (this.#running.size >= this.#executor.slots) await Promise.race(this.#running.keys());
+    const startMs = monotonicMs();
+    const attempt: Promise<Attempt> = this.#execute(schedule, signal).finally(() => {
+      this.#running.delete(attempt);
+      this.#finishedMs += monotonicMs() - startMs;
+    });
+    this.#running.set(attempt, startMs);
     return attempt;
   }
 

@@ -1,151 +1,142 @@
-/**
- * Shrinks a failure on real processes. Their replays differ, so a smaller schedule must fail several times, and the rate
- * of the result is measured on replays that had no part in choosing it.
- */
+/** Shrinks a failure on real processes: replays the smaller runs that `Candidates` chooses, several at a time. */
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import type { VerdictRecord } from '../../store/run-record.ts';
-import { EnvironmentError, UsageError } from '../../support/errors.ts';
-import { type ShrinkResult, shrink } from '../shrinking/shrink.ts';
-import { stagesOnProcesses } from '../shrinking/stages.ts';
+import { limitMs } from '../../schedule/times.ts';
 import type { CheckedRun, Replayer } from './attempts.ts';
-
-/** A schedule is accepted after `failures` replays with the violation, and rejected after more than `misses` without. */
-interface Standard {
-  readonly failures: number;
-  readonly misses: number;
-  /** Most candidates never fail, so one replay should be enough to reject them. */
-  readonly firstMustFail: boolean;
-}
-
-const standards = {
-  usual: { failures: 3, misses: 1, firstMustFail: true },
-  /** For a step that removes no fault, which is not worth a lower rate. */
-  strict: { failures: 4, misses: 0, firstMustFail: true },
-  /** For a run that does not meet the usual standard even before it is shrunk. */
-  rare: { failures: 2, misses: 3, firstMustFail: false },
-} satisfies Record<string, Standard>;
+import { Candidates, keyOf, type Trial } from './candidates.ts';
+import { RunParts } from './parts.ts';
+import { kindsIn, recurs } from './same-violation.ts';
 
 export interface SearchOptions {
-  /** See `windowsOf`. */
-  readonly starts: readonly Schedule[];
+  readonly schedule: Schedule;
   /** See `Diagnosis.kind`. */
   readonly kind: string;
+  /** See `momentsOf` and `momentsOfReplay`. */
+  readonly momentsMs: readonly number[];
+  readonly momentsOf: (run: CheckedRun, given: Schedule) => Promise<readonly number[]>;
   readonly replayer: Replayer;
   readonly signal: AbortSignal;
   readonly onReplay: (replays: number) => void;
-  readonly onSmaller: (best: Best, replays: number) => void;
+  readonly onBest: (best: Best, replays: number) => void;
 }
 
-/** An accepted schedule, and a stored run in which it failed. */
+/** A schedule, and a stored run in which it failed. */
 export interface Best {
   readonly schedule: Schedule;
   readonly run: CheckedRun;
   readonly wallMs: number;
 }
 
-export interface SearchResult extends Pick<ShrinkResult, 'stoppedEarly'> {
-  /** Undefined if no schedule failed often enough. */
+export interface SearchResult {
+  /** Undefined if no replay failed. */
   readonly best: Best | undefined;
+  /** An estimate for `best`, from the replays that chose it. It tends to be too high. */
+  readonly estimatedRate: number;
   readonly replays: number;
   /** Those of the replays that showed the violation. */
   readonly failed: number;
   /** The first run of each other kind of violation. These stay in the store. */
   readonly others: readonly CheckedRun[];
+  /** It had candidates left. */
+  readonly isIncomplete: boolean;
   /** The error that ended the search. */
   readonly error?: string;
 }
-
-export const showsKind = ({ verdict, diagnosis }: VerdictRecord, kind: string): boolean =>
-  verdict === 'violation' && diagnosis?.kind === kind;
 
 /** One error may be the candidate's fault, but several in a row are the machine's. */
 const maxErrorsInARow = 3;
 
 export async function searchSmaller(options: SearchOptions): Promise<SearchResult> {
-  const { starts, kind, replayer, onReplay, onSmaller } = options;
+  const { kind, replayer, onReplay, onBest } = options;
+  const parts = new RunParts(options.schedule);
+  const candidates = new Candidates(parts, options.momentsMs, plan(parts.whole.request).failoverMs);
   const broken = new AbortController();
   const signal = AbortSignal.any([options.signal, broken.signal]);
-  const failing = new Map<Schedule, Best>();
-  const others = new Map<string | undefined, CheckedRun>();
-  const judging: Promise<unknown>[] = [];
+  const running = new Map<Trial, { readonly done: Promise<void>; readonly obsolete: AbortController }>();
+  /** By the key of the removed parts. */
+  const failing = new Map<string, Best>();
+  const others = new Map<string, CheckedRun>();
+  const stored: CheckedRun[] = [];
+  const overheadsMs: number[] = [];
   let best: Best | undefined;
-  let replays = 0;
   let failed = 0;
+  let replays = 0;
   let errorsInARow = 0;
 
-  async function failsOnce(schedule: Schedule, stop: AbortSignal): Promise<boolean> {
-    const attempt = await replayer.replay(schedule, stop);
-    if (attempt.outcome === 'interrupted') return false;
+  /** Returns whether the run may be part of the result. */
+  function keep(trial: Trial, found: Best): boolean {
+    const [shown] = kindsIn(found.run.verdict);
+    const isNewKind = shown !== undefined && shown !== kind && !others.has(shown);
+    if (isNewKind) others.set(shown, found.run);
+    const earlier = failing.get(keyOf(trial.removed));
+    const isBetter = earlier === undefined || (shown === kind && earlier.run.verdict.diagnosis?.kind !== kind);
+    if (trial.hasFailed && isBetter) failing.set(keyOf(trial.removed), found);
+    return isNewKind || (trial.hasFailed === true && isBetter);
+  }
+
+  async function replay(trial: Trial, obsolete: AbortSignal): Promise<void> {
+    const schedule = parts.without(trial.removed);
+    if (schedule === undefined) return candidates.forget(trial, true);
+    const attempt = await replayer.replay(schedule, AbortSignal.any([signal, obsolete]));
+    if (attempt.outcome === 'interrupted') return candidates.forget(trial, !obsolete.aborted);
     onReplay(++replays);
     if (attempt.outcome === 'error') {
       if (++errorsInARow >= maxErrorsInARow) broken.abort(attempt.why);
-      return false;
+      trial.hasFailed = false;
+      return;
     }
     errorsInARow = 0;
     const { run, wallMs } = attempt;
-    const { verdict, diagnosis } = run.verdict;
-    const hasFailed = showsKind(run.verdict, kind);
+    const hasFailed = recurs(run.verdict, kind);
+    const momentsMs = hasFailed ? await options.momentsOf(run, schedule) : [];
     if (hasFailed) failed++;
-    if (hasFailed && !failing.has(schedule)) failing.set(schedule, { schedule, run, wallMs });
-    else if (!hasFailed && verdict === 'violation' && !others.has(diagnosis?.kind)) others.set(diagnosis?.kind, run);
+    trial.hasFailed = hasFailed;
+    trial.momentsMs = momentsMs.map((ms) => parts.wholeTimeOf(ms, trial.removed));
+    overheadsMs.push(Math.max(0, wallMs - limitMs(schedule)));
+    candidates.overheadMs = overheadsMs.toSorted((a, b) => a - b)[Math.floor(overheadsMs.length / 2)] ?? 0;
+    const isKept = keep(trial, { schedule, run, wallMs });
+    updateBest();
+    if (isKept) stored.push(run);
     else await replayer.discard(run);
-    return hasFailed;
   }
 
-  async function meets(standard: Standard, schedule: Schedule, stop: AbortSignal): Promise<boolean> {
-    if (!isValid(schedule)) return false;
-    let failures = 0;
-    let misses = 0;
-    while (failures < standard.failures) {
-      const count = failures === 0 ? 1 : Math.min(standard.failures - failures, replayer.slots);
-      const results = await Promise.all(Array.from({ length: count }, () => failsOnce(schedule, stop)));
-      failures += results.filter(Boolean).length;
-      misses += results.filter((hasFailed) => !hasFailed).length;
-      if (stop.aborted || misses > standard.misses || (standard.firstMustFail && failures === 0)) return false;
+  function updateBest(): void {
+    candidates.update();
+    const removed = candidates.best;
+    const found = removed && failing.get(keyOf(removed));
+    if (removed === undefined || found === undefined || found === best) return;
+    best = found;
+    onBest(best, replays);
+    for (const [trial, { obsolete }] of running)
+      if (candidates.costMs(trial.removed) > 3 * candidates.costMs(removed)) obsolete.abort();
+  }
+
+  const pending = (): Promise<void>[] => Array.from(running.values(), ({ done }) => done);
+  try {
+    while (await replayer.untilRoom(signal)) {
+      const trial = candidates.next();
+      if (trial === undefined && running.size === 0) break;
+      if (trial === undefined) await Promise.race(pending());
+      else {
+        const obsolete = new AbortController();
+        const done = replay(trial, obsolete.signal)
+          .catch((error: Error) => broken.abort(error.message))
+          .finally(() => running.delete(trial));
+        running.set(trial, { done, obsolete });
+      }
     }
-    return true;
-  }
-
-  const search = (standardOf: (schedule: Schedule) => Standard): Promise<ShrinkResult> =>
-    shrink({
-      starts,
-      stages: stagesOnProcesses,
-      maxRuns: Number.POSITIVE_INFINITY,
-      parallelRuns: replayer.slots,
-      signal,
-      fails(schedule, isObsolete) {
-        const verdict = meets(standardOf(schedule), schedule, AbortSignal.any([signal, isObsolete]));
-        judging.push(verdict);
-        return verdict;
-      },
-      onSmaller(schedule) {
-        best = failing.get(schedule)!;
-        onSmaller(best, replays);
-      },
-    });
-
-  try {
-    const removesFault = ({ actions }: Schedule): boolean =>
-      actions.length < (best?.schedule.actions.length ?? Infinity);
-    let { stoppedEarly } = await search((schedule) => (removesFault(schedule) ? standards.usual : standards.strict));
-    if (best === undefined && !signal.aborted) ({ stoppedEarly } = await search(() => standards.rare));
-    await Promise.allSettled(judging);
-    const error = broken.signal.aborted && { error: String(broken.signal.reason) };
-    return { best, replays, failed, others: [...others.values()], ...(stoppedEarly && { stoppedEarly }), ...error };
   } finally {
-    await Promise.allSettled(judging);
-    for (const { run } of failing.values()) if (run !== best?.run) await replayer.discard(run);
+    await Promise.all(pending());
+    const kept = [best?.run, ...others.values()];
+    for (const run of stored) if (!kept.includes(run)) await replayer.discard(run);
   }
-}
-
-/** A smaller cluster, or fewer clients, may not suit the system or the workload. */
-function isValid({ request }: Schedule): boolean {
-  try {
-    plan(request);
-    return true;
-  } catch (error) {
-    if (error instanceof UsageError || error instanceof EnvironmentError) return false;
-    throw error;
-  }
+  return {
+    best,
+    estimatedRate: candidates.rate,
+    replays,
+    failed,
+    others: [...others.values()].filter((run) => run !== best?.run),
+    isIncomplete: signal.aborted,
+    ...(broken.signal.aborted && { error: String(broken.signal.reason) }),
+  };
 }

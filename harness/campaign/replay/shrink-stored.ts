@@ -9,11 +9,12 @@ import { writeReport } from '../../report/write-report.ts';
 import { publish, replayCommand } from '../../run/stored-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
+import { limitMs as loadMsOf } from '../../schedule/times.ts';
 import type { Diagnosis, StoryLine } from '../../store/diagnosis.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { readActions } from '../../store/read-actions.ts';
-import { writeReproduction } from '../../store/reproduction.ts';
+import { type Cause, writeReproduction } from '../../store/reproduction.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { defined } from '../../support/defined.ts';
 import { counted, shellCommand } from '../../support/format.ts';
@@ -22,8 +23,10 @@ import { sizeOf } from '../simulate/shrink-failure.ts';
 import { formatSize, type ShrinkStop, type ShrunkRun } from '../simulate/shrink-seed.ts';
 import type { Replayer } from './attempts.ts';
 import { conditionsOf } from './conditions.ts';
-import { type Best, type SearchResult, searchSmaller, showsKind } from './search.ts';
-import { windowsOf } from './windows.ts';
+import type { Rate } from './luck.ts';
+import { measure } from './measure.ts';
+import { momentsOf, momentsOfReplay } from './moments.ts';
+import { type SearchResult, searchSmaller } from './search.ts';
 
 export interface FailedRun {
   readonly schedule: Schedule;
@@ -44,17 +47,21 @@ export interface ShrinkStoredOptions {
 }
 
 export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' | 'error'> {
-  /** Absent if no schedule failed often enough. */
+  /** Absent if no replay failed. */
   readonly shrunk?: ShrunkRun & { readonly dir: string; readonly report: string };
   readonly stoppedEarly?: ShrinkStop;
   /** Measured on fresh replays of the result. Absent if none finished. */
-  readonly rate?: { readonly failed: number; readonly replays: number };
+  readonly rate?: Rate;
+  readonly cause?: Cause;
+  /** The duration of the load in the original run and in the result. */
+  readonly loadMs?: { readonly from: number; readonly to: number };
   /** Runs that showed another kind of violation. */
   readonly others: readonly { readonly dir: string; readonly headline: string }[];
 }
 
 /** A replay may be slower than the one that the estimate comes from. */
 const slack = 1.1;
+const maxMeasuringShare = 0.4;
 
 export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions): Promise<ShrinkOutcome> {
   const { replayer, store, limitMs, times, signal, progress } = options;
@@ -63,25 +70,27 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   const searchOver = new AbortController();
   let timer = setTimeout(() => searchOver.abort(), limitMs);
   let size = 'no smaller run yet';
-  const { best, replays, failed, others, error, ...search } = await searchSmaller({
-    starts: windowsOf(run.schedule, run.diagnosis, run.loadNs),
+  const { best, replays, failed, others, error, estimatedRate, isIncomplete } = await searchSmaller({
+    schedule: run.schedule,
     kind,
+    momentsMs: momentsOf(run.diagnosis, run.schedule, run.loadNs),
+    momentsOf: momentsOfReplay,
     replayer,
     signal: AbortSignal.any([signal, searchOver.signal]),
     onReplay: (count) =>
       progress.show(
         `shrinking: ${size}, ${counted(count, 'run')}, ${Math.round((endMs - monotonicMs()) / 1000)} s left`,
       ),
-    onSmaller({ schedule, wallMs }, count) {
+    onBest({ schedule, wallMs }, count) {
       size = formatSize(sizeOf(schedule));
       progress.log(`shrinking: ${size} after ${counted(count, 'run')}`);
-      const reservedMs = Math.min(limitMs / 2, times * wallMs * slack);
+      const reservedMs = Math.min(maxMeasuringShare * limitMs, times * wallMs * slack);
       clearTimeout(timer);
       timer = setTimeout(() => searchOver.abort(), Math.max(0, endMs - reservedMs - monotonicMs()));
     },
   }).finally(() => clearTimeout(timer));
-  const cause: ShrinkStop = error === undefined ? (signal.aborted ? 'interrupted' : 'time-limit') : 'error';
-  const stoppedEarly = search.stoppedEarly && { stoppedEarly: cause };
+  const stop: ShrinkStop = error === undefined ? (signal.aborted ? 'interrupted' : 'time-limit') : 'error';
+  const stoppedEarly = isIncomplete && { stoppedEarly: stop };
   for (const { directory } of others) await writeReport(directory);
   const outcome = {
     replays,
@@ -95,8 +104,13 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   // The user replays the stored schedule, which differs a little from the one that the run was given.
   const { directory, verdict } = best.run;
   const schedule = readSchedule(join(directory, files.schedule));
-  const stop = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
-  const rate = error === undefined ? await measure(best, schedule, { ...options, signal: stop }) : undefined;
+  const over = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
+  const subject = { original: run.schedule, schedule, kind, estimatedRate };
+  const measured = error === undefined ? await measure(subject, { ...options, signal: over }) : undefined;
+  if (measured !== undefined) {
+    const { rate, cause } = measured;
+    await writeReproduction(directory, { version: 1, ...rate, ...conditionsOf(schedule.request), cause });
+  }
   const { sentence, story } = defined(verdict.diagnosis, 'a run that shows the violation has a diagnosis');
   const shrunk = {
     why: verdict.why,
@@ -111,7 +125,7 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     dir: directory,
     report: await publish(store, directory),
   };
-  return { ...outcome, shrunk, ...(rate && { rate }) };
+  return { ...outcome, shrunk, ...measured, loadMs: { from: loadMsOf(run.schedule), to: loadMsOf(schedule) } };
 }
 
 /** A story has only the faults around the violation, but shrinking has kept the others for a reason. */
@@ -130,33 +144,3 @@ async function storyWithAllFaults(directory: string, story: readonly StoryLine[]
 }
 
 const headlineOf = ({ diagnosis, why }: VerdictRecord): string => diagnosis?.headline ?? why;
-
-/** The replays run one at a time, like those of `replay --times`, with which a fix is compared. */
-async function measure(
-  { run }: Best,
-  schedule: Schedule,
-  { replayer, times, signal, progress }: ShrinkStoredOptions,
-): Promise<ShrinkOutcome['rate']> {
-  let failed = 0;
-  let replays = 0;
-  if (!signal.aborted) progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}`);
-  while (replays < times) {
-    const attempt = await replayer.replay(schedule, signal);
-    if (attempt.outcome === 'error') progress.log(`a replay could not be run: ${attempt.why}`);
-    if (attempt.outcome !== 'checked') break;
-    replays++;
-    if (
-      showsKind(
-        attempt.run.verdict,
-        defined(run.verdict.diagnosis, 'a run that shows the violation has a diagnosis').kind,
-      )
-    )
-      failed++;
-    await replayer.discard(attempt.run);
-    progress.show(`measuring: ${failed} of ${replays} failed`);
-  }
-  if (replays === 0) return undefined;
-  const rate = { failed, replays };
-  await writeReproduction(run.directory, { version: 1, ...rate, ...conditionsOf(schedule.request) });
-  return rate;
-}

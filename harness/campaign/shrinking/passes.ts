@@ -14,7 +14,7 @@ import {
   withoutProgressTest,
 } from '../../schedule/times.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
-import { fewerClients, fewerNodes, hasNumberedNodes } from './cluster-size.ts';
+import { fewerClients, fewerNodes } from './cluster-size.ts';
 
 export interface ShrinkPass {
   readonly name: string;
@@ -127,42 +127,6 @@ const allClientsButOne: ShrinkPass = {
   without: (schedule) => fewerClients(schedule, 1, clients.size(schedule) - 1),
 };
 
-const sharesOf = (schedule: Schedule): number => Math.min(8, Math.floor(limitMs(schedule) / 1000));
-
-/** Divides the time into at most eight parts, of at least a second each. */
-const timeShares: ShrinkPass = {
-  name: 'shares of the time',
-  size: sharesOf,
-  without(schedule, from, count) {
-    if (count === sharesOf(schedule)) return undefined;
-    const shareMs = Math.ceil(limitMs(schedule) / sharesOf(schedule));
-    return cutOut(schedule, from * shareMs, (from + count) * shareMs);
-  },
-};
-
-/** Smaller clusters tolerate no failure, so they may show the same kind of violation for another reason. */
-const minReplicatedNodes = 3;
-
-const pairsOfNodes: ShrinkPass = {
-  name: 'pairs of nodes',
-  alternatives: true,
-  size: ({ request }) => (request.nodes - 2 >= minReplicatedNodes ? request.nodes - 1 : 0),
-  without: (schedule, from) => (hasNumberedNodes(schedule) ? fewerNodes(schedule, from, 2) : undefined),
-};
-
-/** In real time, a remaining client could not keep up with the operations of the others. */
-const halvesOfClients: ShrinkPass = {
-  name: 'halves of the clients',
-  alternatives: true,
-  size: (schedule) => (clients.size(schedule) > 1 ? 2 : 0),
-  without(schedule, half) {
-    const count = Math.floor(clients.size(schedule) / 2);
-    const from = half === 0 ? clients.size(schedule) - count : 0;
-    const operations = schedule.operations.filter(({ client }) => client < from || client >= from + count);
-    return fewerClients({ ...schedule, operations }, from, count);
-  },
-};
-
 const pauses = (name: string, without: ShrinkPass['without']): ShrinkPass => ({
   name,
   size: (schedule) => timesOf(schedule).length,
@@ -181,9 +145,6 @@ export const removals: readonly ShrinkPass[] = [beginning, slices(sliceMs), acti
 export const coarseRemovals: readonly ShrinkPass[] = [progressTest, final, keys, slices(3000)];
 export const eventRemovals: readonly ShrinkPass[] = [operations, actions];
 export const clusterRemovals: readonly ShrinkPass[] = [longPauses, nodes, allClientsButOne, clients, links];
-
-/** For real processes, where a run takes seconds and no two are the same. Each pass has few candidates. */
-export const removalsOnProcesses: readonly ShrinkPass[] = [actions, timeShares, pairsOfNodes, actions, halvesOfClients];
 
 export const roundings: readonly ShrinkPass[] = [
   pauses('uneven pauses', evenPauses),

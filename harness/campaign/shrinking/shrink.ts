@@ -10,8 +10,8 @@ export interface ShrinkOptions {
   /** The search starts from the first of these that fails. */
   readonly starts: readonly Schedule[];
   readonly stages: readonly ShrinkStage[];
-  /** Runs a schedule and returns whether it fails like the original. The signal says that the result is not needed. */
-  readonly fails: (schedule: Schedule, isObsolete: AbortSignal) => Promise<boolean>;
+  /** Runs a schedule and returns whether it fails like the original. */
+  readonly fails: (schedule: Schedule) => Promise<boolean>;
   readonly maxRuns: number;
   /** Gives up after this many runs in a row that removed no action and no operation. Default: no limit. */
   readonly maxRunsWithoutProgress?: number | undefined;
@@ -50,7 +50,6 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
     .map((start) => ({ schedule: withShrinkableRequest(start), position: startOfStage(0) }))
     .values();
   let started: Attempt[] = [];
-  let obsolete = new AbortController();
   let schedule: Schedule | undefined;
   let runs = 0;
   let runsAtProgress = 0;
@@ -68,7 +67,7 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
     while (started.length < Math.min(parallelRuns, runsLeft)) {
       const next = nextUntried();
       if (next === undefined) break;
-      const fails = options.fails(next.candidate.schedule, obsolete.signal);
+      const fails = options.fails(next.candidate.schedule);
       fails.catch(() => undefined); // an error counts only if the result is used
       started.push({ ...next, fails });
     }
@@ -87,8 +86,6 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
     options.onSmaller?.(schedule, runs);
     candidates = smallerSchedules(stages, schedule, candidate.position);
     started = [];
-    obsolete.abort();
-    obsolete = new AbortController();
   }
 }
 

@@ -4,7 +4,6 @@ import {
   eventRemovals,
   prefixPasses,
   removals,
-  removalsOnProcesses,
   roundings,
   type ShrinkPass,
   simplifications,
@@ -32,10 +31,6 @@ export const stages: readonly ShrinkStage[] = [
   // With longer pauses, some events turn out to be unnecessary.
   { passes: removals, extraSeeds: 8, repeated: true },
   { passes: simplifications, extraSeeds: 0, repeated: false },
-];
-
-export const stagesOnProcesses: readonly ShrinkStage[] = [
-  { passes: removalsOnProcesses, extraSeeds: 0, repeated: false },
 ];
 
 /** A few dozen runs that are enough for most failures. */

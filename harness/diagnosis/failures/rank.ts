@@ -1,7 +1,5 @@
-const seenInNodes = [
-  ['replicas differ', 'two leaders'],
-  ['node crashed', 'error in log'],
-];
+const conflictsOfNodes = ['replicas differ', 'two leaders'];
+const seenInNodes = [conflictsOfNodes, ['node crashed', 'error in log']];
 
 /** Kinds of failure, most severe first: permanent data loss, impossible values, stale values, and finally progress. */
 const kinds = [
@@ -34,4 +32,6 @@ export function rankOf(kind: string): number {
 }
 
 export const isSeenByClients = (rank: number): boolean => rank <= unknownRank;
+export const violatesSafety = (kind: string): boolean =>
+  isSeenByClients(rankOf(kind)) || conflictsOfNodes.includes(kind);
 export const isSeenInNodes = (kind: string): boolean => seenInNodes.flat().includes(kind);

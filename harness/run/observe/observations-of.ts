@@ -3,7 +3,7 @@ import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
 import type { RunState } from '../run-state.ts';
 import { timeDependentFindings } from '../speed/at-speed.ts';
-import { clockSkewNotes, drawnFaultNotes, tracingNotes } from '../tracing.ts';
+import { clockSkewNotes, tracingNotes } from '../tracing.ts';
 import { describeMiss } from '../verdict/coverage.ts';
 
 /** Completes the observations of a run whose nodes have stopped. They are not redacted yet. */
@@ -50,7 +50,6 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   observer.report('missed-fault', nemesis?.miss && describeMiss('a replayed fault', nemesis.miss));
   observer.report('missed-roles', roles?.notes[0]);
   observer.note(clockSkewNotes(state), ['violation']);
-  observer.note(drawnFaultNotes(state), ['violation', 'undecided']);
   observer.note([...shortTimeoutNotes(state), ...tracingNotes(state, running), ...changedServers(state)]);
 }
 

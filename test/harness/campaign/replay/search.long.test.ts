@@ -1,48 +1,76 @@
-import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { Replayer } from '../../../../harness/campaign/replay/attempts.ts';
+import { measure } from '../../../../harness/campaign/replay/measure.ts';
 import { searchSmaller } from '../../../../harness/campaign/replay/search.ts';
-import { windowsOf } from '../../../../harness/campaign/replay/windows.ts';
+import { describeCause } from '../../../../harness/report/data/cause.ts';
 import type { Schedule } from '../../../../harness/schedule/schedule.ts';
 import { limitMs } from '../../../../harness/schedule/times.ts';
 import { randomFrom } from '../../../../harness/support/random.ts';
+import type { Action } from '../../../../nemesis/actions/action.ts';
+import { VirtualTime } from '../../../nemesis/virtual-time.ts';
 import { simulate } from '../../environments/simulation.ts';
 
-const recorded = (await simulate({ nemesis: 'pause=300ms+400ms', timeLimit: '16s', rate: 20, seed: 3 })).schedule!;
-/** The one kill among many pauses. */
-const culprit = { kind: 'kill', node: recorded.leaders[0]!.node, atMs: 9000, untilMs: 9500 } as const;
-const whole: Schedule = { ...recorded, majority: false, actions: [...recorded.actions, culprit] };
-const hasCulprit = ({ actions }: Schedule) => actions.some(({ kind }) => kind === 'kill');
+const nemesis = 'random-walk,partition,kill,link,slow-disk';
+const recorded = (await simulate({ nemesis, timeLimit: '40s', rate: 10, concurrency: '4', seed: 3 })).schedule!;
+const leader = recorded.leaders[0]!.node;
+/** The one pause among the faults of a walk. */
+const culprit = { kind: 'pause', node: leader, leader, atMs: 29_000, untilMs: 29_800 } as const;
+const whole: Schedule = {
+  ...recorded,
+  majority: false,
+  leaders: recorded.leaders.slice(0, 1),
+  actions: [...recorded.actions, culprit].sort((a, b) => a.atMs - b.atMs),
+};
+const culpritIn = ({ actions }: Schedule) =>
+  actions.find((one) => one.kind === 'pause' && one.node === one.leader && one.untilMs - one.atMs > 700);
+const hasCulprit = (schedule: Schedule) => culpritIn(schedule) !== undefined;
 
-/** `kindOf` decides what a replay shows: a kind of violation, nothing, or an `error`. */
-async function search(kindOf: (schedule: Schedule) => string | undefined, stopAt?: (schedule: Schedule) => boolean) {
+type KindOf = (schedule: Schedule) => string | undefined;
+
+/** Three replays run at once, and each takes 4 s besides its load. `kindOf` may also return `error`. */
+function fakeReplayer(kindOf: KindOf) {
+  const time = new VirtualTime();
   const stored = new Set<string>();
-  const stop = new AbortController();
   let runs = 0;
+  let running = 0;
   const replayer: Replayer = {
-    slots: 2,
+    async untilRoom(signal) {
+      while (running >= 3 && !signal.aborted) await time.sleep(500);
+      return !signal.aborted;
+    },
     async replay(schedule, signal) {
-      await setImmediate();
+      const wallMs = 4000 + limitMs(schedule);
+      running++;
+      await time.sleep(wallMs, signal);
+      running--;
       if (signal.aborted) return { outcome: 'interrupted' };
       const kind = kindOf(schedule);
       if (kind === 'error') return { outcome: 'error', why: 'no port' };
       const directory = `run ${runs++}`;
       stored.add(directory);
-      const verdict = (
-        kind === undefined ? { verdict: 'pass' } : { verdict: 'violation', diagnosis: { kind } }
-      ) as never;
-      return { outcome: 'checked', run: { directory, verdict }, wallMs: 1 };
+      const verdict = kind === undefined ? { verdict: 'pass' } : { verdict: 'violation', diagnosis: { kind } };
+      return { outcome: 'checked', run: { directory, verdict: verdict as never }, wallMs };
     },
     discard: async ({ directory }) => void stored.delete(directory),
   };
-  const result = await searchSmaller({
-    starts: [whole],
+  return { time, stored, replayer };
+}
+
+async function search(kindOf: KindOf, forMs = 3_600_000) {
+  const { time, stored, replayer } = fakeReplayer(kindOf);
+  const stop = new AbortController();
+  void time.sleep(forMs, stop.signal).then(() => stop.abort());
+  const searching = searchSmaller({
+    schedule: whole,
     kind: 'lost write',
+    momentsMs: [culprit.untilMs],
+    momentsOf: async (_, given) => [culpritIn(given)?.untilMs ?? limitMs(given) / 2],
     replayer,
     signal: stop.signal,
     onReplay: () => undefined,
-    onSmaller: ({ schedule }) => stopAt?.(schedule) && stop.abort(),
+    onBest: () => undefined,
   });
+  const result = await time.run(searching.finally(() => stop.abort()));
   return { ...result, stored: [...stored] };
 }
 
@@ -51,59 +79,86 @@ const atRates = (seed: number, withCulprit: number, without: number) => {
   return (schedule: Schedule) => (random() < (hasCulprit(schedule) ? withCulprit : without) ? 'lost write' : undefined);
 };
 
+const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
+const kindsIn = ({ actions }: Schedule) => actions.map(({ kind }) => kind);
+
 test('faults, time, nodes and clients are removed, and only the best run stays stored', async () => {
-  const { best, stored, stoppedEarly } = await search(atRates(1, 1, 0));
-  expect(whole.actions.length).toBeGreaterThan(15);
-  expect(best!.schedule).toMatchObject({ actions: [{ kind: 'kill' }], request: { nodes: 3, concurrency: '1' } });
-  expect(limitMs(best!.schedule)).toBeLessThan(3000);
-  expect([stored, stoppedEarly]).toEqual([[best!.run.directory], undefined]);
+  const { best, stored, isIncomplete } = await search(atRates(1, 1, 0));
+  expect(whole.actions.length).toBeGreaterThan(50);
+  expect(best!.schedule).toMatchObject({ actions: [{ kind: 'pause' }], request: { nodes: 3, concurrency: '1' } });
+  expect(limitMs(best!.schedule)).toBeLessThan(2500);
+  expect([stored, isIncomplete]).toEqual([[best!.run.directory], false]);
 });
 
-test.each([1, 2, 3, 4, 5])('a schedule that fails only by rare chance is not accepted (seed %i)', async (seed) => {
+test.each(seeds)('a schedule that fails only by rare chance is not the result (seed %i)', async (seed) => {
   const { best } = await search(atRates(seed, 0.9, 0.08));
-  expect(hasCulprit(best!.schedule)).toBe(true);
-  expect(best!.schedule.actions.length).toBeLessThanOrEqual(3);
+  expect(kindsIn(best!.schedule)).toEqual(['pause']);
 });
 
-test('a failure of every third replay is still shrunk', async () => {
-  const counts = new Map<string, number>();
-  const { best } = await search((schedule) => {
-    const key = JSON.stringify(schedule);
-    counts.set(key, (counts.get(key) ?? 0) + 1);
-    return hasCulprit(schedule) && counts.get(key)! % 3 === 2 ? 'lost write' : undefined;
-  });
-  expect(best!.schedule.actions).toMatchObject([{ kind: 'kill' }]);
+test('a failure of every third replay usually shrinks within five minutes of replays', async () => {
+  const results = await Promise.all(seeds.map((seed) => search(atRates(seed, 1 / 3, 0), 300_000)));
+  const sizes = results.map(({ best }) => best!.schedule.actions.length);
+  expect(sizes.filter((size) => size <= 4).length, String(sizes)).toBeGreaterThanOrEqual(7);
 });
 
-test('another kind of violation is not accepted, but its first run is kept', async () => {
-  const { best, others, stored } = await search((schedule) => (hasCulprit(schedule) ? 'lost write' : 'crash'));
-  expect(hasCulprit(best!.schedule)).toBe(true);
-  expect(stored.toSorted()).toEqual([best!.run.directory, others[0]!.directory].toSorted());
+test.each(seeds)('a fault that makes the failure ten times as likely stays (seed %i)', async (seed) => {
+  const random = randomFrom(seed, 'replays');
+  const rateOf = (schedule: Schedule) => Number(hasCulprit(schedule)) * (kindsIn(schedule).includes('cut') ? 0.95 : 0.095);
+  const { best } = await search((schedule) => (random() < rateOf(schedule) ? 'lost write' : undefined));
+  expect(kindsIn(best!.schedule).toSorted()).toEqual(['cut', 'pause']);
 });
 
-test('nothing is accepted if no replay fails', async () => {
-  expect(await search(() => undefined)).toMatchObject({ best: undefined, failed: 0, replays: 5, stored: [] });
+test('a cause long before the violation is found', async () => {
+  const early = whole.actions.find(({ kind }) => kind === 'kill')!;
+  const isEarly = (one: Action) => one.kind === 'kill' && one.step?.number === early.step?.number;
+  expect(early.atMs).toBeLessThan(10_000);
+  const { best } = await search((one) => (hasCulprit(one) && one.actions.some(isEarly) ? 'lost write' : undefined));
+  expect(kindsIn(best!.schedule)).toEqual(['kill', 'pause']);
+  expect(limitMs(best!.schedule)).toBeLessThan(8000);
 });
 
-test('an interrupt keeps the best run so far', async () => {
-  const { best, stored, stoppedEarly } = await search(atRates(1, 1, 0), ({ actions }) => actions.length < 10);
-  expect(best!.schedule.actions.length).toBeLessThan(10);
-  expect([stored, stoppedEarly]).toEqual([[best!.run.directory], 'interrupted']);
+test('another violation of safety counts, but a crash does not, and its first run is kept', async () => {
+  const { best, others, stored } = await search((schedule) => (hasCulprit(schedule) ? 'stale read' : 'node crashed'));
+  expect(kindsIn(best!.schedule)).toEqual(['pause']);
+  expect(others.map(({ verdict }) => verdict.diagnosis!.kind)).toContain('node crashed');
+  expect(stored.toSorted()).toEqual([best!.run, ...others].map(({ directory }) => directory).toSorted());
+});
+
+test('the search ends by itself if no replay fails', async () => {
+  expect(await search(() => undefined)).toMatchObject({ best: undefined, failed: 0, stored: [], isIncomplete: false });
+});
+
+test('an interrupt keeps the best run so far, even after a single failure', async () => {
+  const { best, stored, isIncomplete } = await search(atRates(1, 1, 0), 9000);
+  expect(limitMs(best!.schedule)).toBeLessThan(5000);
+  expect([stored, isIncomplete]).toEqual([[best!.run.directory], true]);
 });
 
 test('errors in a row end the search', async () => {
   expect(await search(() => 'error')).toMatchObject({ best: undefined, error: 'no port', replays: 3 });
 });
 
-test('the windows grow around the events of the story, and keep their faults', () => {
-  const loadMs = 2000;
-  const story = [0, 8900, 9500, 60_000].map((ms) => ({ atNs: (loadMs + ms) * 1e6, text: '' }));
-  const window = { fromNs: story[1]!.atNs, toNs: story[2]!.atNs };
-  const windows = windowsOf(whole, { story, window }, loadMs * 1e6);
-  // The story of a crash may have only the leader.
-  const ofCrash = windowsOf(whole, { story: story.slice(0, 1), window }, loadMs * 1e6);
-  expect(ofCrash).toEqual(windows.filter((_, at) => at !== 0 && at !== 2));
-  expect(windows[0]!.actions.length).toBeLessThan(windows[1]!.actions.length);
-  expect(windows.map(limitMs)).toEqual([2600, 2600, 8600, 8600, 14_500, 14_500, 16_000]);
-  expect(windows[0]!.actions).toContainEqual(expect.objectContaining({ ...culprit, atMs: 1100, untilMs: 1600 }));
+async function causeOf(actions: Action[], kindOf: KindOf) {
+  const { time, stored, replayer } = fakeReplayer(kindOf);
+  const subject = { original: whole, schedule: { ...whole, actions }, kind: 'lost write', estimatedRate: 0.8 };
+  const progress = { show: () => undefined, log: () => undefined };
+  const measured = await time.run(measure(subject, { replayer, times: 10, signal: new AbortController().signal, progress }));
+  expect([...stored]).toEqual([]);
+  return describeCause(measured!.cause, measured!.rate);
+}
+
+test('the result says what the bug needs, with the counts', async () => {
+  const power = { kind: 'kill', node: 'n5', power: true, atMs: 100, untilMs: 200 } as const;
+  expect(await causeOf([power, culprit], (one) => (hasCulprit(one) ? 'stale read' : undefined))).toEqual([
+    'It can do without a power loss: with a plain kill instead, 1 of 1 replay failed.',
+    'It needs a pause of the leader: without that, 0 of 3 replays failed; on a follower instead, 0 of 3 replays failed.',
+    'It also shows without a slow disk, slow links or a partition: 10 of 10 replays failed.',
+    "10 of the 10 failures showed 'stale read' instead of 'lost write'. That may be a second bug.",
+  ]);
+});
+
+test('a fault is not called needed if luck explains the replays without it', async () => {
+  let replays = 0;
+  const lines = await causeOf([culprit], (one) => (hasCulprit(one) && ++replays === 5 ? 'lost write' : undefined));
+  expect(lines[0]).toMatch(/^Too few replays show whether it needs a pause/);
 });

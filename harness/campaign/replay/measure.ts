@@ -1,0 +1,76 @@
+/** Measures how often a shrunk run fails, and what it needs, on replays that had no part in choosing it. */
+import type { Schedule } from '../../schedule/schedule.ts';
+import type { Cause } from '../../store/reproduction.ts';
+import type { VerdictRecord } from '../../store/run-record.ts';
+import { counted } from '../../support/format.ts';
+import type { Replayer } from './attempts.ts';
+import type { Rate } from './luck.ts';
+import { absentFaults, excludableFaults, needOf, probesOf, replaysPerProbe } from './needs.ts';
+import { kindsIn, recurs } from './same-violation.ts';
+
+interface Subject {
+  readonly original: Schedule;
+  readonly schedule: Schedule;
+  /** The original's kind of violation. */
+  readonly kind: string;
+  readonly estimatedRate: number;
+}
+
+export interface MeasureOptions {
+  readonly replayer: Replayer;
+  /** The number of replays that measure the rate. */
+  readonly times: number;
+  readonly signal: AbortSignal;
+  readonly progress: { show(line: string): void; log(line: string): void };
+}
+
+/** Undefined if no replay finished. */
+export async function measure(
+  { original, schedule, kind, estimatedRate }: Subject,
+  { replayer, times, signal, progress }: MeasureOptions,
+): Promise<{ readonly rate: Rate; readonly cause: Cause } | undefined> {
+  if (signal.aborted) return undefined;
+  progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}, and which faults it needs`);
+  const rate = { failed: 0, replays: 0 };
+  const otherKinds: Record<string, number> = {};
+  const probes = probesOf(schedule).map((probe) => ({ probe, tally: { failed: 0, replays: 0 } }));
+
+  async function replayInto(tally: typeof rate, given: Schedule): Promise<VerdictRecord | undefined> {
+    const attempt = await replayer.replay(given, signal);
+    if (attempt.outcome === 'error') progress.log(`a replay could not be run: ${attempt.why}`);
+    if (attempt.outcome !== 'checked') return undefined;
+    await replayer.discard(attempt.run);
+    tally.replays++;
+    if (recurs(attempt.run.verdict, kind)) tally.failed++;
+    return attempt.run.verdict;
+  }
+
+  // One at a time, like those of `replay --times`, with which a fix is compared.
+  async function measureRate(): Promise<void> {
+    while (rate.replays < times) {
+      const verdict = await replayInto(rate, schedule);
+      if (verdict === undefined) return;
+      const shown = kindsIn(verdict);
+      const [other] = recurs(verdict, kind) && !shown.includes(kind) ? shown : [];
+      if (other !== undefined) otherKinds[other] = (otherKinds[other] ?? 0) + 1;
+      progress.show(`measuring: ${rate.failed} of ${rate.replays} failed`);
+    }
+  }
+
+  /** Each round replays every probe that has not failed, while the machine has room. */
+  async function runProbes(): Promise<void> {
+    const rateSoFar = (): number => (rate.failed + 2 * estimatedRate) / (rate.replays + 2);
+    for (let round = 0; round < Math.min(times, replaysPerProbe(rateSoFar())); round++) {
+      const running: Promise<unknown>[] = [];
+      for (const { probe, tally } of probes.filter(({ tally }) => tally.failed === 0))
+        if (await replayer.untilRoom(signal)) running.push(replayInto(tally, probe.schedule));
+      await Promise.all(running);
+    }
+  }
+
+  await Promise.all([measureRate(), runProbes()]);
+  if (rate.replays === 0) return undefined;
+  const needs = probes.map(({ probe, tally }) => needOf(probe, tally, rate));
+  const absent = absentFaults(original, schedule);
+  return { rate, cause: { needs, absent, excludable: excludableFaults(original, needs), kind, otherKinds } };
+}

@@ -1,0 +1,42 @@
+/** When a run showed its violation, in the times of a schedule. */
+import { join } from 'node:path';
+import type { Schedule } from '../../schedule/schedule.ts';
+import { readSchedule } from '../../schedule/schedule-file.ts';
+import { limitMs } from '../../schedule/times.ts';
+import type { Diagnosis } from '../../store/diagnosis.ts';
+import { readRunRecord } from '../../store/layout.ts';
+import { files } from '../../store/names.ts';
+import { nsPerMs } from '../../support/time.ts';
+import type { CheckedRun } from './attempts.ts';
+
+/** `loadNs` is the time of the diagnosis at which the schedule begins. */
+export function momentsOf({ story, proof }: Diagnosis, schedule: Schedule, loadNs: number): number[] {
+  const cited = story.filter(({ role }) => role !== undefined).map(({ atNs }) => atNs);
+  const moments = [...cited, ...(proof === undefined ? [] : [proof.fromNs, proof.toNs])]
+    .map((ns) => (ns - loadNs) / nsPerMs)
+    // The final operations follow every window.
+    .filter((ms) => ms >= 0 && ms <= limitMs(schedule));
+  // A walk takes no further step once the cluster has stopped serving.
+  return moments.length > 0 ? moments : schedule.actions.slice(-1).map(({ atMs }) => atMs);
+}
+
+/** The moments of a replay, in the times of the schedule that it was given. */
+export async function momentsOfReplay({ directory, verdict }: CheckedRun, given: Schedule): Promise<number[]> {
+  const read = await readRunRecord(directory);
+  const loadNs = read.ok ? read.record.phases.find(({ name }) => name === 'load')?.startNs : undefined;
+  if (loadNs === undefined || verdict.diagnosis === undefined) return [];
+  const recorded = readSchedule(join(directory, files.schedule));
+  return momentsOf(verdict.diagnosis, recorded, loadNs).map((ms) => ms - delayAt(ms, recorded, given));
+}
+
+const sampledOperations = 20;
+
+/** A replay waits for elections. Operations may be late for other reasons too, so the most punctual one counts. */
+function delayAt(ms: number, recorded: Schedule, given: Schedule): number {
+  const planned = Map.groupBy(given.operations, ({ client }) => client);
+  const delays = recorded.operations
+    .filter(({ atMs }) => atMs <= ms)
+    .map(({ client, atMs }) => atMs - (planned.get(client)?.shift()?.atMs ?? -Infinity));
+  const delayMs = Math.min(...delays.slice(-sampledOperations));
+  return Number.isFinite(delayMs) ? delayMs : 0;
+}
