@@ -3,11 +3,11 @@
  * never what it requested.
  */
 
-import type { StepRecorder } from './actions/step.ts';
 import type { Cluster, DamageKind, DiskUse, HitCheck, Miss, NodeName } from './cluster.ts';
 import type { Journal } from './journal.ts';
 import type { RandomSource } from './random.ts';
 import type { Draw } from './shuffled-choices.ts';
+import type { StepRecorder } from './step.ts';
 import type { Logs, Trigger } from './trigger.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };

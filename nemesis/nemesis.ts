@@ -7,7 +7,6 @@
  * the caller.
  */
 
-import type { StepRecorder } from './actions/step.ts';
 import { waitForLine } from './actions/wait-for-line.ts';
 import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
 import { confirmHit, missed, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
@@ -21,6 +20,7 @@ import { between, pick, type RandomSource, stream } from './random.ts';
 import { reachGoal } from './reach-goal.ts';
 import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
+import type { StepRecorder } from './step.ts';
 import { Timeline } from './timeline.ts';
 import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
 

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { availabilityTable } from '../report/data/availability.ts';
 import { pageDocument } from '../report/html.ts';
 import { type Overview, overviewOf } from '../report/overview/overview.ts';
@@ -25,13 +25,17 @@ export async function writeCampaignPage(
     title: `Campaign ${campaign.startedAt.slice(0, 16).replace('T', ' ')}`,
     headline: campaign.crash === undefined ? summarizeRuns(campaign.runs) : resultOfSearch(campaign).why,
     noscript: 'The rest of this page needs JavaScript. The same data is in campaign.json in this directory.',
-    data: new TextEncoder().encode(JSON.stringify(dataOf(campaign))),
+    data: new TextEncoder().encode(JSON.stringify(dataOf(store, campaign))),
   };
   await writeFileAtomic(path, pageDocument(parts, await shippedBundle('overview')));
   return { path, overview };
 }
 
-const dataOf = (campaign: CampaignRecord): CampaignData => ({ ...headOf(campaign), runs: campaign.runs });
+const dataOf = (store: string, campaign: CampaignRecord): CampaignData => ({
+  ...headOf(campaign),
+  storePath: relative('', store) || '.',
+  runs: campaign.runs,
+});
 
 /** The campaign's metadata, without its runs. */
 export function headOf(campaign: CampaignRecord): CampaignHead {

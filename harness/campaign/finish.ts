@@ -2,7 +2,14 @@ import { type Overview, overviewOf } from '../report/overview/overview.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { writeCampaignPage } from './campaign-page.ts';
 import type { CampaignRecord } from './record.ts';
-import type { FinishedCampaign } from './summary.ts';
+
+export interface FinishedCampaign {
+  readonly store: string;
+  readonly record: CampaignRecord;
+  readonly overview: Overview;
+  /** Absent if the page could not be written. */
+  readonly page?: string | undefined;
+}
 
 /** Builds the overview and page of a campaign that has finished or been merged. */
 export async function finishCampaign(store: string, record: CampaignRecord): Promise<FinishedCampaign> {

@@ -11,6 +11,7 @@ import { defined } from '../support/defined.ts';
 import type { FinishedRun } from './campaign.ts';
 import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRun } from './record.ts';
+import { shortStory } from './short-story.ts';
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
@@ -20,7 +21,8 @@ export async function campaignRun(store: string, campaign: string, run: Finished
   return { ...entry, firstAttempt: { id: idIn(store, dir), why, overload } };
 }
 
-const idIn = (store: string, directory: string): string => relative(resolve(store), directory).split(sep).join('/');
+export const idIn = (store: string, directory: string): string =>
+  relative(resolve(store), directory).split(sep).join('/');
 
 async function entryOf(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
   const { result, wallMs } = run;
@@ -65,6 +67,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...checked,
     ...broken,
     ...(explanation.length > 0 && { explanation }),
+    ...(diagnosis !== undefined && diagnosis.story.length > 0 && { story: shortStory(diagnosis.story) }),
     ...(notes.length > 0 && { notes }),
     ...(summary.verdict === 'pass' && summary.weakEvidence && { weakEvidence: [...summary.weakEvidence] }),
     ...(summary.availability && { availability: summary.availability }),

@@ -1,8 +1,15 @@
-import { dirname } from 'node:path';
-import type { Cell, FailureGroup, Overview, RunDot } from '../report/overview/overview.ts';
+import { dirname, relative } from 'node:path';
+import { walkIn } from '../../nemesis/fault-list.ts';
+import {
+  type Cell,
+  type FailureGroup,
+  isReplayable,
+  nextCommand,
+  type Overview,
+  type RunDot,
+} from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
-import { replayCommand } from '../run/stored-run.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
 
@@ -64,27 +71,40 @@ function paintCell(text: string, cellWidth: number, paint: Paint): string {
   return (text === '' ? '' : paint(style, text)) + ' '.repeat(cellWidth - text.length);
 }
 
-/** Lists each kind of failure once, with its smallest run and the command that repeats it. */
-export function failureLines({ groups }: Overview, reportOf: (run: RunDot) => string | undefined): string[] {
+/** Lists each kind of failure once, with the story of its smallest run and the command to run next. */
+export function failureLines({ groups }: Overview, reportOf: (id: string) => string | undefined): string[] {
   return groups.flatMap((group, i) => {
-    const { smallest } = group;
-    const { workload, nemesis, races, operations, bugs, headline, command } = smallest;
-    const report = reportOf(smallest);
+    const { smallest, isSecondary } = group;
+    const { id, workload, nemesis, races, operations, bugs, headline, command } = smallest;
+    // The story and the replays of a secondary group would be those of another failure.
+    const { shrunk, story = [] } = isSecondary ? {} : smallest;
+    const report = reportOf(shrunk?.id ?? id);
     const planted = bugs.length === 0 ? [] : [`bug ${bugs.join(', ')}`];
     const size = races ? [] : [counted(operations, 'operation')];
-    const where = [workload, nemesis, ...planted, seedOrRaces(smallest), ...size];
+    const where = [workload, walkIn(nemesis) ?? nemesis, ...planted, seedOrRaces(smallest), ...size];
+    const label = shrunk?.id === undefined ? '  shrink    ' : '  try fix   ';
     return [
       ...(i === 0 ? [] : ['']),
       ...wrapText(oneLine(formatFailureGroup(group)), width),
       ...wrapWithPrefix('  ', oneLine(headline), width),
+      ...(shrunk?.id === undefined ? story : shrunk.story).flatMap(wrappedStoryLine),
+      ...(shrunk?.results ?? []).flatMap((result) => wrapWithPrefix('  ', oneLine(result), width)),
       ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
       ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
-      ...wrappedCommand(command, '  repeat    '),
-      ...(report === undefined || races || group.isSecondary || command.includes('--at')
-        ? []
-        : wrappedCommand([...replayCommand(dirname(report)), '--shrink'], '  shrink    ')),
+      ...(report === undefined || isSecondary || !isReplayable(smallest)
+        ? wrappedCommand(command, '  repeat    ')
+        : wrappedCommand(
+            nextCommand(smallest, () => relative('', dirname(report))),
+            label,
+          )),
     ];
   });
+}
+
+/** Wraps after the time. */
+function wrappedStoryLine(line: string): string[] {
+  const [time = ''] = /^\S+ s {2}/.exec(line) ?? [];
+  return wrapWithPrefix(time.padStart(14), oneLine(line.slice(time.length)), width);
 }
 
 /** `lost write, with kill: 2 runs of raft-kv`. */

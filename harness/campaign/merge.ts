@@ -61,5 +61,9 @@ async function saveCampaign(target: string, campaign: CampaignRecord): Promise<v
 
 const renamed = (campaign: CampaignRecord, names: ReadonlyMap<string, string>): CampaignRecord => ({
   ...campaign,
-  runs: campaign.runs.map((run) => ({ ...run, id: names.get(run.id) ?? run.id })),
+  runs: campaign.runs.map(({ shrunk, ...run }) => ({
+    ...run,
+    id: names.get(run.id) ?? run.id,
+    ...(shrunk && { shrunk: { ...shrunk, ...(shrunk.id !== undefined && { id: names.get(shrunk.id) ?? shrunk.id }) } }),
+  })),
 });

@@ -29,6 +29,16 @@ const campaignRun = z.object({
   headline: z.string(),
   /** Line by line: the file operations before a crash point, or the offending rows and the result of each invariant. */
   explanation: z.array(z.string()).exactOptional(),
+  /** See `RunDot`. */
+  story: z.array(z.string()).exactOptional(),
+  shrunk: z
+    .object({
+      id: z.string().exactOptional(),
+      story: z.array(z.string()),
+      results: z.array(z.string()),
+      times: z.number().exactOptional(),
+    })
+    .exactOptional(),
   /** Those of the run's verdict. */
   notes: z.array(z.string()).exactOptional(),
   /** Of a pass: the conditions that it met only weakly. */

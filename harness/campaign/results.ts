@@ -1,11 +1,13 @@
+import { join, relative } from 'node:path';
 import { walkIn } from '../../nemesis/fault-list.ts';
-import type { Overview } from '../report/overview/overview.ts';
+import { isReplayable, nextCommand, type Overview, type RunDot } from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from './ci/results.ts';
 import { ciResultsOfSearch } from './crash/output.ts';
 import { resultOfSearch } from './crash/result.ts';
+import type { FinishedCampaign } from './finish.ts';
 import { formatFailureGroup } from './format.ts';
 import { gapsOf, missingRuns } from './gaps.ts';
 import type { PlannedRun } from './planning.ts';
@@ -16,20 +18,26 @@ import type { CampaignRecord, CampaignRun } from './record.ts';
  * Converts a campaign to CI results: each run is a case, each kind of failure a problem. Runs that were not executed
  * are undecided cases; `planned` supplies their names, which a stored record does not have.
  */
-export function resultsOf(record: CampaignRecord, overview: Overview, planned?: readonly PlannedRun[]): CiResults {
+export function resultsOf({ store, record, overview }: FinishedCampaign, planned?: readonly PlannedRun[]): CiResults {
   if (record.crash !== undefined) return ciResultsOfSearch(record, resultOfSearch(record));
   const { runs, command, startedAt } = record;
   const gaps = gapsOf(record);
+  const pathOf = (id: string): string => relative('', join(store, id));
   const undecided = runs.filter(({ verdict }) => endedAs(verdict) === 'undecided');
   return {
     title: 'faultline campaign',
     startedAt: new Date(startedAt),
-    cases: [...runs.map(caseOf), ...missingCases(record, planned)],
+    cases: [...runs.map((run) => caseOf(run, pathOf)), ...missingCases(record, planned)],
     problems: [
       ...overview.groups.map((group): CiProblem => {
-        const { headline, command, verdict } = group.smallest;
+        const { smallest, isSecondary } = group;
+        const { headline, command, verdict } = smallest;
+        const next = isReplayable(smallest) && !isSecondary ? nextCommand(smallest, pathOf) : undefined;
         const kind = verdict === 'error' ? 'error' : 'violation';
-        return { verdict: kind, title: formatFailureGroup(group), text: headline, repeat: shellCommand(command) };
+        const text = [headline, ...(isSecondary ? [] : accountOf(smallest))].join('\n');
+        // A new checkout lacks the stored run, unless CI has kept the store.
+        const repeat = [command, ...(next === undefined ? [] : [next])].map(shellCommand).join('\n');
+        return { verdict: kind, title: formatFailureGroup(group), text, repeat };
       }),
       ...(gaps.length === 0 ? [] : [missing(gaps.join('\n'), command)]),
       ...undecided.map((run): CiProblem => {
@@ -71,7 +79,12 @@ function missingCases(record: CampaignRecord, planned: readonly PlannedRun[] | u
     }));
 }
 
-function caseOf(run: CampaignRun): CiCase {
+const accountOf = ({ story = [], shrunk }: RunDot): string[] => [
+  ...(shrunk?.id === undefined ? story : shrunk.story),
+  ...(shrunk?.results ?? []),
+];
+
+function caseOf(run: CampaignRun, pathOf: (id: string) => string): CiCase {
   const { system, workload, nemesis, repetition = 1, verdict, wallMs = 0, headline, id, command } = run;
   return {
     group: `${system}.${workload}`,
@@ -80,7 +93,13 @@ function caseOf(run: CampaignRun): CiCase {
     seconds: wallMs / 1000,
     headline,
     ...(run.explanation && { explanation: run.explanation }),
-    details: [seedOrRaces(run), ...(id === '' ? [] : [`run ${id}`]), `repeat ${shellCommand(command)}`],
+    details: [
+      ...(run.explanation === undefined ? accountOf(run) : (run.shrunk?.results ?? [])),
+      seedOrRaces(run),
+      ...(id === '' ? [] : [`run ${id}`]),
+      `repeat ${shellCommand(command)}`,
+      ...(isReplayable(run) ? [`replay ${shellCommand(nextCommand(run, pathOf))}`] : []),
+    ],
   };
 }
 

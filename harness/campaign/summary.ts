@@ -1,14 +1,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Overview } from '../report/overview/overview.ts';
 import { skippedFaultLines, skippedLine } from '../report/skipped-text.ts';
 import { wrapWithPrefix } from '../report/wrap.ts';
 import { files } from '../store/names.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
+import { counted } from '../support/format.ts';
 import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '../support/terminal.ts';
 import { tally } from './ci/results.ts';
 import { searchSections } from './crash/output.ts';
 import { resultOfSearch } from './crash/result.ts';
+import type { FinishedCampaign } from './finish.ts';
 import { failureLines, matrixLines, repeatedLines, undecidedLines, width } from './format.ts';
 import { gapsOf } from './gaps.ts';
 import { notesInCampaign } from './notes.ts';
@@ -21,14 +22,6 @@ import { skippedInCampaign } from './skipped-faults.ts';
 function reportOf(store: string, id: string): string | undefined {
   const path = join(store, id, files.report);
   return id !== '' && existsSync(path) ? path : undefined;
-}
-
-export interface FinishedCampaign {
-  readonly store: string;
-  readonly record: CampaignRecord;
-  readonly overview: Overview;
-  /** Absent if the page could not be written. */
-  readonly page?: string | undefined;
 }
 
 interface SummaryOptions extends TextOptions {
@@ -55,15 +48,16 @@ export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptio
   return `\n${sections.join('\n\n')}\n`;
 }
 
-function matrixSections({ store, record, overview }: FinishedCampaign, paint: Paint): string[][] {
+function matrixSections({ store, record, overview, page }: FinishedCampaign, paint: Paint): string[][] {
   return [
     matrixLines(overview, paint),
-    failureLines(overview, ({ id }) => reportOf(store, id)),
+    failureLines(overview, (id) => reportOf(store, id)),
     undecidedLines(record.runs),
     repeatedLines(record.runs),
     gapsOf(record),
     overview.groups.length === 0 ? reachedLines(record) : [],
-    noteLines(notesInCampaign(record.runs)),
+    // The notes of a finding are in its report, and the others would bury it.
+    noteLines(notesInCampaign(record.runs), overview.groups.length > 0 && page !== undefined ? 0 : maxNotes),
   ];
 }
 
@@ -77,9 +71,10 @@ function reachedLines(record: CampaignRecord): string[] {
 
 const maxNotes = 5;
 
-function noteLines(notes: readonly string[]): string[] {
-  const more = notes.length > maxNotes ? [`and ${notes.length - maxNotes} more on the page`] : [];
-  return [...notes.slice(0, maxNotes), ...more].map((note) => `note      ${oneLine(note)}`);
+function noteLines(notes: readonly string[], maxShown: number): string[] {
+  const left = notes.length - maxShown;
+  const more = maxShown === 0 ? `${counted(left, 'note')} on the page` : `and ${left} more on the page`;
+  return [...notes.slice(0, maxShown), ...(left > 0 ? [more] : [])].map((note) => `note      ${oneLine(note)}`);
 }
 
 /** The reasons are on the page, if there is one. */

@@ -41,13 +41,31 @@ export const campaignOptions = (argv: Argv): Argv =>
       },
       for: { type: 'string', describe: 'keep starting runs for this long, such as 1h' },
       'stop-on-violation': { type: 'boolean', describe: 'stop at the first violation' },
+      shrink: { type: 'boolean', describe: 'then shrink one run of each group of findings, and report what it needs' },
+      'shrink-time': {
+        type: 'string',
+        defaultDescription: '10m',
+        describe: 'with --shrink: time limit for all groups together',
+      },
       matrix: { type: 'boolean', describe: 'instead of the search, run each usual workload with each usual fault' },
       plan: { type: 'boolean', describe: 'list the runs without executing them' },
       shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
       json: { type: 'boolean', describe: 'print one JSON object per run' },
     })
     .group(
-      ['for', 'stop-on-violation', 'matrix', 'plan', 'jobs', 'shard', 'resume', 'queue', 'job-timeout'],
+      [
+        'for',
+        'stop-on-violation',
+        'shrink',
+        'shrink-time',
+        'matrix',
+        'plan',
+        'jobs',
+        'shard',
+        'resume',
+        'queue',
+        'job-timeout',
+      ],
       'Execution:',
     )
     .group(outputOptions, 'Output:');

@@ -10,6 +10,7 @@ import { maxPacedRuns, Pacer } from '../campaign/pacing.ts';
 import { type PlannedCampaign, type PlannedRun, planAtPace, planCampaign } from '../campaign/planning.ts';
 import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
+import { writeCampaignRecord } from '../campaign/record.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
@@ -24,10 +25,12 @@ import { printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
 import { campaignOptions, runSettings } from './campaign-options.ts';
 import { printPlan } from './campaign-plan.ts';
+import { shrinkFindings } from './campaign-shrink.ts';
 import { CiReporter } from './ci-reporter.ts';
-import { type Command, flag, logToStderr, number, requiredText, text, warn } from './command.ts';
+import { type Command, flag, logToStderr, number, requiredText, text, warn, warnIgnored } from './command.ts';
 import { endExecution, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { parallelRuns } from './parallel-runs.ts';
+import { shrinkTimeOf } from './replay-shrink.ts';
 
 /**
  * `faultline campaign [FILE]`: executes a search or a matrix of runs concurrently, then summarises the failures in the terminal and
@@ -50,6 +53,8 @@ export const campaign: Command = {
     };
     const duration = text(args, 'for');
     const forMs = duration === undefined ? undefined : durationMs(duration, '--for');
+    const shrinkMs = flag(args, 'shrink') ? shrinkTimeOf(args) : undefined;
+    if (shrinkMs === undefined) warnIgnored(args, ['shrink-time'], 'it applies only with --shrink');
     const seed = freshSeed();
     const fresh = planCampaign({ ...request, freshSeed: seed });
     const json = flag(args, 'json');
@@ -163,10 +168,22 @@ export const campaign: Command = {
     writer.update(timed?.recordFields(expected) ?? { planned: expected.length });
     const { record, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
-    const done = await finishCampaign(store, record);
+    let done = await finishCampaign(store, record);
     endExecution(checkpoint, executor, interrupt.signal.aborted);
+    if (shrinkMs !== undefined && infrastructureError === undefined) {
+      const onResult = (result: object, original: string): void => {
+        if (json) process.stdout.write(`${printable(JSON.stringify({ original, ...result }))}\n`);
+      };
+      const shrunk = await shrinkFindings(
+        record,
+        { store, limitMs: shrinkMs, signal: interrupt.signal, onResult },
+        args,
+      );
+      await writeCampaignRecord(store, shrunk);
+      done = await finishCampaign(store, shrunk);
+    }
     const missing: ExitOutcome[] = ended.length < expected.length ? ['undecided'] : [];
-    const results = resultsOf(done.record, done.overview, expected);
+    const results = resultsOf(done, expected);
     // Any other outcome already shows that the campaign did not pass.
     const unproven = [...ended.map(verdictOf), ...missing].every((one) => one === 'pass') ? doubt : undefined;
     if (unproven !== undefined) logToStderr(`faultline: ${unproven}`);

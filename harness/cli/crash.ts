@@ -85,7 +85,7 @@ export const crash: Command = {
         : formatCampaign(done, { colour: wantsColour(process.stdout) }),
     );
     endExecution(checkpoint, executor, signal.aborted);
-    const ciOutcome = await ci.report(resultsOf(record, done.overview), 'case');
+    const ciOutcome = await ci.report(resultsOf(done), 'case');
     interrupt.done();
     return exitCodes[mostSevere([result.verdict, ciOutcome, infrastructureError === undefined ? 'pass' : 'error'])];
   },

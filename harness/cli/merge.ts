@@ -73,7 +73,7 @@ export const merge: Command = {
       process.stdout.write(flag(args, 'json') ? `${printable(JSON.stringify(one.record))}\n` : report);
     }
     const results = mergeResults([
-      ...finished.map(({ record, overview }) => resultsOf(record, overview)),
+      ...finished.map((campaign) => resultsOf(campaign)),
       ...seeds.map(({ record, summary }) => resultsOfSeeds({ ...record, startedAt: now(), summary })),
       ...races.map(({ record }) => resultsOfRaces(record)),
       ...damaged.map((message) => resultsOfError('faultline merge', 'unreadable record', message, now())),

@@ -5,9 +5,9 @@ import { threadProgram } from '../api/thread-program.ts';
 import { isExclusive } from '../campaign/campaign.ts';
 import { maxPacedRuns } from '../campaign/pacing.ts';
 import { ExecutorReplayer } from '../campaign/replay/attempts.ts';
-import { cleanReplaysNeeded } from '../campaign/replay/luck.ts';
+import { cleanReplaysNeeded, type Rate } from '../campaign/replay/luck.ts';
 import { type FailedRun, type ShrinkOutcome, shrinkStored } from '../campaign/replay/shrink-stored.ts';
-import { formatShrunk, shrinkSeed } from '../campaign/simulate/shrink-seed.ts';
+import { formatShrunk, type ShrunkRun, shrinkSeed } from '../campaign/simulate/shrink-seed.ts';
 import { Simulators } from '../campaign/simulate/simulators.ts';
 import { commandCode } from '../campaign/work/command-code.ts';
 import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
@@ -15,6 +15,7 @@ import { watchingLocally } from '../campaign/work/watching-executor.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { describeCause } from '../report/data/cause.ts';
+import type { ShrunkFinding } from '../report/overview/overview.ts';
 import { readRunFiles } from '../report/run-files.ts';
 import { wrapWithPrefix } from '../report/wrap.ts';
 import { plan } from '../run/plan.ts';
@@ -48,22 +49,37 @@ interface Printed {
   readonly outcome: ExitOutcome;
   readonly json: object;
   readonly text: string;
+  /** For a campaign. `dir` is absent if the run was not shrunk. */
+  readonly brief: Omit<ShrunkFinding, 'id'> & { readonly dir?: string | undefined };
 }
 
-export async function replayAndShrink(request: ShrinkRequest, args: Args): Promise<number> {
+/** @throws UsageError */
+export function shrinkTimeOf(args: Args): number {
   const limitMs = durationMs(text(args, 'shrink-time') ?? shrinkDefaults.time, '--shrink-time');
   if (limitMs > maxShrinkMs)
     throw new UsageError(`--shrink-time: expected at most 24d, found '${args['shrink-time']}'`);
+  return limitMs;
+}
+
+export async function replayAndShrink(request: ShrinkRequest, args: Args): Promise<number> {
+  const limitMs = shrinkTimeOf(args);
   if (request.schedule.request.at !== undefined)
     throw new UsageError(
       '--shrink: this run crashes at one point, so there is nothing to remove; replay it with --times',
     );
   const interrupt = onInterrupt();
-  const shrink = isSimulated(request.schedule.request.environment) ? inSimulation : onProcesses;
-  const printed = await shrink(request, limitMs, interrupt.signal, args).finally(interrupt.done);
+  const printed = await shrinkRun(request, limitMs, interrupt.signal, args).finally(interrupt.done);
   process.stdout.write(printable(flag(args, 'json') ? `${JSON.stringify(printed.json)}\n` : printed.text));
   return exitCodes[printed.outcome];
 }
+
+export function shrinkRun(request: ShrinkRequest, limitMs: number, signal: AbortSignal, args: Args): Promise<Printed> {
+  const shrink = isSimulated(request.schedule.request.environment) ? inSimulation : onProcesses;
+  return shrink(request, limitMs, signal, args);
+}
+
+const describeSizes = ({ from, to, stoppedEarly }: ShrunkRun): string =>
+  `${stoppedEarly === undefined ? 'Shrunk' : 'Partly shrunk'} from ${counted(from.deeds, 'fault')} to ${to.deeds}`;
 
 async function inSimulation(
   { schedule, store }: ShrinkRequest,
@@ -77,14 +93,22 @@ async function inSimulation(
     threadProgramFor(request.system, threadsOf(args), threadProgram),
   );
   const stop = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(limitMs))]);
-  const found = await shrinkSeed(request, { recorded: schedule, runner, store, signal: stop, notify: logToStderr });
+  let dir: string | undefined;
+  const onStored = (directory: string): void => {
+    dir = directory;
+  };
+  const options = { recorded: schedule, runner, store, signal: stop, notify: logToStderr, onStored };
+  const found = await shrinkSeed(request, options);
   if (found === undefined) {
     const why = stop.aborted ? 'the first replay did not finish' : 'the simulated replay has no violation';
-    return { outcome: 'undecided', json: {}, text: `Not shrunk: ${why}.\n` };
+    const result = `Not shrunk: ${why}.`;
+    return { outcome: 'undecided', json: {}, text: `${result}\n`, brief: { story: [], results: [result] } };
   }
   const isOutOfTime = found.stoppedEarly === 'interrupted' && !signal.aborted;
   const shrunk = isOutOfTime ? { ...found, stoppedEarly: 'time-limit' as const } : found;
-  return { outcome: 'violation', json: { shrunk }, text: formatShrunk(shrunk, 'the original') };
+  const results = [`${describeSizes(shrunk)}.`, ...(shrunk.cause === undefined ? [] : [shrunk.cause])];
+  const brief = { dir, story: [...shrunk.story], results };
+  return { outcome: 'violation', json: { shrunk }, text: formatShrunk(shrunk, 'the original'), brief };
 }
 
 async function onProcesses(request: ShrinkRequest, limitMs: number, signal: AbortSignal, args: Args): Promise<Printed> {
@@ -102,7 +126,7 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   await using executor = watchingLocally(local, commandCode([schedule.request.system], notify).watch, notify);
   notify(
     oneLine(
-      `shrinking '${run.diagnosis.kind}' for up to ${text(args, 'shrink-time') ?? shrinkDefaults.time}; Ctrl-C keeps the best run so far`,
+      `shrinking '${run.diagnosis.kind}' for up to ${Math.round(limitMs / 1000)} s; Ctrl-C keeps the best run so far`,
     ),
   );
   const replayer = new ExecutorReplayer(executor, args.jobs === undefined ? cores : fitting);
@@ -111,7 +135,8 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   if (result.error !== undefined) notify(`faultline: ${result.error}`);
   const hasViolation = result.failed > 0 || result.others.length > 0;
   const withoutViolation = result.error === undefined ? 'undecided' : 'error';
-  return { outcome: hasViolation ? 'violation' : withoutViolation, json: result, text: formatOutcome(result) };
+  const outcome = hasViolation ? 'violation' : withoutViolation;
+  return { outcome, json: result, text: formatOutcome(result), brief: briefOf(result) };
 }
 
 async function failedRunOf({ schedule, directory }: ShrinkRequest): Promise<FailedRun> {
@@ -137,7 +162,7 @@ function formatOutcome(outcome: ShrinkOutcome): string {
     ...(loadMs === undefined ? [] : [`Its load takes ${formatMs(loadMs.to)} instead of ${formatMs(loadMs.from)}.`]),
     rate === undefined
       ? `How often it fails was not measured. To measure it: ${shrunk.replay} --times ${shrinkDefaults.times}`
-      : `It failed in ${rate.failed} of ${counted(rate.replays, 'fresh replay')}.`,
+      : describeRate(rate),
     ...(rate && cause ? describeCause(cause, rate) : []).flatMap((line) => wrapWithPrefix('- ', oneLine(line), 80)),
     ...otherLines,
     '',
@@ -147,6 +172,23 @@ function formatOutcome(outcome: ShrinkOutcome): string {
     '',
   ].join('\n');
 }
+
+function briefOf(outcome: ShrinkOutcome): Printed['brief'] {
+  const { shrunk, rate, cause, loadMs } = outcome;
+  if (shrunk === undefined || loadMs === undefined) return { story: [], results: notShrunkLines(outcome).slice(0, 1) };
+  const sizes = `${describeSizes(shrunk)}, and from ${formatMs(loadMs.from)} to ${formatMs(loadMs.to)}.`;
+  const measured = rate === undefined ? 'How often it fails was not measured.' : describeRate(rate);
+  const times = rate && cleanReplaysNeeded(rate);
+  return {
+    dir: shrunk.dir,
+    story: [...shrunk.story],
+    results: [`${sizes} ${measured}`, ...(rate && cause ? describeCause(cause, rate) : [])],
+    times: times ?? shrinkDefaults.times,
+  };
+}
+
+const describeRate = ({ failed, replays }: Rate): string =>
+  `It failed in ${failed} of ${counted(replays, 'fresh replay')}.`;
 
 const formatMs = (ms: number): string => duration(Math.round(ms * nsPerMs));
 

@@ -1,4 +1,5 @@
 import { type DirectedLink, linkName } from '../../nemesis/actions/action.ts';
+import { defined } from '../support/defined.ts';
 import type { Healed } from './fault-episodes.ts';
 import { formatList, type Tense, toBe } from './grammar.ts';
 
@@ -14,9 +15,42 @@ const maxLinksListed = 4;
 /** `n5 is partitioned from n1 and n2`, `the links n1→n2 and n2→n3 are cut`. */
 export function describePartition(links: readonly DirectedLink[], tense: Tense): string {
   const sides = sidesOf(links);
+  if (sides === undefined && links.length > maxLinksListed) return describeReachability(links, tense);
   if (sides === undefined) return `${describeLinks(links)} ${toBe(links.length > 1, tense)} cut`;
   const { side, rest, how } = sides;
   return `${formatList(side)} ${toBe(side.length > 1, tense)} ${how} ${formatList(rest)}`;
+}
+
+/** `n1 and n2 are partitioned from n3; n4 is unable to send to n5`. Each cut link appears once. */
+function describeReachability(links: readonly DirectedLink[], tense: Tense): string {
+  const clauses: string[] = [];
+  const cut = new Set(links.map(linkName));
+  const twoWay = links.filter(([from, to]) => cut.has(linkName([to, from])));
+  const oneWay = links.filter((link) => !twoWay.includes(link));
+  for (const [how, all] of [
+    ['partitioned from', twoWay],
+    ['unable to send to', oneWay],
+  ] as const)
+    for (let left = all; left.length > 0; ) {
+      const { side, rest } = largestBlockOf(left);
+      clauses.push(`${formatList(side)} ${toBe(side.length > 1, tense)} ${how} ${formatList(rest)}`);
+      const crosses = (from: string, to: string): boolean => side.includes(from) && rest.includes(to);
+      left = left.filter(([from, to]) => !crosses(from, to) && !crosses(to, from));
+    }
+  return clauses.join('; ');
+}
+
+/** Nodes whose links to the same other nodes are all among these, chosen to cover as many links as possible. */
+function largestBlockOf(links: readonly DirectedLink[]): Omit<Sides, 'how'> {
+  const targetsOf = (node: string): string[] => links.filter(([from]) => from === node).map(([, to]) => to);
+  const senders = [...new Set(links.map(([from]) => from))].sort();
+  const blocks = senders.map((node) => {
+    const rest = targetsOf(node).sort();
+    return { side: senders.filter((other) => rest.every((to) => targetsOf(other).includes(to))), rest };
+  });
+  const sizeOf = ({ side, rest }: Omit<Sides, 'how'>): number => side.length * rest.length;
+  blocks.sort((a, b) => sizeOf(b) - sizeOf(a) || a.side.length - b.side.length);
+  return defined(blocks[0], 'a link has a sender');
 }
 
 /** A side is "reconnected" only if none of its links is still cut. Undefined if no link was restored. */
@@ -29,6 +63,8 @@ export function describeRestoredLinks(
   if (side?.every((node) => healed.nodes.includes(node)))
     return `${formatList(side)} ${toBe(side.length > 1, tense)} reconnected`;
   if (healed.links.length === 0) return undefined;
+  if (links.length > maxLinksListed && links.flat().every((node) => healed.nodes.includes(node)))
+    return `all links ${toBe(true, tense)} restored`;
   return `${describeLinks(healed.links)} ${toBe(healed.links.length > 1, tense)} restored`;
 }
 

@@ -47,9 +47,15 @@ function diagnoseFailure({ failure, finding, others }: FoundFailure, history: Hi
   const episodes =
     ofProgress === undefined ? nearbyFaults(proof ?? endOfRun(finding, facts), all, facts.nodes.length) : testFaults;
   const story = storyOf({ failure, episodes, all }, history, facts);
-  const when = proof ? sentenceOf(proof, all, story.faults, facts) : 'The failure was detected at the end of the run.';
+  const when = proof ? sentenceOf(proof, all, story, facts) : 'The failure was detected at the end of the run.';
   const anchorNs = proof?.toNs ?? story.faults[0]?.fromNs ?? facts.endNs;
-  const window = windowOf([anchorNs, ...story.lines.slice(1).map(({ atNs }) => atNs)], facts.endNs);
+  const cited = story.events.filter(({ role }) => role !== undefined).map(({ atNs }) => atNs);
+  const required = [anchorNs, ...cited, ...(proof === undefined ? [] : [proof.fromNs])];
+  const window = windowOf(
+    story.events.map(({ atNs }) => atNs),
+    facts.endNs,
+    required,
+  );
   const times = affected.map(({ atNs }) => atNs);
   const association = associationOf(failure, all);
   return {

@@ -93,8 +93,9 @@ function periodsOf(cuts: readonly Cut[]): Cut[] {
   const times = [...new Set(cuts.flatMap(({ atMs, untilMs }) => [atMs, untilMs]))].sort((a, b) => a - b);
   const periods = times.slice(1).map((untilMs, index): Cut => {
     const atMs = times[index]!;
-    const links = cuts.filter((cut) => cut.atMs <= atMs && cut.untilMs >= untilMs).flatMap((cut) => cut.links);
-    return { kind: 'cut', links: distinct(links), atMs, untilMs };
+    const active = cuts.filter((cut) => cut.atMs <= atMs && cut.untilMs >= untilMs);
+    const step = active.findLast((cut) => cut.step !== undefined)?.step;
+    return { kind: 'cut', links: distinct(active.flatMap((cut) => cut.links)), atMs, untilMs, ...(step && { step }) };
   });
   return periods.filter(({ links }) => links.length > 0);
 }

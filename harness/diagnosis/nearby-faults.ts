@@ -1,5 +1,5 @@
 /** Selects faults by their time and their targets. That says nothing about the cause, which only replays can show. */
-import { definitionOf } from '../../nemesis/actions/action.ts';
+import { type Action, definitionOf } from '../../nemesis/actions/action.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { Proof } from './failure.ts';
 import { type FaultEpisode, isPowerLoss } from './fault-episodes.ts';
@@ -7,6 +7,9 @@ import { simultaneousMs } from './fault-intervals.ts';
 
 /** Damage can be older than the last correct observation, so a story also has this many earlier faults of its nodes. */
 const maxEarlier = 2;
+/** Of the faults that ended longer ago, a story has only the last one that may have changed a node's files. */
+const maxAgeNs = 5000 * nsPerMs;
+const lastingStates: readonly unknown[] = ['killed', 'bad disk', 'removed', 'upgraded', undefined];
 
 const effectOf = ({ actions: [first] }: FaultEpisode): string => definitionOf(first!.kind).wording.state ?? first!.kind;
 
@@ -33,8 +36,9 @@ const startTogether = (a: FaultEpisode, b: FaultEpisode): boolean =>
   Math.abs(a.fromNs - b.fromNs) <= simultaneousMs * nsPerMs && Math.max(a.fromNs, b.fromNs) < Math.min(a.toNs, b.toNs);
 
 /**
- * The faults for a story, in the order in which they get its lines: one of each kind, then a second.
- * Those of a majority precede those of the proof's nodes, and earlier ones precede later ones.
+ * The faults for a story, in the order in which they get its lines: one of each kind inside the proof, then the others
+ * inside it, from its ends inward, and then earlier ones. Within a kind, those of a majority precede those of
+ * the proof's nodes.
  */
 export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], nodeCount: number): FaultEpisode[] {
   const hits = ({ nodes }: FaultEpisode): boolean =>
@@ -49,9 +53,12 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   const priority = (episode: FaultEpisode): number => priorities.get(episode)!;
   const during = faultsDuring(proof, episodes).sort((a, b) => priority(a) - priority(b));
   const requested = during.filter(({ isProgressTest }) => !isProgressTest);
-  const earlier = episodes
-    .filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1)
-    .sort((a, b) => b.lastNs - a.lastNs);
+  const ended = episodes.filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1);
+  ended.sort((a, b) => b.lastNs - a.lastNs);
+  const lasting = ended.find(({ actions }) => actions.some(isLasting));
+  const earlier = ended.filter(
+    (one, at) => proof.fromNs - one.lastNs <= maxAgeNs || one === lasting || (at === 0 && requested.length === 0),
+  );
   // A crash or a stall has no last correct observation.
   const isInstant = proof.fromNs === proof.toNs;
   // A node that fails at its start is explained by its own last crash, even if another node is still down.
@@ -60,6 +67,16 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   const oneOfEach = (some: readonly FaultEpisode[]) => Array.from(Map.groupBy(some, effectOf).values(), representative);
   const maxKinds = isInstant ? Infinity : oneOfEach(requested).length + maxEarlier;
   const distinct = oneOfEach([...requested, ...earlier]).slice(0, maxKinds);
-  const shown = distinct.flatMap((episode) => withSimultaneous(episode, episodes));
-  return [...distinct, ...oneOfEach(during.filter((episode) => !shown.includes(episode)))];
+  const distanceOf = ({ firstNs, lastNs }: FaultEpisode): number =>
+    Math.max(0, Math.min(firstNs - proof.fromNs, proof.toNs - lastNs));
+  const others = during.filter((one) => !distinct.includes(one)).sort((a, b) => distanceOf(a) - distanceOf(b));
+  // The faults of a walk's last steps may have prepared the failure together.
+  const recent = episodes.filter(
+    ({ actions, lastNs }) => actions[0]?.step && lastNs < proof.fromNs && proof.fromNs - lastNs <= maxAgeNs / 2,
+  );
+  const inside = distinct.filter((one) => during.includes(one));
+  const before = distinct.filter((one) => !during.includes(one));
+  return [...inside, ...others, ...before, ...recent.reverse()];
 }
+
+const isLasting = ({ kind }: Action): boolean => lastingStates.includes(definitionOf(kind).wording.state);

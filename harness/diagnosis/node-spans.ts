@@ -28,11 +28,14 @@ export function nodeSpans(facts: RunFacts): NodeSpan[] {
       };
     });
   });
-  return [...affected, ...leaderSpans(facts)].sort((a, b) => a.fromNs - b.fromNs);
+  const leading = leaderships(facts).map(({ node, fromNs, toNs, term }): NodeSpan => {
+    return { node, state: 'leader', fromNs, toNs, text: term === undefined ? 'leader' : `leader, term ${term}` };
+  });
+  return [...affected, ...leading].sort((a, b) => a.fromNs - b.fromNs);
 }
 
 /** The times at which a node was seen to lead. Sightings are joined if they are close, and the node ran in between. */
-export function leaderSpans({ statuses = [], schedule, beganNs }: RunFacts): NodeSpan[] {
+export function leaderships({ statuses = [], schedule, beganNs }: RunFacts): StatusSample[] {
   const nsOf = (ms: number): number => Math.round(beganNs + ms * nsPerMs);
   const sampled = statuses.flatMap(observedParts);
   // Faults ask for the leader too, which matters where the statuses have gaps.
@@ -40,7 +43,7 @@ export function leaderSpans({ statuses = [], schedule, beganNs }: RunFacts): Nod
     [atMs, untilMs].map((ms): StatusSample => ({ node, fromNs: nsOf(ms), toNs: nsOf(ms), count: 1, leads: true })),
   );
   const stops = (schedule?.actions ?? []).flatMap((one) => (one.kind === 'kill' || one.kind === 'pause' ? [one] : []));
-  const spans: NodeSpan[] = [];
+  const spans: StatusSample[] = [];
   for (const own of Map.groupBy([...sampled, ...asked], ({ node, group }) => `${node} ${group}`).values()) {
     const joined: StatusSample[] = [];
     for (const sample of own.sort((a, b) => a.fromNs - b.fromNs)) {
@@ -54,8 +57,7 @@ export function leaderSpans({ statuses = [], schedule, beganNs }: RunFacts): Nod
       if (continues) Object.assign(last, { toNs: Math.max(last.toNs, sample.toNs), term: last.term ?? sample.term });
       else joined.push({ ...sample });
     }
-    for (const { node, fromNs, toNs, term } of joined.filter(({ leads }) => leads))
-      spans.push({ node, state: 'leader', fromNs, toNs, text: term === undefined ? 'leader' : `leader, term ${term}` });
+    spans.push(...joined.filter(({ leads }) => leads));
   }
   return spans.sort((a, b) => a.fromNs - b.fromNs);
 }

@@ -5,12 +5,12 @@ import { type FaultEpisode, faultKindOf, unrecordedOf } from './fault-episodes.t
 import { formatList, formatTime } from './grammar.ts';
 import { faultsDuring } from './nearby-faults.ts';
 import type { RunFacts } from './run-facts.ts';
+import type { Story } from './story.ts';
 
-/** `shown` are the faults that fit into the story. */
 export function sentenceOf(
   proof: Proof,
   episodes: readonly FaultEpisode[],
-  shown: readonly FaultEpisode[],
+  { faults: shown, omittedLeaders }: Story,
   facts: RunFacts,
 ): string {
   const { fromNs, toNs, node, isFirst } = proof;
@@ -30,8 +30,14 @@ export function sentenceOf(
   ];
   const when = formatTime(fromNs) === formatTime(toNs) ? 'active then' : `between ${formatTime(fromNs)} and then`;
   const omitted = during.filter((episode) => !shown.includes(episode)).length;
-  const rest = omitted === 0 ? '' : ` The story omits ${omitted} of these ${during.length} faults.`;
-  return `${seen}. Faults ${when}: ${names.join('; ') || 'none'}.${rest}`;
+  const omissions = [
+    ...(omitted === 0 ? [] : [`${omitted} of these ${during.length} faults`]),
+    ...(omittedLeaders === 0 ? [] : [`${omittedLeaders} of the changes of leader`]),
+  ];
+  const rest = omissions.length === 0 ? '' : ` The story omits ${omissions.join(', and ')}.`;
+  const step = episodes.findLast(({ firstNs, actions }) => firstNs <= toNs && actions[0]?.step)?.actions[0]?.step;
+  const walk = step === undefined ? '' : ` The walk's last step was '${step.name}'.`;
+  return `${seen}. Faults ${when}: ${names.join('; ') || 'none'}.${walk}${rest}`;
 }
 
 /** For a failure of the progress test, whose faults are `testFaults`. Undefined for other kinds. */

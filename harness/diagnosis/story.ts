@@ -1,17 +1,21 @@
 import type { History } from '../../checkers/history/history.ts';
 import type { StoryLine } from '../store/diagnosis.ts';
+import { defined } from '../support/defined.ts';
 import { describeFault, describeFaultEnd } from './describe-fault.ts';
 import { describeOperation } from './describe-operation.ts';
 import { triggerSuffix } from './describe-trigger.ts';
 import type { Failure } from './failure.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
+import { leaderLines } from './leader-lines.ts';
 import { withSimultaneous } from './nearby-faults.ts';
-import { leaderSpans } from './node-spans.ts';
 import { momentOf, opAt } from './operation-index.ts';
 import type { RunFacts } from './run-facts.ts';
 
-const maxLines = 12;
+/** Without the lines about leaders. */
+const maxLines = 16;
+/** A run that fits into so many lines is told in full. */
+const maxLinesOfWholeRun = 12;
 const maxOperations = 6;
 
 /** `4.870 s  all 5 nodes are killed` */
@@ -28,29 +32,52 @@ export interface StoryInput {
 
 export interface Story {
   readonly lines: StoryLine[];
+  /** The lines other than those about leaders. */
+  readonly events: readonly StoryLine[];
   readonly faults: readonly FaultEpisode[];
+  readonly omittedLeaders: number;
 }
 
 /** Builds the story in time order: the counterexample and its faults, or everything if the run is small enough. */
 export function storyOf({ failure, episodes, all }: StoryInput, history: History, facts: RunFacts): Story {
   const cited = [...operationLines(failure, history), ...(failure.events ?? [])];
-  const others = othersOf(failure, history, maxLines - 1 - cited.length - 2 * all.length);
+  const others = othersOf(failure, history, maxLinesOfWholeRun - 1 - cited.length - 2 * all.length);
   const lines = [...cited, ...(others ?? [])];
   const untilNs = (others === undefined ? failure.proof?.toNs : undefined) ?? facts.endNs;
   const faults: FaultEpisode[] = [];
+  const groups: FaultEpisode[][] = [];
+  const linesOfFaults = (): StoryLine[] =>
+    groups.flatMap((group, at) => {
+      const [start, ...ends] = groupLines(group, faults, facts, untilNs);
+      // The first fault is always shown, with as many of its ends as fit.
+      return [start, ...(at > 0 ? ends : ends.slice(0, Math.max(1, maxLines - 2 - lines.length)))];
+    });
   for (const episode of others === undefined ? episodes : all) {
     if (faults.includes(episode)) continue;
     const group = withSimultaneous(episode, all).filter((one) => !faults.includes(one));
-    const [start, ...ends] = groupLines(group, facts, untilNs);
-    // The first fault is always shown, with as many of its ends as fit.
-    const more = [start, ...(faults.length > 0 ? ends : ends.slice(0, Math.max(1, maxLines - 2 - lines.length)))];
-    if (lines.length + more.length >= maxLines && faults.length > 0) continue;
-    lines.push(...more);
+    groups.push(group);
     faults.push(...group);
+    if (groups.length === 1 || lines.length + linesOfFaults().length < maxLines) continue;
+    groups.pop();
+    faults.splice(-group.length);
   }
-  const leader = leaderAt(lines.sort(byTime)[0]?.atNs ?? 0, facts);
+  const events = withSteps([...lines, ...linesOfFaults()].sort(byTime), faults);
   // An assertion can fail before the cluster is ready.
-  return { lines: leader === undefined ? lines : [leader, ...lines].sort(byTime), faults };
+  const fromNs = events[0]?.atNs ?? 0;
+  const anchorsNs = [...cited.map(({ atNs }) => atNs), untilNs];
+  const leaders = leaderLines(fromNs, events.at(-1)?.atNs ?? fromNs, anchorsNs, facts);
+  return { lines: [...leaders.lines, ...events].sort(byTime), events, faults, omittedLeaders: leaders.omitted };
+}
+
+/** Names each step of a walk on the line of its first fault. */
+function withSteps(lines: readonly StoryLine[], faults: readonly FaultEpisode[]): StoryLine[] {
+  const named = new Set<number>();
+  return lines.map((line) => {
+    const step = faults.find(({ fromNs }) => fromNs === line.atNs)?.actions[0]?.step;
+    if (step === undefined || line.operation !== undefined || named.has(step.number)) return line;
+    named.add(step.number);
+    return { ...line, text: `${line.text} (step ${step.number}: ${step.name})` };
+  });
 }
 
 /** The remaining client operations of the load phase; undefined if there are more than `maxCount`. */
@@ -89,24 +116,25 @@ export function faultLines(episode: FaultEpisode, facts: RunFacts, untilNs = fac
 
 const byTime = (a: StoryLine, b: StoryLine): number => a.atNs - b.atNs;
 
-/** One line for the start of simultaneous faults, and one for the end of each. */
-function groupLines(group: readonly FaultEpisode[], facts: RunFacts, untilNs: number): [StoryLine, ...StoryLine[]] {
+/** One line for the start of simultaneous faults, and one for the end of each, unless a `shown` partition replaces it. */
+function groupLines(
+  group: readonly FaultEpisode[],
+  shown: readonly FaultEpisode[],
+  facts: RunFacts,
+  untilNs: number,
+): [StoryLine, ...StoryLine[]] {
   const last = group.reduce((a, b) => (b.fromNs > a.fromNs ? b : a));
   const nodes = facts.nodes.filter((node) => group.some((one) => one.nodes.includes(node)));
-  const [start] = faultLines({ ...last, nodes }, facts);
-  return [start!, ...group.flatMap((one) => faultLines(one, facts, untilNs).slice(1)).sort(byTime)];
+  const start = defined(faultLines({ ...last, nodes }, facts)[0], 'a fault has a start');
+  const ends = group
+    .filter((one) => !shown.some((next) => replaces(next, one)))
+    .flatMap((one) => faultLines(one, facts, untilNs).slice(1));
+  const text = shown.some((previous) => replaces(last, previous)) ? `instead, ${start.text}` : start.text;
+  return [{ ...start, text }, ...ends.sort(byTime)];
 }
 
-/** The opening line: the last observed leader or, in a leaderless system, the number of nodes. */
-function leaderAt(atNs: number, facts: RunFacts): StoryLine | undefined {
-  const { schedule, beganNs, nodes } = facts;
-  if (schedule?.leaders.length === 0)
-    return { atNs: beganNs, text: nodes.length === 1 ? 'one node is ready' : `${nodes.length} nodes are ready` };
-  const leader = leaderSpans(facts).findLast(({ fromNs }) => fromNs <= atNs);
-  return (
-    leader && {
-      atNs: leader.fromNs,
-      text: `${leader.node} leads ${nodes.length === 1 ? 'alone' : `${nodes.length} nodes`}`,
-    }
-  );
-}
+const isCut = ({ actions }: FaultEpisode): boolean => actions[0]?.kind === 'cut';
+
+/** A partition names all links that are cut, so the end of the previous one adds nothing. */
+const replaces = (next: FaultEpisode, previous: FaultEpisode): boolean =>
+  next !== previous && isCut(next) && isCut(previous) && next.firstNs === previous.lastNs;

@@ -8,12 +8,12 @@ const minWidthNs = 0.5e9;
 const margin = 0.15;
 const bars = 60;
 
-/** A time window that contains the first moment, and as many of the others as fit. */
-export function windowOf(moments: readonly number[], endNs: number): Window {
-  const [first = 0, ...others] = moments;
-  let fromNs = first;
-  let toNs = first;
-  for (const atNs of others.sort((a, b) => Math.abs(a - first) - Math.abs(b - first))) {
+/** A time window that contains the `required` moments, and as many of the others as fit, nearest to the first one. */
+export function windowOf(moments: readonly number[], endNs: number, required = moments.slice(0, 1)): Window {
+  const [first = 0] = required;
+  let fromNs = Math.min(first, ...required);
+  let toNs = Math.max(first, ...required);
+  for (const atNs of moments.toSorted((a, b) => Math.abs(a - first) - Math.abs(b - first))) {
     const wider = { fromNs: Math.min(fromNs, atNs), toNs: Math.max(toNs, atNs) };
     if (wider.toNs - wider.fromNs <= maxWidthNs) ({ fromNs, toNs } = wider);
   }

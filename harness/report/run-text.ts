@@ -20,7 +20,7 @@ import { paragraphsOf } from './data/explanation.ts';
 import { checkersOf, describeSuccesses, formatOptions } from './data/header.ts';
 import { undecidedReasonsOf } from './data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual-responses.ts';
-import { notesOf, overloadOf } from './data/warnings.ts';
+import { mergedNotes, notesOf, overloadOf } from './data/warnings.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { availabilityLines, latencyTable, operationsTable } from './run-tables.ts';
 import { skippedFaultLines, skippedLine } from './skipped-text.ts';
@@ -87,7 +87,7 @@ export function runSummary(
 export function outcomeLines({ run, verdict, reportPath }: SummaryParts, paint: Paint): string[] {
   const lines = [
     ...headlines(verdict, paint),
-    ...overloadLines({ verdict, reportPath }).map((line) => paint('yellow', line)),
+    ...overloadLines({ run, verdict, reportPath }).map((line) => paint('yellow', line)),
   ];
   if (verdict?.verdict === 'pass') return [...lines, ...wrapText(oneLine(describePass(run, verdict)), width)];
   const { diagnosis } = verdict ?? {};
@@ -111,8 +111,8 @@ function headlines(verdict: VerdictRecord | undefined, paint: Paint): string[] {
 const placeOf = (reportPath: string | undefined) => (reportPath === undefined ? undefined : 'report');
 
 /** The reason of a pass already has the measurement. */
-function overloadLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): string[] {
-  const overload = verdict && overloadOf(verdict);
+function overloadLines({ run, verdict, reportPath }: SummaryParts): string[] {
+  const overload = verdict && overloadOf(verdict, run);
   if (overload === undefined) return [];
   const { what, advice } = overload;
   return [briefLine('', verdict?.verdict === 'pass' ? advice : `Warning: ${what}. ${advice}`, placeOf(reportPath))];
@@ -121,7 +121,7 @@ function overloadLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): stri
 export function noteLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): string[] {
   if (verdict === undefined) return [];
   const oversized = verdict.vacuity.filter(({ kind, what }) => kind === 'response-size' && !verdict.why.includes(what));
-  const notes = [...oversized.map(({ what }) => what), ...notesOf(verdict)];
+  const notes = [...oversized.map(({ what }) => what), ...mergedNotes(notesOf(verdict))];
   return notes.map((note) => briefLine('note       ', note, placeOf(reportPath)));
 }
 

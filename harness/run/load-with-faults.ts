@@ -125,7 +125,7 @@ export async function loadWithFaults(
   void checking?.then((reason) => reason && found.abort(reason.what));
   await Promise.allSettled(all);
   over.abort();
-  if (throttle !== undefined) state.observer.note(throttle.notes);
+  if (throttle !== undefined) state.observer.note(throttle.notes, ['pass', 'undecided']);
   const delayMs = state.roles?.clock.delayMs ?? 0;
   if (delayMs !== 0 && !early.aborted) recording.loadEnded(plan.timeLimitMs + delayMs);
   const ofInvariants = checking && (await checking);

@@ -1,8 +1,8 @@
 import { type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
-import type { AwaitedElection, RecordedStep, StepRecorder } from '../../nemesis/actions/step.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { withoutDurations } from '../../nemesis/fault-length.ts';
 import { severalGroups } from '../../nemesis/faults/targets.ts';
+import type { AwaitedElection, RecordedStep, StepRecorder } from '../../nemesis/step.ts';
 import type { Firing } from '../../nemesis/trigger.ts';
 import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';

@@ -1,9 +1,9 @@
 /** Gives the nodes of a replay on real processes the roles that they had in the schedule. */
 
 import { type Action, type DirectedLink, linkName, nodesIn, swapNodes } from '../../nemesis/actions/action.ts';
-import type { StepRecorder } from '../../nemesis/actions/step.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Time } from '../../nemesis/fault.ts';
+import type { StepRecorder } from '../../nemesis/step.ts';
 import { defined } from '../support/defined.ts';
 import { seconds } from '../support/format.ts';
 import { nsPerMs } from '../support/time.ts';

@@ -59,9 +59,10 @@ const expected = z.object({ why: z.string(), source: z.string() });
 /**
  * Incremented when stored diagnoses may be wrong, so that reports recompute them. Before 2, they could invent a
  * reconnection. Before 3, they could cite a failed addition as missing. Before 4, they named faults by correlation.
- * Before 5, they could call a failed start a kill, and the writes that a lagging replica missed lost.
+ * Before 5, they could call a failed start a kill, and the writes that a lagging replica missed lost. Before 6, they
+ * left out changes of leader, and called a deleted key that returned a lost write.
  */
-export const diagnosisRevision = 5;
+export const diagnosisRevision = 6;
 
 export const otherFailuresSchema = z.array(z.object({ kind: z.string(), headline: z.string() }));
 
@@ -85,7 +86,7 @@ export const diagnosisSchema = z.object({
   crashTrace: z.array(z.string()).exactOptional(),
   /** After a crash point: only writes from after the recovery were lost, in the power loss that ended the run. */
   followsRecovery: z.literal(true).exactOptional(),
-  /** In time order. Up to twelve lines, or more for an invariant. */
+  /** In time order. Up to 15 lines about operations and faults, or more for an invariant, besides those about leaders. */
   story: z.array(storyLine),
   /** The operations of the counterexample in time order. */
   operations: z.array(z.object({ operation: z.number(), role })),

@@ -7,6 +7,7 @@
  */
 
 import type { NodeName } from '../cluster.ts';
+import type { RecordedStep } from '../step.ts';
 import type { RecordedTrigger } from '../trigger.ts';
 import type { ActionDefinition, CapabilityMethod, CapabilityName } from './definition.ts';
 import { administer } from './kinds/admin.ts';
@@ -27,7 +28,6 @@ import {
 import { cut, type DirectedLink, shape } from './kinds/links.ts';
 import { add, handOver, order, takeOut } from './kinds/membership.ts';
 import { kill, pause, pauseClient, starveCpu, upgrade } from './kinds/processes.ts';
-import type { RecordedStep } from './step.ts';
 
 export type { DirectedLink };
 

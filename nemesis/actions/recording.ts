@@ -1,10 +1,10 @@
 /** Records what faults actually do to a cluster, regardless of what they intended. */
 
 import type { Cluster } from '../cluster.ts';
+import type { RecordedStep, StepRecorder } from '../step.ts';
 import type { Firing, RecordedTrigger } from '../trigger.ts';
 import { type Action, type ActionKind, actionKinds, definitionOf, victimOf } from './action.ts';
 import type { ActionRecorder, CapabilityMethod, CapabilityName } from './definition.ts';
-import type { RecordedStep, StepRecorder } from './step.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: must match the parameters of every capability method
 type Method = (...args: any[]) => unknown;

@@ -2,11 +2,11 @@
 
 import type { Cluster, NodeName } from '../cluster.ts';
 import type { Time } from '../fault.ts';
+import type { RecordedStep, StepRecorder } from '../step.ts';
 import type { Firing } from '../trigger.ts';
 import { type Action, definitionOf, victimOf } from './action.ts';
 import type { ReplayState } from './definition.ts';
 import { replayTriggered, type TriggerOptions } from './replay-triggered.ts';
-import type { RecordedStep, StepRecorder } from './step.ts';
 
 export interface ReplayOptions extends TriggerOptions {
   readonly cluster: Cluster;

@@ -1,9 +1,9 @@
 /** The episodes of a random walk. Each starts from a healthy cluster, and heals nothing between its steps. */
 import type { CapabilityName } from '../actions/definition.ts';
-import type { RecordedStep } from '../actions/step.ts';
 import { repair } from '../heal-all.ts';
 import { intBetween, pick, type RandomSource, shuffled, stream } from '../random.ts';
 import { ScenarioMissed } from '../scenarios/context.ts';
+import type { RecordedStep } from '../step.ts';
 import { faultInside } from './aimed-fault.ts';
 import { burst, delayAllLinks, drawConditions, drawLoad } from './conditions.ts';
 import { drawGroup } from './focus.ts';

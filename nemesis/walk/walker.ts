@@ -1,4 +1,3 @@
-import type { StepRecorder } from '../actions/step.ts';
 import { capabilityOf } from '../capability.ts';
 import type { Cluster, DamageKind, Group, Link, NodeName } from '../cluster.ts';
 import type { Stage } from '../fault.ts';
@@ -6,6 +5,7 @@ import { linksIn } from '../faults/link-scope.ts';
 import { severalGroups } from '../faults/targets.ts';
 import { logBetween, pick, type RandomSource, shuffled } from '../random.ts';
 import { ScenarioContext, ScenarioMissed } from '../scenarios/context.ts';
+import type { StepRecorder } from '../step.ts';
 import { viewOfGroup } from './focus.ts';
 
 /** Polls per unit of time. */

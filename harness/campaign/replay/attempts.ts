@@ -48,8 +48,10 @@ export class ExecutorReplayer implements Replayer {
     while (!signal.aborted) {
       const active = this.#running.size;
       const runMs = [...this.#running.values()].reduce((sum, ms) => sum + monotonicMs() - ms, this.#finishedMs);
-      if (active >= this.#executor.slots) await Promise.race(this.#running.keys());
-      else if (active < this.#minRunning || (await this.#pacer.hasRoom(active, runMs))) break;
+      const isFull = active >= this.#executor.slots;
+      if (!isFull && active < this.#minRunning) break;
+      const oneEnds = Promise.race(this.#running.keys()).then(() => false);
+      if (await (isFull ? oneEnds : Promise.race([oneEnds, this.#pacer.hasRoom(active, runMs)]))) break;
     }
     return !signal.aborted;
   }

@@ -13,6 +13,7 @@ import { limitMs as loadMsOf } from '../../schedule/times.ts';
 import type { Diagnosis, StoryLine } from '../../store/diagnosis.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
+import { observationsIn } from '../../store/observations.ts';
 import { readActions } from '../../store/read-actions.ts';
 import { type Cause, writeReproduction } from '../../store/reproduction.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
@@ -111,16 +112,16 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     const { rate, cause } = measured;
     await writeReproduction(directory, { version: 1, ...rate, ...conditionsOf(schedule.request), cause });
   }
-  const { sentence, story } = defined(verdict.diagnosis, 'a run that shows the violation has a diagnosis');
+  const diagnosis = defined(verdict.diagnosis, 'a run that shows the violation has a diagnosis');
   const shrunk = {
     why: verdict.why,
     headline: headlineOf(verdict),
-    sentence,
+    sentence: diagnosis.sentence,
     from: sizeOf(run.schedule),
     to: sizeOf(schedule),
     runs: replays,
     ...stoppedEarly,
-    story: await storyWithAllFaults(directory, story),
+    story: await storyWithAllFaults(directory, diagnosis),
     replay: shellCommand(replayCommand(directory)),
     dir: directory,
     report: await publish(store, directory),
@@ -129,18 +130,18 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
 }
 
 /** A story has only the faults around the violation, but shrinking has kept the others for a reason. */
-async function storyWithAllFaults(directory: string, story: readonly StoryLine[]): Promise<string[]> {
-  const [run, { history }] = await Promise.all([
+async function storyWithAllFaults(directory: string, diagnosis: Diagnosis): Promise<string[]> {
+  const [run, { history }, schedule, observations] = await Promise.all([
     readRunRecord(directory),
     readRunHistory(join(directory, files.history)),
+    readActions(directory),
+    observationsIn(directory),
   ]);
-  const faults = faultEventsOf(
-    factsOf(history, { run: run.ok ? run.record : undefined, schedule: await readActions(directory) }),
-  );
+  const facts = factsOf(history, { run: run.ok ? run.record : undefined, schedule, observations });
   const isInStory = ({ atNs }: StoryLine): boolean =>
-    story.some((line) => line.atNs === atNs && line.operation === undefined);
-  const others = faults.filter((line) => !isInStory(line));
-  return formatStory([...story, ...others].sort((a, b) => a.atNs - b.atNs));
+    diagnosis.story.some((line) => line.atNs === atNs && line.operation === undefined);
+  const others = faultEventsOf(facts).filter((line) => !isInStory(line));
+  return formatStory([...diagnosis.story, ...others].sort((a, b) => a.atNs - b.atNs));
 }
 
 const headlineOf = ({ diagnosis, why }: VerdictRecord): string => diagnosis?.headline ?? why;

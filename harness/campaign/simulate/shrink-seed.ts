@@ -38,12 +38,14 @@ interface ShrinkSeedOptions extends Pick<ShrinkFailureOptions, 'maxRuns' | 'sign
   readonly runner: Simulators;
   readonly store: string;
   readonly notify: (line: string) => void;
+  /** Called if the stored result repeats the violation. */
+  readonly onStored?: (directory: string) => void;
 }
 
 /** Shrinks a failing run and stores the result as a separate run. Resolves to undefined if the run does not fail. */
 export async function shrinkSeed(
   request: RunRequest,
-  { store, notify, ...options }: ShrinkSeedOptions,
+  { store, notify, onStored, ...options }: ShrinkSeedOptions,
 ): Promise<ShrunkSeed | undefined> {
   let lastPrintedMs = monotonicMs();
   const failure = await shrinkFailure(request, {
@@ -58,6 +60,7 @@ export async function shrinkSeed(
   const { schedule: _, ...details } = failure;
   const { directory, ...problems } = await options.runner.store(failure, store);
   const isReplayable = directory !== undefined && problems.notReproduced === undefined;
+  if (isReplayable) onStored?.(directory);
   const replay = shellCommand(isReplayable ? replayCommand(directory) : commandOf(plan(request)));
   return { seed: request.seed, ...details, replay, ...problems };
 }

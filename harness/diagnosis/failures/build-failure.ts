@@ -106,6 +106,10 @@ export const atNode = (history: History, operations: readonly number[]): string 
 export const ofObject = (history: History, operations: readonly number[]): string =>
   prefixed(' of ', commonKey(history, operations));
 
+/** ` r5` if all the operations are on one key; otherwise empty. */
+export const ofKey = (history: History, operations: readonly number[]): string =>
+  prefixed(' ', commonKey(history, operations));
+
 /**
  * The first operation to complete on each object. A corrupted object stays corrupted, so only its first wrong response
  * dates the failure.

@@ -63,10 +63,13 @@ const writersOf = (history: History, operations: readonly number[], value: Value
 
 export const isValue = (one: Value | undefined, other: Value): boolean => one !== undefined && same(one, other);
 
+export const isDelete = (history: History, op: number | undefined): boolean =>
+  op !== undefined && ['delete', 'compare-and-delete'].includes(history.names.get(history.f[op]!));
+
 /** The value that an operation writes, if it may have taken effect. */
 export function valueWritten(history: History, op: number): Value | undefined {
   const f = history.names.get(history.f[op]!);
-  if (f === 'delete' || f === 'compare-and-delete') return isRefused(history, op) ? undefined : null;
+  if (isDelete(history, op)) return isRefused(history, op) ? undefined : null;
   const input = history.input[op]!;
   if (input === ABSENT) return undefined;
   const value = history.values.get(input);

@@ -35,3 +35,22 @@ export const isSeenByClients = (rank: number): boolean => rank <= unknownRank;
 export const violatesSafety = (kind: string): boolean =>
   isSeenByClients(rankOf(kind)) || conflictsOfNodes.includes(kind);
 export const isSeenInNodes = (kind: string): boolean => seenInNodes.flat().includes(kind);
+
+const untimedKinds = [
+  'lost write',
+  'lost update',
+  'failed write took effect',
+  'phantom value',
+  'duplicate write',
+  'wrong counter',
+  'addition counted twice',
+  'wrong total',
+  'stale read',
+  'unexplained read',
+  'unexplained cas',
+  'unexplained delete',
+  ...conflictsOfNodes,
+];
+
+/** No lease or deadline is part of such a violation, so no delay excuses it, unless reads need only converge. */
+export const isWrongAtAnySpeed = (kind: string): boolean => untimedKinds.includes(kind);

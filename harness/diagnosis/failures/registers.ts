@@ -2,11 +2,11 @@ import { ABSENT, FAILED, type History } from '../../../checkers/history/history.
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical, isList } from '../../../checkers/history/tables/values.ts';
 import type { Failure } from '../failure.ts';
-import { buildFailure, earliest, formatValue, inFigures } from './build-failure.ts';
+import { buildFailure, earliest, formatValue, inFigures, ofKey } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { fieldsOf } from './fields.ts';
 import { firstFailure } from './first-failure.ts';
-import { findOverwrite, findSourceSwap, isValue, valueRead, valueWritten } from './overwrite.ts';
+import { findOverwrite, findSourceSwap, isDelete, isValue, valueRead, valueWritten } from './overwrite.ts';
 import { failedWritesTookEffect, lostWrites, phantomHeadline, staleReadsHeadline } from './sets.ts';
 
 /** Explains a linearizability violation in which one operation on a register contradicts another. */
@@ -33,14 +33,21 @@ function lost(evidence: Evidence): Failure | undefined {
   if (culprit === undefined) return undefined;
   const since = lastSeen.get(history.key[culprit]);
   const causes = [writes.get(history.key[culprit])];
+  const hasReturned = isDelete(history, causes[0]) && history.names.get(history.f[culprit]!) === 'read';
   return buildFailure(history, {
     ...loss,
+    ...(hasReturned && { headline: returnedHeadline(history, culprit, loss.affected.length, 'lost writes') }),
     since,
-    culprit,
+    culprit: hasReturned ? { op: culprit, answer: afterDelete(valueRead(history, culprit) ?? null) } : culprit,
     causes,
     witnesses: [since, findSourceSwap(history, culprit)],
   });
 }
+
+const returnedHeadline = (history: History, read: number, count: number, what: string): string =>
+  `The deleted key${ofKey(history, [read])} returned${count === 1 ? '' : `, among ${inFigures(count)} ${what}`}`;
+
+const afterDelete = (found: Value): string => `${formatValue(found)}, although the key was deleted`;
 
 function unwritten(evidence: Evidence): Failure | undefined {
   const { history } = evidence;
@@ -93,10 +100,13 @@ function stale(evidence: Evidence): Failure | undefined {
   const updates = affected.length === 1 ? 'An update was lost' : `${inFigures(affected.length)} updates were lost`;
   const newer = findOverwrite(history, culprit);
   const found = history.output[culprit]! === ABSENT ? null : history.values.get(history.output[culprit]!);
-  const answer = newer && `${formatValue(found)}, already overwritten by ${formatValue(newer.by)}`;
+  const hasReturned = isRead && (isDelete(history, newer?.cause) || isDelete(history, newer?.write));
+  const overwritten = newer && `${formatValue(found)}, already overwritten by ${formatValue(newer.by)}`;
+  const answer = hasReturned ? afterDelete(found) : overwritten;
+  const usual = isRead ? staleReadsHeadline(history, affected) : updates;
   return buildFailure(history, {
     kind: isRead ? 'stale read' : 'lost update',
-    headline: isRead ? staleReadsHeadline(history, affected) : updates,
+    headline: hasReturned ? returnedHeadline(history, culprit, affected.length, 'stale reads') : usual,
     what: isRead ? 'stale reads' : 'lost updates',
     affected,
     // If only final reads count, the replica may have fallen behind at any time.

@@ -1,6 +1,8 @@
 /** Remarks that do not change the verdict, shared by the terminal summary and the report. */
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
-import type { VerdictRecord } from '../../store/run-record.ts';
+import { isWrongAtAnySpeed } from '../../diagnosis/failures/rank.ts';
+import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
+import { counted } from '../../support/format.ts';
 import { setting } from '../../support/settings.ts';
 
 const consequences = {
@@ -9,8 +11,12 @@ const consequences = {
   violation: 'Delays can cause a violation that depends on time, such as a missed deadline or a slow convergence.',
 } as const;
 
-/** Present if the machine could not keep the rate, or the harness was badly delayed. */
-export function overloadOf({ verdict, vacuity }: VerdictRecord): { what: string; advice: string } | undefined {
+/** Present if the machine could not keep the rate, or the harness was badly delayed, and that may explain the verdict. */
+export function overloadOf(
+  { verdict, vacuity, diagnosis }: VerdictRecord,
+  run: Pick<RunRecord, 'reads'> | undefined,
+): { what: string; advice: string } | undefined {
+  if (diagnosis !== undefined && run?.reads !== 'eventual' && isWrongAtAnySpeed(diagnosis.kind)) return undefined;
   const check = vacuity.find(({ cause }) => cause === 'overload');
   return (
     check && {
@@ -28,3 +34,10 @@ export const notesOf = ({ notes: ofEnvironment = [], findings }: VerdictRecord):
     return Array.isArray(notes) ? notes.map((note) => `${checker}: ${note}`) : [];
   }),
 ];
+
+/** Merges the notes that differ only in their nodes and numbers. */
+export const mergedNotes = (notes: readonly string[]): string[] =>
+  Array.from(
+    Map.groupBy(new Set(notes), (note) => note.replaceAll(/\d+([.,]\d+)*/g, '0')).values(),
+    ([first, ...more]) => (more.length === 0 ? `${first}` : `${first} (and ${counted(more.length, 'similar note')})`),
+  );

@@ -1,8 +1,10 @@
 /** The text for an issue. `faultline export` and the report's button both get it from here. */
+
 import type { Diagnosis, ViolatedInvariant } from '../../store/diagnosis.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import type { KeptData, PowerLoss } from '../../store/violation-record.ts';
 import { seconds, shellCommand } from '../../support/format.ts';
+import { describeCause } from '../data/cause.ts';
 import { describeChoice, describeRows, numberedRows } from '../data/invariants.ts';
 import type { IssueFacts } from '../data/issue-facts.ts';
 import type { Report } from '../data/report.ts';
@@ -130,7 +132,10 @@ function repeatParts({ command }: RunRecord, replay: Report['replay'], { reprodu
   const rate =
     reproduction === undefined
       ? 'How often it reproduces has not been measured.'
-      : `It reproduced in ${reproduction.failed} of ${reproduction.replays} replays.`;
+      : [
+          `It reproduced in ${reproduction.failed} of ${reproduction.replays} replays.`,
+          ...(reproduction.cause ? describeCause({ ...reproduction.cause, excludable: [] }, reproduction) : []),
+        ].join(' ');
   const lines = [
     ...(replay === undefined
       ? []

@@ -36,6 +36,31 @@ export interface RunDot {
   readonly missing?: true;
   /** The command that repeats it. */
   readonly command: readonly string[];
+  /** In a campaign, for a violation: a few lines of its story. */
+  readonly story?: string[];
+  readonly shrunk?: ShrunkFinding;
+}
+
+/** What `campaign --shrink` has made of a run. */
+export interface ShrunkFinding {
+  /** The directory of the result, relative to the store. Absent if no replay failed. */
+  readonly id?: string;
+  readonly story: string[];
+  /** Sentences about its size, its rate and its cause. */
+  readonly results: string[];
+  /** On real processes: the number of replays that confirm a fix. */
+  readonly times?: number;
+}
+
+/** A race has its own replay, and a run with `--at` has nothing to remove. */
+export const isReplayable = ({ id, verdict, races, command, missing }: RunDot): boolean =>
+  verdict === 'violation' && id !== '' && !missing && races === undefined && !command.includes('--at');
+
+/** The command to run next on a replayable run: it shrinks the run, or tests a fix with the shrunk one. */
+export function nextCommand({ id, shrunk }: RunDot, pathOf: (id: string) => string): string[] {
+  const replay = ['npx', 'faultline', 'replay', pathOf(shrunk?.id ?? id)];
+  if (shrunk?.id === undefined) return [...replay, '--shrink'];
+  return shrunk.times === undefined ? replay : [...replay, '--times', String(shrunk.times)];
 }
 
 /** The runs of one system, workload and nemesis, oldest first. */

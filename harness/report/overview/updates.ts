@@ -44,6 +44,8 @@ export interface CampaignHead {
 
 /** The data embedded in a campaign's page. */
 export interface CampaignData extends CampaignHead {
+  /** Relative to the directory in which the campaign ran. */
+  readonly storePath?: string;
   readonly runs: readonly RunDot[];
 }
 

@@ -7,7 +7,7 @@ import { checkersOf, describeSuccesses } from '../data/header.ts';
 import type { Report } from '../data/report.ts';
 import { undecidedReasonsOf } from '../data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from '../data/unusual-responses.ts';
-import { notesOf, overloadOf } from '../data/warnings.ts';
+import { mergedNotes, notesOf, overloadOf } from '../data/warnings.ts';
 import { Buttons } from './first-screen/buttons.tsx';
 import { subjectLine } from './first-screen/subject.ts';
 import { Violation } from './first-screen/violation.tsx';
@@ -17,8 +17,10 @@ export function Head({ report }: { readonly report: Report }) {
   const { verdict, problems } = report;
   const kind = verdict?.verdict ?? 'interrupted';
   const diagnosis = verdict?.diagnosis;
-  const overload = verdict && overloadOf(verdict);
-  const remarks = [...problems, ...(verdict === undefined ? [] : notesOf(verdict))];
+  const overload = verdict && overloadOf(verdict, report.run);
+  const notes = verdict === undefined ? [] : mergedNotes(notesOf(verdict));
+  // The story of a violation comes before the notes.
+  const remarks = [...problems, ...(diagnosis === undefined ? notes : [])];
   return (
     <>
       <header class={`banner ${kind}`}>
@@ -55,6 +57,16 @@ export function Head({ report }: { readonly report: Report }) {
         </section>
       )}
       {diagnosis !== undefined && <Violation report={report} diagnosis={diagnosis} />}
+      {diagnosis !== undefined && notes.length > 0 && (
+        <details class="notes">
+          <summary>{counted(notes.length, 'note')} on this run</summary>
+          <ul>
+            {notes.map((note) => (
+              <li key={note}>{note}</li>
+            ))}
+          </ul>
+        </details>
+      )}
     </>
   );
 }

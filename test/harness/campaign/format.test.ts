@@ -68,20 +68,40 @@ set   1 passed`);
 });
 
 describe('failures', () => {
-  const report = ({ id }: RunDot) => `store/${id}/report.html`;
+  const report = (id: string) => `store/${id}/report.html`;
 
-  test('are listed once, with the smallest run and the command that repeats it', () => {
+  test('are listed once, with the story of the smallest run and one command', () => {
     const runs = [
       dot({ ...lost, fault: 'kill', operations: 900 }),
-      dot({ ...lost, fault: 'kill', id: 'small', seed: 7, operations: 40, bugs: ['no-fsync'] }),
+      dot({
+        ...lost,
+        fault: 'kill',
+        id: 'small',
+        seed: 7,
+        operations: 40,
+        bugs: ['no-fsync'],
+        story: ['1.000 s  n1 is killed'],
+      }),
       dot(),
     ];
     expect(failureLines(overviewOf(runs), report).join('\n')).toBe(`lost write, with kill: 2 runs of raft-kv
   3 acknowledged writes were lost
+     1.000 s  n1 is killed
   smallest  set · kill · bug no-fsync · seed 7 · 40 operations
   report    store/small/report.html
-  repeat    npx faultline run --workload set --seed 1
   shrink    npx faultline replay store/small --shrink`);
+  });
+
+  test('show the shrunk run in place of the original', () => {
+    const shrunk = { id: 'tiny', story: ['0.500 s  n2 is paused'], results: ['It needs a pause.'], times: 3 };
+    const runs = [dot({ ...lost, story: ['1.000 s  n1 is killed'], shrunk })];
+    expect(failureLines(overviewOf(runs), report).slice(2)).toEqual([
+      '     0.500 s  n2 is paused',
+      '  It needs a pause.',
+      '  run       set · kill · seed 1 · 500 operations',
+      '  report    store/tiny/report.html',
+      '  try fix   npx faultline replay store/tiny --times 3',
+    ]);
   });
 
   test('include a kind that is the headline of no run', () => {

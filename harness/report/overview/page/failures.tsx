@@ -1,8 +1,10 @@
+import { useContext } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
 import { Command } from '../../page/command.tsx';
-import { type FailureGroup, overviewOf, type RunDot } from '../overview.ts';
+import { type FailureGroup, isReplayable, nextCommand, overviewOf, type RunDot } from '../overview.ts';
 import { linkTo } from './route.ts';
 import { describeRun, formatMinute, RunLink } from './run-link.tsx';
+import { Store } from './state.ts';
 
 interface FailuresProps {
   readonly runs: readonly RunDot[];
@@ -45,8 +47,37 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
         Smallest example: <RunLink run={smallest}>{smallest.headline}</RunLink>
         <span class="muted"> · {describeRun(smallest)}</span>
       </p>
+      {!isSecondary && <Account run={smallest} />}
       <Command what="Repeat it:" command={smallest.command} />
     </li>
+  );
+}
+
+/** The story, what shrinking has shown, and the replay. */
+function Account({ run }: { readonly run: RunDot }) {
+  const { path } = useContext(Store);
+  const { shrunk } = run;
+  const story = (shrunk?.id === undefined ? run.story : shrunk.story) ?? [];
+  const command = nextCommand(run, (id) => (path === undefined ? id : `${path}/${id}`));
+  return (
+    <>
+      {story.length > 0 && <pre class="short-story">{story.join('\n')}</pre>}
+      {shrunk !== undefined && (
+        <ul class="needs">
+          {shrunk.results.map((result) => (
+            <li key={result}>{result}</li>
+          ))}
+          {shrunk.id !== undefined && (
+            <li>
+              <RunLink run={{ ...run, id: shrunk.id }}>Report of the shrunk run</RunLink>
+            </li>
+          )}
+        </ul>
+      )}
+      {isReplayable(run) && (
+        <Command what={shrunk?.id === undefined ? 'Replay and shrink it:' : 'Try a fix:'} command={command} />
+      )}
+    </>
   );
 }
 

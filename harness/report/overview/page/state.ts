@@ -16,8 +16,16 @@ export interface OverviewState {
   readonly connectionError?: string;
 }
 
-/** The base URL of the run directories, and whether a server provides their records. */
-export const Store = createContext<{ readonly base: string; readonly served: boolean }>({ base: '', served: false });
+interface StoreLocation {
+  /** The base URL of the run directories. */
+  readonly base: string;
+  /** A server provides their records. */
+  readonly served: boolean;
+  /** See `CampaignData.storePath`. Without it, a command names a run relative to the store. */
+  readonly path?: string | undefined;
+}
+
+export const Store = createContext<StoreLocation>({ base: '', served: false });
 
 export const reportOf = (base: string, { id, missing }: Pick<RunDot, 'id' | 'missing'>): string | undefined =>
   missing || id === '' ? undefined : `${base}${id.split('/').map(encodeURIComponent).join('/')}/report.html`;

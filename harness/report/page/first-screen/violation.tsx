@@ -1,4 +1,6 @@
 import type { Diagnosis } from '../../../store/diagnosis.ts';
+import type { Reproduction } from '../../../store/reproduction.ts';
+import { describeCause } from '../../data/cause.ts';
 import { describeChoice } from '../../data/invariants.ts';
 import type { Report } from '../../data/report.ts';
 import { OffendingRows } from '../invariants.tsx';
@@ -41,11 +43,27 @@ export function Violation({ report, diagnosis }: ViolationProps) {
         <div>
           <h2 id="story">{titleOf(diagnosis)}</h2>
           <Story lines={story} names={namesIn(anomaly)} />
+          <Cause reproduction={report.issue?.reproduction} />
         </div>
         {anomaly !== undefined && <Transactions anomaly={anomaly} />}
       </div>
       {invariant !== undefined && diagnosis.operations.length > 0 && picture}
     </section>
+  );
+}
+
+/** Only for a shrunk run. */
+function Cause({ reproduction }: { readonly reproduction: Reproduction | undefined }) {
+  if (reproduction?.cause === undefined) return null;
+  return (
+    <div class="needs">
+      <h2>What it needs</h2>
+      <ul>
+        {describeCause(reproduction.cause, reproduction).map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </ul>
+    </div>
   );
 }
 

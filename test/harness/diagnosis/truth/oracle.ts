@@ -65,12 +65,14 @@ export class Oracle {
     const ms = this.#msOf(atNs);
     if (operation !== undefined) return this.#acceptsOperation(text, operation, atNs);
     if (text === `${nodes.length} nodes are ready`) return ms === 0;
-    const [, leader] = new RegExp(`^(n\\d) leads ${nodes.length} nodes$`).exec(text) ?? [];
+    const [, leader] = new RegExp(`^(n\\d) (?:leads ${nodes.length} nodes|reports being the leader)$`).exec(text) ?? [];
     if (leader !== undefined)
       return leaders.some(
         ({ node, atMs, untilMs }) => node === leader && [atMs, untilMs].some((seen) => Math.abs(seen - ms) < epsilonMs),
       );
-    return this.#edges.some((edge) => Math.abs(edge - ms) < epsilonMs) && this.#claim(text)(ms);
+    return (
+      this.#edges.some((edge) => Math.abs(edge - ms) < epsilonMs) && this.#claim(text.replace(/^instead, /, ''))(ms)
+    );
   }
 
   acceptsSentence(sentence: string): boolean {
@@ -84,7 +86,7 @@ export class Oracle {
     if (rest === '. No fault was injected.') return actions.length === 0;
     if (rest === ', before any fault.') return actions.every(({ atMs }) => atMs > seen.endMs);
     const [, since = at, names = ''] = parse(
-      /^\. Faults (?:active then|between (\S+) s and then): ([^.]*)\.( The story omits \d+ of these \d+ faults\.)?$/,
+      /^\. Faults (?:active then|between (\S+) s and then): ([^.]*)\.( The story omits .*\.)?$/,
       rest,
     );
     const sinceMs = this.#msOf(Number(since) * 1e9);
@@ -134,6 +136,17 @@ export class Oracle {
       );
       return new Set(before.map((link) => link.join('→')).filter((link) => !cutAt(ms).has(link)));
     };
+    if (text === 'all links are restored') return (ms) => cutAt(ms).size === 0 && restoredAt(ms).size > 0;
+    if (text.includes('; ')) {
+      const clauses = text.split('; ');
+      const namesIn = (part: string) => part.match(/n\d/g)!.length;
+      const sizeOf = (clause: string) =>
+        clause
+          .split(/ (?:is|are) /)
+          .reduce((product, part) => product * namesIn(part), clause.includes('partitioned') ? 2 : 1);
+      const size = clauses.reduce((sum, clause) => sum + sizeOf(clause), 0);
+      return (ms) => cutAt(ms).size === size && clauses.every((clause) => this.#claimOfLinks(clause)!(ms));
+    }
     const listed = new RegExp(`^(?:the links? (n\\d→.*)|(\\d+) links between nodes) ${be} (cut|restored)$`).exec(text);
     if (listed !== null) {
       const [, names, count, state] = listed;

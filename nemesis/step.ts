@@ -1,5 +1,5 @@
 /** What a schedule records about a walk besides its actions: the step behind each, and the elections that it waited for. */
-import type { Cluster, NodeName } from '../cluster.ts';
+import type { Cluster, NodeName } from './cluster.ts';
 
 export interface RecordedStep {
   /** Counts the steps of the walk, from 1. */
