@@ -18,7 +18,7 @@ export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEp
   episodes.filter(({ firstNs, lastNs }) => firstNs <= toNs && lastNs >= fromNs);
 
 /** The episode, and those that killed or paused other nodes at the same moment, but ended at other times. */
-export function withSimultaneous(episode: FaultEpisode, all: readonly FaultEpisode[]): FaultEpisode[] {
+function withSimultaneous(episode: FaultEpisode, all: readonly FaultEpisode[]): FaultEpisode[] {
   const { kind } = episode.actions[0]!;
   const group = [episode];
   if (kind !== 'kill' && kind !== 'pause') return group;
@@ -30,6 +30,14 @@ export function withSimultaneous(episode: FaultEpisode, all: readonly FaultEpiso
     if (isAlike && group.every((one) => startTogether(one, other))) group.push(other);
   }
   return group;
+}
+
+/** The episode with those that share its line: the simultaneous ones, or the repetitions of an admin action in a step. */
+export function withSameLine(episode: FaultEpisode, all: readonly FaultEpisode[]): FaultEpisode[] {
+  const keyOf = ({ actions: [first] }: FaultEpisode): string | undefined =>
+    first?.kind === 'administer' && first.step ? `${first.step.number} ${first.order}` : undefined;
+  const key = keyOf(episode);
+  return key === undefined ? withSimultaneous(episode, all) : all.filter((other) => keyOf(other) === key);
 }
 
 const startTogether = (a: FaultEpisode, b: FaultEpisode): boolean =>

@@ -5,10 +5,10 @@ import { describeFault, describeFaultEnd } from './describe-fault.ts';
 import { describeOperation } from './describe-operation.ts';
 import { triggerSuffix } from './describe-trigger.ts';
 import type { Failure } from './failure.ts';
-import type { FaultEpisode } from './fault-episodes.ts';
+import { type FaultEpisode, faultEpisodesOf, hasEffect } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
 import { leaderLines } from './leader-lines.ts';
-import { withSimultaneous } from './nearby-faults.ts';
+import { withSameLine } from './nearby-faults.ts';
 import { momentOf, opAt } from './operation-index.ts';
 import type { RunFacts } from './run-facts.ts';
 
@@ -54,7 +54,7 @@ export function storyOf({ failure, episodes, all }: StoryInput, history: History
     });
   for (const episode of others === undefined ? episodes : all) {
     if (faults.includes(episode)) continue;
-    const group = withSimultaneous(episode, all).filter((one) => !faults.includes(one));
+    const group = withSameLine(episode, all).filter((one) => !faults.includes(one));
     groups.push(group);
     faults.push(...group);
     if (groups.length === 1 || lines.length + linesOfFaults().length < maxLines) continue;
@@ -67,6 +67,20 @@ export function storyOf({ failure, episodes, all }: StoryInput, history: History
   const anchorsNs = [...cited.map(({ atNs }) => atNs), untilNs];
   const leaders = leaderLines(fromNs, events.at(-1)?.atNs ?? fromNs, anchorsNs, facts);
   return { lines: [...leaders.lines, ...events].sort(byTime), events, faults, omittedLeaders: leaders.omitted };
+}
+
+/** The story with every fault of the run, for a run that has only those that matter. */
+export function withAllFaults(story: readonly StoryLine[], facts: RunFacts): StoryLine[] {
+  const all = faultEpisodesOf(facts).filter(hasEffect);
+  const isOfFault = ({ atNs, operation, role }: StoryLine): boolean =>
+    (operation ?? role) === undefined && all.some(({ fromNs, lastNs }) => fromNs === atNs || lastNs === atNs);
+  const groups: FaultEpisode[][] = [];
+  for (const episode of all) {
+    const taken = groups.flat();
+    if (!taken.includes(episode)) groups.push(withSameLine(episode, all).filter((one) => !taken.includes(one)));
+  }
+  const faults = withSteps(groups.flatMap((group) => groupLines(group, all, facts, facts.endNs)).sort(byTime), all);
+  return [...story.filter((line) => !isOfFault(line)), ...faults].sort(byTime);
 }
 
 /** Names each step of a walk on the line of its first fault. */
@@ -124,6 +138,11 @@ function groupLines(
   untilNs: number,
 ): [StoryLine, ...StoryLine[]] {
   const last = group.reduce((a, b) => (b.fromNs > a.fromNs ? b : a));
+  const [first = last] = group;
+  if (last.actions[0]?.kind === 'administer' && group.length > 1) {
+    const text = `${describeFault(first, facts.nodes)} ${group.length} times, until ${formatTime(last.fromNs)}`;
+    return [{ atNs: first.fromNs, text }];
+  }
   const nodes = facts.nodes.filter((node) => group.some((one) => one.nodes.includes(node)));
   const start = defined(faultLines({ ...last, nodes }, facts)[0], 'a fault has a start');
   const ends = group

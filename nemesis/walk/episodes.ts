@@ -161,7 +161,7 @@ export class Episodes {
       const disturb = async (): Promise<void> => {
         wasInside = await faultInside(walker, operation.name, () => this.#operator.run(operation));
       };
-      if (!(await this.#tryTo(walker, `disturb: ${operation.name}`, disturb))) return;
+      if (!(await this.#tryTo(walker, `${operation.name}, with a fault`, disturb))) return;
       this.#countStep(`${wasInside ? 'disturb' : 'run'}: ${operation.name}`);
       const isServed = walker.stage.watchLoad?.('successes') ?? (() => true);
       if (!(await walker.until(isServed, this.#maxOutageMs / walker.unitMs))) return;

@@ -29,7 +29,14 @@ async function walk(
   if (parsed.kind === 'unknown') throw new Error(parsed.why);
   const fault = parsed.faults[0]!;
   const over = new AbortController();
-  const stage = { cluster, time, signal: never, hadLeader: true, watchLoad, steps: { inStep, elected: () => undefined } };
+  const stage = {
+    cluster,
+    time,
+    signal: never,
+    hadLeader: true,
+    watchLoad,
+    steps: { inStep, elected: () => undefined },
+  };
   const holding = fault.hold!({ ...stage, signal: over.signal }, { seed }).catch(() => undefined);
   await time.run(Promise.all([holding, time.sleep(forMs).then(() => over.abort())]));
   const { measured } = await time.run(fault.heal(stage, { seed }));

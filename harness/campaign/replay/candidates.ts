@@ -191,12 +191,15 @@ export class Candidates {
     const open = this.#open().filter(
       ({ tally }) => !isImprobable(tally, rate) && tally.replays + tally.running < maxReplays,
     );
-    const gainOf = (removed: Removed): number => Math.log(this.#sizeOf(best.removed) / this.#sizeOf(removed));
+    const isOriginal = this.#chain.length === 1;
+    // At first, any window that fails is about equally useful, since every further replay depends on it.
+    const gainOf = (removed: Removed): number =>
+      Math.min(isOriginal ? 1 : Infinity, Math.log(this.#sizeOf(best.removed) / this.#sizeOf(removed)));
     const ranked = open
       .map(({ removed, tally: { failed, replays, running }, chance }) => {
         const missing = Math.max(1, this.#standardFor(removed, best).failures - failed);
         // A running replay counts as a miss, so that the others try something else.
-        const likelihood = probabilityOfAtMost(failed, replays + running, rate);
+        const likelihood = probabilityOfAtMost(failed, replays + running, isOriginal ? Math.max(rate, 0.5) : rate);
         const isPromising = failed > 0 && running * rate < missing;
         const probability = isPromising ? 2 * likelihood : chance * likelihood * (failed > 0 ? 1 - rate : 1);
         const isSaturated = failed === 0 && isImprobable({ failed, replays: replays + running }, rate);
@@ -206,10 +209,13 @@ export class Candidates {
       .sort((a, b) => b.value - a.value);
     const own = this.#tallyAt(this.#chain.length - 1);
     const started = own.replays + own.running;
-    if (this.#invalid.has(best.removed) || started >= maxReplays || (own.failed === 0 && isImprobable({ failed: 0, replays: started }, rate)))
+    if (
+      this.#invalid.has(best.removed) ||
+      started >= maxReplays ||
+      (own.failed === 0 && isImprobable({ failed: 0, replays: started }, rate))
+    )
       return ranked[0]?.removed;
     const others = this.#trials.length - best.since;
-    const isOriginal = this.#chain.length === 1;
     const due = isOriginal ? Math.floor(others / (2 * replaysPerCheck)) : 2 + Math.floor(others / replaysPerCheck);
     const isLast = ranked.length === 0 && (started < minChecks || own.failed === 0);
     return started < due || isLast ? best.removed : ranked[0]?.removed;

@@ -19,10 +19,10 @@ export interface Rest {
 
 /** The time before and after the violation. It is longer in a system with a slower failover than `usualFailoverMs`. */
 const margins = [
-  { beforeMs: 2000, afterMs: 1000 },
-  { beforeMs: 5000, afterMs: 2500 },
-  { beforeMs: 12_000, afterMs: 6000 },
-  { beforeMs: Infinity, afterMs: 6000 },
+  { beforeMs: 2000, afterMs: 1000, chance: 0.5 },
+  { beforeMs: 5000, afterMs: 2500, chance: 0.7 },
+  { beforeMs: 12_000, afterMs: 6000, chance: 0.85 },
+  { beforeMs: Infinity, afterMs: 6000, chance: 0.95 },
 ];
 const usualFailoverMs = 1000;
 /** Clients need some time to write data before the first fault. */
@@ -37,12 +37,20 @@ export function windowsOf(rest: Rest, failoverMs = 0): Removal[] {
   const scale = Math.max(1, failoverMs / usualFailoverMs);
   const firstMs = Math.min(...momentsMs);
   const lastMs = Math.max(...momentsMs);
-  const both = { fromMs: firstMs, untilMs: lastMs, chance: 0.6 };
-  const each = [firstMs, lastMs].map((ms) => ({ fromMs: ms, untilMs: ms, chance: 0.25 }));
-  return [both, ...(lastMs - firstMs > scale * maxSpanMs ? each : [])].flatMap(({ fromMs, untilMs, chance }) =>
-    margins.map(({ beforeMs, afterMs }) => {
+  const lateMs = Math.min(...momentsMs.filter((ms) => lastMs - ms <= scale * maxSpanMs));
+  const spans = [
+    { fromMs: firstMs, untilMs: lastMs, weight: 1 },
+    ...(lateMs === firstMs
+      ? []
+      : [
+          { fromMs: lateMs, untilMs: lastMs, weight: 0.7 },
+          { fromMs: firstMs, untilMs: firstMs, weight: 0.2 },
+        ]),
+  ];
+  return spans.flatMap(({ fromMs, untilMs, weight }) =>
+    margins.map(({ beforeMs, afterMs, chance }) => {
       const startMs = startOfStepAt(fromMs - scale * beforeMs, rest);
-      return { parts: outside([[startMs, untilMs + scale * afterMs]], rest), chance };
+      return { parts: outside([[startMs, untilMs + scale * afterMs]], rest), chance: weight * chance };
     }),
   );
 }
@@ -97,6 +105,7 @@ function faultRemovals({ run, removed }: Rest): Removal[] {
       all.filter((one) => !some.includes(one)),
       chance,
     );
+  const disruptive = kinds.filter((kind) => !kind.some((one) => conditions.includes(kindOf(one))));
   const half = Math.ceil(steps.length / 2);
   const hasKill = (field: 'power' | 'graceMs'): boolean => all.some(({ action }) => field in action);
   return [
@@ -105,7 +114,7 @@ function faultRemovals({ run, removed }: Rest): Removal[] {
       all.filter((one) => conditions.includes(kindOf(one))),
       0.8,
     ),
-    ...kinds.map((kind) => only(kind, kind.some((one) => conditions.includes(kindOf(one))) ? 0.05 : 0.3)),
+    ...kinds.map((kind) => only(kind, disruptive.includes(kind) ? 0.5 / disruptive.length : 0.03)),
     ...kinds.map((kind) => without(kind, 0.6)),
     without(steps.slice(0, half).flat(), 0.45),
     without(steps.slice(half).flat(), 0.35),

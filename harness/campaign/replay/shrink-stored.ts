@@ -2,15 +2,14 @@
 
 import { join } from 'node:path';
 import { factsOf } from '../../diagnosis/run-facts.ts';
-import { formatStory } from '../../diagnosis/story.ts';
-import { faultEventsOf } from '../../report/issue/fault-lines.ts';
+import { formatStory, withAllFaults } from '../../diagnosis/story.ts';
 import { readRunHistory } from '../../report/read-run-history.ts';
 import { writeReport } from '../../report/write-report.ts';
 import { publish, replayCommand } from '../../run/stored-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
 import { limitMs as loadMsOf } from '../../schedule/times.ts';
-import type { Diagnosis, StoryLine } from '../../store/diagnosis.ts';
+import type { Diagnosis } from '../../store/diagnosis.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { observationsIn } from '../../store/observations.ts';
@@ -138,10 +137,7 @@ async function storyWithAllFaults(directory: string, diagnosis: Diagnosis): Prom
     observationsIn(directory),
   ]);
   const facts = factsOf(history, { run: run.ok ? run.record : undefined, schedule, observations });
-  const isInStory = ({ atNs }: StoryLine): boolean =>
-    diagnosis.story.some((line) => line.atNs === atNs && line.operation === undefined);
-  const others = faultEventsOf(facts).filter((line) => !isInStory(line));
-  return formatStory([...diagnosis.story, ...others].sort((a, b) => a.atNs - b.atNs));
+  return formatStory(withAllFaults(diagnosis.story, facts));
 }
 
 const headlineOf = ({ diagnosis, why }: VerdictRecord): string => diagnosis?.headline ?? why;

@@ -8,7 +8,7 @@ import { nsPerMs } from '../../support/time.ts';
 import type { IssueFacts } from '../data/issue-facts.ts';
 
 /** The start and the end of each fault. */
-export function faultEventsOf(facts: RunFacts): StoryLine[] {
+function faultEventsOf(facts: RunFacts): StoryLine[] {
   const episodes = faultEpisodesOf(facts);
   return [
     ...episodes.flatMap((episode) => {

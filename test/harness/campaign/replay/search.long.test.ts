@@ -103,7 +103,8 @@ test('a failure of every third replay usually shrinks within five minutes of rep
 
 test.each(seeds)('a fault that makes the failure ten times as likely stays (seed %i)', async (seed) => {
   const random = randomFrom(seed, 'replays');
-  const rateOf = (schedule: Schedule) => Number(hasCulprit(schedule)) * (kindsIn(schedule).includes('cut') ? 0.95 : 0.095);
+  const rateOf = (schedule: Schedule) =>
+    Number(hasCulprit(schedule)) * (kindsIn(schedule).includes('cut') ? 0.95 : 0.095);
   const { best } = await search((schedule) => (random() < rateOf(schedule) ? 'lost write' : undefined));
   expect(kindsIn(best!.schedule).toSorted()).toEqual(['cut', 'pause']);
 });
@@ -142,7 +143,9 @@ async function causeOf(actions: Action[], kindOf: KindOf) {
   const { time, stored, replayer } = fakeReplayer(kindOf);
   const subject = { original: whole, schedule: { ...whole, actions }, kind: 'lost write', estimatedRate: 0.8 };
   const progress = { show: () => undefined, log: () => undefined };
-  const measured = await time.run(measure(subject, { replayer, times: 10, signal: new AbortController().signal, progress }));
+  const measured = await time.run(
+    measure(subject, { replayer, times: 10, signal: new AbortController().signal, progress }),
+  );
   expect([...stored]).toEqual([]);
   return describeCause(measured!.cause, measured!.rate);
 }
