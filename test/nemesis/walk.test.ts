@@ -162,7 +162,8 @@ test.each(seeds(5))('seed %i takes the same steps, however long a query of the l
     expect(early.length).toBeLessThan(actions.length);
     return early.map(({ atMs: _, untilMs: __, ...action }) => action);
   };
-  const [fast, slow] = [await stepsAt(1), await stepsAt(130)];
+  const fast = await stepsAt(1);
+  const slow = await stepsAt(130);
   expect(new Set(fast.map(({ step }) => step!.seed)).size).toBeGreaterThan(8);
   const stepsOf = (actions: typeof fast) => [...new Set(actions.map(({ step }) => JSON.stringify(step)))];
   expect(stepsOf(slow)).toEqual(stepsOf(fast));

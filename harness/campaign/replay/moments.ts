@@ -14,10 +14,12 @@ export function momentsOf({ story, proof }: Diagnosis, schedule: Schedule, loadN
   const cited = story.filter(({ role }) => role !== undefined).map(({ atNs }) => atNs);
   const moments = [...cited, ...(proof === undefined ? [] : [proof.fromNs, proof.toNs])]
     .map((ns) => (ns - loadNs) / nsPerMs)
-    // The final operations follow every window.
-    .filter((ms) => ms >= 0 && ms <= limitMs(schedule));
+    .filter((ms) => ms >= 0);
+  const endMs = limitMs(schedule);
+  // What only a final read shows may have happened at any time until the end of the load.
+  if (moments.some((ms) => ms <= endMs)) return moments.map((ms) => Math.min(ms, endMs));
   // A walk takes no further step once the cluster has stopped serving.
-  return moments.length > 0 ? moments : schedule.actions.slice(-1).map(({ atMs }) => atMs);
+  return schedule.actions.slice(-1).map(({ atMs }) => atMs);
 }
 
 /** The moments of a replay, in the times of the schedule that it was given. */

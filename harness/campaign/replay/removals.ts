@@ -44,7 +44,7 @@ export function windowsOf(rest: Rest, failoverMs = 0): Removal[] {
       ? []
       : [
           { fromMs: lateMs, untilMs: lastMs, weight: 0.7 },
-          { fromMs: firstMs, untilMs: firstMs, weight: 0.2 },
+          { fromMs: firstMs, untilMs: firstMs, weight: 0.4 },
         ]),
   ];
   return spans.flatMap(({ fromMs, untilMs, weight }) =>
@@ -122,11 +122,17 @@ function faultRemovals({ run, removed }: Rest): Removal[] {
     ...steps.map((step) => without(step, 0.6)),
     ...moments.map((moment) => only(moment, 0.4 / moments.length)),
     ...moments.map((moment) => without(moment, 0.55)),
+    // One step may repeat an action many times.
+    ...quartersOf(all).map((quarter) => without(quarter, 0.5)),
     ...all.map((one) => without([one], 0.5)),
     ...(hasKill('power') ? [{ parts: ['power' as const], chance: 0.6 }] : []),
     ...(hasKill('graceMs') ? [{ parts: ['grace' as const], chance: 0.6 }] : []),
   ];
 }
+
+const quartersOf = (all: readonly KeptAction[]): KeptAction[][] => [
+  ...Map.groupBy(all, (_, at) => Math.floor((4 * at) / all.length)).values(),
+];
 
 const isSimultaneous = ({ action: a }: KeptAction, { action: b }: KeptAction): boolean =>
   a.kind === b.kind && Math.abs(a.atMs - b.atMs) <= simultaneousMs;

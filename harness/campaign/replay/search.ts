@@ -28,7 +28,7 @@ export interface Best {
 }
 
 export interface SearchResult {
-  /** Undefined if no replay failed. */
+  /** Undefined if no replay failed, or if the search ended before any but that of the whole run had. */
   readonly best: Best | undefined;
   /** An estimate for `best`, from the replays that chose it. It tends to be too high. */
   readonly estimatedRate: number;
@@ -111,6 +111,8 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
       if (candidates.costMs(trial.removed) > 3 * candidates.costMs(removed)) obsolete.abort();
   }
 
+  /** The whole run is a result only if nothing can be removed from it. */
+  const result = (): Best | undefined => (signal.aborted && candidates.best?.size === 0 ? undefined : best);
   const pending = (): Promise<void>[] => Array.from(running.values(), ({ done }) => done);
   try {
     while (await replayer.untilRoom(signal)) {
@@ -127,15 +129,15 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
     }
   } finally {
     await Promise.all(pending());
-    const kept = [best?.run, ...others.values()];
+    const kept = [result()?.run, ...others.values()];
     for (const run of stored) if (!kept.includes(run)) await replayer.discard(run);
   }
   return {
-    best,
+    best: result(),
     estimatedRate: candidates.rate,
     replays,
     failed,
-    others: [...others.values()].filter((run) => run !== best?.run),
+    others: [...others.values()].filter((run) => run !== result()?.run),
     isIncomplete: signal.aborted,
     ...(broken.signal.aborted && { error: String(broken.signal.reason) }),
   };

@@ -47,7 +47,7 @@ export interface ShrinkStoredOptions {
 }
 
 export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' | 'error'> {
-  /** Absent if no replay failed. */
+  /** See `SearchResult.best`. */
   readonly shrunk?: ShrunkRun & { readonly dir: string; readonly report: string };
   readonly stoppedEarly?: ShrinkStop;
   /** Measured on fresh replays of the result. Absent if none finished. */
@@ -84,7 +84,9 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     onBest({ schedule, wallMs }, count) {
       size = formatSize(sizeOf(schedule));
       progress.log(`shrinking: ${size} after ${counted(count, 'run')}`);
-      const reservedMs = Math.min(maxMeasuringShare * limitMs, times * wallMs * slack);
+      // A run that is not shrunk yet needs the time more than its rate does.
+      const isSmaller = loadMsOf(schedule) < loadMsOf(run.schedule) || schedule.actions.length < run.schedule.actions.length;
+      const reservedMs = Math.min(maxMeasuringShare * limitMs, (isSmaller ? times : 0) * wallMs * slack);
       clearTimeout(timer);
       timer = setTimeout(() => searchOver.abort(), Math.max(0, endMs - reservedMs - monotonicMs()));
     },

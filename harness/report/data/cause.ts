@@ -12,6 +12,7 @@ const faultNouns: Readonly<Record<string, string>> = {
   clock: 'a clock fault',
   link: 'slow links',
   'slow-disk': 'a slow disk',
+  'stuck-disk': 'a stuck disk',
   admin: 'an admin action',
   membership: 'a change of members',
   'lost-reply': 'lost replies',

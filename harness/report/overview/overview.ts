@@ -43,7 +43,7 @@ export interface RunDot {
 
 /** What `campaign --shrink` has made of a run. */
 export interface ShrunkFinding {
-  /** The directory of the result, relative to the store. Absent if no replay failed. */
+  /** The directory of the result, relative to the store. Absent if the run was not shrunk. */
   readonly id?: string;
   readonly story: string[];
   /** Sentences about its size, its rate and its cause. */

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { readCampaigns } from '../../../../harness/campaign/record.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
 
 const store = temporaryStore();
@@ -15,11 +16,13 @@ test("a user's failure is shrunk on real processes, and its fix is confirmed", a
 
   const shrinking = await inStore('replay latest --shrink --times 4 --jobs 2 --json');
   expect(shrinking.code, shrinking.stderr).toBe(1);
-  const { shrunk, rate, others } = JSON.parse(shrinking.stdout);
+  const { shrunk, rate, others, cause } = JSON.parse(shrinking.stdout);
   expect(shrunk.from.deeds).toBeGreaterThan(1);
   expect([shrunk.to.deeds, rate.replays]).toEqual([1, 4]);
   expect(shrunk.story.filter((line: string) => line.includes('n1 is killed'))).toHaveLength(1);
   expect(rate.failed).toBeGreaterThan(0);
+  expect(cause.needs).toMatchObject([{ fault: 'kill', change: 'removed', failed: 0 }]);
+  expect(cause.needs[0].replays).toBeGreaterThan(0);
   expect(realpathSync(join(store.path, 'latest'))).toBe(realpathSync(shrunk.dir));
   expect(existsSync(shrunk.report)).toBe(true);
   const runs = readdirSync(store.path, { recursive: true }).filter((path) => /\dZ-\S+\/run\.json$/.test(String(path)));
@@ -39,4 +42,17 @@ test("a user's failure is shrunk on real processes, and its fix is confirmed", a
 
   const passed = await inStore('replay latest --shrink');
   expect([passed.code, passed.stderr]).toEqual([64, expect.stringContaining('has no violation')]);
+}, 400_000);
+
+test('a campaign shrinks its finding, and its summary, record and JUnit file offer the replay', async () => {
+  const system = join(import.meta.dirname, 'forgetful.yaml');
+  const junit = join(store.path, 'junit.xml');
+  const load = '--workload set --nemesis kill=200ms+1s --rate 50 --concurrency 1 --time-limit 4s --seed 2';
+  const { code, stdout, stderr } = await inStore(`campaign --system ${system} ${load} --shrink --junit ${junit}`);
+  expect(code, stderr).toBe(1);
+  expect(stdout).toMatch(/n1 is killed[\s\S]*Shrunk from \d faults to 1,[\s\S]*It needs a kill[\s\S]*try fix/);
+  const [campaign] = await readCampaigns(store.path);
+  const { id, times } = campaign!.runs[0]!.shrunk!;
+  expect(realpathSync(join(store.path, id!))).toBe(realpathSync(join(store.path, 'latest')));
+  expect(readFileSync(junit, 'utf8')).toContain(`${id} --times ${times}`);
 }, 400_000);
