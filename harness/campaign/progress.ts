@@ -14,9 +14,16 @@ export interface Progress {
   readonly end: (run: FinishedRun, replaces?: FinishedRun) => void;
   /** See `CampaignOptions.onOverload`. */
   readonly overload: (first: FinishedRun) => void;
+  /** For a run that was cut short, and has no result. */
+  readonly drop: (run: FinishedRun) => void;
 }
 
-export const silentProgress: Progress = { start: () => undefined, end: () => undefined, overload: () => undefined };
+export const silentProgress: Progress = {
+  start: () => undefined,
+  end: () => undefined,
+  overload: () => undefined,
+  drop: () => undefined,
+};
 
 function nameOf(plan: JobPlan): string {
   if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
@@ -92,6 +99,11 @@ export function showProgress(tally: Tally): Progress {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
       const repeated = run.firstAttempt === undefined ? '' : '(repeated alone) ';
       logEnd(`[${tally.count(run.plan, replaces === undefined)}]`, run, repeated + reasonOf(run));
+    },
+    drop(run) {
+      tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
+      line.clear();
+      redraw();
     },
     overload(run) {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());

@@ -152,7 +152,10 @@ export const campaign: Command = {
         doubt = why;
       },
       onEnd: (run, replaces) => {
-        if (found.signal.aborted && verdictOf(run) !== 'violation') return void cutShort.add(run);
+        if (found.signal.aborted && verdictOf(run) !== 'violation') {
+          cutShort.add(run);
+          return progress.drop(run);
+        }
         if (verdictOf(run) === 'violation' && flag(args, 'stop-on-violation')) found.abort();
         progress.end(run, replaces);
         const { place, repetition } = planned(run.plan);

@@ -7,7 +7,7 @@ import { maxPacedRuns } from '../campaign/pacing.ts';
 import { ExecutorReplayer } from '../campaign/replay/attempts.ts';
 import { cleanReplaysNeeded, type Rate } from '../campaign/replay/luck.ts';
 import { type FailedRun, type ShrinkOutcome, shrinkStored } from '../campaign/replay/shrink-stored.ts';
-import { formatShrunk, type ShrunkRun, shrinkSeed } from '../campaign/simulate/shrink-seed.ts';
+import { formatShrunk, formatSize, type ShrunkRun, shrinkSeed } from '../campaign/simulate/shrink-seed.ts';
 import { Simulators } from '../campaign/simulate/simulators.ts';
 import { commandCode } from '../campaign/work/command-code.ts';
 import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
@@ -79,7 +79,7 @@ export function shrinkRun(request: ShrinkRequest, limitMs: number, signal: Abort
 }
 
 const describeSizes = ({ from, to, stoppedEarly }: ShrunkRun): string =>
-  `${stoppedEarly === undefined ? 'Shrunk' : 'Partly shrunk'} from ${counted(from.deeds, 'fault')} to ${to.deeds}`;
+  `${stoppedEarly === undefined ? 'Shrunk' : 'Partly shrunk'} from ${formatSize(from)} to ${formatSize(to)}`;
 
 async function inSimulation(
   { schedule, store }: ShrinkRequest,
@@ -150,7 +150,7 @@ async function failedRunOf({ schedule, directory }: ShrinkRequest): Promise<Fail
 }
 
 function formatOutcome(outcome: ShrinkOutcome): string {
-  const { shrunk, rate, cause, loadMs, others } = outcome;
+  const { shrunk, rate, loadMs, others } = outcome;
   const otherLines = others.map(
     ({ dir, headline }) => `A replay showed another violation, kept in ${relative('', dir)}: ${oneLine(headline)}`,
   );
@@ -163,7 +163,7 @@ function formatOutcome(outcome: ShrinkOutcome): string {
     rate === undefined
       ? `How often it fails was not measured. To measure it: ${shrunk.replay} --times ${shrinkDefaults.times}`
       : describeRate(rate),
-    ...(rate && cause ? describeCause(cause, rate) : []).flatMap((line) => wrapWithPrefix('- ', oneLine(line), 80)),
+    ...causeLines(outcome).flatMap((line) => wrapWithPrefix('- ', oneLine(line), 80)),
     ...otherLines,
     '',
     `report   ${shrunk.report}`,
@@ -174,7 +174,7 @@ function formatOutcome(outcome: ShrinkOutcome): string {
 }
 
 function briefOf(outcome: ShrinkOutcome): Printed['brief'] {
-  const { shrunk, rate, cause, loadMs } = outcome;
+  const { shrunk, rate, loadMs } = outcome;
   if (shrunk === undefined || loadMs === undefined) return { story: [], results: notShrunkLines(outcome).slice(0, 1) };
   const sizes = `${describeSizes(shrunk)}, and from ${formatMs(loadMs.from)} to ${formatMs(loadMs.to)}.`;
   const measured = rate === undefined ? 'How often it fails was not measured.' : describeRate(rate);
@@ -182,9 +182,17 @@ function briefOf(outcome: ShrinkOutcome): Printed['brief'] {
   return {
     dir: shrunk.dir,
     story: [...shrunk.story],
-    results: [`${sizes} ${measured}`, ...(rate && cause ? describeCause(cause, rate) : [])],
+    results: [`${sizes} ${measured}`, ...causeLines(outcome)],
     times: times ?? shrinkDefaults.times,
   };
+}
+
+function causeLines({ rate, cause, changedKind }: ShrinkOutcome): string[] {
+  const lines = rate && cause ? describeCause(cause, rate) : [];
+  // The counts of the fresh replays say it better.
+  if (changedKind === undefined || Object.keys(cause?.otherKinds ?? {}).length > 0) return lines;
+  const { from, to } = changedKind;
+  return [...lines, `This run shows '${to}' instead of '${from}'. That may be another symptom, or a second bug.`];
 }
 
 const describeRate = ({ failed, replays }: Rate): string =>

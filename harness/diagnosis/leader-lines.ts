@@ -39,7 +39,9 @@ export function leaderLines(fromNs: number, toNs: number, anchorsNs: readonly nu
 
 /** A fault's own query of the leader has neither term nor group, so it counts only where the statuses have none. */
 function claimsIn(facts: RunFacts): StatusSample[] {
-  const all = leaderships(facts);
+  // A node that is down or paused responds long after the request.
+  const all = leaderships(facts).map((claim) => ({ ...claim, fromNs: claim.firstResponseNs ?? claim.fromNs }));
+  all.sort((a, b) => a.fromNs - b.fromNs);
   const hasGroups = all.some(({ group }) => group !== undefined);
   return all.filter(({ group }) => !hasGroups || group !== undefined);
 }

@@ -11,6 +11,9 @@ const maxEarlier = 2;
 const maxAgeNs = 5000 * nsPerMs;
 const lastingStates: readonly unknown[] = ['killed', 'bad disk', 'removed', 'upgraded', undefined];
 
+/** One of each is enough, unless lines are left. */
+const conditions = ['slow links', 'wrong clock', 'slow'];
+
 const effectOf = ({ actions: [first] }: FaultEpisode): string => definitionOf(first!.kind).wording.state ?? first!.kind;
 
 /** The faults that were active between the last correct observation and the first wrong one. */
@@ -84,7 +87,15 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   );
   const inside = distinct.filter((one) => during.includes(one));
   const before = distinct.filter((one) => !during.includes(one));
-  return [...inside, ...others, ...before, ...recent.reverse()];
+  const isCondition = (episode: FaultEpisode): boolean => conditions.includes(effectOf(episode));
+  const rest = [...others, ...recent.reverse()];
+  return [
+    ...inside,
+    ...others.filter((one) => !isCondition(one)),
+    ...before,
+    ...rest.filter((one) => !isCondition(one)),
+    ...rest,
+  ];
 }
 
 const isLasting = ({ kind }: Action): boolean => lastingStates.includes(definitionOf(kind).wording.state);

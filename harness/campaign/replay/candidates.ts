@@ -15,7 +15,7 @@ export interface Trial {
   momentsMs?: readonly number[];
 }
 
-interface Candidate extends Pick<Removal, 'chance'> {
+interface Candidate extends Omit<Removal, 'parts'> {
   readonly removed: Removed;
   /** The key of the parts that it removes from its parent. */
   readonly change: string;
@@ -125,6 +125,7 @@ export class Candidates {
         removed: new Set([...removed, ...removal.parts]),
         change: keyOf(removal.parts),
         chance: removal.chance,
+        minRate: removal.minRate ?? 0,
         isWindow: windows.includes(removal),
       }));
     this.#chain.push({ removed, candidates, since: this.#trials.length });
@@ -180,7 +181,9 @@ export class Candidates {
     const tallyOf = this.#talliesAfter(best);
     // Until a replay has failed, the others would take as long as the whole run.
     const isProven = this.#chain.length > 1 || this.#trials.some(({ hasFailed }) => hasFailed);
+    const { rate } = this;
     return best.candidates
+      .filter(({ minRate = 0 }) => rate >= minRate)
       .filter(({ removed, isWindow }) => (isProven || isWindow) && !this.#invalid.has(removed))
       .map((candidate) => ({ ...candidate, tally: tallyOf(candidate.change) }));
   }

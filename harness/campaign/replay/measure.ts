@@ -33,7 +33,7 @@ export async function measure(
   progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}, and which faults it needs`);
   const rate = { failed: 0, replays: 0 };
   const otherKinds: Record<string, number> = {};
-  const probes = probesOf(schedule).map((probe) => ({ probe, tally: { failed: 0, replays: 0 } }));
+  const probes = probesOf(schedule).map((probe) => ({ probe, started: 0, tally: { failed: 0, replays: 0 } }));
 
   async function replayInto(tally: typeof rate, given: Schedule): Promise<VerdictRecord | undefined> {
     const attempt = await replayer.replay(given, signal);
@@ -57,15 +57,23 @@ export async function measure(
     }
   }
 
-  /** Each round replays every probe that has not failed, while the machine has room. */
+  /** Takes turns among the probes that have not failed, while the machine has room. */
   async function runProbes(): Promise<void> {
-    const rateSoFar = (): number => (rate.failed + 2 * estimatedRate) / (rate.replays + 2);
-    for (let round = 0; round < Math.min(times, replaysPerProbe(rateSoFar())); round++) {
-      const running: Promise<unknown>[] = [];
-      for (const { probe, tally } of probes.filter(({ tally }) => tally.failed === 0))
-        if (await replayer.untilRoom(signal)) running.push(replayInto(tally, probe.schedule));
-      await Promise.all(running);
+    const running = new Set<Promise<unknown>>();
+    while (await replayer.untilRoom(signal)) {
+      const wanted = Math.min(times, replaysPerProbe((rate.failed + 2 * estimatedRate) / (rate.replays + 2)));
+      const [next] = probes
+        .filter(({ tally, started }) => tally.failed === 0 && started < wanted)
+        .sort((a, b) => a.started - b.started);
+      if (next === undefined && running.size === 0) return;
+      if (next === undefined) await Promise.race(running);
+      else {
+        next.started++;
+        const replay = replayInto(next.tally, next.probe.schedule).finally(() => running.delete(replay));
+        running.add(replay);
+      }
     }
+    await Promise.all(running);
   }
 
   await Promise.all([measureRate(), runProbes()]);

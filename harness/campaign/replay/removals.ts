@@ -8,6 +8,8 @@ export interface Removal {
   readonly parts: readonly Part[];
   /** A rough probability that the run still fails. It only orders the replays. */
   readonly chance: number;
+  /** It saves no time, so it is tried only on a run that fails at least at this rate. */
+  readonly minRate?: number;
 }
 
 /** What is left of a run, and when its violation showed. All times are those of the whole run. */
@@ -163,6 +165,8 @@ function timeRemovals(rest: Rest): Removal[] {
   ];
 }
 
+const reliableRate = 0.75;
+
 function clusterRemovals({ run, removed }: Rest): Removal[] {
   const clients = run.clients(removed);
   const clientsFrom = (first: number): Part[] =>
@@ -172,7 +176,7 @@ function clusterRemovals({ run, removed }: Rest): Removal[] {
   const nodes = Array.from({ length: canRemoveNodes ? minNodes + 1 : 0 }, (_, at): Part => `nodes ${at}`);
   return [
     ...nodes.map((part) => ({ parts: [part], chance: 0.4 })),
-    { parts: clientsFrom(Math.ceil(clients / 2)), chance: 0.5 },
-    { parts: clientsFrom(Math.ceil(clients / 8)), chance: 0.15 },
+    { parts: clientsFrom(Math.ceil(clients / 2)), chance: 0.5, minRate: reliableRate },
+    { parts: clientsFrom(Math.ceil(clients / 8)), chance: 0.15, minRate: reliableRate },
   ];
 }

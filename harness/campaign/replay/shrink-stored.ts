@@ -26,6 +26,7 @@ import { conditionsOf } from './conditions.ts';
 import type { Rate } from './luck.ts';
 import { measure } from './measure.ts';
 import { momentsOf, momentsOfReplay } from './moments.ts';
+import { kindsIn } from './same-violation.ts';
 import { type SearchResult, searchSmaller } from './search.ts';
 
 export interface FailedRun {
@@ -53,6 +54,8 @@ export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' |
   /** Measured on fresh replays of the result. Absent if none finished. */
   readonly rate?: Rate;
   readonly cause?: Cause;
+  /** Only if the result lacks the original's kind of violation. */
+  readonly changedKind?: { readonly from: string; readonly to: string };
   /** The duration of the load in the original run and in the result. */
   readonly loadMs?: { readonly from: number; readonly to: number };
   /** Runs that showed another kind of violation. */
@@ -62,6 +65,7 @@ export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' |
 /** A replay may be slower than the one that the estimate comes from. */
 const slack = 1.1;
 const maxMeasuringShare = 0.4;
+const maxToldFaults = 12;
 
 export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions): Promise<ShrinkOutcome> {
   const { replayer, store, limitMs, times, signal, progress } = options;
@@ -85,7 +89,8 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
       size = formatSize(sizeOf(schedule));
       progress.log(`shrinking: ${size} after ${counted(count, 'run')}`);
       // A run that is not shrunk yet needs the time more than its rate does.
-      const isSmaller = loadMsOf(schedule) < loadMsOf(run.schedule) || schedule.actions.length < run.schedule.actions.length;
+      const isSmaller =
+        loadMsOf(schedule) < loadMsOf(run.schedule) || schedule.actions.length < run.schedule.actions.length;
       const reservedMs = Math.min(maxMeasuringShare * limitMs, (isSmaller ? times : 0) * wallMs * slack);
       clearTimeout(timer);
       timer = setTimeout(() => searchOver.abort(), Math.max(0, endMs - reservedMs - monotonicMs()));
@@ -122,12 +127,22 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     to: sizeOf(schedule),
     runs: replays,
     ...stoppedEarly,
-    story: await storyWithAllFaults(directory, diagnosis),
+    story:
+      schedule.actions.length > maxToldFaults
+        ? formatStory(diagnosis.story)
+        : await storyWithAllFaults(directory, diagnosis),
     replay: shellCommand(replayCommand(directory)),
     dir: directory,
     report: await publish(store, directory),
   };
-  return { ...outcome, shrunk, ...measured, loadMs: { from: loadMsOf(run.schedule), to: loadMsOf(schedule) } };
+  const changed = !kindsIn(verdict).includes(kind) && { changedKind: { from: kind, to: diagnosis.kind } };
+  return {
+    ...outcome,
+    shrunk,
+    ...measured,
+    ...changed,
+    loadMs: { from: loadMsOf(run.schedule), to: loadMsOf(schedule) },
+  };
 }
 
 /** A story has only the faults around the violation, but shrinking has kept the others for a reason. */

@@ -42,7 +42,7 @@ export function describeCause(cause: Cause, { failed, replays }: Pick<Reproducti
       : []),
     ...Object.entries(otherKinds).map(
       ([other, count]) =>
-        `${count} of the ${counted(failed, 'failure')} showed '${other}' instead of '${kind}'. That may be a second bug.`,
+        `${count} of the ${counted(failed, 'failure')} showed '${other}' instead of '${kind}'. That may be another symptom, or a second bug.`,
     ),
     ...excludable.map(
       (fault) => `If the system does not claim to survive ${nounOf(fault)}, list '${fault}' in 'excludeFaults'.`,

@@ -30,7 +30,11 @@ function diagnosed(calls: readonly Call[], actions: Action[] = [], statuses: Sta
   const findings = [findingRecord(linearizable('kv').check(history, unlimited))];
   const run = { nodes, phases: [{ name: 'load', startNs: 0, endNs: 60e9 }], concurrency: 1 };
   const schedule = { leaders: [{ node: 'n1', atMs: 0, untilMs: 0 }], actions };
-  const diagnosis = diagnose({ history, findings, facts: factsOf(history, { run, schedule, observations: { statuses } }) })!;
+  const diagnosis = diagnose({
+    history,
+    findings,
+    facts: factsOf(history, { run, schedule, observations: { statuses } }),
+  })!;
   return { ...diagnosis, lines: diagnosis.story.map(({ text }) => text) };
 }
 
@@ -85,7 +89,10 @@ test('a coordinator is not counted as a follower, and each group has its own lea
   const replicas = [status('n1', 0, 40_000, { leads: true, term: 1 }), status('n2', 0, 40_000, { term: 1 })];
   expect(diagnosed(staleRead, [], [...replicas, status('n3', 0, 40_000, {})]).lines[0]).toBe('n1 is the leader');
   const groups = nodes.slice(0, 2).map((node, at) => status(node, 0, 40_000, { leads: true, group: `g${at}` }));
-  expect(diagnosed(staleRead, [], groups).lines.slice(0, 2)).toEqual(['n1 leads the group g0', 'n2 leads the group g1']);
+  expect(diagnosed(staleRead, [], groups).lines.slice(0, 2)).toEqual([
+    'n1 leads the group g0',
+    'n2 leads the group g1',
+  ]);
 });
 
 test('the picture covers a long proof, and the short story keeps its operations', () => {
@@ -127,7 +134,11 @@ test('any set of cut links is described by who cannot reach whom', () => {
         const oracle = new Oracle({ nodes: five, beganNs: 0, actions, leaders: [], events: [], wrong: [] });
         return oracle.acceptsLine({ atNs: 1e6, text });
       };
-      expect([text.includes('links between'), accepts(links), accepts(links.slice(1))], text).toEqual([false, true, false]);
+      expect([text.includes('links between'), accepts(links), accepts(links.slice(1))], text).toEqual([
+        false,
+        true,
+        false,
+      ]);
     }),
     { seed: 1 },
   );
@@ -140,9 +151,12 @@ test('an overload is mentioned only beside a violation that it can explain', () 
     overloadOf(sampleVerdict({ verdict: 'violation', vacuity, diagnosis: { ...diagnosis, kind } }), {
       ...(reads && { reads }),
     }) !== undefined;
-  expect([warns('stale read'), warns('stale read', 'eventual'), warns('no progress'), warns('lock held twice')]).toEqual(
-    [false, true, true, true],
-  );
+  expect([
+    warns('stale read'),
+    warns('stale read', 'eventual'),
+    warns('no progress'),
+    warns('lock held twice'),
+  ]).toEqual([false, true, true, true]);
 });
 
 test('notes that differ only in nodes and numbers are merged', () => {

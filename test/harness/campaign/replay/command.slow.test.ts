@@ -50,7 +50,9 @@ test('a campaign shrinks its finding, and its summary, record and JUnit file off
   const load = '--workload set --nemesis kill=200ms+1s --rate 50 --concurrency 1 --time-limit 4s --seed 2';
   const { code, stdout, stderr } = await inStore(`campaign --system ${system} ${load} --shrink --junit ${junit}`);
   expect(code, stderr).toBe(1);
-  expect(stdout).toMatch(/n1 is killed[\s\S]*Shrunk from \d faults to 1,[\s\S]*It needs a kill[\s\S]*try fix/);
+  expect(stdout).toMatch(
+    /n1 is killed[\s\S]*Shrunk from \d faults, \d+ operations to 1 fault,[\s\S]*It needs a kill[\s\S]*try fix/,
+  );
   const [campaign] = await readCampaigns(store.path);
   const { id, times } = campaign!.runs[0]!.shrunk!;
   expect(realpathSync(join(store.path, id!))).toBe(realpathSync(join(store.path, 'latest')));

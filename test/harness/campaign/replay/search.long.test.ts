@@ -153,10 +153,10 @@ async function causeOf(actions: Action[], kindOf: KindOf) {
 test('the result says what the bug needs, with the counts', async () => {
   const power = { kind: 'kill', node: 'n5', power: true, atMs: 100, untilMs: 200 } as const;
   expect(await causeOf([power, culprit], (one) => (hasCulprit(one) ? 'stale read' : undefined))).toEqual([
-    'It can do without a power loss: with a plain kill instead, 1 of 1 replay failed.',
+    expect.stringMatching(/^It can do without a power loss: with a plain kill instead, (\d) of \1 replays? failed/),
     'It needs a pause of the leader: without that, 0 of 3 replays failed; on a follower instead, 0 of 3 replays failed.',
     'It also shows without a slow disk, slow links or a partition: 10 of 10 replays failed.',
-    "10 of the 10 failures showed 'stale read' instead of 'lost write'. That may be a second bug.",
+    "10 of the 10 failures showed 'stale read' instead of 'lost write'. That may be another symptom, or a second bug.",
   ]);
 });
 
