@@ -49,6 +49,9 @@ async function simulated({ store, faultline, open }: Session): Promise<Picture[]
   writeFileSync(file, campaign);
   await faultline('campaign', file, '--seed', '1');
   const overview = await open(globSync(join(store, 'campaigns/2*/report.html'))[0]!);
+  // The path of a run has the temporary store and the time.
+  await overview.evaluate(`for (const word of document.querySelectorAll('.command span'))
+    word.textContent = word.textContent.replace(/^.*\\/([^/]+)\\/\\d{8}T[^/]+$/, 'store/$1/…');`);
 
   const report = await open(JSON.parse(await faultline('run', ...run.split(' '), '--json')).report);
   await report.getByRole('button', { name: 'show the violation' }).click();

@@ -40,9 +40,14 @@ export async function measure(
     if (attempt.outcome === 'error') progress.log(`a replay could not be run: ${attempt.why}`);
     if (attempt.outcome !== 'checked') return undefined;
     await replayer.discard(attempt.run);
+    const { verdict } = attempt.run;
+    const hasFailed = recurs(verdict, kind);
+    // A cluster that never became ready has met none of the faults, so it is no evidence that one is needed.
+    if (!hasFailed && tally !== rate && verdict.vacuity.some((check) => check.kind === 'ready' && !check.ok))
+      return verdict;
     tally.replays++;
-    if (recurs(attempt.run.verdict, kind)) tally.failed++;
-    return attempt.run.verdict;
+    if (hasFailed) tally.failed++;
+    return verdict;
   }
 
   // One at a time, like those of `replay --times`, with which a fix is compared.

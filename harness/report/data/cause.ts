@@ -53,7 +53,7 @@ export function describeCause(cause: Cause, { failed, replays }: Pick<Reproducti
 function describeFault([presence, role]: readonly Need[]): string[] {
   if (presence === undefined) return [];
   const noun = nounOf(presence.fault);
-  if (presence.replays === 0) return [`There was no time to test whether it needs ${noun}.`];
+  if (presence.replays === 0) return [`No replay has tested whether it needs ${noun}.`];
   if (presence.result === 'not needed') return [`It can do without ${noun}: ${evidenceOf(presence)}.`];
   if (presence.result === 'unknown') return [`Too few replays show whether it needs ${noun}: ${evidenceOf(presence)}.`];
   const target = role?.result === 'needed' ? ' of the leader' : '';

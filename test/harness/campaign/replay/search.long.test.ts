@@ -27,7 +27,7 @@ const hasCulprit = (schedule: Schedule) => culpritIn(schedule) !== undefined;
 
 type KindOf = (schedule: Schedule) => string | undefined;
 
-/** Three replays run at once, and each takes 4 s besides its load. `kindOf` may also return `error`. */
+/** Three replays run at once, and each takes 4 s besides its load. `kindOf` may also return `error` or `not ready`. */
 function fakeReplayer(kindOf: KindOf) {
   const time = new VirtualTime();
   const stored = new Set<string>();
@@ -48,7 +48,10 @@ function fakeReplayer(kindOf: KindOf) {
       if (kind === 'error') return { outcome: 'error', why: 'no port' };
       const directory = `run ${runs++}`;
       stored.add(directory);
-      const verdict = kind === undefined ? { verdict: 'pass' } : { verdict: 'violation', diagnosis: { kind } };
+      const verdict =
+        kind === undefined || kind === 'not ready'
+          ? { verdict: 'undecided', vacuity: [{ kind: 'ready', ok: kind === undefined }] }
+          : { verdict: 'violation', diagnosis: { kind } };
       return { outcome: 'checked', run: { directory, verdict: verdict as never }, wallMs };
     },
     discard: async ({ directory }) => void stored.delete(directory),
@@ -164,4 +167,9 @@ test('a fault is not called needed if luck explains the replays without it', asy
   let replays = 0;
   const lines = await causeOf([culprit], (one) => (hasCulprit(one) && ++replays === 5 ? 'lost write' : undefined));
   expect(lines[0]).toMatch(/^Too few replays show whether it needs a pause/);
+});
+
+test('a cluster that did not start does not show that a fault is needed', async () => {
+  const lines = await causeOf([culprit], (one) => (hasCulprit(one) ? 'lost write' : 'not ready'));
+  expect(lines[0]).toBe('No replay has tested whether it needs a pause.');
 });
