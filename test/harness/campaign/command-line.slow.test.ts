@@ -40,11 +40,19 @@ describe('a campaign', () => {
   test('prints the result matrix, each kind of failure once, and the page path', () => {
     expect(whole.code).toBe(1);
     expect(whole.stdout).toMatch(/^raft-kv {2}kill {11}none\nset {6}1 of 1 failed {2}1 passed$/m);
-    expect(whole.stdout).toMatch(/^ {2}repeat {4}npx faultline run .*--seed 1 --bug ack-before-fsync$/ms);
+    expect(whole.stdout).toMatch(/ s {2}client .* is missing\n.*^ {2}shrink {4}npx faultline replay .*--shrink$/ms);
     expect(whole.stdout).not.toContain('See a violation');
     const page = /^campaign {2}(.*)$/m.exec(whole.stdout)![1]!;
     expect(readFileSync(page, 'utf8')).toContain('<!doctype html>');
   });
+
+  test('shrinks a simulated finding, and prints the result as one more JSON object', async () => {
+    const { code, stdout, stderr } = await campaign('shrunk', '--shrink', '--json');
+    expect(code, stderr).toBe(1);
+    const { original, shrunk } = JSON.parse(stdout.trim().split('\n').at(-1)!);
+    expect([existsSync(original), shrunk.cause]).toEqual([true, expect.stringContaining('Cause: kill')]);
+    expect(shrunk.to.operations).toBeLessThan(shrunk.from.operations);
+  }, 120_000);
 
   test('lists its runs in campaign.json, and each run refers back to it', async () => {
     const again = await faultline('merge', inDirectory('whole'), '--store', inDirectory('whole'), '--json');
