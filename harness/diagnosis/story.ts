@@ -14,7 +14,7 @@ import type { RunFacts } from './run-facts.ts';
 
 /** Without the lines about leaders. */
 const maxLines = 16;
-/** A run that fits into so many lines is told in full. */
+/** The story of a run that fits into this many lines has all of its operations. */
 const maxLinesOfWholeRun = 12;
 const maxOperations = 6;
 

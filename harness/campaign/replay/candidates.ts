@@ -3,7 +3,7 @@
  * compares runs by their failures per second, and never rejects one on evidence that luck explains.
  */
 import { defined } from '../../support/defined.ts';
-import { probabilityOfAtMost, type Rate } from './luck.ts';
+import { binomialCdf, type Rate } from './luck.ts';
 import { minNodes, type Part, type Removed, type RunParts, sliceMs } from './parts.ts';
 import { type Removal, reductionsOf, windowsOf } from './removals.ts';
 
@@ -202,7 +202,7 @@ export class Candidates {
       .map(({ removed, tally: { failed, replays, running }, chance }) => {
         const missing = Math.max(1, this.#standardFor(removed, best).failures - failed);
         // A running replay counts as a miss, so that the others try something else.
-        const likelihood = probabilityOfAtMost(failed, replays + running, isOriginal ? Math.max(rate, 0.5) : rate);
+        const likelihood = binomialCdf(failed, replays + running, isOriginal ? Math.max(rate, 0.5) : rate);
         const isPromising = failed > 0 && running * rate < missing;
         const probability = isPromising ? 2 * likelihood : chance * likelihood * (failed > 0 ? 1 - rate : 1);
         const isSaturated = failed === 0 && isImprobable({ failed, replays: replays + running }, rate);
@@ -243,6 +243,6 @@ const changeFrom = (parent: Accepted, removed: Removed): string =>
   keyOf([...removed].filter((part) => !parent.removed.has(part)));
 
 const isImprobable = ({ failed, replays }: Rate, rate: number): boolean =>
-  probabilityOfAtMost(failed, replays, rate) < significance;
+  binomialCdf(failed, replays, rate) < significance;
 
 export const keyOf = (parts: Iterable<Part>): string => [...parts].sort().join();

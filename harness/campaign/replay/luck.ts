@@ -23,7 +23,7 @@ export function luckOf({ failed, replays }: Rate, clean: number): number {
 }
 
 /** The probability of at most so many failures in these replays, if each fails at this rate. */
-export function probabilityOfAtMost(failed: number, replays: number, rate: number): number {
+export function binomialCdf(failed: number, replays: number, rate: number): number {
   let sum = 0;
   let ways = 1;
   for (let count = 0; count <= failed; count++) {

@@ -42,9 +42,7 @@ export async function measure(
     await replayer.discard(attempt.run);
     const { verdict } = attempt.run;
     const hasFailed = recurs(verdict, kind);
-    // A cluster that never became ready has met none of the faults, so it is no evidence that one is needed.
-    if (!hasFailed && tally !== rate && verdict.vacuity.some((check) => check.kind === 'ready' && !check.ok))
-      return verdict;
+    if (!hasFailed && tally !== rate && !isEvidenceOfAbsence(verdict)) return verdict;
     tally.replays++;
     if (hasFailed) tally.failed++;
     return verdict;
@@ -87,3 +85,11 @@ export async function measure(
   const absent = absentFaults(original, schedule);
   return { rate, cause: { needs, absent, excludable: excludableFaults(original, needs), kind, otherKinds } };
 }
+
+/**
+ * False if a replay could not have shown the violation: its cluster did not start, it ended early, a fault missed the
+ * system, or a checker could not decide.
+ */
+const isEvidenceOfAbsence = ({ vacuity, findings }: VerdictRecord): boolean =>
+  vacuity.every(({ kind, ok, cause }) => ok || (kind !== 'ready' && kind !== 'completed' && cause !== 'missed')) &&
+  findings.every(({ verdict }) => verdict !== 'undecided');

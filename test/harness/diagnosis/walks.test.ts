@@ -123,7 +123,7 @@ test.each(['load', 'final'])('a deleted key that returns in the %s phase is call
   ]);
 });
 
-test('any set of cut links is described by who cannot reach whom', () => {
+test('any set of cut links is described as the pairs of nodes that it disconnects', () => {
   const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const all = five.flatMap((from) => five.filter((to) => to !== from).map((to): DirectedLink => [from, to]));
   fc.assert(

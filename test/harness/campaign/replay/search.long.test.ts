@@ -25,9 +25,16 @@ const culpritIn = ({ actions }: Schedule) =>
   actions.find((one) => one.kind === 'pause' && one.node === one.leader && one.untilMs - one.atMs > 700);
 const hasCulprit = (schedule: Schedule) => culpritIn(schedule) !== undefined;
 
+const inconclusive: Record<string, object> = {
+  'did not start': { vacuity: [{ kind: 'ready', ok: false }] },
+  'ended early': { vacuity: [{ kind: 'completed', ok: false }] },
+  'missed the system': { vacuity: [{ kind: 'replayed-faults', ok: false, cause: 'missed' }] },
+  'was not decided': { findings: [{ verdict: 'undecided' }] },
+};
+
 type KindOf = (schedule: Schedule) => string | undefined;
 
-/** Three replays run at once, and each takes 4 s besides its load. `kindOf` may also return `error` or `not ready`. */
+/** Three replays run at once, and each takes 4 s besides its load. `kindOf` may also return `error`, or an inconclusive end. */
 function fakeReplayer(kindOf: KindOf) {
   const time = new VirtualTime();
   const stored = new Set<string>();
@@ -49,9 +56,9 @@ function fakeReplayer(kindOf: KindOf) {
       const directory = `run ${runs++}`;
       stored.add(directory);
       const verdict =
-        kind === undefined || kind === 'not ready'
-          ? { verdict: 'undecided', vacuity: [{ kind: 'ready', ok: kind === undefined }] }
-          : { verdict: 'violation', diagnosis: { kind } };
+        kind === undefined || kind in inconclusive
+          ? { verdict: 'undecided', vacuity: [], findings: [], ...(kind && inconclusive[kind]) }
+          : { verdict: 'violation', diagnosis: { kind }, vacuity: [], findings: [] };
       return { outcome: 'checked', run: { directory, verdict: verdict as never }, wallMs };
     },
     discard: async ({ directory }) => void stored.delete(directory),
@@ -169,7 +176,7 @@ test('a fault is not called needed if luck explains the replays without it', asy
   expect(lines[0]).toMatch(/^Too few replays show whether it needs a pause/);
 });
 
-test('a cluster that did not start does not show that a fault is needed', async () => {
-  const lines = await causeOf([culprit], (one) => (hasCulprit(one) ? 'lost write' : 'not ready'));
+test.each(Object.keys(inconclusive))('a replay that %s does not show that a fault is needed', async (end) => {
+  const lines = await causeOf([culprit], (one) => (hasCulprit(one) ? 'lost write' : end));
   expect(lines[0]).toBe('No replay has tested whether it needs a pause.');
 });
