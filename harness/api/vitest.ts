@@ -1,8 +1,10 @@
 /**
  * `import 'faultline/vitest'` adds two matchers to Vitest's `expect`. Their failure messages include the explanation.
+ * The module also runs kept findings as tests.
  */
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import type { AnyModel } from '../../checkers/index.ts';
+import type { KeptOptions } from './kept.ts';
 import { toBeLinearizable, toPass } from './matchers.ts';
 
 declare module 'vitest' {
@@ -43,3 +45,29 @@ declare module 'vitest' {
 }
 
 expect.extend({ toPass, toBeLinearizable });
+
+/**
+ * Adds a test for each kept finding, like `faultline test`. It fails if the finding has returned or is undecided, and
+ * passes with an annotation if the finding is accepted.
+ *
+ * @throws Error if there is no kept finding
+ *
+ * @example
+ * import { testKeptFindings } from 'faultline/vitest';
+ *
+ * await testKeptFindings();
+ */
+export async function testKeptFindings(options: KeptOptions = {}): Promise<void> {
+  // Imported lazily, because most importers need only the matchers.
+  const { keptFiles, nameOfKept, testKept } = await import('./kept.ts');
+  const paths = keptFiles(options.findings);
+  if (paths.length === 0) throw new Error('no kept findings; faultline keep RUN writes one');
+  for (const path of paths)
+    test(`kept finding ${nameOfKept(path)}`, { timeout: 0 }, async ({ signal, annotate }) => {
+      const { verdict, reason, explanation } = await testKept(path, { ...options, signal }, () => import('./index.ts'));
+      expect(verdict, explanation).toBe('pass');
+      if (reason !== undefined) await annotate(explanation);
+    });
+}
+
+export type { KeptOptions };

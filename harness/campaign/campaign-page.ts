@@ -2,17 +2,19 @@ import { join, relative } from 'node:path';
 import { availabilityTable } from '../report/data/availability.ts';
 import { pageDocument } from '../report/html.ts';
 import { type Overview, overviewOf } from '../report/overview/overview.ts';
-import { summarizeRuns } from '../report/overview/summaries.ts';
+import { summarizeCampaign } from '../report/overview/summaries.ts';
 import type { CampaignData, CampaignHead } from '../report/overview/updates.ts';
 import { shippedBundle } from '../report/shipped-bundle.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
 import { resultOfSearch } from './crash/result.ts';
 import { gapsOf } from './gaps.ts';
+import { describeKept, labelOfKept } from './kept/output.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
+import { toleranceOf } from './tolerance.ts';
 
 /** Writes the campaign's HTML page next to its record. */
 export async function writeCampaignPage(
@@ -23,7 +25,7 @@ export async function writeCampaignPage(
   const path = join(campaignDirectory(store, campaign.id), files.report);
   const parts = {
     title: `Campaign ${campaign.startedAt.slice(0, 16).replace('T', ' ')}`,
-    headline: campaign.crash === undefined ? summarizeRuns(campaign.runs) : resultOfSearch(campaign).why,
+    headline: campaign.crash === undefined ? summarizeCampaign(campaign.runs, campaign) : resultOfSearch(campaign).why,
     noscript: 'The rest of this page needs JavaScript. The same data is in campaign.json in this directory.',
     data: new TextEncoder().encode(JSON.stringify(dataOf(store, campaign))),
   };
@@ -45,6 +47,12 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
   const { reached, missed } = reachedInCampaign(campaign);
   const coverage = [...reached, ...missed.map((line) => `never: ${line}`)];
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
+  const triagedRuns = campaign.runs.filter(({ accepted, whyNew }) => accepted !== undefined || whyNew !== undefined);
+  const kept = campaign.kept?.map((result) => {
+    const { verdict, id = '' } = result;
+    return { verdict, id, label: labelOfKept(result), text: describeKept(result) };
+  });
+  const tolerance = toleranceOf(campaign).lines;
   const measured = campaign.runs.flatMap(({ availability }) => availability ?? []);
   return {
     id,
@@ -56,6 +64,9 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
     ...(notes.length > 0 && { notes }),
     ...(measured.length > 0 && { availability: availabilityTable(measured) }),
     ...(repeatedRuns.length > 0 && { repeatedRuns }),
+    ...(triagedRuns.length > 0 && { triagedRuns }),
+    ...(kept && { kept }),
+    ...(tolerance.length > 0 && { tolerance }),
     ...(endedAt === undefined ? {} : { endedAt, ...outcomeOf(campaign) }),
   };
 }

@@ -1,6 +1,7 @@
 import { outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import type { FirstAttempt, RunSummary } from '../store/run-summary.ts';
+import type { Triage } from './kept/triage.ts';
 import { type JobPlan, whyOneCopy } from './races/jobs.ts';
 import { type Executor, hasViolation, keyOf, type RaceUnit, type RunResult, type RunUnit } from './work/unit.ts';
 
@@ -20,6 +21,8 @@ export interface CampaignOptions {
   /** Asked once there is room for a run, which may be long after `more`. If false, no further run starts. */
   readonly admit?: (() => boolean) | undefined;
   readonly onStart: (plan: JobPlan) => void;
+  /** Adds `FinishedRun.triage`. The run keeps its place meanwhile, because that takes replays. */
+  readonly triage?: (run: FinishedRun) => Promise<FinishedRun>;
   /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
   readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
   /** If set, it replaces `onEnd` for a run that an overload left undecided. That run is repeated once, alone. */
@@ -33,6 +36,8 @@ export interface FinishedRun extends Omit<RunResult, 'startedAt'> {
   readonly startedAt: Date;
   /** Set if this is the repetition of an overloaded run. */
   readonly firstAttempt?: FirstAttempt;
+  /** Only for a violation in a system that has accepted findings. */
+  readonly triage?: Triage;
 }
 
 interface Job {
@@ -48,7 +53,8 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
   const overloaded: { readonly job: Job; readonly first: FinishedRun; readonly summary: RunSummary }[] = [];
   const execute = async ({ plan, unit }: Job): Promise<FinishedRun> => {
     options.onStart(plan);
-    return finishedRun(plan, await executor.run(unit, signal));
+    const run = finishedRun(plan, await executor.run(unit, signal));
+    return options.triage?.(run) ?? run;
   };
   const end = (run: FinishedRun): void => {
     ended.push(run);

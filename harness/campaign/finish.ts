@@ -22,9 +22,9 @@ export async function finishCampaign(store: string, record: CampaignRecord): Pro
 }
 
 /** Orders workloads and faults as the plan lists them, regardless of which run started first. */
-function inPlanOrder({ cells, groups }: Overview, { runs }: CampaignRecord): Overview {
+function inPlanOrder({ cells, ...rest }: Overview, { runs }: CampaignRecord): Overview {
   const places = new Map(runs.map((run, place) => [run.id + run.startedAt, place]));
   const placeOf = ({ runs: own }: Overview['cells'][number]): number =>
     Math.min(...own.map(({ id, startedAt }) => places.get(id + startedAt) ?? 0));
-  return { cells: [...cells].sort((a, b) => placeOf(a) - placeOf(b)), groups };
+  return { cells: [...cells].sort((a, b) => placeOf(a) - placeOf(b)), ...rest };
 }

@@ -1,24 +1,69 @@
-import { relative, resolve, sep } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { notesOf } from '../report/data/warnings.ts';
+import type { OtherKind } from '../report/overview/overview.ts';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
 import { detailLines } from '../report/race/text.ts';
 import { invariantDetails } from '../report/story-text.ts';
 import { situationNotes } from '../run/verdict/situations.ts';
+import type { OtherFailure } from '../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
+import { prunePass } from '../store/prune-pass.ts';
 import { endOf } from '../store/run-summary.ts';
 import { storedRuns } from '../store/stored-runs.ts';
 import { defined } from '../support/defined.ts';
 import type { FinishedRun } from './campaign.ts';
+import { verdictOf } from './progress.ts';
 import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRun } from './record.ts';
 import { shortStory } from './short-story.ts';
+import { isTolerable } from './tolerance.ts';
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
-  const entry = await entryOf(store, campaign, run);
+  const entry = withTriage(store, await entryOf(store, campaign, run), run);
   if (run.firstAttempt === undefined) return entry;
   const { dir, why, overload } = run.firstAttempt;
   return { ...entry, firstAttempt: { id: idIn(store, dir), why, overload } };
+}
+
+/** A run whose violations are all accepted passes. Otherwise, its entry is about those that are new. */
+function withTriage(store: string, entry: CampaignRun, run: FinishedRun): CampaignRun {
+  if (run.triage === undefined) return entry;
+  const { accepted, newFinding, undecided = '' } = run.triage;
+  const { otherFailures: _, story: __, explanation, fault, ...rest } = entry;
+  const head = { ...rest, ...(accepted.length > 0 && { accepted: [...accepted] }) };
+  if (newFinding === undefined) {
+    const verdict = verdictOf(run);
+    const error = run.result.kind === 'summary' ? run.result.summary.infrastructureError : undefined;
+    return { ...head, verdict, kind: verdict === 'error' ? 'error' : '', headline: error ?? undecided };
+  }
+  const [first, ...others] = newFinding.failures.map(briefFailure);
+  const { isRestatement: ___, ...failure } = defined(first, 'a new finding has a failure');
+  const id = idIn(store, newFinding.directory);
+  const isSame = id === entry.id && failure.kind === entry.kind;
+  return {
+    ...head,
+    ...failure,
+    id,
+    whyNew: newFinding.why,
+    ...(isSame && explanation && { explanation }),
+    ...(isSame && fault !== undefined && { fault }),
+    ...(others.length > 0 && { otherFailures: others }),
+  };
+}
+
+const briefFailure = ({ kind, headline, story = [], isRestatement }: OtherFailure): OtherKind => ({
+  kind,
+  headline,
+  ...(story.length > 0 && { story: shortStory(story) }),
+  ...(isRestatement && { isRestatement }),
+});
+
+/** A run that shows an accepted finding keeps its files, and so does a race. */
+export async function prunedIfPass(store: string, run: CampaignRun): Promise<CampaignRun> {
+  if (run.verdict !== 'pass' || run.accepted !== undefined || run.races !== undefined) return run;
+  await prunePass(join(store, run.id));
+  return { ...run, missing: true };
 }
 
 export const idIn = (store: string, directory: string): string =>
@@ -68,6 +113,8 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...broken,
     ...(explanation.length > 0 && { explanation }),
     ...(diagnosis !== undefined && diagnosis.story.length > 0 && { story: shortStory(diagnosis.story) }),
+    ...(diagnosis?.otherFailures && { otherFailures: diagnosis.otherFailures.map(briefFailure) }),
+    ...(verdict.ok && verdictOf(run) === 'undecided' && isTolerable(verdict.record) && { isTolerable: true }),
     ...(notes.length > 0 && { notes }),
     ...(summary.verdict === 'pass' && summary.weakEvidence && { weakEvidence: [...summary.weakEvidence] }),
     ...(summary.availability && { availability: summary.availability }),

@@ -8,7 +8,7 @@ import {
   type Overview,
   type RunDot,
 } from '../report/overview/overview.ts';
-import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
+import { describeRestated, seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
@@ -72,12 +72,13 @@ function paintCell(text: string, cellWidth: number, paint: Paint): string {
 }
 
 /** Lists each kind of failure once, with the story of its smallest run and the command to run next. */
-export function failureLines({ groups }: Overview, reportOf: (id: string) => string | undefined): string[] {
-  return groups.flatMap((group, i) => {
+export function failureLines({ groups, restated }: Overview, reportOf: (id: string) => string | undefined): string[] {
+  const lines = groups.flatMap((group, i) => {
     const { smallest, isSecondary } = group;
     const { id, workload, nemesis, races, operations, bugs, headline, command } = smallest;
-    // The story and the replays of a secondary group would be those of another failure.
-    const { shrunk, story = [] } = isSecondary ? {} : smallest;
+    const { shrunk, whyNew } = smallest;
+    // The story of a secondary group is on the page.
+    const { story = [] } = isSecondary ? {} : smallest;
     const report = reportOf(shrunk?.id ?? id);
     const planted = bugs.length === 0 ? [] : [`bug ${bugs.join(', ')}`];
     const size = races ? [] : [counted(operations, 'operation')];
@@ -89,27 +90,29 @@ export function failureLines({ groups }: Overview, reportOf: (id: string) => str
       ...wrapWithPrefix('  ', oneLine(headline), width),
       ...(shrunk?.id === undefined ? story : shrunk.story).flatMap(wrappedStoryLine),
       ...(shrunk?.results ?? []).flatMap((result) => wrapWithPrefix('  ', oneLine(result), width)),
+      ...(whyNew === undefined || isSecondary ? [] : wrapWithPrefix('  why new   ', oneLine(whyNew), width)),
       ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
-      ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
-      ...(report === undefined || isSecondary || !isReplayable(smallest)
+      ...(report === undefined || isSecondary ? [] : [`  report    ${oneLine(report)}`]),
+      ...(report === undefined || !isReplayable(smallest)
         ? wrappedCommand(command, '  repeat    ')
         : wrappedCommand(
-            nextCommand(smallest, () => relative('', dirname(report))),
+            nextCommand(smallest, () => relative('', dirname(report)), isSecondary),
             label,
           )),
     ];
   });
+  return restated.length === 0 ? lines : [...lines, '', ...wrapText(oneLine(describeRestated(restated)), width)];
 }
 
 /** Wraps after the time. */
-function wrappedStoryLine(line: string): string[] {
+export function wrappedStoryLine(line: string): string[] {
   const [time = ''] = /^\S+ s {2}/.exec(line) ?? [];
   return wrapWithPrefix(time.padStart(14), oneLine(line.slice(time.length)), width);
 }
 
 /** `lost write, with kill: 2 runs of raft-kv`. */
-export const formatFailureGroup = ({ kind, fault, runs, system, isSecondary }: FailureGroup): string =>
-  `${isSecondary ? 'also ' : ''}${kind}${fault === undefined ? '' : `, with ${fault}`}: ${counted(runs.length, 'run')} of ${system}`;
+export const formatFailureGroup = ({ kind, fault, runs, system, smallest, isSecondary }: FailureGroup): string =>
+  `${smallest.whyNew === undefined ? '' : 'new: '}${isSecondary ? 'also ' : ''}${kind}${fault === undefined ? '' : `, with ${fault}`}: ${counted(runs.length, 'run')} of ${system}`;
 
 /** Lists the undecided and interrupted runs. */
 export function undecidedLines(runs: readonly RunDot[]): string[] {

@@ -19,6 +19,7 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
   const required = new Map(records.flatMap((record) => record.required ?? []).map((run) => [run.place, run]));
   const ends = records.map(({ endedAt }) => endedAt).filter((end) => end !== undefined);
   const runs = inPlanOrder(distinct(records.flatMap((record) => record.runs))).map((run) => ({ ...run, campaign: id }));
+  const kept = new Map(records.flatMap((record) => record.kept ?? []).map((one) => [JSON.stringify(one), one]));
   return {
     ...beginning,
     id,
@@ -26,6 +27,7 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
     runs,
     ...(whole && { planned: whole.planned, sharding: whole }),
     ...(required.size > 0 && { required: [...required.values()].sort((a, b) => a.place - b.place) }),
+    ...(kept.size > 0 && { kept: [...kept.values()] }),
     ...(first.crash && { planned: runs.length, crash: mergeSearches(records.map(searchOf)) }),
   };
 }

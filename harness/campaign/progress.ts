@@ -116,14 +116,19 @@ export function showProgress(tally: Tally): Progress {
 export const roughly = (ms: number): string =>
   ms < 90_000 ? `${Math.max(5, 5 * Math.round(ms / 5000))} s` : `${Math.round(ms / 60_000)} min`;
 
-export const verdictOf = ({ result }: FinishedRun): ExitOutcome => {
+export const verdictOf = ({ result, triage }: FinishedRun): ExitOutcome => {
+  if (result.kind === 'summary' && triage !== undefined && triage.newFinding === undefined)
+    return endOf({ ...result.summary, verdict: triage.undecided === undefined ? 'pass' : 'undecided' });
   if (result.kind === 'summary') return endOf(result.summary);
   if (result.kind === 'races') return result.record.results[0]!.verdict;
   return result.kind === 'error' ? 'error' : 'undecided';
 };
 
 /** The run's headline, or the reason it has no verdict. Empty for a pass. */
-export function reasonOf({ result }: FinishedRun): string {
+export function reasonOf({ result, triage }: FinishedRun): string {
+  if (triage?.newFinding !== undefined) return `new: ${triage.newFinding.failures[0]?.headline}`;
+  if (triage !== undefined)
+    return [`accepted: ${triage.accepted.join(', ')}`, triage.undecided ?? []].flat().join('; ');
   if (result.kind === 'error') return result.why;
   if (result.kind === 'races') return result.record.results.find(({ verdict }) => verdict !== 'pass')?.why ?? '';
   if (result.kind !== 'summary') return 'interrupted';

@@ -13,7 +13,7 @@ import {
 /** The fields of a campaign record that are known before the first run. */
 export type CampaignStart = Pick<
   CampaignRecord,
-  'command' | 'planned' | 'required' | 'sharding' | 'scope' | 'crash'
+  'command' | 'planned' | 'required' | 'sharding' | 'scope' | 'crash' | 'toleratedShare'
 > & {
   readonly startedAt: Date;
 };
@@ -62,7 +62,7 @@ export class CampaignRecordWriter {
   }
 
   /** For a campaign that plans further runs from its results. The next write includes the change. */
-  update(fields: Pick<CampaignRecord, 'planned' | 'required' | 'sharding' | 'crash'>): void {
+  update(fields: Pick<CampaignRecord, 'planned' | 'required' | 'sharding' | 'crash' | 'kept'>): void {
     this.#head = { ...this.#head, ...fields };
   }
 

@@ -2,10 +2,10 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { availabilitySchema } from '../store/availability.ts';
-import { otherFailuresSchema } from '../store/diagnosis.ts';
 import { reachedSchema } from '../store/reached.ts';
 import { skippedFaultSchema } from '../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from './crash/record.ts';
+import { keptResultSchema } from './kept/result.ts';
 import { readRecord, writeRecord } from './record-file.ts';
 
 /**
@@ -49,7 +49,22 @@ const campaignRun = z.object({
   /** Set if the run was repeated because an overload had left it undecided. `id` is that of the earlier run. */
   firstAttempt: z.object({ id: z.string(), why: z.string(), overload: z.string() }).exactOptional(),
   kind: z.string(),
-  otherFailures: otherFailuresSchema.exactOptional(),
+  otherFailures: z
+    .array(
+      z.object({
+        kind: z.string(),
+        headline: z.string(),
+        story: z.array(z.string()).exactOptional(),
+        isRestatement: z.literal(true).exactOptional(),
+      }),
+    )
+    .exactOptional(),
+  /** Of an undecided run: nothing suggests that the system failed. See `toleranceOf`. */
+  isTolerable: z.literal(true).exactOptional(),
+  /** See `RunDot`. */
+  missing: z.literal(true).exactOptional(),
+  accepted: z.array(z.string()).exactOptional(),
+  whyNew: z.string().exactOptional(),
   fault: z.string().exactOptional(),
   operations: z.number(),
   /** Set if the job is a race. See `RaceHead`. */
@@ -116,6 +131,10 @@ const campaignRecordSchema = z.object({
   runs: z.array(campaignRun),
   sharding: sharding.exactOptional(),
   scope: scope.exactOptional(),
+  /** The share of the runs that may be undecided, from 0 to 1. */
+  toleratedShare: z.number().exactOptional(),
+  /** The kept findings that were tested before the runs. */
+  kept: z.array(keptResultSchema).exactOptional(),
   /** Only for `faultline crash`. */
   crash: searchRecordSchema.exactOptional(),
 });

@@ -1,7 +1,7 @@
 import { join, relative } from 'node:path';
 import { walkIn } from '../../nemesis/fault-list.ts';
 import { isReplayable, nextCommand, type Overview, type RunDot } from '../report/overview/overview.ts';
-import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
+import { seedOrRaces, summarizeAccepted, summarizeCell } from '../report/overview/summaries.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from './ci/results.ts';
@@ -10,9 +10,11 @@ import { resultOfSearch } from './crash/result.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { formatFailureGroup } from './format.ts';
 import { gapsOf, missingRuns } from './gaps.ts';
+import { resultsOfKept } from './kept/output.ts';
 import type { PlannedRun } from './planning.ts';
 import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRecord, CampaignRun } from './record.ts';
+import { toleranceOf } from './tolerance.ts';
 
 /**
  * Converts a campaign to CI results: each run is a case, each kind of failure a problem. Runs that were not executed
@@ -23,18 +25,22 @@ export function resultsOf({ store, record, overview }: FinishedCampaign, planned
   const { runs, command, startedAt } = record;
   const gaps = gapsOf(record);
   const pathOf = (id: string): string => relative('', join(store, id));
-  const undecided = runs.filter(({ verdict }) => endedAs(verdict) === 'undecided');
+  const { tolerated, lines } = toleranceOf(record);
+  const undecided = runs.filter((run) => endedAs(run.verdict) === 'undecided' && !tolerated.has(run));
+  const kept = resultsOfKept(record.kept ?? [], store, new Date(startedAt));
+  const cases = runs.map((run) => ({ ...caseOf(run, pathOf), ...(tolerated.has(run) && { isTolerated: true }) }));
   return {
     title: 'faultline campaign',
     startedAt: new Date(startedAt),
-    cases: [...runs.map((run) => caseOf(run, pathOf)), ...missingCases(record, planned)],
+    cases: [...kept.cases, ...cases, ...missingCases(record, planned)],
     problems: [
+      ...kept.problems,
       ...overview.groups.map((group): CiProblem => {
         const { smallest, isSecondary } = group;
         const { headline, command, verdict } = smallest;
-        const next = isReplayable(smallest) && !isSecondary ? nextCommand(smallest, pathOf) : undefined;
+        const next = isReplayable(smallest) ? nextCommand(smallest, pathOf, isSecondary) : undefined;
         const kind = verdict === 'error' ? 'error' : 'violation';
-        const text = [headline, ...(isSecondary ? [] : accountOf(smallest))].join('\n');
+        const text = [headline, ...accountOf(smallest)].join('\n');
         // A new checkout lacks the stored run, unless CI has kept the store.
         const repeat = [command, ...(next === undefined ? [] : [next])].map(shellCommand).join('\n');
         return { verdict: kind, title: formatFailureGroup(group), text, repeat };
@@ -46,6 +52,7 @@ export function resultsOf({ store, record, overview }: FinishedCampaign, planned
         return { verdict: 'undecided', title, text: headline, repeat: shellCommand(command) };
       }),
     ],
+    notes: [...(kept.notes ?? []), ...summarizeAccepted(runs).map((line) => `accepted: ${line}`), ...lines],
     table: tableOf(overview),
   };
 }
@@ -79,22 +86,25 @@ function missingCases(record: CampaignRecord, planned: readonly PlannedRun[] | u
     }));
 }
 
-const accountOf = ({ story = [], shrunk }: RunDot): string[] => [
+const accountOf = ({ story = [], shrunk, whyNew }: RunDot): string[] => [
+  ...(whyNew === undefined ? [] : [`new: ${whyNew}`]),
   ...(shrunk?.id === undefined ? story : shrunk.story),
   ...(shrunk?.results ?? []),
 ];
 
 function caseOf(run: CampaignRun, pathOf: (id: string) => string): CiCase {
   const { system, workload, nemesis, repetition = 1, verdict, wallMs = 0, headline, id, command } = run;
+  const explanation = [...(run.explanation ?? []), ...(run.accepted ?? []).map((name) => `accepted: ${name}`)];
   return {
     group: `${system}.${workload}`,
     name: `${run.races ? `${seedOrRaces(run)} ` : ''}${walkIn(nemesis) ?? nemesis} ${repetition}`,
     verdict: endedAs(verdict),
     seconds: wallMs / 1000,
     headline,
-    ...(run.explanation && { explanation: run.explanation }),
+    ...(explanation.length > 0 && { explanation }),
     details: [
       ...(run.explanation === undefined ? accountOf(run) : (run.shrunk?.results ?? [])),
+      ...(run.otherFailures ?? []).map((other) => `also ${other.kind}: ${other.headline}`),
       seedOrRaces(run),
       ...(id === '' ? [] : [`run ${id}`]),
       `repeat ${shellCommand(command)}`,
@@ -109,7 +119,9 @@ export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
 /** The outcomes that decide the exit code of a finished or merged campaign. */
 export function outcomesOf(record: CampaignRecord): ExitOutcome[] {
   if (record.crash !== undefined) return [resultOfSearch(record).verdict];
-  const ended = record.runs.map(({ verdict }) => endedAs(verdict));
+  const { tolerated } = toleranceOf(record);
+  const judged = [...(record.kept ?? []), ...record.runs.filter((run) => !tolerated.has(run))];
+  const ended = judged.map(({ verdict }) => endedAs(verdict));
   return missingRuns(record) > 0 ? [...ended, 'undecided'] : ended;
 }
 

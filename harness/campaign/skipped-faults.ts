@@ -25,7 +25,7 @@ export function skippedInCampaign(runs: readonly CampaignRun[]): SkippedFault[] 
 }
 
 /** A run of `all` that lists no skipped faults did not get as far as its load. */
-function injects({ nemesis, skippedFaults }: CampaignRun, fault: string): boolean {
+export function injects({ nemesis, skippedFaults }: CampaignRun, fault: string): boolean {
   if (skippedFaults?.some(({ name }) => name === fault)) return false;
   const names = splitFaults(nemesis).map(faultNameIn);
   return names.includes(fault) || (names.includes('all') && skippedFaults !== undefined);

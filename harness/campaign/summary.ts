@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { summarizeAccepted } from '../report/overview/summaries.ts';
 import { skippedFaultLines, skippedLine } from '../report/skipped-text.ts';
-import { wrapWithPrefix } from '../report/wrap.ts';
+import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
 import { files } from '../store/names.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { counted } from '../support/format.ts';
@@ -12,11 +13,13 @@ import { resultOfSearch } from './crash/result.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { failureLines, matrixLines, repeatedLines, undecidedLines, width } from './format.ts';
 import { gapsOf } from './gaps.ts';
+import { keptLines } from './kept/output.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import type { CampaignRecord } from './record.ts';
 import { endedAs, outcomesOf } from './results.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
+import { toleranceOf } from './tolerance.ts';
 
 /** A run has no report if it never started or the disk was full. */
 function reportOf(store: string, id: string): string | undefined {
@@ -51,8 +54,12 @@ export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptio
 function matrixSections({ store, record, overview, page }: FinishedCampaign, paint: Paint): string[][] {
   return [
     matrixLines(overview, paint),
+    [
+      ...(record.kept ?? []).flatMap((result) => keptLines(result, store, paint)),
+      ...summarizeAccepted(record.runs).flatMap((line) => wrapWithPrefix('accepted  ', oneLine(line), width)),
+    ],
     failureLines(overview, (id) => reportOf(store, id)),
-    undecidedLines(record.runs),
+    [...undecidedLines(record.runs), ...toleranceOf(record).lines.flatMap((line) => wrapText(oneLine(line), width))],
     repeatedLines(record.runs),
     gapsOf(record),
     overview.groups.length === 0 ? reachedLines(record) : [],
@@ -86,5 +93,7 @@ function skippedLines({ record, page }: FinishedCampaign): string[] {
 function verdictLine(record: CampaignRecord, options: SummaryOptions, paint: Paint): string {
   const verdict = options.verdict ?? mostSevere(outcomesOf(record));
   const ended = record.runs.map((run) => endedAs(run.verdict));
-  return `verdict   ${paint(verdictStyle(verdict), verdict)} (${tally(ended, 'run')})`;
+  const kept = (record.kept ?? []).map((result) => result.verdict);
+  const tallies = [tally(ended, 'run'), ...(kept.length === 0 ? [] : [tally(kept, 'kept finding')])];
+  return `verdict   ${paint(verdictStyle(verdict), verdict)} (${tallies.join('; ')})`;
 }

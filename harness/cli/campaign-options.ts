@@ -1,8 +1,11 @@
 import type { Argv } from 'yargs';
 import type { RunSettings } from '../campaign/campaign-file.ts';
+import type { CampaignRecord } from '../campaign/record.ts';
+import { shareOf } from '../campaign/tolerance.ts';
 import { ciOptions } from './ci-reporter.ts';
 import { type Args, number, text, texts } from './command.ts';
 import { executionOptions } from './execution.ts';
+import { acceptFileOption } from './kept-options.ts';
 import {
   environmentOption,
   givenOptions,
@@ -14,6 +17,17 @@ import {
   systemOption,
 } from './run-options.ts';
 import { storeOption } from './store-option.ts';
+
+export const toleranceOption = {
+  type: 'string',
+  describe: 'pass with up to this share of undecided runs, such as 5%, if passing runs tested the same',
+} as const;
+
+/** @throws UsageError */
+export function toleratedShareIn(args: Args): Pick<CampaignRecord, 'toleratedShare'> {
+  const given = text(args, 'tolerate-undecided');
+  return given === undefined ? {} : { toleratedShare: shareOf(given, '--tolerate-undecided') };
+}
 
 export const campaignOptions = (argv: Argv): Argv =>
   executionOptions(ciOptions(storeOption(paceOptions(groupRunOptions(fileArgument(argv))))))
@@ -47,6 +61,10 @@ export const campaignOptions = (argv: Argv): Argv =>
         defaultDescription: '10m',
         describe: 'with --shrink: time limit for all groups together',
       },
+      'tolerate-undecided': toleranceOption,
+      kept: { type: 'boolean', describe: 'first test the kept findings; --no-kept skips them' },
+      'accept-file': acceptFileOption,
+      'prune-passes': { type: 'boolean', describe: 'delete the history, logs and report of each run that passes' },
       matrix: { type: 'boolean', describe: 'instead of the search, run each usual workload with each usual fault' },
       plan: { type: 'boolean', describe: 'list the runs without executing them' },
       shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
@@ -58,6 +76,10 @@ export const campaignOptions = (argv: Argv): Argv =>
         'stop-on-violation',
         'shrink',
         'shrink-time',
+        'tolerate-undecided',
+        'kept',
+        'accept-file',
+        'prune-passes',
         'matrix',
         'plan',
         'jobs',

@@ -31,7 +31,7 @@ export async function shrinkFindings(
   const time = text(args, 'shrink-time') ?? shrinkDefaults.time;
   logToStderr(`shrinking ${counted(groups.length, 'finding')} for up to ${time}; Ctrl-C keeps the best run so far`);
   // The campaign's other flags are part of each run's schedule. Its `--jobs` may be meant for a queue.
-  const ownArgs = { store, ...(args.queue === undefined && { jobs: args.jobs }) };
+  const ownArgs = { store, 'accept-file': args['accept-file'], ...(args.queue === undefined && { jobs: args.jobs }) };
   const endMs = monotonicMs() + limitMs;
   let { runs } = record;
   for (const [at, group] of groups.entries()) {

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
-import { campaignRun } from '../campaign/finished-run.ts';
+import { campaignRun, prunedIfPass } from '../campaign/finished-run.ts';
 import { describePace } from '../campaign/pace/describe.ts';
 import { measurePace, needsTrial } from '../campaign/pace/measure-pace.ts';
 import { maxRunsAt } from '../campaign/pace/pace.ts';
@@ -12,7 +12,7 @@ import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/pro
 import type { JobPlan } from '../campaign/races/jobs.ts';
 import { writeCampaignRecord } from '../campaign/record.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
-import { resultsOf } from '../campaign/results.ts';
+import { outcomesOf, resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { TimedRuns } from '../campaign/timed-runs.ts';
 import { configInUse } from '../config/in-use.ts';
@@ -23,7 +23,8 @@ import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
-import { campaignOptions, runSettings } from './campaign-options.ts';
+import { KeptInCampaign } from './campaign-kept.ts';
+import { campaignOptions, runSettings, toleratedShareIn } from './campaign-options.ts';
 import { printPlan } from './campaign-plan.ts';
 import { shrinkFindings } from './campaign-shrink.ts';
 import { CiReporter } from './ci-reporter.ts';
@@ -55,6 +56,7 @@ export const campaign: Command = {
     const forMs = duration === undefined ? undefined : durationMs(duration, '--for');
     const shrinkMs = flag(args, 'shrink') ? shrinkTimeOf(args) : undefined;
     if (shrinkMs === undefined) warnIgnored(args, ['shrink-time'], 'it applies only with --shrink');
+    const tolerance = toleratedShareIn(args);
     const seed = freshSeed();
     const fresh = planCampaign({ ...request, freshSeed: seed });
     const json = flag(args, 'json');
@@ -82,6 +84,7 @@ export const campaign: Command = {
     const beginning = {
       command: duration === undefined ? command : [...command, '--for', duration],
       ...(scope && { scope }),
+      ...tolerance,
       ...(timedRunsOf(unfitted)?.recordFields() ?? { planned: unfitted.planned, ...(sharding && { sharding }) }),
     };
     for (const line of warnings) warn(line);
@@ -93,16 +96,22 @@ export const campaign: Command = {
     if (isLocal) await prepareEnvironments(clusters);
     const maxPaced = maxPacedRuns(isLocal ? await coresOfNodes(clusters) : undefined);
     const maxActive = ({ jobs }: PlannedRun): number => (jobs === 'auto' ? maxPaced : jobs);
+    const local = { jobs: parallelRuns(args, Math.max(1, ...new Set(unfitted.runs.map(maxActive))), clusters) };
+    await using kept = new KeptInCampaign(args, { store, plans: clusters, sharding, ...local });
     const interrupt = onInterrupt();
     const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
     choices.id = writer.id;
-    const local = { jobs: parallelRuns(args, Math.max(1, ...new Set(unfitted.runs.map(maxActive))), clusters) };
     const usesPlannedJobs = isLocal && args.jobs === undefined;
     const found = new AbortController();
     const signal = AbortSignal.any([interrupt.signal, found.signal]);
     await using executor = await openResumable(args, checkpoint, local, signal);
 
-    const isMeasured = scope !== undefined && needsTrial(request);
+    const stopsEarly = flag(args, 'stop-on-violation');
+    const keptResults = await kept.test(signal);
+    if (keptResults.length > 0) writer.update({ planned: writer.record.planned, kept: keptResults });
+    if (stopsEarly && keptResults.some(({ verdict }) => verdict === 'violation')) found.abort();
+
+    const isMeasured = scope !== undefined && needsTrial(request) && !found.signal.aborted;
     if (isMeasured && !json) logToStderr('measuring the system; a slow start or failover can take minutes');
     const pace = isMeasured ? await measurePace(request, executor, signal) : undefined;
     const whole = pace === undefined ? unfitted : planAtPace(chosen, pace);
@@ -134,7 +143,9 @@ export const campaign: Command = {
       admit: timed && (() => timed.admit()),
       executor,
       id: writer.id,
-      stopOnViolation: flag(args, 'stop-on-violation'),
+      // An accepted violation must not end a run.
+      stopOnViolation: stopsEarly && !kept.hasAccepted,
+      triage: (run) => kept.triage(run, signal),
       signal,
       ...(usesPlannedJobs && {
         maxActive: (plan) => Math.min(maxFast, maxActive(planned(plan))),
@@ -156,12 +167,13 @@ export const campaign: Command = {
           cutShort.add(run);
           return progress.drop(run);
         }
-        if (verdictOf(run) === 'violation' && flag(args, 'stop-on-violation')) found.abort();
+        if (verdictOf(run) === 'violation' && stopsEarly) found.abort();
         progress.end(run, replaces);
         const { place, repetition } = planned(run.plan);
-        writing = writing.then(async () =>
-          writer.add({ ...(await campaignRun(store, writer.id, run)), place, repetition }),
-        );
+        writing = writing.then(async () => {
+          const entry = await campaignRun(store, writer.id, run);
+          writer.add({ ...(flag(args, 'prune-passes') ? await prunedIfPass(store, entry) : entry), place, repetition });
+        });
         if (json) process.stdout.write(`${printable(JSON.stringify(jsonOf(run)))}\n`);
       },
     });
@@ -187,8 +199,9 @@ export const campaign: Command = {
     }
     const missing: ExitOutcome[] = ended.length < expected.length ? ['undecided'] : [];
     const results = resultsOf(done, expected);
+    const outcomes = [...outcomesOf(record), ...missing];
     // Any other outcome already shows that the campaign did not pass.
-    const unproven = [...ended.map(verdictOf), ...missing].every((one) => one === 'pass') ? doubt : undefined;
+    const unproven = outcomes.every((one) => one === 'pass') ? doubt : undefined;
     if (unproven !== undefined) logToStderr(`faultline: ${unproven}`);
     const ciOutcome = await ci.report(
       unproven === undefined
@@ -198,7 +211,7 @@ export const campaign: Command = {
     );
     interrupt.done();
     const errors: ExitOutcome[] = (infrastructureError ?? unproven) === undefined ? [] : ['error'];
-    const verdict = mostSevere([...ended.map(verdictOf), ...missing, ...errors, ciOutcome]);
+    const verdict = mostSevere([...outcomes, ...errors, ciOutcome]);
     const isDefault = (text(args, 'file') ?? text(args, 'system') ?? configInUse().campaign) === undefined;
     const advice = isDefault && verdict === 'pass' ? sampleOfViolation : [];
     if (!json) process.stdout.write(formatCampaign(done, { colour: wantsColour(process.stdout), verdict, advice }));
@@ -217,11 +230,11 @@ async function prepareEnvironments(plans: readonly JobPlan[]): Promise<void> {
 }
 
 const jsonOf = (run: FinishedRun): object => {
-  const { plan, result, firstAttempt } = run;
+  const { plan, result, firstAttempt, triage } = run;
   if (result.kind === 'races')
     return { ...result.record.results[0], system: plan.system.name, nemesis: plan.nemesis, dir: result.dir };
   return result.kind === 'summary'
-    ? { ...result.summary, firstAttempt }
+    ? { ...result.summary, firstAttempt, accepted: triage?.accepted, whyNew: triage?.newFinding?.why }
     : {
         verdict: verdictOf(run),
         why: reasonOf(run),

@@ -71,6 +71,24 @@ export const commandGroups: readonly CommandGroup[] = [
     ],
   },
   {
+    title: 'Keep findings as tests',
+    commands: [
+      {
+        usage: 'keep <run>',
+        summary: 'shrink a violation, and write it as a regression test for your repository',
+        examples: ['keep latest', "keep latest --name lost-write --accept 'see ticket 412'"],
+        load: async () => (await import('./keep.ts')).keep,
+      },
+      {
+        usage: 'test [findings..]',
+        summary: 'replay the kept findings, and fail if one has returned',
+        examples: ['test --junit junit.xml'],
+        hasVerdict: true,
+        load: async () => (await import('./test.ts')).test,
+      },
+    ],
+  },
+  {
     title: 'Inspect results',
     commands: [
       {

@@ -16,6 +16,7 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
+import { toleranceOption, toleratedShareIn } from './campaign-options.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, requiredText, texts } from './command.ts';
 import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces } from './race-output.ts';
@@ -30,6 +31,7 @@ export const merge: Command = {
         array: true,
         describe: 'stores of the shards, or a directory of them; they are not changed',
       })
+      .option('tolerate-undecided', { ...toleranceOption, defaultDescription: 'as in the shards' })
       .option('json', { type: 'boolean', describe: 'print the record of each campaign as a JSON object' }),
   async run(args) {
     const paths = texts(args, 'stores').map((store) => resolve(store));
@@ -37,6 +39,7 @@ export const merge: Command = {
       if (statSync(store, { throwIfNoEntry: false })?.isDirectory() !== true)
         throw new UsageError(`merge: no such store: '${store}'`);
     }
+    const tolerance = toleratedShareIn(args);
     const stores = await findStores(paths);
     const target = resolve(requiredText(args, 'store'));
     requireWritable(target);
@@ -50,7 +53,8 @@ export const merge: Command = {
       logToStderr('faultline: interrupted; run the same command again to continue');
       return exitCodes.undecided;
     }
-    const { campaigns, notes } = merged;
+    const { notes } = merged;
+    const campaigns = merged.campaigns.map((campaign) => ({ ...campaign, ...tolerance }));
     const seeds = await mergeSeeds(stores, target);
     const { merged: races, damaged: damagedRaces } = await mergeRaces(stores, target);
     damaged.push(...damagedRaces);

@@ -2,22 +2,21 @@
 
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { baselineOf, type RunRecords, readRunRecords } from '../campaign/replay/baseline.ts';
 import { conditionsOf } from '../campaign/replay/conditions.ts';
 import { cleanReplaysNeeded, luckOf, maxLuck, whyNotClean } from '../campaign/replay/luck.ts';
 import { recurs } from '../campaign/replay/same-violation.ts';
-import { type CheckedRun, weakerChecks } from '../campaign/replay/weaker-checks.ts';
+import { weakerChecks } from '../campaign/replay/weaker-checks.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { RunRequest } from '../run/plan.ts';
 import { readSchedule } from '../schedule/schedule-file.ts';
-import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
-import { readObservations } from '../store/observations.ts';
 import { type Reproduction, writeReproduction } from '../store/reproduction.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import { counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
 
-export interface ReplayedRun extends CheckedRun {
+export interface ReplayedRun extends RunRecords {
   readonly infrastructureError?: string | undefined;
 }
 
@@ -67,19 +66,14 @@ export async function compareChecks(directory: string, run: ReplayedRun): Promis
   return { lines: original === undefined ? [] : weakerCheckLines([run], original) };
 }
 
-async function failedRunIn(directory: string): Promise<CheckedRun | undefined> {
-  const [record, verdict, observed] = await Promise.all([
-    readRunRecord(directory),
-    readVerdictRecord(directory),
-    readObservations(directory),
-  ]);
-  if (!record.ok || !verdict.ok || verdict.record.verdict !== 'violation') return undefined;
-  return { record: record.record, verdict: verdict.record, ...(observed.ok && { observations: observed.record }) };
+async function failedRunIn(directory: string): Promise<RunRecords | undefined> {
+  const run = await readRunRecords(directory);
+  return run?.verdict.verdict === 'violation' ? run : undefined;
 }
 
 /** Empty unless every replay checked less. */
-function weakerCheckLines(runs: readonly ReplayedRun[], original: CheckedRun): string[] {
-  const reasons = runs.map((run) => weakerChecks(run, original)[0]);
+function weakerCheckLines(runs: readonly ReplayedRun[], original: RunRecords): string[] {
+  const reasons = runs.map((run) => weakerChecks(run, baselineOf(original))[0]);
   return reasons.includes(undefined) ? [] : [oneLine(`This says nothing about a fix, because ${reasons[0]}.`)];
 }
 
@@ -88,8 +82,9 @@ const describeRate = ({ failed, replays }: Reproduction): string =>
 
 function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): RateComparison {
   const { directory, request, runs } = replays;
+  const baseline = baselineOf(original);
   const doubts = runs.flatMap(
-    (run) => run.infrastructureError ?? whyNotClean(run, original) ?? weakerChecks(run, original)[0] ?? [],
+    (run) => run.infrastructureError ?? whyNotClean(run, baseline) ?? weakerChecks(run, baseline)[0] ?? [],
   );
   const clean = runs.length - doubts.length;
   const luck = luckOf(rate, clean);
@@ -131,7 +126,7 @@ async function storeRate(replays: Replays, original: ReplayedRun): Promise<strin
   const { directory, stored, request, runs } = replays;
   const kind = original.verdict.diagnosis?.kind;
   const checked = runs.filter(({ infrastructureError }) => infrastructureError === undefined);
-  const failed = checked.filter(({ verdict }) => kind !== undefined && recurs(verdict, kind)).length;
+  const failed = checked.filter(({ verdict }) => kind !== undefined && recurs(verdict, { kind })).length;
   if ((stored?.failed ?? 0) > 0 || hasOtherSettings(replays) || checked.length < 2 || failed === 0) return [];
   const rate = { failed, replays: checked.length };
   try {

@@ -1,4 +1,7 @@
 /** Applies the flags of `replay` to a stored run. */
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, isAbsolute, join, relative, sep } from 'node:path';
+import { isSystemPath } from '../config/systems.ts';
 import { plan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type Args, text, warn, warnIgnored } from './command.ts';
@@ -13,11 +16,14 @@ export const recordedFlags = ['system', 'workload', 'nemesis', 'nodes', 'concurr
  * @throws UsageError if the run cannot be replayed even without these settings
  */
 export function replayRequest(stored: RunRequest, name: string, args: Args): RunRequest {
-  warnIgnored(args, recordedFlags, `'${name}' is replayed with its recorded system, operations and faults`);
+  const system = systemFor(stored.system, text(args, 'system'));
+  const ignored = recordedFlags.filter((flag) => flag !== 'system' || system !== args.system);
+  warnIgnored(args, ignored, `'${name}' is replayed with its recorded system, operations and faults`);
   const { options = {}, bugs = [], isolation, requestTimeout, progressWithin } = givenSettings(args);
   const environment = text(args, 'environment') ?? stored.environment;
   let request: RunRequest = {
     ...stored,
+    system,
     environment,
     ...(requestTimeout && { requestTimeout }),
     ...(progressWithin && { progressWithin }),
@@ -36,4 +42,22 @@ export function replayRequest(stored: RunRequest, name: string, args: Args): Run
   for (const bug of bugs) apply(`--bug ${bug}`, { bugs: [...new Set([...request.bugs, bug])] });
   if (isolation !== undefined) apply('--isolation', { isolation });
   return request;
+}
+
+/** `--system` names this checkout's copy of a system file. A run from another checkout would test that one. */
+function systemFor(stored: string, given: string | undefined): string {
+  if (!isSystemPath(stored)) return stored;
+  if (given !== undefined && isSystemPath(given) && (basename(given) === basename(stored) || !existsSync(stored)))
+    return given;
+  const copy = isAbsolute(stored) && existsSync(stored) ? copyHere(stored) : undefined;
+  if (copy !== undefined) warn(`the replay tests ${stored}; to test this directory, use faultline replay RUN --system ${copy}`);
+  return stored;
+}
+
+/** Another file below the working directory, whose path is an end of this one. */
+function copyHere(path: string): string | undefined {
+  if (!relative('', path).startsWith('..')) return undefined;
+  const parts = path.split(sep);
+  const ends = parts.map((_, at) => join(...parts.slice(at))).slice(1);
+  return ends.find((end) => existsSync(end) && realpathSync(end) !== realpathSync(path));
 }

@@ -3,9 +3,11 @@ import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { threadProgram } from '../api/thread-program.ts';
 import { isExclusive } from '../campaign/campaign.ts';
+import { readAcceptance, soughtIn } from '../campaign/kept/accepted.ts';
 import { maxPacedRuns } from '../campaign/pacing.ts';
 import { ExecutorReplayer } from '../campaign/replay/attempts.ts';
 import { cleanReplaysNeeded, type Rate } from '../campaign/replay/luck.ts';
+import type { Sought } from '../campaign/replay/same-violation.ts';
 import { type FailedRun, type ShrinkOutcome, shrinkStored } from '../campaign/replay/shrink-stored.ts';
 import { formatShrunk, formatSize, type ShrunkRun, shrinkSeed } from '../campaign/simulate/shrink-seed.ts';
 import { Simulators } from '../campaign/simulate/simulators.ts';
@@ -28,7 +30,7 @@ import { StatusLine } from '../support/status-line.ts';
 import { oneLine, printable } from '../support/terminal.ts';
 import { nsPerMs } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';
-import { type Args, flag, logToStderr, text } from './command.ts';
+import { type Args, flag, logToStderr, text, warnIgnored } from './command.ts';
 import { parallelRuns } from './parallel-runs.ts';
 import { threadsOf } from './simulate.ts';
 
@@ -82,7 +84,7 @@ const describeSizes = ({ from, to, stoppedEarly }: ShrunkRun): string =>
   `${stoppedEarly === undefined ? 'Shrunk' : 'Partly shrunk'} from ${formatSize(from)} to ${formatSize(to)}`;
 
 async function inSimulation(
-  { schedule, store }: ShrinkRequest,
+  { schedule, directory, store }: ShrinkRequest,
   limitMs: number,
   signal: AbortSignal,
   args: Args,
@@ -97,7 +99,10 @@ async function inSimulation(
   const onStored = (directory: string): void => {
     dir = directory;
   };
-  const options = { recorded: schedule, runner, store, signal: stop, notify: logToStderr, onStored };
+  const chosen = directory === undefined ? undefined : await soughtOf(directory, args);
+  if (chosen === undefined) warnIgnored(args, ['kind'], 'it needs a stored run with a violation');
+  const sought = chosen?.ignores && chosen;
+  const options = { recorded: schedule, sought, runner, store, signal: stop, notify: logToStderr, onStored };
   const found = await shrinkSeed(request, options);
   if (found === undefined) {
     const why = stop.aborted ? 'the first replay did not finish' : 'the simulated replay has no violation';
@@ -113,7 +118,7 @@ async function inSimulation(
 
 async function onProcesses(request: ShrinkRequest, limitMs: number, signal: AbortSignal, args: Args): Promise<Printed> {
   const { schedule, store, times } = request;
-  const run = await failedRunOf(request);
+  const run = await failedRunOf(request, args);
   const planned = plan(schedule.request);
   const cores = availableParallelism();
   // Nodes on fast clocks need the CPU time that a replay would otherwise spend waiting.
@@ -126,7 +131,7 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   await using executor = watchingLocally(local, commandCode([schedule.request.system], notify).watch, notify);
   notify(
     oneLine(
-      `shrinking '${run.diagnosis.kind}' for up to ${Math.round(limitMs / 1000)} s; Ctrl-C keeps the best run so far`,
+      `shrinking '${run.failure.kind}' for up to ${Math.round(limitMs / 1000)} s; Ctrl-C keeps the best run so far`,
     ),
   );
   const replayer = new ExecutorReplayer(executor, args.jobs === undefined ? cores : fitting);
@@ -139,14 +144,22 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   return { outcome, json: result, text: formatOutcome(result), brief: briefOf(result) };
 }
 
-async function failedRunOf({ schedule, directory }: ShrinkRequest): Promise<FailedRun> {
+async function failedRunOf({ schedule, directory }: ShrinkRequest, args: Args): Promise<FailedRun> {
   if (directory === undefined)
     throw new UsageError("--shrink: on real processes, give a run's directory, whose verdict says what to look for");
-  const { run, verdict } = await readRunFiles(directory);
-  if (verdict?.diagnosis === undefined)
+  const sought = await soughtOf(directory, args);
+  if (sought === undefined)
     throw new UsageError(`--shrink: ${relative('', directory)} has no violation; faultline runs lists the stored runs`);
+  return { schedule, ...sought };
+}
+
+/** Undefined if the run has no violation. */
+async function soughtOf(directory: string, args: Args): Promise<(Sought & Omit<FailedRun, 'schedule'>) | undefined> {
+  const { run, verdict } = await readRunFiles(directory);
+  if (verdict?.diagnosis === undefined) return undefined;
+  const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === run?.system);
   const loadNs = run?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
-  return { schedule, diagnosis: verdict.diagnosis, loadNs };
+  return { ...soughtIn(verdict.diagnosis, accepted, text(args, 'kind')), loadNs };
 }
 
 function formatOutcome(outcome: ShrinkOutcome): string {
@@ -167,6 +180,7 @@ function formatOutcome(outcome: ShrinkOutcome): string {
     ...otherLines,
     '',
     `report   ${shrunk.report}`,
+    `keep     ${shellCommand(['npx', 'faultline', 'keep', path])}`,
     `share    ${shellCommand(['npx', 'faultline', 'export', path, '--format', 'issue'])}`,
     ...(needed === undefined ? [] : [`try fix  ${shrunk.replay} --times ${needed}`]),
     '',

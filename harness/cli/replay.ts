@@ -20,6 +20,7 @@ import { requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { painter, printable, wantsColour } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, number, requiredText, texts, warnIgnored } from './command.ts';
+import { kindOption } from './kept-options.ts';
 import { compareChecks, compareWithRate, type RateComparison, type ReplayedRun } from './replay-rate.ts';
 import { recordedFlags } from './replay-settings.ts';
 import { replayAndShrink, shrinkDefaults } from './replay-shrink.ts';
@@ -51,6 +52,7 @@ export const replay: Command = {
         defaultDescription: shrinkDefaults.time,
         describe: 'with --shrink: time limit, including the final attempts',
       })
+      .option('kind', { ...kindOption, describe: `with --shrink: ${kindOption.describe}` })
       .option('jobs', {
         type: 'number',
         defaultDescription: 'as many as the CPUs have time for',
@@ -69,7 +71,7 @@ export const replay: Command = {
     const times = atLeastOne(number(args, 'times') ?? (shrinks ? shrinkDefaults.times : 1), '--times');
     const stored = texts(args, 'what').map((given) => findStored(given, store));
     const races = stored.find((one) => one?.kind === 'races');
-    if (!shrinks) warnIgnored(args, ['shrink-time', 'jobs'], 'it applies only with --shrink');
+    if (!shrinks) warnIgnored(args, ['shrink-time', 'kind', 'jobs'], 'it applies only with --shrink');
     else if (stored.length > 1 || races !== undefined)
       throw new UsageError('--shrink: expected one run or seed, not several runs or the directory of races');
     if (races !== undefined) {

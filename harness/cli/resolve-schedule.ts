@@ -1,10 +1,10 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { operationName } from '../../system-under-test/contract/operation.ts';
 import { withObservedLeaders } from '../campaign/simulate/observed-leaders.ts';
 import { simulatedRun } from '../campaign/simulate/one-run.ts';
 import { systemFileOf } from '../config/systems.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { requireKnownOperations } from '../run/known-operations.ts';
 import { plan } from '../run/plan.ts';
 import { endingWithRun } from '../schedule/early-stop.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -13,7 +13,7 @@ import { withSpeed } from '../schedule/with-speed.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { readViolationRecord } from '../store/violation-record.ts';
-import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
+import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { type Args, number, requiredText, text, warn } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
@@ -76,21 +76,6 @@ async function actionsWithLeaders(schedule: Schedule, name: string): Promise<Sch
     warn(`only the first leader of '${name}' is known, because it cannot be simulated: ${error.message}`);
     return schedule.actions;
   }
-}
-
-/** An unknown operation would merely fail, so the replay could pass without executing the schedule. */
-function requireKnownOperations({ request, operations }: Schedule, file: string): void {
-  const { workload, system } = plan(request);
-  const isKnown = (f: string): boolean =>
-    workload.operations.includes(f) ||
-    // These lists include operations that need not succeed.
-    ((system.maelstrom !== undefined || workload.object === 'feed') &&
-      workload.checkers().some(({ operations }) => operations?.includes(f))) ||
-    Object.hasOwn(system.operations, operationName({ ...workload, f }));
-  const index = operations.findIndex(({ f }) => !isKnown(f));
-  if (index < 0) return;
-  const { message } = unknownName('operation', operations[index]!.f, workload.operations);
-  throw new UsageError(`${file}: operations[${index}].f: ${message}`);
 }
 
 async function scheduleOfSeed(seed: number, args: Args): Promise<Schedule> {

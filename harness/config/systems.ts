@@ -45,7 +45,7 @@ export function systemFileOf(name: string): string | undefined {
   return existsSync(path) ? path : undefined;
 }
 
-const isSystemPath = (name: string): boolean => /[/\\]|\.(ya?ml|json)$/.test(name);
+export const isSystemPath = (name: string): boolean => /[/\\]|\.(ya?ml|json)$/.test(name);
 
 /** Lets another process load the same system. */
 export interface SystemReference {

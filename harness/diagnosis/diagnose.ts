@@ -1,18 +1,13 @@
 import type { History } from '../../checkers/history/history.ts';
 import { invariantsChecker } from '../../checkers/properties/applications/invariants.ts';
-import type { Association } from '../store/diagnosis.ts';
-import { type Diagnosis, diagnosisRevision } from '../store/diagnosis.ts';
+import { type Association, type Diagnosis, diagnosisRevision, type OtherFailure } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
-import { withLoadReadsFailed } from '../workloads/load-reads.ts';
 import { afterCrashPoint } from './crash-point.ts';
 import { describeDifferingReplica } from './differing-replica.ts';
 import type { Failure, Proof } from './failure.ts';
-import { failureOf } from './failures/failure-of.ts';
-import { fieldsOf } from './failures/fields.ts';
-import { firstFailure } from './failures/first-failure.ts';
-import { isSeenInNodes } from './failures/rank.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { faultEpisodesOf, hasEffect } from './fault-episodes.ts';
+import { type FoundFailure, firstFailureOf } from './found-failures.ts';
 import { diagnoseInvariant } from './invariant.ts';
 import { nearbyFaults } from './nearby-faults.ts';
 import { opAt } from './operation-index.ts';
@@ -33,14 +28,29 @@ export interface FailedRun {
 export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | undefined {
   const first = firstFailureOf(findings, history);
   if (first === undefined) return undefined;
-  const { failure, finding } = first;
+  const { failure, finding, others } = first;
   const ofInvariant = finding.checker === invariantsChecker && !finding.own && diagnoseInvariant(history, facts);
-  const diagnosis = ofInvariant || diagnoseFailure(first, history, facts);
+  const otherFailures = others.map((other): OtherFailure => {
+    const { kind, headline, story, proof, messages } = diagnoseFailure(other, history, facts);
+    return {
+      kind,
+      headline,
+      checker: other.finding.checker,
+      story,
+      ...(proof && { proof }),
+      ...(messages && { messages }),
+      ...(other.isRestatement && { isRestatement: true }),
+    };
+  });
+  const diagnosis = {
+    ...(ofInvariant || diagnoseFailure(first, history, facts)),
+    ...(otherFailures.length > 0 && { otherFailures }),
+  };
   return facts.crashed === undefined ? diagnosis : afterCrashPoint(diagnosis, failure, facts.crashed, history);
 }
 
-function diagnoseFailure({ failure, finding, others }: FoundFailure, history: History, facts: RunFacts): Diagnosis {
-  const { kind, headline, what, affected, operations, proof, remarks = [] } = failure;
+function diagnoseFailure({ failure, finding }: FoundFailure, history: History, facts: RunFacts): Diagnosis {
+  const { kind, headline, what, affected, operations, proof, remarks = [], messages = [] } = failure;
   const all = faultEpisodesOf(facts).filter(hasEffect);
   const testFaults = all.filter(({ isProgressTest }) => isProgressTest);
   const ofProgress = proof === undefined ? progressSentence(kind, testFaults, facts) : undefined;
@@ -67,7 +77,7 @@ function diagnoseFailure({ failure, finding, others }: FoundFailure, history: Hi
       .flat()
       .join(' '),
     ...(association && { association }),
-    ...(others.length > 0 && { otherFailures: others.map(({ kind, headline }) => ({ kind, headline })) }),
+    ...(messages.length > 0 && { messages: [...messages] }),
     story: story.lines,
     operations: operations.map(({ operation, role }) => ({ operation, role })),
     affected: { what, count: affected.length, histogram: histogramOf(times, window) },
@@ -104,24 +114,4 @@ export function currentDiagnosis(stored: Diagnosis | undefined, failed: FailedRu
   return derived === undefined
     ? stored
     : { ...withStoredStatements(derived, stored), ...(stored.expected && { expected: stored.expected }) };
-}
-
-interface FoundFailure {
-  readonly failure: Failure;
-  readonly finding: Finding;
-  /** See `Diagnosis.otherFailures`. */
-  readonly others: readonly Failure[];
-}
-
-export function firstFailureOf(findings: readonly Finding[], history: History): FoundFailure | undefined {
-  const failures = findings.map((finding) =>
-    failureOf(finding, fieldsOf(finding.details).ignoresLoadReads ? withLoadReadsFailed(history) : history),
-  );
-  const failure = firstFailure(failures);
-  if (failure === undefined) return undefined;
-  const finding = findings[failures.findIndex((one) => one?.affected === failure.affected)]!;
-  const others = failures
-    .filter((one) => one !== undefined)
-    .filter(({ kind }) => kind !== failure.kind && isSeenInNodes(kind));
-  return { failure, finding, others };
 }

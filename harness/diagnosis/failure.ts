@@ -50,4 +50,8 @@ export interface Failure {
   readonly proof?: Proof | undefined;
   /** Sentences with further facts. */
   readonly remarks?: readonly string[];
+  /** See `Diagnosis.messages`. */
+  readonly messages?: readonly string[];
+  /** The failures over which this one was chosen. */
+  readonly others?: readonly Failure[];
 }

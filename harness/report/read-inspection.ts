@@ -1,6 +1,6 @@
 import type { History } from '../../checkers/history/history.ts';
-import { firstFailureOf } from '../diagnosis/diagnose.ts';
 import type { Affected } from '../diagnosis/failure.ts';
+import { firstFailureOf } from '../diagnosis/found-failures.ts';
 import { observedParts } from '../diagnosis/node-spans.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import type { Observations } from '../store/observations.ts';

@@ -174,18 +174,22 @@ function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
   ];
 }
 
-/** Built-in checkers of the history mostly report the headline's anomaly in other words, so they are only named. */
+/** Built-in checkers of the history mostly report the same anomalies in other words, so they are only named. */
 function briefFindingLines(verdict: VerdictRecord): string[] {
   const others = verdict.findings.filter((one) => one.verdict !== 'pass' && !isHeadlineFinding(one, verdict));
   const ofHistory = (one: Finding): boolean =>
     one.verdict === 'violation' && !one.own && !Object.hasOwn(runCheckExplainers, one.checker);
   const checkers = others.filter(ofHistory).map(({ checker }) => checker);
+  const kinds = (verdict.diagnosis?.otherFailures ?? []).filter(
+    ({ checker, isRestatement }) => !isRestatement && !others.some((one) => one.checker === checker && !ofHistory(one)),
+  );
   // A run stops at the first violated invariant by design.
   const earlyEnds = verdict.vacuity.filter(
     ({ kind, ok }) => kind === 'completed' && !ok && !verdict.diagnosis?.invariant,
   );
   return [
     ...earlyEnds.map(({ what }) => briefLine('note       ', what, 'report')),
+    ...kinds.map(({ headline }) => briefLine('also       ', headline, 'report')),
     ...(checkers.length > 0 ? [briefLine('also       ', `violated: ${checkers.join(', ')}`, 'report')] : []),
     ...others
       .filter((one) => !ofHistory(one))

@@ -33,6 +33,7 @@ const textFields = new Set([
   'logTail',
   'error',
   'message',
+  'messages',
   'details',
   'headline',
   'sentence',

@@ -149,7 +149,7 @@ const file = z.strictObject({
   operations: z.array(operation),
 });
 /** Version 1 calls actions `deeds`. */
-const schedule = file.transform(({ deeds, ...rest }): Schedule => ({ ...rest, actions: deeds }));
+export const scheduleSchema = file.transform(({ deeds, ...rest }): Schedule => ({ ...rest, actions: deeds }));
 
 export function parseSchedule(text: string): { readonly schedule: Schedule } | { readonly problem: string } {
   let json: unknown;
@@ -161,7 +161,7 @@ export function parseSchedule(text: string): { readonly schedule: Schedule } | {
   // The file, its list of operations and the operation enclose each value.
   if (isNestedTooDeeply(json, maxNesting + 3))
     return { problem: `a value is nested more than ${maxNesting} levels deep (the nesting limit)` };
-  const parsed = schedule.safeParse(json);
+  const parsed = scheduleSchema.safeParse(json);
   return parsed.success ? { schedule: parsed.data } : { problem: z.prettifyError(parsed.error) };
 }
 

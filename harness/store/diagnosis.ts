@@ -60,11 +60,25 @@ const expected = z.object({ why: z.string(), source: z.string() });
  * Incremented when stored diagnoses may be wrong, so that reports recompute them. Before 2, they could invent a
  * reconnection. Before 3, they could cite a failed addition as missing. Before 4, they named faults by correlation.
  * Before 5, they could call a failed start a kill, and the writes that a lagging replica missed lost. Before 6, they
- * left out changes of leader, and called a deleted key that returned a lost write.
+ * left out changes of leader, and called a deleted key that returned a lost write. Before 7, they left out the other
+ * kinds of violation that clients saw.
  */
-export const diagnosisRevision = 6;
+export const diagnosisRevision = 7;
 
-export const otherFailuresSchema = z.array(z.object({ kind: z.string(), headline: z.string() }));
+/** From the last correct observation to the first wrong one. */
+const proof = z.object({ fromNs: atNs, toNs: atNs });
+
+/** The fields are those of a diagnosis. Before revision 7, it had only a kind and a headline. */
+const otherFailure = z.object({
+  kind: z.string(),
+  headline: z.string(),
+  checker: z.string().exactOptional(),
+  story: z.array(storyLine).exactOptional(),
+  proof: proof.exactOptional(),
+  messages: z.array(z.string()).exactOptional(),
+  /** All of its operations also show a kind that is at least as severe: another checker has other words for it. */
+  isRestatement: z.literal(true).exactOptional(),
+});
 
 export const diagnosisSchema = z.object({
   /** See `diagnosisRevision`; missing in revision 1. */
@@ -77,8 +91,10 @@ export const diagnosisSchema = z.object({
   headline: z.string(),
   /** When and on which node it showed, and which faults were active. */
   sentence: z.string(),
-  /** What the nodes' statuses, exits and logs showed besides: these may be other bugs. */
-  otherFailures: otherFailuresSchema.exactOptional(),
+  /** What the nodes said in each crash, logged error or failed assertion. Absent if one of them said nothing. */
+  messages: z.array(z.string()).exactOptional(),
+  /** One of each other kind, the most severe first. These may be other bugs. */
+  otherFailures: z.array(otherFailure).exactOptional(),
   expected: expected.exactOptional(),
   association: association.exactOptional(),
   invariant: violatedInvariant.exactOptional(),
@@ -96,16 +112,21 @@ export const diagnosisSchema = z.object({
     count: z.number(),
     histogram,
   }),
-  /** From the last correct observation to the first wrong one. Absent if the failure has no time. */
-  proof: z.object({ fromNs: atNs, toNs: atNs }).exactOptional(),
+  /** Absent if the failure has no time. */
+  proof: proof.exactOptional(),
   /** The interval of the run that contains the counterexample. */
   window: z.object({ fromNs: atNs, toNs: atNs }),
 });
 
 export type Diagnosis = z.infer<typeof diagnosisSchema>;
+export type OtherFailure = z.infer<typeof otherFailure>;
 export type Expected = z.infer<typeof expected>;
 export type StoryLine = z.infer<typeof storyLine>;
 export type ViolatedInvariant = z.infer<typeof violatedInvariant>;
 export type Role = z.infer<typeof role>;
 export type Histogram = z.infer<typeof histogram>;
 export type Association = z.infer<typeof association>;
+
+/** Every kind of failure in a run, the headline's first. */
+export const failuresIn = (diagnosis: Diagnosis | undefined): OtherFailure[] =>
+  diagnosis === undefined ? [] : [diagnosis, ...(diagnosis.otherFailures ?? [])];

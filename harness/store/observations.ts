@@ -16,7 +16,7 @@ const interval = { fromNs: z.number(), toNs: z.number() };
 const nodeAt = { node: z.string(), atNs: z.number() };
 
 /** What the run had to show. `run.json` has the isolation level and the guarantee of reads. */
-const guarantees = z.object({
+export const guaranteesSchema = z.object({
   /** The operations that must succeed. */
   operations: names,
   /** The situations of the workload that the load was to bring about. */
@@ -206,7 +206,7 @@ const operationsByNode = z.record(z.string(), list(z.number()));
 const schema = z.object({
   version: z.literal(1),
   isVirtualTime: flag,
-  guarantees,
+  guarantees: guaranteesSchema,
   incidents: list(incident),
   /** `showWith` limits a note to the verdicts that it may explain. */
   notes: list(z.object({ text: z.string(), showWith: list(z.enum(['pass', 'violation', 'undecided'])).optional() })),
@@ -235,7 +235,7 @@ const schema = z.object({
 });
 
 export type Observations = z.infer<typeof schema>;
-export type Guarantees = z.infer<typeof guarantees>;
+export type Guarantees = z.infer<typeof guaranteesSchema>;
 export type StatusSample = z.infer<typeof statusSample>;
 export type ProcessEvent = z.infer<typeof processEvent>;
 export type ExitFault = z.infer<typeof exitFault>;

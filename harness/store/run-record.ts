@@ -127,7 +127,7 @@ export const runRecordSchema = z.object({
   campaign: z.string().exactOptional(),
   /** The arguments that repeat the run, program name first. */
   command: z.array(z.string()),
-  /** For a run on a worker: the files that were not sent, or were sent without their beginning. */
+  /** The files that `--prune-passes` has deleted, or that a worker did not send, or sent without their beginning. */
   leftOut: z.array(z.string()).exactOptional(),
   /** Only for Maelstrom nodes. */
   messages: messageCounts.exactOptional(),

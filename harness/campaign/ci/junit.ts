@@ -5,7 +5,8 @@ import type { CiCase, CiResults } from './results.ts';
  * Formats JUnit XML that follows Jenkins' schema (junit-10.xsd of its xUnit plug-in) and GitLab's documentation of unit
  * test reports. GitLab shows the content of a failure and ignores its attributes; Jenkins shows both.
  *
- * A violation is a failure. An undecided or failed run is an error, because neither may look like a pass.
+ * A violation is a failure. An undecided or failed run is an error, because neither may look like a pass. A
+ * tolerated run is skipped.
  */
 export function junitOf({ title, startedAt, cases: given }: CiResults): string {
   const cases = withUniqueNames(given);
@@ -14,7 +15,7 @@ export function junitOf({ title, startedAt, cases: given }: CiResults): string {
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites${attributes({ name: title, ...totals(cases) })}>`,
     ...groups.flatMap(([group, own]) => [
-      `  <testsuite${attributes({ name: group, ...totals(own), skipped: '0', timestamp: timestampOf(startedAt) })}>`,
+      `  <testsuite${attributes({ name: group, ...totals(own), skipped: String(skippedIn(own)), timestamp: timestampOf(startedAt) })}>`,
       ...own.map(testcase),
       '  </testsuite>',
     ]),
@@ -36,13 +37,15 @@ function withUniqueNames(cases: readonly CiCase[]): CiCase[] {
   });
 }
 
+const skippedIn = (cases: readonly CiCase[]): number => cases.filter(({ isTolerated }) => isTolerated).length;
+
 const totals = (cases: readonly CiCase[]): Record<string, string> => {
   const failures = cases.filter(({ verdict }) => verdict === 'violation').length;
   const passes = cases.filter(({ verdict }) => verdict === 'pass').length;
   return {
     tests: String(cases.length),
     failures: String(failures),
-    errors: String(cases.length - failures - passes),
+    errors: String(cases.length - failures - passes - skippedIn(cases)),
     time: cases.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3),
   };
 };
@@ -50,8 +53,10 @@ const totals = (cases: readonly CiCase[]): Record<string, string> => {
 /** UTC, without milliseconds or a time zone, which Ant's schema does not allow. */
 const timestampOf = (time: Date): string => time.toISOString().slice(0, 19);
 
-function testcase({ group, name, verdict, seconds, headline, explanation = [], details }: CiCase): string {
+function testcase(one: CiCase): string {
+  const { group, name, verdict, seconds, headline, explanation = [], details } = one;
   const head = attributes({ classname: group, name, time: seconds.toFixed(3) });
+  if (one.isTolerated) return `    <testcase${head}><skipped${attributes({ message: headline })}/></testcase>`;
   if (verdict === 'pass')
     return explanation.length === 0
       ? `    <testcase${head}/>`

@@ -4,9 +4,10 @@ import type { CiProblem, CiResults } from './results.ts';
  * Formats the results as GitHub Markdown of at most `maxBytes` bytes. Problems that do not fit are only counted.
  * Returns undefined if not even the heading and table fit.
  */
-export function markdownOf({ title, table, problems }: CiResults, tally: string, maxBytes: number): string | undefined {
+export function markdownOf(results: CiResults, tally: string, maxBytes: number): string | undefined {
+  const { title, table, problems, notes = [] } = results;
   const head = [`### ${escapeInline(title)}: ${escapeInline(tally)}`, '', ...tableLines(table ?? []), ''].join('\n');
-  const sections = problems.map(section);
+  const sections = [...problems.map(section), ...notes.map((note) => `\n${escapeInline(note)}\n`)];
   // Reserve space for the line that counts omitted problems.
   let left = maxBytes - bytesOf(head) - 100;
   if (left < 0) return undefined;

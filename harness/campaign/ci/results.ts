@@ -11,6 +11,8 @@ export interface CiResults {
   readonly problems: readonly CiProblem[];
   /** Lines of the user's code that take part in a problem. */
   readonly annotations?: readonly CiAnnotation[];
+  /** What did not count against the verdict: accepted findings and tolerated runs. */
+  readonly notes?: readonly string[];
   /** A summary table, header row first. */
   readonly table?: readonly (readonly string[])[];
 }
@@ -22,6 +24,8 @@ export interface CiCase {
   /** Stable across builds, so that CI can track when the case started failing. */
   readonly name: string;
   readonly verdict: ExitOutcome;
+  /** The case is undecided, but does not fail the job. */
+  readonly isTolerated?: boolean;
   readonly seconds: number;
   /** Why it did not pass, in one line. */
   readonly headline: string;
@@ -70,6 +74,7 @@ export const mergeResults = (all: readonly CiResults[]): CiResults => ({
   startedAt: all[0]?.startedAt ?? new Date(0),
   cases: all.flatMap(({ cases }) => cases),
   problems: all.flatMap(({ problems }) => problems),
+  notes: all.flatMap(({ notes = [] }) => notes),
   annotations: all.flatMap(({ annotations = [] }) => annotations),
   ...(all.length === 1 && all[0]!.table !== undefined ? { table: all[0]!.table } : {}),
 });

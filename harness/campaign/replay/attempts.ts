@@ -2,13 +2,14 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { type Schedule, serialiseSchedule } from '../../schedule/schedule.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { removeTree } from '../../support/locked-files.ts';
 import { Pacer } from '../pacing.ts';
-import type { Executor } from '../work/unit.ts';
+import type { Executor, RunUnit } from '../work/unit.ts';
 
 export type Attempt =
   | { readonly outcome: 'checked'; readonly run: CheckedRun; readonly wallMs: number }
@@ -19,6 +20,9 @@ export interface CheckedRun {
   readonly directory: string;
   readonly verdict: VerdictRecord;
 }
+
+/** Without a `scheduleFile`, it is an ordinary run. */
+type Work = Pick<RunUnit, 'request' | 'scheduleFile'>;
 
 export interface Replayer {
   /** Waits until this machine can take another replay. Resolves to false once the signal has aborted. */
@@ -57,9 +61,20 @@ export class ExecutorReplayer implements Replayer {
   }
 
   async replay(schedule: Schedule, signal: AbortSignal): Promise<Attempt> {
+    const scratch = await mkdtemp(join(tmpdir(), 'faultline-shrink-'));
+    try {
+      const scheduleFile = join(scratch, 'schedule.json');
+      await writeFile(scheduleFile, serialiseSchedule(schedule));
+      return await this.run({ request: schedule.request, scheduleFile }, signal);
+    } finally {
+      await rm(scratch, { recursive: true, force: true });
+    }
+  }
+
+  async run(unit: Work, signal: AbortSignal): Promise<Attempt> {
     while (this.#running.size >= this.#executor.slots) await Promise.race(this.#running.keys());
     const startMs = monotonicMs();
-    const attempt: Promise<Attempt> = this.#execute(schedule, signal).finally(() => {
+    const attempt: Promise<Attempt> = this.#execute(unit, signal).finally(() => {
       this.#running.delete(attempt);
       this.#finishedMs += monotonicMs() - startMs;
     });
@@ -71,31 +86,31 @@ export class ExecutorReplayer implements Replayer {
     removeTree(directory);
   }
 
-  async #execute(schedule: Schedule, signal: AbortSignal): Promise<Attempt> {
+  async #execute(work: Work, signal: AbortSignal): Promise<Attempt> {
     if (signal.aborted) return { outcome: 'interrupted' };
-    const scratch = await mkdtemp(join(tmpdir(), 'faultline-shrink-'));
-    try {
-      const scheduleFile = join(scratch, 'schedule.json');
-      await writeFile(scheduleFile, serialiseSchedule(schedule));
-      const unit = { kind: 'run', request: schedule.request, place: this.#place++, scheduleFile } as const;
-      const { result, wallMs } = await this.#executor.run(unit, signal);
-      if (result.kind !== 'summary')
-        return result.kind === 'error' && !signal.aborted
-          ? { outcome: 'error', why: result.why }
-          : { outcome: 'interrupted' };
-      const { dir: directory, infrastructureError, verdict: kind } = result.summary;
-      const read = await readVerdictRecord(directory);
-      if (signal.aborted) {
-        // An error may mean that a fault is still active, and the run's journal says which.
-        if (infrastructureError === undefined) await this.discard({ directory });
-        return { outcome: 'interrupted' };
-      }
-      if (infrastructureError !== undefined && kind !== 'violation')
-        return { outcome: 'error', why: infrastructureError };
-      if (!read.ok) return { outcome: 'error', why: read.problem };
-      return { outcome: 'checked', run: { directory, verdict: read.record }, wallMs };
-    } finally {
-      await rm(scratch, { recursive: true, force: true });
+    const unit = { kind: 'run', ...work, place: this.#place++, isProvisional: true } as const;
+    const { result, wallMs } = await this.#executor.run(unit, signal);
+    if (result.kind !== 'summary')
+      return result.kind === 'error' && !signal.aborted
+        ? { outcome: 'error', why: result.why }
+        : { outcome: 'interrupted' };
+    const { dir: directory, infrastructureError, verdict: kind } = result.summary;
+    const read = await readVerdictRecord(directory);
+    if (signal.aborted) {
+      // An error may mean that a fault is still active, and the run's journal says which.
+      if (infrastructureError === undefined) await this.discard({ directory });
+      return { outcome: 'interrupted' };
     }
+    if (infrastructureError !== undefined && kind !== 'violation')
+      return { outcome: 'error', why: infrastructureError };
+    if (!read.ok) return { outcome: 'error', why: read.problem };
+    return { outcome: 'checked', run: { directory, verdict: read.record }, wallMs };
   }
+}
+
+/** A simulation repeats exactly, so each further replay gets another seed, and with it another timing. */
+export function variantOf(schedule: Schedule, replay: number): Schedule {
+  const { request } = schedule;
+  if (!isSimulated(request.environment)) return schedule;
+  return { ...schedule, request: { ...request, seed: (request.seed + replay) % Number.MAX_SAFE_INTEGER } };
 }

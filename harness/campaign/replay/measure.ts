@@ -6,13 +6,12 @@ import { counted } from '../../support/format.ts';
 import type { Replayer } from './attempts.ts';
 import type { Rate } from './luck.ts';
 import { absentFaults, excludableFaults, needOf, probesOf, replaysPerProbe } from './needs.ts';
-import { kindsIn, recurs } from './same-violation.ts';
+import { kindsIn, recurrenceIn, recurs, type Sought } from './same-violation.ts';
 
 interface Subject {
   readonly original: Schedule;
   readonly schedule: Schedule;
-  /** The original's kind of violation. */
-  readonly kind: string;
+  readonly sought: Sought;
   readonly estimatedRate: number;
 }
 
@@ -26,12 +25,14 @@ export interface MeasureOptions {
 
 /** Undefined if no replay finished. */
 export async function measure(
-  { original, schedule, kind, estimatedRate }: Subject,
+  { original, schedule, sought, estimatedRate }: Subject,
   { replayer, times, signal, progress }: MeasureOptions,
 ): Promise<{ readonly rate: Rate; readonly cause: Cause } | undefined> {
   if (signal.aborted) return undefined;
   progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}, and which faults it needs`);
+  const { kind } = sought;
   const rate = { failed: 0, replays: 0 };
+  const kinds = new Set<string>();
   const otherKinds: Record<string, number> = {};
   const probes = probesOf(schedule).map((probe) => ({ probe, started: 0, tally: { failed: 0, replays: 0 } }));
 
@@ -41,7 +42,7 @@ export async function measure(
     if (attempt.outcome !== 'checked') return undefined;
     await replayer.discard(attempt.run);
     const { verdict } = attempt.run;
-    const hasFailed = recurs(verdict, kind);
+    const hasFailed = recurs(verdict, sought);
     if (!hasFailed && tally !== rate && !isEvidenceOfAbsence(verdict)) return verdict;
     tally.replays++;
     if (hasFailed) tally.failed++;
@@ -53,9 +54,9 @@ export async function measure(
     while (rate.replays < times) {
       const verdict = await replayInto(rate, schedule);
       if (verdict === undefined) return;
-      const shown = kindsIn(verdict);
-      const [other] = recurs(verdict, kind) && !shown.includes(kind) ? shown : [];
-      if (other !== undefined) otherKinds[other] = (otherKinds[other] ?? 0) + 1;
+      for (const shown of kindsIn(verdict)) kinds.add(shown);
+      const other = recurrenceIn(verdict.diagnosis, sought)?.kind ?? kind;
+      if (other !== kind) otherKinds[other] = (otherKinds[other] ?? 0) + 1;
       progress.show(`measuring: ${rate.failed} of ${rate.replays} failed`);
     }
   }
@@ -83,13 +84,14 @@ export async function measure(
   if (rate.replays === 0) return undefined;
   const needs = probes.map(({ probe, tally }) => needOf(probe, tally, rate));
   const absent = absentFaults(original, schedule);
-  return { rate, cause: { needs, absent, excludable: excludableFaults(original, needs), kind, otherKinds } };
+  const excludable = excludableFaults(original, needs);
+  return { rate, cause: { needs, absent, excludable, kind, otherKinds, kinds: [...kinds] } };
 }
 
 /**
  * False if a replay could not have shown the violation: its cluster did not start, it ended early, a fault missed the
  * system, or a checker could not decide.
  */
-const isEvidenceOfAbsence = ({ vacuity, findings }: VerdictRecord): boolean =>
+export const isEvidenceOfAbsence = ({ vacuity, findings }: VerdictRecord): boolean =>
   vacuity.every(({ kind, ok, cause }) => ok || (kind !== 'ready' && kind !== 'completed' && cause !== 'missed')) &&
   findings.every(({ verdict }) => verdict !== 'undecided');

@@ -3,14 +3,15 @@ import { join } from 'node:path';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
 import { limitMs } from '../../schedule/times.ts';
-import type { Diagnosis } from '../../store/diagnosis.ts';
+import type { OtherFailure } from '../../store/diagnosis.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { CheckedRun } from './attempts.ts';
+import { recurrenceIn, type Sought } from './same-violation.ts';
 
 /** `loadNs` is the time of the diagnosis at which the schedule begins. */
-export function momentsOf({ story, proof }: Diagnosis, schedule: Schedule, loadNs: number): number[] {
+export function momentsOf({ story = [], proof }: OtherFailure, schedule: Schedule, loadNs: number): number[] {
   const cited = story.filter(({ role }) => role !== undefined).map(({ atNs }) => atNs);
   const moments = [...cited, ...(proof === undefined ? [] : [proof.fromNs, proof.toNs])]
     .map((ns) => (ns - loadNs) / nsPerMs)
@@ -23,12 +24,17 @@ export function momentsOf({ story, proof }: Diagnosis, schedule: Schedule, loadN
 }
 
 /** The moments of a replay, in the times of the schedule that it was given. */
-export async function momentsOfReplay({ directory, verdict }: CheckedRun, given: Schedule): Promise<number[]> {
+export async function momentsOfReplay(
+  { directory, verdict }: CheckedRun,
+  given: Schedule,
+  sought: Sought,
+): Promise<number[]> {
   const read = await readRunRecord(directory);
   const loadNs = read.ok ? read.record.phases.find(({ name }) => name === 'load')?.startNs : undefined;
-  if (loadNs === undefined || verdict.diagnosis === undefined) return [];
+  const failure = recurrenceIn(verdict.diagnosis, sought);
+  if (loadNs === undefined || failure === undefined) return [];
   const recorded = readSchedule(join(directory, files.schedule));
-  return momentsOf(verdict.diagnosis, recorded, loadNs).map((ms) => ms - delayAt(ms, recorded, given));
+  return momentsOf(failure, recorded, loadNs).map((ms) => ms - delayAt(ms, recorded, given));
 }
 
 const sampledOperations = 20;

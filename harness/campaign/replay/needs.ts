@@ -16,7 +16,7 @@ export interface Probe extends Pick<Need, 'fault' | 'change'> {
 /** A fault counts as needed below this probability that its absence passed by luck. */
 const maxLuck = 0.05;
 
-function faultOf(action: Action): string {
+export function faultOf(action: Action): string {
   if ('power' in action) return 'power';
   if (action.kind === 'damage-files') return action.how === 'wipe' ? 'data-loss' : 'disk';
   return 'graceMs' in action ? 'graceful-restart' : usualFaultOf(action.kind);

@@ -1,13 +1,42 @@
 /** Which violations of a replay count as a recurrence of the original one. */
 import { violatesSafety } from '../../diagnosis/failures/rank.ts';
+import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 
-/** The kinds of violation in a run, the headline's first. See `Diagnosis.kind`. */
-export const kindsIn = ({ verdict, diagnosis }: VerdictRecord): string[] =>
-  verdict !== 'violation' || diagnosis === undefined
-    ? []
-    : [diagnosis.kind, ...(diagnosis.otherFailures ?? []).map(({ kind }) => kind)];
+/** The violation that replays look for. */
+export interface Sought {
+  /** See `Diagnosis.kind`. */
+  readonly kind: string;
+  /** True for a failure that belongs to another bug. */
+  readonly ignores?: (failure: OtherFailure) => boolean;
+}
+
+/** The kinds of violation in a run, the headline's first. */
+export const kindsIn = ({ diagnosis }: VerdictRecord): string[] => failuresIn(diagnosis).map(({ kind }) => kind);
 
 /** One defect shows as a stale read, a lost write or diverging replicas, depending on which client looks first. */
-export const recurs = (verdict: VerdictRecord, kind: string): boolean =>
-  kindsIn(verdict).some((shown) => shown === kind || (violatesSafety(shown) && violatesSafety(kind)));
+export function recurrenceIn(diagnosis: Diagnosis | undefined, { kind, ignores }: Sought): OtherFailure | undefined {
+  const failures = failuresIn(diagnosis).filter((failure) => !ignores?.(failure));
+  return (
+    failures.find((failure) => failure.kind === kind) ??
+    failures.find((failure) => !failure.isRestatement && violatesSafety(failure.kind) && violatesSafety(kind))
+  );
+}
+
+export const recurs = ({ diagnosis }: VerdictRecord, sought: Sought): boolean =>
+  recurrenceIn(diagnosis, sought) !== undefined;
+
+/** Removes the directories from absolute paths. */
+export const withoutDirectories = (text: string): string =>
+  text.replaceAll(/(?:file:\/\/|(?<![\w.:/-]))(?:\/[^\s/'"():]+)+\/(?=[^\s/])/g, '…/');
+
+const dayOrMonth = /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g;
+
+/** Masks what differs between two occurrences of a message: directories, dates, identifiers and numbers. */
+export const patternOf = (message: string): string =>
+  withoutDirectories(message)
+    .replaceAll(dayOrMonth, '0')
+    .replaceAll(/\b(?:0x[\da-f]+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{8,})\b/gi, '0')
+    .replaceAll(/\d+/g, '#')
+    .replaceAll(/\s+/g, ' ')
+    .trim();

@@ -2,18 +2,18 @@
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { limitMs } from '../../schedule/times.ts';
+import { failuresIn } from '../../store/diagnosis.ts';
 import type { CheckedRun, Replayer } from './attempts.ts';
 import { Candidates, keyOf, type Trial } from './candidates.ts';
 import { RunParts } from './parts.ts';
-import { kindsIn, recurs } from './same-violation.ts';
+import { recurs, type Sought } from './same-violation.ts';
 
 export interface SearchOptions {
   readonly schedule: Schedule;
-  /** See `Diagnosis.kind`. */
-  readonly kind: string;
+  readonly sought: Sought;
   /** See `momentsOf` and `momentsOfReplay`. */
   readonly momentsMs: readonly number[];
-  readonly momentsOf: (run: CheckedRun, given: Schedule) => Promise<readonly number[]>;
+  readonly momentsOf: (run: CheckedRun, given: Schedule, sought: Sought) => Promise<readonly number[]>;
   readonly replayer: Replayer;
   readonly signal: AbortSignal;
   readonly onReplay: (replays: number) => void;
@@ -47,7 +47,8 @@ export interface SearchResult {
 const maxErrorsInARow = 3;
 
 export async function searchSmaller(options: SearchOptions): Promise<SearchResult> {
-  const { kind, replayer, onReplay, onBest } = options;
+  const { sought, replayer, onReplay, onBest } = options;
+  const { kind } = sought;
   const parts = new RunParts(options.schedule);
   const candidates = new Candidates(parts, options.momentsMs, plan(parts.whole.request).failoverMs);
   const broken = new AbortController();
@@ -65,7 +66,7 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
 
   /** Returns whether the run may be part of the result. */
   function keep(trial: Trial, found: Best): boolean {
-    const [shown] = kindsIn(found.run.verdict);
+    const shown = failuresIn(found.run.verdict.diagnosis).find((failure) => !sought.ignores?.(failure))?.kind;
     const isNewKind = shown !== undefined && shown !== kind && !others.has(shown);
     if (isNewKind) others.set(shown, found.run);
     const earlier = failing.get(keyOf(trial.removed));
@@ -87,8 +88,8 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
     }
     errorsInARow = 0;
     const { run, wallMs } = attempt;
-    const hasFailed = recurs(run.verdict, kind);
-    const momentsMs = hasFailed ? await options.momentsOf(run, schedule) : [];
+    const hasFailed = recurs(run.verdict, sought);
+    const momentsMs = hasFailed ? await options.momentsOf(run, schedule, sought) : [];
     if (hasFailed) failed++;
     trial.hasFailed = hasFailed;
     trial.momentsMs = momentsMs.map((ms) => parts.wholeTimeOf(ms, trial.removed));

@@ -9,7 +9,7 @@ import { publish, replayCommand } from '../../run/stored-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
 import { limitMs as loadMsOf } from '../../schedule/times.ts';
-import type { Diagnosis } from '../../store/diagnosis.ts';
+import type { OtherFailure, StoryLine } from '../../store/diagnosis.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { observationsIn } from '../../store/observations.ts';
@@ -26,12 +26,13 @@ import { conditionsOf } from './conditions.ts';
 import type { Rate } from './luck.ts';
 import { measure } from './measure.ts';
 import { momentsOf, momentsOfReplay } from './moments.ts';
-import { kindsIn } from './same-violation.ts';
+import { recurrenceIn, type Sought } from './same-violation.ts';
 import { type SearchResult, searchSmaller } from './search.ts';
 
 export interface FailedRun {
   readonly schedule: Schedule;
-  readonly diagnosis: Diagnosis;
+  readonly failure: OtherFailure;
+  readonly ignores?: NonNullable<Sought['ignores']>;
   /** When the load began, on the clock of the diagnosis. */
   readonly loadNs: number;
 }
@@ -70,14 +71,15 @@ const maxToldFaults = 12;
 export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions): Promise<ShrinkOutcome> {
   const { replayer, store, limitMs, times, signal, progress } = options;
   const endMs = monotonicMs() + limitMs;
-  const { kind } = run.diagnosis;
+  const { kind } = run.failure;
+  const sought: Sought = { kind, ...(run.ignores && { ignores: run.ignores }) };
   const searchOver = new AbortController();
   let timer = setTimeout(() => searchOver.abort(), limitMs);
   let size = 'no smaller run yet';
   const { best, replays, failed, others, error, estimatedRate, isIncomplete } = await searchSmaller({
     schedule: run.schedule,
-    kind,
-    momentsMs: momentsOf(run.diagnosis, run.schedule, run.loadNs),
+    sought,
+    momentsMs: momentsOf(run.failure, run.schedule, run.loadNs),
     momentsOf: momentsOfReplay,
     replayer,
     signal: AbortSignal.any([signal, searchOver.signal]),
@@ -112,30 +114,29 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   const { directory, verdict } = best.run;
   const schedule = readSchedule(join(directory, files.schedule));
   const over = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
-  const subject = { original: run.schedule, schedule, kind, estimatedRate };
+  const subject = { original: run.schedule, schedule, sought, estimatedRate };
   const measured = error === undefined ? await measure(subject, { ...options, signal: over }) : undefined;
   if (measured !== undefined) {
     const { rate, cause } = measured;
     await writeReproduction(directory, { version: 1, ...rate, ...conditionsOf(schedule.request), cause });
   }
   const diagnosis = defined(verdict.diagnosis, 'a run that shows the violation has a diagnosis');
+  const failure = defined(recurrenceIn(diagnosis, sought), 'the best run shows the violation');
+  const { story = [] } = failure;
   const shrunk = {
     why: verdict.why,
-    headline: headlineOf(verdict),
-    sentence: diagnosis.sentence,
+    headline: failure.headline,
+    sentence: failure === diagnosis ? diagnosis.sentence : '',
     from: sizeOf(run.schedule),
     to: sizeOf(schedule),
     runs: replays,
     ...stoppedEarly,
-    story:
-      schedule.actions.length > maxToldFaults
-        ? formatStory(diagnosis.story)
-        : await storyWithAllFaults(directory, diagnosis),
+    story: schedule.actions.length > maxToldFaults ? formatStory(story) : await storyWithAllFaults(directory, story),
     replay: shellCommand(replayCommand(directory)),
     dir: directory,
     report: await publish(store, directory),
   };
-  const changed = !kindsIn(verdict).includes(kind) && { changedKind: { from: kind, to: diagnosis.kind } };
+  const changed = failure.kind !== kind && { changedKind: { from: kind, to: failure.kind } };
   return {
     ...outcome,
     shrunk,
@@ -146,7 +147,7 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
 }
 
 /** A story has only the faults around the violation, but shrinking has kept the others for a reason. */
-async function storyWithAllFaults(directory: string, diagnosis: Diagnosis): Promise<string[]> {
+async function storyWithAllFaults(directory: string, story: readonly StoryLine[]): Promise<string[]> {
   const [run, { history }, schedule, observations] = await Promise.all([
     readRunRecord(directory),
     readRunHistory(join(directory, files.history)),
@@ -154,7 +155,7 @@ async function storyWithAllFaults(directory: string, diagnosis: Diagnosis): Prom
     observationsIn(directory),
   ]);
   const facts = factsOf(history, { run: run.ok ? run.record : undefined, schedule, observations });
-  return formatStory(withAllFaults(diagnosis.story, facts));
+  return formatStory(withAllFaults(story, facts));
 }
 
 const headlineOf = ({ diagnosis, why }: VerdictRecord): string => diagnosis?.headline ?? why;

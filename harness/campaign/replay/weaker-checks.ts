@@ -1,45 +1,32 @@
 /** A replay that checks less than the run that failed says nothing about a fix. */
 import { isDeepStrictEqual } from 'node:util';
-import { progressChecker } from '../../run/verdict/witnesses.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
-import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
-
-export interface CheckedRun {
-  readonly record: RunRecord;
-  readonly verdict: VerdictRecord;
-  /** Absent for a run of an earlier release. */
-  readonly observations?: Observations | undefined;
-}
+import { type Baseline, type RunRecords, statusIn } from './baseline.ts';
 
 const readsByStrength = ['eventual', 'sequential', 'linearizable'];
-const strengthOf = ({ reads = 'linearizable' }: RunRecord): number => readsByStrength.indexOf(reads);
+const strengthOf = ({ reads = 'linearizable' }: Pick<Baseline, 'reads'>): number => readsByStrength.indexOf(reads);
 
-/** Describes each way in which `replay` checked less than `failed`. */
-export function weakerChecks(replay: CheckedRun, failed: CheckedRun): string[] {
-  const boundMs = failed.verdict.availability?.withinMs;
-  const checkers = replay.verdict.findings.map(({ checker }) => checker);
-  // Without a bound, this checker appears only when it fails.
-  const violated = failed.verdict.findings.filter(
-    ({ verdict, checker }) => verdict === 'violation' && checker !== progressChecker,
-  );
-  const now = replay.observations;
-  const then = failed.observations;
+/** Describes each way in which the replay checked less than the run that failed. */
+export function weakerChecks({ record, verdict, observations }: RunRecords, failed: Baseline): string[] {
+  const boundMs = failed.progressWithinMs;
+  const checkers = verdict.findings.map(({ checker }) => checker);
   return [
-    replay.record.isolation !== failed.record.isolation && 'the run that failed was checked at another level',
-    strengthOf(replay.record) < strengthOf(failed.record) && `the system now has 'reads: ${replay.record.reads}'`,
+    record.isolation !== failed.isolation && 'the run that failed was checked at another level',
+    strengthOf(record) < strengthOf(failed) && `the system now has 'reads: ${record.reads}'`,
     boundMs !== undefined &&
-      (now?.guarantees.progress?.withinMs ?? Number.POSITIVE_INFINITY) > boundMs &&
+      (observations?.guarantees.progress?.withinMs ?? Number.POSITIVE_INFINITY) > boundMs &&
       `the progress bound is no longer ${boundMs / 1000} s`,
-    ...(now && then ? [...weakerGuarantees(now.guarantees, then.guarantees), ...poorerStatuses(now, then)] : []),
-    ...violated.map(({ checker }) => !checkers.includes(checker) && `the check '${checker}' did not run`),
+    ...(observations && failed.guarantees ? weakerGuarantees(observations.guarantees, failed.guarantees) : []),
+    ...(observations && failed.status ? poorerStatuses(observations, failed.status) : []),
+    ...failed.checkers.map((checker) => !checkers.includes(checker) && `the check '${checker}' did not run`),
   ].filter((reason) => reason !== false);
 }
 
-function weakerGuarantees(now: Guarantees, then: Guarantees): string[] {
+function weakerGuarantees(now: Guarantees, then: NonNullable<Baseline['guarantees']>): string[] {
   const dropped = (['logErrors', 'invariants', 'operations'] as const).flatMap((field) =>
     (then[field] ?? []).filter((one) => !now[field]?.includes(one)).map((one) => `'${field}' no longer has '${one}'`),
   );
-  const hasOtherNeeds = then.progress !== undefined && !isDeepStrictEqual(now.needs, then.needs);
+  const hasOtherNeeds = then.needs !== undefined && !isDeepStrictEqual(now.needs, then.needs);
   const hasOtherLimits = JSON.stringify(now.limits) !== JSON.stringify(then.limits);
   return [
     ...dropped,
@@ -48,17 +35,12 @@ function weakerGuarantees(now: Guarantees, then: Guarantees): string[] {
   ];
 }
 
-function poorerStatuses(now: Observations, then: Observations): string[] {
-  const valuesOf = ({ statuses }: Observations, field: 'term' | 'applied' | 'digest' | 'group'): number =>
-    new Set(statuses.flatMap((sample) => sample[field] ?? [])).size;
+function poorerStatuses(observations: Observations, then: NonNullable<Baseline['status']>): string[] {
   // A replay that never became ready has its own reason.
-  if (now.statuses.length === 0) return [];
-  const dropped = (['term', 'applied', 'digest'] as const).filter(
-    (field) => valuesOf(then, field) > 0 && valuesOf(now, field) === 0,
-  );
-  const isSplit = valuesOf(now, 'group') > Math.max(1, valuesOf(then, 'group'));
+  if (observations.statuses.length === 0) return [];
+  const now = statusIn(observations);
   return [
-    ...dropped.map((field) => `the status no longer has '${field}'`),
-    ...(isSplit ? ['the nodes are in more groups'] : []),
+    ...then.fields.filter((field) => !now.fields.includes(field)).map((field) => `the status no longer has '${field}'`),
+    ...(now.groups > Math.max(1, then.groups) ? ['the nodes are in more groups'] : []),
   ];
 }

@@ -5,8 +5,10 @@ import type { RunRequest } from '../../run/plan.ts';
 import { crashChecker } from '../../run/verdict/witnesses.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { endingAt } from '../../schedule/times.ts';
+import type { OtherFailure } from '../../store/diagnosis.ts';
 import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
+import { recurrenceIn, type Sought } from '../replay/same-violation.ts';
 import { type EarlyStop, shrink, shrinkQuickly } from '../shrinking/shrink.ts';
 import { stages } from '../shrinking/stages.ts';
 import { primaryChecker } from './catches.ts';
@@ -50,6 +52,8 @@ export interface ShrinkFailureOptions {
   readonly signal: AbortSignal;
   /** The smaller runs must also have the same kind of diagnosis, not only violate the same checker. */
   readonly keepsKind?: boolean;
+  /** The smaller runs must show this kind, which need not be that of the headline. */
+  readonly sought?: Sought | undefined;
   readonly onSmaller?: (size: ScheduleSize, runs: number) => void;
 }
 
@@ -60,17 +64,21 @@ export async function shrinkFailure(
   request: RunRequest,
   options: ShrinkFailureOptions,
 ): Promise<ShrunkFailure | undefined> {
-  const { signal, maxRuns, recorded, runner = inThisThread } = options;
+  const { signal, maxRuns, recorded, sought, runner = inThisThread } = options;
   const job: TrialJob = recorded === undefined ? { kind: 'trial', request } : jobOf(recorded);
   const first = await runner.trial(job, signal).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });
   const original = recorded ?? first?.schedule;
   if (signal.aborted || first === undefined || original === undefined) return undefined;
-  const checker = primaryChecker(first.violations);
-  if (checker === undefined) return undefined;
+  const failureIn = ({ diagnosis }: Trial): OtherFailure | undefined => {
+    const failure = sought === undefined ? diagnosis : recurrenceIn(diagnosis, sought);
+    return sought === undefined || failure?.kind === sought.kind ? failure : undefined;
+  };
+  const checker = sought === undefined ? primaryChecker(first.violations) : failureIn(first)?.checker;
+  if (checker === undefined || first.violations.length === 0) return undefined;
   const violationIn = ({ violations }: Trial, name = checker) => violations.find((one) => one.checker === name);
-  const kind = options.keepsKind ? first.diagnosis?.kind : undefined;
+  const kind = options.keepsKind || sought ? failureIn(first)?.kind : undefined;
   const isProgram = runsPrograms(request);
   const stopsAtCrash = checker === crashChecker || (isProgram && violationIn(first, crashChecker) !== undefined);
   const whole: Schedule = { ...original, ...(stopsAtCrash && { stopsAtCrash }) };
@@ -89,7 +97,7 @@ export async function shrinkFailure(
           { ...jobOf(candidate), ...(kind === undefined && { verdictOnly: true }) },
           signal,
         );
-        return violationIn(trial) !== undefined && (kind === undefined || trial.diagnosis?.kind === kind);
+        return violationIn(trial) !== undefined && (kind === undefined || failureIn(trial)?.kind === kind);
       } catch (error) {
         // A smaller run may lead a program to something that the runtime refuses.
         if (error instanceof UsageError || signal.aborted) return false;
@@ -102,7 +110,8 @@ export async function shrinkFailure(
   const again = schedule && (await runner.trial(jobOf(schedule), new AbortController().signal));
   const [last, smallest] = again && violationIn(again) ? [again, schedule] : [first, whole];
   const { why } = defined(violationIn(last), 'the reported trial has the violation');
-  const { headline = why, sentence = '', story = [] } = last.diagnosis ?? {};
+  const { headline = why, story = [] } = failureIn(last) ?? {};
+  const sentence = (failureIn(last) === last.diagnosis && last.diagnosis?.sentence) || '';
   const cause =
     last === again
       ? await causeOf(smallest, (candidate) => runner.trial({ ...jobOf(candidate), verdictOnly: true }, signal), signal)

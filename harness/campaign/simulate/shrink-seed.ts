@@ -34,7 +34,7 @@ export const shrunkHeading = (details: string, stoppedEarly: ShrinkStop | undefi
     ? [`Smallest failing run: ${details}`]
     : [earlyStops[stoppedEarly], `Partly shrunk run: ${details}`];
 
-interface ShrinkSeedOptions extends Pick<ShrinkFailureOptions, 'maxRuns' | 'signal' | 'recorded'> {
+interface ShrinkSeedOptions extends Pick<ShrinkFailureOptions, 'maxRuns' | 'signal' | 'recorded' | 'sought'> {
   readonly runner: Simulators;
   readonly store: string;
   readonly notify: (line: string) => void;

@@ -48,10 +48,9 @@ export async function serveRuns(): Promise<number> {
 }
 
 function runUnit(unit: RunUnit, store: string, signal: AbortSignal): Promise<StoredRun> {
-  const { request, campaign, scheduleFile, stopOnViolation = false } = unit;
-  if (scheduleFile === undefined)
-    return runAndStore({ plan: plan(request), store, signal, campaign, stopOnViolation, quiet: true });
-  // Most of the shrinker's replays are deleted, so none gets a report or becomes `latest`.
-  const schedule = readSchedule(scheduleFile);
-  return runAndStore({ plan: plan(schedule.request), schedule, store, signal, quiet: true, isProvisional: true });
+  const { request, campaign, scheduleFile, isProvisional, stopOnViolation = false } = unit;
+  // The recorded time of a crash would miss its point.
+  const recorded = scheduleFile !== undefined && request.at === undefined && { schedule: readSchedule(scheduleFile) };
+  const options = { store, signal, campaign, stopOnViolation, quiet: true, ...(isProvisional && { isProvisional }) };
+  return runAndStore({ plan: plan(request), ...recorded, ...options });
 }

@@ -31,8 +31,10 @@ export interface RunUnit {
   readonly stopOnViolation?: true;
   /** Only measures the system; see `runTrial`. */
   readonly isTrial?: true;
-  /** Makes the run a replay for the shrinker; see `runUnit`. Not for a queue. */
+  /** Makes the run a replay. Not for a queue. */
   readonly scheduleFile?: string;
+  /** The run will probably be deleted, so it gets no report and does not become `latest`. */
+  readonly isProvisional?: true;
 }
 
 /** The fields that select the code and the resources of any unit. */

@@ -9,7 +9,7 @@ const maxStoryLines = 3;
 
 /** Explains a failed assertion inside the nodes. The headline is not truncated, because it ends with the location. */
 export function assertionFailure({ why, details }: Finding): Failure {
-  const { summary, failures } = fieldsOf(details);
+  const { summary, message, failures } = fieldsOf(details);
   const seen = recordsIn(failures).flatMap(({ node, atNs, details: values }) =>
     typeof node === 'string' && typeof atNs === 'number' ? [{ node, atNs, values }] : [],
   );
@@ -20,6 +20,7 @@ export function assertionFailure({ why, details }: Finding): Failure {
     what: 'failed assertions',
     affected: seen.map(({ node, atNs }) => ({ node, atNs })),
     operations: [],
+    messages: typeof message === 'string' ? [message] : [],
     proof: proofAtNode(seen),
     events: seen.slice(0, maxStoryLines).map(({ node, atNs, values }) => ({
       atNs,

@@ -14,7 +14,10 @@ export function firstFailure(candidates: readonly (Failure | undefined)[]): Fail
     .filter(({ proof }) => proof!.fromNs <= firstNs)
     .sort((a, b) => a.rank - b.rank || a.proof!.toNs - b.proof!.toNs);
   const [worst] = bySeverity;
-  if (first === undefined || worst === undefined) return worst;
+  if (worst === undefined) return undefined;
+  const othersThan = (chosen: Failure): Failure[] =>
+    bySeverity.flatMap((one) => [...(one === chosen ? [] : [one]), ...(one.others ?? [])]);
+  if (first === undefined) return { ...worst, others: othersThan(worst) };
   const earlier = timed.find(({ proof }) => proof!.toNs === firstNs && firstNs < first.proof!.toNs);
   const remarks = [
     ...(first.remarks ?? []),
@@ -23,5 +26,5 @@ export function firstFailure(candidates: readonly (Failure | undefined)[]): Fail
       : [`The first violation was at ${formatTime(firstNs)} (${earlier.kind}).`]),
     ...(worst.rank < first.rank ? [`Later: ${worst.headline}.`] : []),
   ];
-  return { ...first, remarks };
+  return { ...first, remarks, others: othersThan(first) };
 }

@@ -1,5 +1,4 @@
 const conflictsOfNodes = ['replicas differ', 'two leaders'];
-const seenInNodes = [conflictsOfNodes, ['node crashed', 'error in log']];
 
 /** Kinds of failure, most severe first: permanent data loss, impossible values, stale values, and finally progress. */
 const kinds = [
@@ -18,7 +17,8 @@ const kinds = [
   ['stale read'],
   // All kinds that are not listed.
   [],
-  ...seenInNodes,
+  conflictsOfNodes,
+  ['node crashed', 'error in log'],
   ['malformed answer'],
   ['no progress', 'no recovery', 'needless election'],
   ['limit missed'],
@@ -34,7 +34,6 @@ export function rankOf(kind: string): number {
 export const isSeenByClients = (rank: number): boolean => rank <= unknownRank;
 export const violatesSafety = (kind: string): boolean =>
   isSeenByClients(rankOf(kind)) || conflictsOfNodes.includes(kind);
-export const isSeenInNodes = (kind: string): boolean => seenInNodes.flat().includes(kind);
 
 const untimedKinds = [
   'lost write',

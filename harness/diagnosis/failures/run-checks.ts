@@ -48,10 +48,13 @@ function crashed({ why, details }: Finding): Failure {
   const detail = typeof lastWords === 'string' && lastWords.trim() !== '' ? `: ${lastWords}` : '';
   const headline = typeof node === 'string' ? truncateHeadline(`${node} crashed${detail}`) : why;
   const events = affected.slice(0, 1).map(({ node, atNs }) => ({ atNs, text: `${node} crashes` }));
-  return { ...runFailure('node crashed', headline, 'crashes', affected), events };
+  const isExplained = crashes.every((crash) => String(crash.lastWords ?? '').trim() !== '');
+  const messages = isExplained ? crashes.map((crash) => `${crash.how}: ${crash.lastWords}`) : [];
+  return { ...runFailure('node crashed', headline, 'crashes', affected), events, messages };
 }
 
 function logged({ why, details }: Finding): Failure {
+  const { lines } = fieldsOf(details);
   const matches = recordsIn(fieldsOf(details).matches);
   const affected = matches.map(({ node, atNs }): Affected => ({ node: String(node), atNs: Number(atNs) }));
   const [first] = affected;
@@ -59,6 +62,7 @@ function logged({ why, details }: Finding): Failure {
   return {
     ...runFailure('error in log', `${first.node} logged an error`, 'errors in logs', affected),
     sentence: why,
+    messages: Array.isArray(lines) ? lines.map(String) : [],
     events: [{ atNs: first.atNs, text: `${first.node} logs: ${matches[0]!.line}` }],
   };
 }

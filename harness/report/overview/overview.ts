@@ -1,4 +1,3 @@
-import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { RaceHead } from '../../store/head.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { normalizeNemesis } from '../../support/format.ts';
@@ -22,7 +21,7 @@ export interface RunDot {
   readonly headline: string;
   /** The kind of failure, used for grouping; empty if the run did not fail. */
   readonly kind: string;
-  readonly otherFailures?: NonNullable<Diagnosis['otherFailures']>;
+  readonly otherFailures?: OtherKind[];
   /** The fault that is significantly associated with the failure, if any. */
   readonly fault?: string;
   readonly operations: number;
@@ -39,6 +38,18 @@ export interface RunDot {
   /** In a campaign, for a violation: a few lines of its story. */
   readonly story?: string[];
   readonly shrunk?: ShrunkFinding;
+  /** In a campaign: the names of the accepted findings that it showed. They do not count towards its verdict. */
+  readonly accepted?: string[];
+  /** In a campaign that has accepted findings: why the violation is none of them. */
+  readonly whyNew?: string;
+}
+
+/** See `Diagnosis.otherFailures`. */
+export interface OtherKind {
+  readonly kind: string;
+  readonly headline: string;
+  readonly story?: string[];
+  readonly isRestatement?: true;
 }
 
 /** What `campaign --shrink` has made of a run. */
@@ -57,9 +68,13 @@ export const isReplayable = ({ id, verdict, races, command, missing }: RunDot): 
   verdict === 'violation' && id !== '' && !missing && races === undefined && !command.includes('--at');
 
 /** The command to run next on a replayable run: it shrinks the run, or tests a fix with the shrunk one. */
-export function nextCommand({ id, shrunk }: RunDot, pathOf: (id: string) => string): string[] {
+export function nextCommand(
+  { id, shrunk, kind }: RunDot,
+  pathOf: (id: string) => string,
+  isSecondary = false,
+): string[] {
   const replay = ['npx', 'faultline', 'replay', pathOf(shrunk?.id ?? id)];
-  if (shrunk?.id === undefined) return [...replay, '--shrink'];
+  if (shrunk?.id === undefined) return [...replay, '--shrink', ...(isSecondary ? ['--kind', kind] : [])];
   return shrunk.times === undefined ? replay : [...replay, '--times', String(shrunk.times)];
 }
 
@@ -81,7 +96,7 @@ export interface FailureGroup {
   readonly runs: readonly RunDot[];
   /** The run with the fewest operations. */
   readonly smallest: RunDot;
-  /** Each of these runs has another failure as its headline, and shrinking would keep that one. */
+  /** Each of these runs has another failure as its headline. */
   readonly isSecondary?: true;
 }
 
@@ -89,6 +104,8 @@ export interface Overview {
   readonly cells: readonly Cell[];
   /** Most frequent first, and secondary ones last. */
   readonly groups: readonly FailureGroup[];
+  /** The kinds that have no group, because they only restate the failures of one. */
+  readonly restated: readonly string[];
 }
 
 export function overviewOf(runs: readonly RunDot[]): Overview {
@@ -102,10 +119,16 @@ export function overviewOf(runs: readonly RunDot[]): Overview {
   const failures = sorted.filter(({ kind }) => kind !== '');
   const groups = failureGroups(failures);
   const hidden = failures
-    .flatMap(({ fault: _, otherFailures = [], ...run }) => otherFailures.map((other) => ({ ...run, ...other })))
+    .flatMap(({ fault: _, story: __, shrunk: ___, otherFailures = [], ...run }) =>
+      otherFailures.map((other) => ({ ...run, ...other })),
+    )
     .filter((run) => !groups.some(({ system, kind }) => system === run.system && kind === run.kind));
-  const secondary = failureGroups(hidden).map((group): FailureGroup => ({ ...group, isSecondary: true }));
-  return { cells, groups: [...groups, ...secondary] };
+  const distinct = hidden.filter(({ isRestatement }) => !isRestatement);
+  const secondary = failureGroups(distinct).map((group): FailureGroup => ({ ...group, isSecondary: true }));
+  const restated = [...new Set(hidden.map(({ kind }) => kind))].filter(
+    (kind) => !distinct.some((run) => run.kind === kind),
+  );
+  return { cells, groups: [...groups, ...secondary], restated };
 }
 
 function failureGroups(failures: readonly RunDot[]): FailureGroup[] {

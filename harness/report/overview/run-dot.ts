@@ -34,7 +34,11 @@ export function outcomeOf(
   verdict: VerdictSummary | undefined,
 ): Pick<RunDot, 'verdict' | 'headline' | 'kind' | 'fault' | 'otherFailures'> {
   const fault = verdict?.diagnosis?.association?.fault;
-  const otherFailures = verdict?.diagnosis?.otherFailures;
+  const otherFailures = verdict?.diagnosis?.otherFailures?.map(({ kind, headline, isRestatement }) => ({
+    kind,
+    headline,
+    ...(isRestatement && { isRestatement }),
+  }));
   return {
     verdict: verdict?.verdict ?? 'interrupted',
     headline: verdict?.diagnosis?.headline ?? verdict?.why ?? '',

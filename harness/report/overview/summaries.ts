@@ -2,7 +2,8 @@ import { count, counted } from '../../support/format.ts';
 import type { RunDot } from './overview.ts';
 
 /** Includes errors, where the run could not be executed. */
-export const isFailure = ({ verdict }: RunDot): boolean => verdict === 'violation' || verdict === 'error';
+export const isFailure = ({ verdict }: Pick<RunDot, 'verdict'>): boolean =>
+  verdict === 'violation' || verdict === 'error';
 
 /** Distinguishes runs of one configuration: `seed 42`, or the first names of races. */
 export function seedOrRaces({ seed, races }: Pick<RunDot, 'seed' | 'races'>): string {
@@ -44,4 +45,29 @@ export function summarizeFailureKinds(runs: readonly RunDot[]): string {
   return kinds
     .map(([kind, { length }], i) => `${kind} in ${i === 0 ? counted(length, 'run') : count(length)}`)
     .join(', ');
+}
+
+export const describeRestated = (kinds: readonly string[]): string =>
+  `The same operations also show as: ${kinds.join(', ')}.`;
+
+/** `lost-write in 3 runs`, for each accepted finding that a run showed. */
+export function summarizeAccepted(runs: readonly RunDot[]): string[] {
+  const names = Map.groupBy(
+    runs.flatMap(({ accepted = [] }) => accepted),
+    (name) => name,
+  );
+  return [...names].map(([name, { length }]) => `${name} in ${counted(length, 'run')}`);
+}
+
+/** The runs, and the kept findings that did not pass. */
+export function summarizeCampaign(
+  runs: readonly RunDot[],
+  campaign: { readonly endedAt?: string; readonly kept?: readonly Pick<RunDot, 'verdict'>[] } | undefined,
+): string {
+  const { kept = [] } = campaign ?? {};
+  const open = kept.filter(({ verdict }) => verdict !== 'pass');
+  const outcome = open.some(isFailure) ? 'failed' : 'undecided';
+  const { length } = outcome === 'failed' ? open.filter(isFailure) : open;
+  const ofRuns = summarizeRuns(runs, campaign === undefined || campaign.endedAt !== undefined);
+  return length === 0 ? ofRuns : `${counted(length, 'kept finding')} ${outcome}. ${ofRuns}`;
 }

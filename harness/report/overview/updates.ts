@@ -40,6 +40,20 @@ export interface CampaignHead {
   readonly availability?: AvailabilityTable;
   /** The runs with a `firstAttempt`, which their own directories do not record. */
   readonly repeatedRuns?: readonly RunDot[];
+  /** The runs that show accepted or new findings, which their own directories do not record either. */
+  readonly triagedRuns?: readonly RunDot[];
+  readonly kept?: readonly KeptRow[];
+  /** Why undecided runs are tolerated, or not. */
+  readonly tolerance?: readonly string[];
+}
+
+/** The test of a kept finding. */
+export interface KeptRow {
+  readonly verdict: RunDot['verdict'];
+  readonly label: string;
+  readonly text: string;
+  /** The run that shows the result. */
+  readonly id: string;
 }
 
 /** The data embedded in a campaign's page. */

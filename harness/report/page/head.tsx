@@ -9,6 +9,7 @@ import { undecidedReasonsOf } from '../data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from '../data/unusual-responses.ts';
 import { mergedNotes, notesOf, overloadOf } from '../data/warnings.ts';
 import { Buttons } from './first-screen/buttons.tsx';
+import { OtherFailures } from './first-screen/other-failures.tsx';
 import { subjectLine } from './first-screen/subject.ts';
 import { Violation } from './first-screen/violation.tsx';
 
@@ -57,6 +58,7 @@ export function Head({ report }: { readonly report: Report }) {
         </section>
       )}
       {diagnosis !== undefined && <Violation report={report} diagnosis={diagnosis} />}
+      {diagnosis !== undefined && <OtherFailures diagnosis={diagnosis} />}
       {diagnosis !== undefined && notes.length > 0 && (
         <details class="notes">
           <summary>{counted(notes.length, 'note')} on this run</summary>

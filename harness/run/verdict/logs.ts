@@ -26,10 +26,12 @@ export function logCheckers(run: RecordedRun, exits: readonly JudgedExit[]): Che
   if (!guarantees.logErrors?.length) return [];
   const { matches: all = [], nodes: logs = {} } = search ?? {};
   const byExcuse = Map.groupBy(all, logExcuses(run, exits));
-  const matches = firstOfEachNode(byExcuse.get(undefined) ?? []);
+  const unexcused = byExcuse.get(undefined) ?? [];
+  const matches = firstOfEachNode(unexcused);
+  const lines = [...new Set(unexcused.map(({ line }) => line))];
   const unread = guarantees.needs.serving.filter((node) => (logs[node]?.state ?? 'missing') === 'missing');
   const findingOf = (): Omit<Finding, 'checker'> => {
-    if (matches.length > 0) return { verdict: violation(describe(matches[0]!), []), details: { matches } };
+    if (matches.length > 0) return { verdict: violation(describe(matches[0]!), []), details: { matches, lines } };
     if (unread.length > 0)
       return { verdict: undecided(`the system has 'logErrors', but the run has no log of ${unread.join(', ')}`) };
     const {

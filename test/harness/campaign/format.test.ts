@@ -112,7 +112,7 @@ describe('failures', () => {
     expect(filterRuns(runs, { also: 'two leaders' })).toEqual([runs[0]]);
     expect(text).not.toContain('also node crashed');
     expect(text).toMatch(
-      /also two leaders: 1 run of raft-kv\n {2}n1 and n2 both.*\n.*\n.*store\/both.*\n {2}repeat.*$/,
+      /also two leaders: 1 run of raft-kv\n {2}n1 and n2 both.*\n.*\n.*store\/both --shrink --kind 'two leaders'$/,
     );
   });
 

@@ -69,5 +69,5 @@ test('a start that fails is not called a kill', () => {
   expect(faults.filter((line) => line.includes('killed'))).toEqual(['100 n2 is killed', '4000 n2 is killed']);
   expect(sentence).toContain(': none.');
   expect(spans.map(({ text }) => text)).toEqual(['killed', 'down after a crash', 'killed']);
-  expect(otherFailures).toEqual([{ kind: 'node crashed', headline: 'n2 crashed' }]);
+  expect(otherFailures).toMatchObject([{ kind: 'node crashed', headline: 'n2 crashed' }]);
 });

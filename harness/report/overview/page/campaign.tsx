@@ -3,11 +3,12 @@ import { Availability } from '../../page/availability.tsx';
 import { Command } from '../../page/command.tsx';
 import { SkippedFaults } from '../../page/skipped-faults.tsx';
 import type { RunDot } from '../overview.ts';
-import { isFailure, seedOrRaces, summarizeFailureKinds, summarizeRuns } from '../summaries.ts';
+import { isFailure, seedOrRaces, summarizeCampaign, summarizeFailureKinds } from '../summaries.ts';
 import type { CampaignHead } from '../updates.ts';
 import { Cells } from './cells.tsx';
 import { CrashSearch } from './crash-search.tsx';
 import { Failures } from './failures.tsx';
+import { Kept } from './kept.tsx';
 import { Live } from './live.tsx';
 import { linkTo, navigate } from './route.ts';
 import { formatMinute, RunLink } from './run-link.tsx';
@@ -18,7 +19,9 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
   const { campaigns, live } = state;
   const campaign = id === undefined ? campaigns[0] : campaigns.find((known) => known.id === id);
   const repeated = campaign?.repeatedRuns ?? [];
+  const triaged = new Map(campaign?.triagedRuns?.map((run) => [run.id, run]));
   const runs = state.runs
+    .map((run) => ({ ...run, ...(triaged.has(run.id) && { otherFailures: [], ...triaged.get(run.id) }) }))
     .filter((run) => campaign === undefined || campaigns.length === 1 || run.campaign === campaign.id)
     .filter((run) => !repeated.some(({ firstAttempt }) => firstAttempt?.id === run.id));
   const ended = runs.filter(({ id }) => !live.some((now) => now.id === id));
@@ -37,8 +40,8 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
     );
   return (
     <>
-      <h1 class={runs.some(isFailure) ? 'violation' : ''}>
-        {summarizeRuns(ended, campaign === undefined || campaign.endedAt !== undefined)}
+      <h1 class={[...runs, ...(campaign?.kept ?? [])].some(isFailure) ? 'violation' : ''}>
+        {summarizeCampaign(ended, campaign)}
       </h1>
       {runs.some(isFailure) && <p>{summarizeFailureKinds(ended)}</p>}
       {campaign && <CampaignFacts campaign={campaign} runs={ended} />}
@@ -57,7 +60,8 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
           <Failures runs={ended} campaign={campaigns.length > 1 ? campaign?.id : undefined} />
         </section>
       )}
-      <Undecided runs={ended} />
+      <Kept rows={campaign?.kept} runs={ended} />
+      <Undecided runs={ended} tolerance={campaign?.tolerance} />
       <Repeated runs={repeated} />
       <Availability table={campaign?.availability} />
       {campaign?.crash === undefined && <Lines id="reached" title="What the runs reached" lines={campaign?.reached} />}
@@ -127,12 +131,15 @@ export const Legend = () => (
 );
 
 /** Lists undecided and interrupted runs with their reasons. */
-function Undecided({ runs }: { readonly runs: readonly RunDot[] }) {
+function Undecided({ runs, tolerance }: { readonly runs: readonly RunDot[]; readonly tolerance: CampaignHead['tolerance'] }) {
   const undecided = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
   if (undecided.length === 0) return null;
   return (
     <section aria-labelledby="undecided">
       <h2 id="undecided">Undecided</h2>
+      {tolerance?.map((line) => (
+        <p key={line}>{line}</p>
+      ))}
       <ul>
         {undecided.slice(0, 20).map((run) => (
           <li key={run.id}>

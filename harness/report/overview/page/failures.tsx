@@ -2,6 +2,7 @@ import { useContext } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
 import { Command } from '../../page/command.tsx';
 import { type FailureGroup, isReplayable, nextCommand, overviewOf, type RunDot } from '../overview.ts';
+import { describeRestated } from '../summaries.ts';
 import { linkTo } from './route.ts';
 import { describeRun, formatMinute, RunLink } from './run-link.tsx';
 import { Store } from './state.ts';
@@ -15,9 +16,10 @@ interface FailuresProps {
 
 /** Distinct failures, the most frequent first, each with its smallest example and the command that repeats it. */
 export function Failures({ runs, campaign, overTime = false }: FailuresProps) {
-  return (
+  const { groups, restated } = overviewOf(runs);
+  return (<>
     <ol class="failures">
-      {overviewOf(runs).groups.map((group) => (
+      {groups.map((group) => (
         <Group
           key={`${group.system} ${group.kind} ${group.fault}`}
           group={group}
@@ -26,6 +28,7 @@ export function Failures({ runs, campaign, overTime = false }: FailuresProps) {
         />
       ))}
     </ol>
+{restated.length > 0 && <p>{describeRestated(restated)}</p>}</>
   );
 }
 
@@ -35,6 +38,7 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
   return (
     <li>
       <h3>
+        {smallest.whyNew !== undefined && 'new: '}
         {isSecondary ? `also ${kind}` : kind}
         {fault && <span class="under"> with {fault}</span>}
       </h3>
@@ -47,18 +51,19 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
         Smallest example: <RunLink run={smallest}>{smallest.headline}</RunLink>
         <span class="muted"> · {describeRun(smallest)}</span>
       </p>
-      {!isSecondary && <Account run={smallest} />}
+      {smallest.whyNew !== undefined && !isSecondary && <p>Why it is new: {smallest.whyNew}.</p>}
+      <Account run={smallest} isSecondary={isSecondary === true} />
       <Command what="Repeat it:" command={smallest.command} />
     </li>
   );
 }
 
 /** The story, what shrinking has shown, and the replay. */
-function Account({ run }: { readonly run: RunDot }) {
+function Account({ run, isSecondary }: { readonly run: RunDot; readonly isSecondary: boolean }) {
   const { path } = useContext(Store);
   const { shrunk } = run;
   const story = (shrunk?.id === undefined ? run.story : shrunk.story) ?? [];
-  const command = nextCommand(run, (id) => (path === undefined ? id : `${path}/${id}`));
+  const command = nextCommand(run, (id) => (path === undefined ? id : `${path}/${id}`), isSecondary);
   return (
     <>
       {story.length > 0 && <pre class="short-story">{story.join('\n')}</pre>}

@@ -8,14 +8,20 @@ import { reportOf, Store } from './state.ts';
 /** A verdict marker that links to the run's report. Both colour and shape encode the verdict. */
 export function Dot({ run }: { readonly run: RunDot }) {
   const report = reportOf(useContext(Store).base, run);
-  const label = [`${run.verdict}, ${seedOrRaces(run)}`, run.headline].filter(Boolean).join(': ');
+  const accepted = run.accepted && `accepted ${run.accepted.join(', ')}`;
+  const label = [`${run.verdict}, ${seedOrRaces(run)}`, run.headline, accepted].filter(Boolean).join(': ');
   const attributes = { class: `run-dot ${run.verdict}`, title: label, 'aria-label': label };
   // Hundreds of passes would obstruct keyboard navigation. They remain reachable in the run list.
   const focus = isFailure(run) ? {} : { tabIndex: -1 };
   return report === undefined ? <span role="img" {...attributes} /> : <a href={report} {...attributes} {...focus} />;
 }
 
-export function RunLink({ run, children }: { readonly run: RunDot; readonly children: ComponentChildren }) {
+interface RunLinkProps {
+  readonly run: Pick<RunDot, 'id' | 'missing'>;
+  readonly children: ComponentChildren;
+}
+
+export function RunLink({ run, children }: RunLinkProps) {
   const report = reportOf(useContext(Store).base, run);
   return report === undefined ? <span>{children}</span> : <a href={report}>{children}</a>;
 }

@@ -228,7 +228,7 @@ test('passes only if every test has passed or missed its point, and its CI resul
       );
       if (verdict === 'pass') expect(unsettled).toEqual([]);
       if (record.runs.some(({ kind }) => kind === 'lost write')) expect(verdict).toBe('violation');
-      const { cases } = resultsOf({ store: 'store', record, overview: { cells: [], groups: [] } });
+      const { cases } = resultsOf({ store: 'store', record, overview: { cells: [], groups: [], restated: [] } });
       expect(cases.every((one) => one.verdict === 'pass')).toBe(verdict === 'pass');
     }),
     { seed: 1, numRuns: 100 },

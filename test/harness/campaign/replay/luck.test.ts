@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { baselineOf } from '../../../../harness/campaign/replay/baseline.ts';
 import { cleanReplaysNeeded, luckOf, whyNotClean } from '../../../../harness/campaign/replay/luck.ts';
 import { missedRolesNote } from '../../../../harness/schedule/role-tracker.ts';
 import { coverageCheckSchema } from '../../../../harness/store/conditions.ts';
@@ -43,7 +44,7 @@ const runWith = (unmet: object[], reads = 6, findings: object[] = []) =>
 test('an undecided replay counts as clean only if it tested about as much as the run that failed', () => {
   const small = [{ name: 'enough read' }, { name: 'pause took hold' }];
   const why = (...parts: Parameters<typeof runWith>) =>
-    whyNotClean(runWith(...parts), runWith([...small, { name: 'recovered' }]));
+    whyNotClean(runWith(...parts), baselineOf(runWith([...small, { name: 'recovered' }])));
   expect(why(small)).toBeUndefined();
   expect(why(small, 2)).toBe('2 read operations succeeded, but 6 in the run that failed');
   expect(why(small, 6, [{ verdict: 'undecided', why: 'out of time' }])).toBe('out of time');
@@ -59,7 +60,7 @@ test('an undecided replay counts as clean only if it tested about as much as the
 
 test('a pass does not count if its faults may have hit other roles than in the run that failed', () => {
   const note = `${missedRolesNote} kill at 1.0 s`;
-  const missed = { verdict: { verdict: 'pass', notes: [note] } } as never;
-  expect(whyNotClean(missed, runWith([]))).toBe(note);
-  expect(whyNotClean(missed, missed)).toBeUndefined();
+  const missed = { record: { operations: {} }, verdict: { verdict: 'pass', notes: [note], findings: [], vacuity: [] } } as never;
+  expect(whyNotClean(missed, baselineOf(runWith([])))).toBe(note);
+  expect(whyNotClean(missed, baselineOf(missed))).toBeUndefined();
 });

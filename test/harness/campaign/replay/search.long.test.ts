@@ -72,7 +72,7 @@ async function search(kindOf: KindOf, forMs = 3_600_000) {
   void time.sleep(forMs, stop.signal).then(() => stop.abort());
   const searching = searchSmaller({
     schedule: whole,
-    kind: 'lost write',
+    sought: { kind: 'lost write' },
     momentsMs: [culprit.untilMs],
     momentsOf: async (_, given) => [culpritIn(given)?.untilMs ?? limitMs(given) / 2],
     replayer,
@@ -151,7 +151,7 @@ test('errors in a row end the search', async () => {
 
 async function causeOf(actions: Action[], kindOf: KindOf) {
   const { time, stored, replayer } = fakeReplayer(kindOf);
-  const subject = { original: whole, schedule: { ...whole, actions }, kind: 'lost write', estimatedRate: 0.8 };
+  const subject = { original: whole, schedule: { ...whole, actions }, sought: { kind: 'lost write' }, estimatedRate: 0.8 };
   const progress = { show: () => undefined, log: () => undefined };
   const measured = await time.run(
     measure(subject, { replayer, times: 10, signal: new AbortController().signal, progress }),

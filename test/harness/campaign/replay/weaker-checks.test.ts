@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { baselineOf } from '../../../../harness/campaign/replay/baseline.ts';
 import { weakerChecks } from '../../../../harness/campaign/replay/weaker-checks.ts';
 import { verdictOf } from '../../../../harness/run/verdict/verdict.ts';
 import { evidenceOf } from '../../run/verdict/script.ts';
@@ -20,11 +21,11 @@ test.each([
   [{ status: 'term=1 applied=7' }, "the status no longer has 'digest'"],
   [{ status: 'applied=7 digest=a' }, "the status no longer has 'term'"],
 ])('a replay with %j checks less', (changes, reason) => {
-  expect(weakerChecks(runOf(changes), runOf({}))).toEqual([reason]);
+  expect(weakerChecks(runOf(changes), baselineOf(runOf({})))).toEqual([reason]);
 });
 
 test('stricter checks can confirm a fix', () => {
-  expect(weakerChecks(runOf({ bound: 'bound=1', guarantees: { logErrors: ['panic', 'fatal'] } }), runOf({}))).toEqual(
+  expect(weakerChecks(runOf({ bound: 'bound=1', guarantees: { logErrors: ['panic', 'fatal'] } }), baselineOf(runOf({})))).toEqual(
     [],
   );
 });
@@ -32,5 +33,5 @@ test('stricter checks can confirm a fix', () => {
 test('a run without observations needs the check that it failed', () => {
   const { record, verdict } = runOf({});
   verdict.findings.push({ checker: 'replicas agree', verdict: 'violation', why: 'they differ', operations: [] });
-  expect(weakerChecks(runOf({}), { record, verdict })).toEqual(["the check 'replicas agree' did not run"]);
+  expect(weakerChecks(runOf({}), baselineOf({ record, verdict }))).toEqual(["the check 'replicas agree' did not run"]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
-import { firstFailureOf } from '../../../../harness/diagnosis/diagnose.ts';
+import { firstFailureOf } from '../../../../harness/diagnosis/found-failures.ts';
 import { findingRecord } from '../../../../harness/store/run-record.ts';
 import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
 import { atReads } from '../../../../harness/workloads/weak-reads.ts';

@@ -1,0 +1,55 @@
+import { resolve } from 'node:path';
+import { readAcceptance } from '../campaign/kept/accepted.ts';
+import { keptFiles, readKept } from '../campaign/kept/kept-file.ts';
+import { keptLines } from '../campaign/kept/output.ts';
+import type { KeptResult } from '../campaign/kept/result.ts';
+import { testAll } from '../campaign/kept/test-all.ts';
+import { activateConfig } from '../config/in-use.ts';
+import type { LoadApi } from '../config/load.ts';
+import { plan } from '../run/plan.ts';
+import { defined } from '../support/defined.ts';
+import { requireWritable } from '../support/host.ts';
+import { painter } from '../support/terminal.ts';
+
+export { keptFiles, nameOfKept } from '../campaign/kept/kept-file.ts';
+
+/**
+ * Options of `testKeptFindings`.
+ *
+ * @example
+ * import type { KeptOptions } from 'faultline/vitest';
+ *
+ * export const options: KeptOptions = { findings: ['lost-write-kill'], options: { binary: 'build/debug/db' } };
+ */
+export interface KeptOptions {
+  /** Names, files or directories. Default: all files in `faultline-findings`. */
+  readonly findings?: readonly string[];
+  /** Replace options of the system. */
+  readonly options?: Readonly<Record<string, string>>;
+  /** Default: `faultline-accepted.yaml`. */
+  readonly acceptFile?: string;
+  /** The config file. Default: the one in the working directory. */
+  readonly config?: string;
+  /** Receives the replays that fail. Default: `store`. */
+  readonly store?: string;
+}
+
+/** Tests one kept finding, like `faultline test`. @throws Error if a file cannot be read */
+export async function testKept(
+  path: string,
+  given: KeptOptions & { readonly signal: AbortSignal },
+  loadApi: LoadApi,
+): Promise<KeptResult & { readonly explanation: string }> {
+  await activateConfig(given.config, loadApi);
+  const store = resolve(given.store ?? 'store');
+  requireWritable(store);
+  const { accepted, warnings } = readAcceptance(given.acceptFile, [...keptFiles(given.findings), ...keptFiles()]);
+  const results = await testAll([readKept(path)], {
+    store,
+    accepted,
+    signal: given.signal,
+    withSettings: (request) => plan({ ...request, options: { ...request.options, ...given.options } }).request,
+  });
+  const result = defined(results[0], 'each finding has a result');
+  return { ...result, explanation: [...keptLines(result, store, painter(false)), ...warnings].join('\n') };
+}

@@ -1,0 +1,109 @@
+/** The file of a kept finding: YAML in the user's repository, format version 1. */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, extname, join, relative, resolve } from 'node:path';
+import { Document, isMap, isSeq, visit } from 'yaml';
+import { z } from 'zod';
+import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
+import { type Schedule, scheduleSchema } from '../../schedule/schedule.ts';
+import { UsageError } from '../../support/errors.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { readTextFile } from '../../support/text-file.ts';
+import { baselineSchema } from '../replay/baseline.ts';
+import { inProject } from './project-paths.ts';
+
+export const keptDirectory = 'faultline-findings';
+
+const schema = z.strictObject({
+  version: z.literal(1, { error: 'expected 1; a file of a later format needs a later release of faultline' }),
+  /** The system's name, as in the records of its runs. */
+  system: z.string(),
+  /** The kinds of violation that the finding shows, the main one first. */
+  kinds: z.tuple([z.string()], z.string()),
+  /** See `patternOf`. If present, they identify the finding. */
+  messages: z.array(z.string()).exactOptional(),
+  /** The kinds of fault without which it does not show. */
+  needs: z.array(z.string()),
+  /** Absent if no replay has shown the finding. */
+  replay: z
+    .strictObject({
+      rate: z
+        .strictObject({ failed: z.int().positive(), replays: z.int().positive() })
+        .refine(({ failed, replays }) => failed <= replays, 'expected no more failures than replays'),
+      /** The options whose values were left out, because they are secrets or paths outside the project. */
+      requiredOptions: z.array(z.string()).exactOptional(),
+      checked: baselineSchema,
+      schedule: scheduleSchema,
+    })
+    .exactOptional(),
+});
+
+export type KeptContent = z.output<typeof schema>;
+export type KeptReplay = NonNullable<KeptContent['replay']>;
+
+export interface KeptFinding extends KeptContent {
+  /** The file's name, without its extension. */
+  readonly name: string;
+  readonly path: string;
+}
+
+export const nameOfKept = (path: string): string => basename(path, extname(path));
+
+/** The paths in the schedule are those of the checkout that the file is in. @throws UsageError */
+export function readKept(path: string): KeptFinding {
+  try {
+    const { replay, ...content } = LocatedYaml.parse(readTextFile(path, 'kept finding'), path).as(schema);
+    const located = replay && { ...replay, schedule: inProject(replay.schedule, projectOf(path)) };
+    return { ...content, ...(located && { replay: located }), name: nameOfKept(path), path };
+  } catch (error) {
+    throw error instanceof FileError ? new UsageError(error.message, { cause: error }) : error;
+  }
+}
+
+export const projectOf = (path: string): string => dirname(dirname(resolve(path)));
+
+/**
+ * Each argument is a file, a directory, or the name of a finding in the default directory.
+ *
+ * @throws UsageError
+ */
+export function keptFiles(given: readonly string[] = []): string[] {
+  if (given.length === 0) return existsSync(keptDirectory) ? filesIn(keptDirectory) : [];
+  const all = given.flatMap((one) => {
+    const path = [one, join(keptDirectory, `${one}.yaml`)].find((candidate) => existsSync(candidate));
+    if (path === undefined)
+      throw new UsageError(`'${one}' is not a kept finding; ${keptDirectory} has one file for each`);
+    return statSync(path).isDirectory() ? filesIn(path) : path;
+  });
+  return [...new Set(all.map((path) => relative('', path)))];
+}
+
+const filesIn = (directory: string): string[] =>
+  readdirSync(directory)
+    .filter((name) => /^[^.].*\.ya?ml$/i.test(name))
+    .sort()
+    .map((name) => join(directory, name));
+
+/** These are written with a line for each entry. Everything inside them is on one line. */
+const blocks = ['replay', 'checked', 'guarantees', 'schedule', 'request', 'messages', 'deeds', 'operations'];
+
+/** `story` becomes the comment at the top. */
+export function serialiseKept({ replay, ...head }: KeptContent, story: readonly string[]): string {
+  const stored = replay && { replay: { ...replay, schedule: storedSchedule(replay.schedule) } };
+  const document = new Document({ ...head, ...stored }, { aliasDuplicateObjects: false });
+  visit(document, {
+    Pair(_, { key, value }) {
+      if (!isMap(value) && !isSeq(value)) return undefined;
+      value.flow = !blocks.includes(String(key));
+      if (isSeq(value)) for (const item of value.items) if (isMap(item)) item.flow = true;
+      return isSeq(value) || value.flow ? visit.SKIP : undefined;
+    },
+  });
+  document.commentBefore = story.map((line) => ` ${oneLine(line)}`.trimEnd()).join('\n');
+  return document.toString({ lineWidth: 0, singleQuote: true });
+}
+
+const storedSchedule = ({ actions, operations, ...head }: Schedule): object => ({
+  ...head,
+  deeds: actions,
+  operations,
+});

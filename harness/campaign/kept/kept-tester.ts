@@ -1,0 +1,155 @@
+/** Runs kept findings as regression tests. */
+
+import { requireKnownOperations } from '../../run/known-operations.ts';
+import type { RunRequest } from '../../run/plan.ts';
+import { publish } from '../../run/stored-run.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
+import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import { defined } from '../../support/defined.ts';
+import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { counted } from '../../support/format.ts';
+import { monotonicMs } from '../../support/host.ts';
+import { idIn } from '../finished-run.ts';
+import { type Attempt, type CheckedRun, type ExecutorReplayer, variantOf } from '../replay/attempts.ts';
+import { type RunRecords, readRunRecords } from '../replay/baseline.ts';
+import { whyNotClean } from '../replay/luck.ts';
+import { weakerChecks } from '../replay/weaker-checks.ts';
+import { shortStory } from '../short-story.ts';
+import { type AcceptedFinding, resembles } from './accepted.ts';
+import { proofRequestOf, whyUnproven } from './fault-proof.ts';
+import type { KeptFinding, KeptReplay } from './kept-file.ts';
+import { replaysNeeded } from './replay-count.ts';
+import type { KeptResult } from './result.ts';
+import { triage } from './triage.ts';
+
+export interface KeptTesterOptions {
+  readonly replayer: Pick<ExecutorReplayer, 'untilRoom' | 'replay' | 'run' | 'discard'>;
+  readonly store: string;
+  readonly accepted: readonly AcceptedFinding[];
+  readonly signal: AbortSignal;
+  /** Applies the user's flags. @throws UsageError */
+  readonly withSettings: (request: RunRequest, name: string) => RunRequest;
+}
+
+interface Outcome extends Pick<KeptResult, 'state' | 'why' | 'story'> {
+  readonly directory?: string;
+}
+
+const verdicts: Readonly<Record<KeptResult['state'], KeptResult['verdict']>> = {
+  fixed: 'pass',
+  accepted: 'pass',
+  'accepted, but not found': 'pass',
+  recurred: 'violation',
+  new: 'violation',
+  undecided: 'undecided',
+  error: 'error',
+};
+
+/** A busy machine may spoil a few replays, which are then repeated. */
+const minSpoiledReplays = 3;
+
+export class KeptTester {
+  readonly #options: KeptTesterOptions;
+
+  constructor(options: KeptTesterOptions) {
+    this.#options = options;
+  }
+
+  async test(finding: KeptFinding): Promise<KeptResult> {
+    const { name, system } = finding;
+    const { store } = this.#options;
+    const startMs = monotonicMs();
+    const tally = { replays: 0 };
+    const { directory, ...outcome } = await this.#outcomeOf(finding, tally).catch((error: unknown): Outcome => {
+      if (error instanceof UsageError) return { state: 'undecided', why: `it cannot be replayed: ${error.message}` };
+      if (error instanceof EnvironmentError) return { state: 'error', why: error.message };
+      throw error;
+    });
+    if (directory !== undefined) await publish(store, directory);
+    const reason = this.#reasonFor(finding);
+    return {
+      name,
+      system,
+      verdict: verdicts[outcome.state],
+      ...outcome,
+      ...(reason !== undefined && { reason }),
+      ...tally,
+      wallMs: Math.round(monotonicMs() - startMs),
+      ...(directory !== undefined && { id: idIn(store, directory) }),
+    };
+  }
+
+  #reasonFor({ name }: KeptFinding): string | undefined {
+    return this.#options.accepted.find((one) => one.name === name)?.reason;
+  }
+
+  async #outcomeOf(finding: KeptFinding, tally: { replays: number }): Promise<Outcome> {
+    const { replayer, signal } = this.#options;
+    const isAccepted = this.#reasonFor(finding) !== undefined;
+    const { replay } = finding;
+    const needed = replay && replaysNeeded(replay);
+    if (replay === undefined || needed === undefined)
+      return {
+        state: isAccepted ? 'accepted' : 'undecided',
+        why: 'it is too rare to tell by replays whether it is fixed',
+      };
+    const schedule = this.#scheduleOf(finding, replay);
+    const proof = proofRequestOf(schedule);
+    for (let clean = 0; clean < needed; ) {
+      const run = await this.#examine(finding, await replayer.replay(variantOf(schedule, tally.replays++), signal));
+      if ('state' in run) return run;
+      const doubt = whyNotClean(run, replay.checked) ?? weakerChecks(run, replay.checked)[0];
+      if (doubt === undefined) clean++;
+      else if (tally.replays - clean >= Math.max(minSpoiledReplays, needed / 2))
+        return { state: 'undecided', why: `its replays prove nothing: ${doubt}`, directory: run.directory };
+      await replayer.discard(run);
+    }
+    if (proof !== undefined) {
+      const run = await this.#examine(finding, await replayer.run({ request: proof }, signal));
+      if ('state' in run) return run;
+      const why = whyUnproven(run, schedule);
+      if (why !== undefined)
+        return { state: 'undecided', why: `its faults can no longer be injected: ${why}`, directory: run.directory };
+      await replayer.discard(run);
+    }
+    const { failed, replays } = replay.rate;
+    const why = `${counted(needed, 'clean replay')}; with the bug, ${failed} of ${replays} failed`;
+    return { state: isAccepted ? 'accepted, but not found' : 'fixed', why };
+  }
+
+  /** @throws UsageError */
+  #scheduleOf({ name, path }: KeptFinding, { schedule, requiredOptions = [] }: KeptReplay): Schedule {
+    const request = this.#options.withSettings(schedule.request, name);
+    const missing = requiredOptions.find((option) => !Object.hasOwn(request.options, option));
+    if (missing !== undefined)
+      throw new UsageError(`${path} has no value for '${missing}'; run faultline test --option ${missing}=VALUE`);
+    requireKnownOperations({ ...schedule, request }, path);
+    return { ...schedule, request };
+  }
+
+  /** Resolves to the run, unless it decides the test. */
+  async #examine(finding: KeptFinding, attempt: Attempt): Promise<Outcome | (CheckedRun & RunRecords)> {
+    if (attempt.outcome === 'interrupted') return { state: 'undecided', why: 'interrupted' };
+    if (attempt.outcome === 'error') return { state: 'error', why: attempt.why };
+    const { run } = attempt;
+    const outcome = run.verdict.verdict === 'violation' ? await this.#judgeViolation(finding, run) : undefined;
+    return outcome ?? { ...run, ...defined(await readRunRecords(run.directory), 'a checked run has its records') };
+  }
+
+  /** Undefined if the run shows only other findings, which are accepted. */
+  async #judgeViolation(finding: KeptFinding, run: CheckedRun): Promise<Outcome | undefined> {
+    const { replayer, signal } = this.#options;
+    const accepted = this.#options.accepted.filter(({ system }) => system === finding.system);
+    const own = failuresIn(run.verdict.diagnosis).find((failure) => resembles(failure, finding));
+    const told = ({ headline, story = [] }: OtherFailure, directory = run.directory) => ({
+      why: headline,
+      story: shortStory(story),
+      directory,
+    });
+    if (own !== undefined && this.#reasonFor(finding) === undefined) return { state: 'recurred', ...told(own) };
+    const { newFinding } = await triage(run, accepted, { replayer, signal, own: finding });
+    const [failure] = newFinding?.failures ?? [];
+    if (failure !== undefined) return { state: 'new', ...told(failure, newFinding?.directory) };
+    return own && { state: 'accepted', ...told(own) };
+  }
+}

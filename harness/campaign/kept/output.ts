@@ -1,0 +1,67 @@
+/** The results of kept findings, for the terminal and for CI. */
+import { join, relative } from 'node:path';
+import { wrapWithPrefix } from '../../report/wrap.ts';
+import { files } from '../../store/names.ts';
+import { shellCommand } from '../../support/format.ts';
+import { oneLine, type Paint, verdictStyle } from '../../support/terminal.ts';
+import type { CiResults } from '../ci/results.ts';
+import { width, wrappedStoryLine } from '../format.ts';
+import type { KeptResult } from './result.ts';
+
+const labelWidth = 10;
+
+/** One sentence, without the verdict. */
+export function describeKept({ name, state, why, reason }: KeptResult): string {
+  switch (state) {
+    case 'accepted':
+      return `${name}: ${why} (${reason})`;
+    case 'accepted, but not found':
+      return `${name}: accepted, but not found: ${why}. Delete its entry, so that it fails if it returns`;
+    case 'recurred':
+      return `${name} has recurred: ${why}`;
+    case 'new':
+      return `${name} shows a new finding: ${why}`;
+    default:
+      return `${name}: ${why}`;
+  }
+}
+
+export const labelOfKept = ({ state, verdict }: KeptResult): string => (state === 'accepted' ? state : verdict);
+
+export function keptLines(result: KeptResult, store: string, paint: Paint): string[] {
+  const { verdict, id, story = [] } = result;
+  const label = labelOfKept(result);
+  const [first = '', ...rest] = wrapWithPrefix(label.padEnd(labelWidth), oneLine(describeKept(result)), width);
+  const text = [paint(verdictStyle(verdict), label) + first.slice(label.length), ...rest];
+  if (verdict === 'pass' || id === undefined) return text;
+  return [...text, ...story.flatMap(wrappedStoryLine), `  report    ${oneLine(join(store, id, files.report))}`];
+}
+
+export function resultsOfKept(results: readonly KeptResult[], store: string, startedAt: Date): CiResults {
+  const repeatOf = ({ name }: KeptResult): string => shellCommand(['npx', 'faultline', 'test', name]);
+  return {
+    title: 'faultline test',
+    startedAt,
+    cases: results.map((result) => ({
+      group: `${result.system}.kept`,
+      name: result.name,
+      verdict: result.verdict,
+      seconds: result.wallMs / 1000,
+      headline: describeKept(result),
+      ...(result.verdict === 'pass' && { explanation: [describeKept(result)] }),
+      details: [
+        ...(result.story ?? []),
+        ...(result.id === undefined ? [] : [`run ${relative('', join(store, result.id))}`]),
+        `repeat ${repeatOf(result)}`,
+      ],
+    })),
+    problems: results.flatMap((result) => {
+      const { verdict, name, story = [] } = result;
+      const text = [describeKept(result), ...story].join('\n');
+      return verdict === 'pass' ? [] : { verdict, title: `kept finding ${name}`, text, repeat: repeatOf(result) };
+    }),
+    notes: results
+      .filter(({ verdict, reason }) => verdict === 'pass' && reason !== undefined)
+      .map((result) => `${labelOfKept(result)}: ${describeKept(result)}`),
+  };
+}

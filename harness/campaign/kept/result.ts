@@ -1,0 +1,20 @@
+import { z } from 'zod';
+
+/** The result of testing a kept finding, as in `faultline test --json` and in a campaign's record. */
+export const keptResultSchema = z.object({
+  name: z.string(),
+  system: z.string(),
+  verdict: z.enum(['pass', 'violation', 'undecided', 'error']),
+  /** `recurred` and `new` are violations: the finding's own, or another one. */
+  state: z.enum(['fixed', 'recurred', 'new', 'accepted', 'accepted, but not found', 'undecided', 'error']),
+  why: z.string(),
+  /** Only for an accepted finding. */
+  reason: z.string().exactOptional(),
+  replays: z.number(),
+  wallMs: z.number(),
+  /** The run that shows the result, relative to the store. */
+  id: z.string().exactOptional(),
+  story: z.array(z.string()).exactOptional(),
+});
+
+export type KeptResult = z.infer<typeof keptResultSchema>;

@@ -1,0 +1,206 @@
+/**
+ * Decides whether the violations of a run are accepted findings. A message identifies its finding. Any other violation
+ * must have a finding's kind, recur with only that finding's faults, and not recur without them. In doubt, it is new.
+ */
+import { join } from 'node:path';
+import type { Action } from '../../../nemesis/actions/action.ts';
+import { formatList } from '../../diagnosis/grammar.ts';
+import { writeReport } from '../../report/write-report.ts';
+import { plan } from '../../run/plan.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
+import { readSchedule } from '../../schedule/schedule-file.ts';
+import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import { readRunRecord } from '../../store/layout.ts';
+import { files } from '../../store/names.ts';
+import type { VerdictRecord } from '../../store/run-record.ts';
+import { UsageError } from '../../support/errors.ts';
+import { type CheckedRun, type Replayer, variantOf } from '../replay/attempts.ts';
+import { isEvidenceOfAbsence } from '../replay/measure.ts';
+import { momentsOf } from '../replay/moments.ts';
+import { faultOf } from '../replay/needs.ts';
+import { RunParts, weakened } from '../replay/parts.ts';
+import { windowsOf } from '../replay/removals.ts';
+import { resembles, unexplainedBy, unknownMessage } from './accepted.ts';
+import type { KeptFinding } from './kept-file.ts';
+
+export interface NewFinding {
+  /** The run itself, or a replay of it that shows the finding more clearly. */
+  readonly directory: string;
+  /** At least one. */
+  readonly failures: readonly OtherFailure[];
+  readonly why: string;
+}
+
+export interface Triage {
+  /** The names of the accepted findings that the run shows. */
+  readonly accepted: readonly string[];
+  readonly newFinding?: NewFinding;
+  /** Set if the run would be undecided without its accepted violations. */
+  readonly undecided?: string;
+}
+
+export interface TriageOptions {
+  readonly replayer: Replayer;
+  readonly signal: AbortSignal;
+  /** The run is a replay of this finding, so its kinds need no further evidence. */
+  readonly own?: KeptFinding | undefined;
+}
+
+export async function triage(
+  run: CheckedRun,
+  accepted: readonly KeptFinding[],
+  options: TriageOptions,
+): Promise<Triage> {
+  const { directory, verdict } = run;
+  const failures = failuresIn(verdict.diagnosis);
+  const shown = accepted.filter(
+    (finding) =>
+      (finding.messages !== undefined || finding.path === options.own?.path) &&
+      failures.some((failure) => resembles(failure, finding)),
+  );
+  const result = (rest: Omit<Triage, 'accepted'>): Triage => ({ accepted: shown.map(({ name }) => name), ...rest });
+  const [unknown, ...more] = unexplainedBy(accepted, verdict.diagnosis);
+  if (unknown !== undefined) {
+    const what = unknownMessage(unknown, accepted) === undefined ? 'kind of violation' : 'message';
+    const why = `no accepted finding has this ${what}`;
+    return result({ newFinding: { directory, failures: [unknown, ...more], why } });
+  }
+  for (;;) {
+    const [failure, ...others] = unexplainedBy(shown, verdict.diagnosis);
+    if (failure === undefined) break;
+    const found = await new Attribution(directory, failure, accepted, options).find();
+    if ('name' in found) shown.push(found);
+    else return result({ newFinding: { directory, failures: [failure, ...others], ...found } });
+  }
+  const undecided = whyUndecided(verdict);
+  return result(undecided === undefined ? {} : { undecided });
+}
+
+/** These end a run or its service, so its coverage is incomplete by their nature. */
+const endingKinds = ['node crashed', 'no progress', 'no recovery'];
+
+function whyUndecided({ diagnosis, findings, vacuity, why }: VerdictRecord): string | undefined {
+  if (diagnosis === undefined) return why;
+  const hasEnded =
+    diagnosis.invariant !== undefined || failuresIn(diagnosis).some(({ kind }) => endingKinds.includes(kind));
+  const unmet = vacuity.find(({ ok, cause }) => !ok && (!hasEnded || cause === 'missed'));
+  return unmet?.what ?? (hasEnded ? undefined : findings.find(({ verdict }) => verdict === 'undecided')?.why);
+}
+
+type Mismatch = Pick<NewFinding, 'why'> & Partial<NewFinding>;
+
+/** The indexes of the windows around a violation that are replayed, until one shows it. See `windowsOf`. */
+const triedWindows = [0, 1, 2, 3, 1, 3];
+/** For each fault that a finding needs. */
+const replaysWithoutFault = 2;
+
+/** Finds the accepted finding behind one failure, by replaying its run with fewer faults. */
+class Attribution {
+  readonly #directory: string;
+  readonly #failure: OtherFailure;
+  readonly #accepted: readonly KeptFinding[];
+  readonly #options: TriageOptions;
+
+  constructor(directory: string, failure: OtherFailure, accepted: readonly KeptFinding[], options: TriageOptions) {
+    this.#directory = directory;
+    this.#failure = failure;
+    this.#accepted = accepted;
+    this.#options = options;
+  }
+
+  async find(): Promise<KeptFinding | Mismatch> {
+    let schedule: Schedule;
+    try {
+      schedule = readSchedule(join(this.#directory, files.schedule));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      return { why: `it cannot be replayed: ${error.message}` };
+    }
+    let mismatch: Mismatch = { why: 'no accepted finding has this kind of violation' };
+    for (const finding of this.#accepted.filter((one) => resembles(this.#failure, one))) {
+      const found = await this.#mismatchWith(finding, schedule);
+      if (found === undefined) return finding;
+      mismatch = found;
+      if (mismatch.directory !== undefined) break;
+    }
+    return mismatch;
+  }
+
+  async #mismatchWith(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
+    const lacking = finding.needs.filter((fault) => !faultsIn(schedule).includes(fault));
+    if (lacking.length > 0) return { why: `${finding.name} needs ${formatList(lacking)}, which this run lacks` };
+    const hasOtherFaults = schedule.actions.some((action) => !finding.needs.includes(faultOf(action)));
+    return (hasOtherFaults ? await this.#withOnly(finding, schedule) : undefined) ?? this.#without(finding, schedule);
+  }
+
+  /** The finding's faults must be enough. */
+  async #withOnly(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
+    const { name, needs } = finding;
+    const description = needs.length === 0 ? 'without faults' : `with only ${formatList(needs)}`;
+    const windows = await this.#windows(schedule);
+    for (const [at, index] of triedWindows.entries()) {
+      const window = windows[index] ?? schedule;
+      const actions = window.actions.flatMap((action) => reducedTo(needs, action));
+      const replayed = await this.#replay(variantOf({ ...window, actions }, at), description);
+      if ('why' in replayed) return replayed;
+      if (failuresIn(replayed.shown.diagnosis).some((failure) => resembles(failure, finding))) return undefined;
+    }
+    return { why: `unlike ${name}, it did not recur in ${triedWindows.length} replays ${description}` };
+  }
+
+  /** The run must not fail without one of the finding's faults. */
+  async #without({ needs }: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
+    const { whole } = new RunParts(schedule);
+    for (const fault of needs) {
+      const others = faultsIn(whole).filter((one) => one !== fault && !(fault === 'kill' && killsWith.includes(one)));
+      const actions = whole.actions.flatMap((action) => reducedTo(others, action));
+      for (let at = 0; at < replaysWithoutFault; at++) {
+        const replayed = await this.#replay(variantOf({ ...whole, actions }, at), `without ${fault}`);
+        if ('why' in replayed) return replayed;
+        if (replayed.shown.verdict !== 'violation' && !isEvidenceOfAbsence(replayed.shown))
+          return { why: `a replay without ${fault} proved nothing: ${replayed.shown.why}` };
+      }
+    }
+    return undefined;
+  }
+
+  async #windows(schedule: Schedule): Promise<(Schedule | undefined)[]> {
+    const read = await readRunRecord(this.#directory);
+    const loadNs = (read.ok && read.record.phases.find(({ name }) => name === 'load')?.startNs) || 0;
+    const run = new RunParts(schedule);
+    const rest = { run, removed: new Set([]), momentsMs: momentsOf(this.#failure, schedule, loadNs) };
+    return windowsOf(rest, plan(run.whole.request).failoverMs).map(({ parts }) => run.without(new Set(parts)));
+  }
+
+  /** A replay is kept if it shows a violation that no accepted finding can have caused with its faults. */
+  async #replay(schedule: Schedule, description: string): Promise<{ readonly shown: VerdictRecord } | Mismatch> {
+    const { replayer, signal } = this.#options;
+    const attempt = await replayer.replay(schedule, signal);
+    if (attempt.outcome === 'interrupted') return { why: 'its replays were interrupted' };
+    if (attempt.outcome === 'error') return { why: `a replay could not be run: ${attempt.why}` };
+    const { directory, verdict } = attempt.run;
+    const faults = faultsIn(schedule);
+    const possible = this.#accepted.filter(
+      ({ messages, needs }) => messages !== undefined || needs.every((fault) => faults.includes(fault)),
+    );
+    const failures = unexplainedBy(possible, verdict.diagnosis);
+    if (failures.length === 0) {
+      await replayer.discard(attempt.run);
+      return { shown: verdict };
+    }
+    await writeReport(directory);
+    return { directory, failures, why: `it shows in a replay ${description}, where no accepted finding explains it` };
+  }
+}
+
+/** The faults that include a kill. */
+const killsWith = ['power', 'graceful-restart'];
+
+const faultsIn = ({ actions }: Schedule): string[] => [
+  ...new Set(actions.flatMap((action) => [faultOf(action), ...(action.kind === 'kill' ? ['kill'] : [])])),
+];
+
+function reducedTo(faults: readonly string[], action: Action): Action[] {
+  if (faults.includes(faultOf(action))) return [action];
+  return action.kind === 'kill' && faults.includes('kill') ? [weakened(action, new Set(['power', 'grace']))] : [];
+}

@@ -1,0 +1,96 @@
+/** How much a run has tested and checked. A replay says something about a fix only if it does about as much. */
+import { z } from 'zod';
+import { progressChecker } from '../../run/verdict/witnesses.ts';
+import { missedRolesNote } from '../../schedule/role-tracker.ts';
+import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
+import { guaranteesSchema, incidentIn, type Observations, readObservations } from '../../store/observations.ts';
+import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
+
+export interface RunRecords {
+  readonly record: RunRecord;
+  readonly verdict: VerdictRecord;
+  /** Absent for a run of an earlier release. */
+  readonly observations?: Observations | undefined;
+}
+
+export const statusFields = ['term', 'applied', 'digest'] as const;
+
+/** Part of the format of kept findings. */
+export const baselineSchema = z.strictObject({
+  /** The successful operations, by phase and then by name. */
+  successes: z.record(z.string(), z.record(z.string(), z.int())),
+  /** The checkers that found a violation. */
+  checkers: z.array(z.string()),
+  /** The requested faults that the run lacked, as after shrinking. */
+  absentFaults: z.array(z.string()),
+  /** The run could not give the nodes their recorded roles. */
+  missedRoles: z.literal(true).exactOptional(),
+  isolation: z.string().exactOptional(),
+  reads: z.enum(['linearizable', 'sequential', 'eventual']).exactOptional(),
+  progressWithinMs: z.number().exactOptional(),
+  guarantees: guaranteesSchema
+    .pick({ operations: true, needs: true, logErrors: true, invariants: true, limits: true })
+    .partial({ needs: true })
+    .exactOptional(),
+  /** What the nodes' statuses reported. */
+  status: z.strictObject({ fields: z.array(z.enum(statusFields)), groups: z.int() }).exactOptional(),
+});
+
+export type Baseline = z.infer<typeof baselineSchema>;
+
+export function baselineOf(run: RunRecords): Baseline {
+  const { record, verdict, observations } = run;
+  const { isolation, reads } = record;
+  const progressWithinMs = verdict.availability?.withinMs;
+  const successes = Object.entries(record.operations).map(([phase, counts]) => [
+    phase,
+    Object.fromEntries(Object.entries(counts).map(([f, { ok }]) => [f, ok])),
+  ]);
+  // Without a bound, the checker of progress appears only when it fails.
+  const violated = verdict.findings.filter((one) => one.verdict === 'violation' && one.checker !== progressChecker);
+  return {
+    successes: Object.fromEntries(successes),
+    checkers: [...new Set(violated.map(({ checker }) => checker))],
+    absentFaults: verdict.vacuity.flatMap(({ kind, ok, subject = '' }) =>
+      kind === 'fault-effect' && !ok ? subject : [],
+    ),
+    ...(missedRolesIn(run) !== undefined && { missedRoles: true }),
+    ...(isolation !== undefined && { isolation }),
+    ...(reads !== undefined && { reads }),
+    ...(progressWithinMs !== undefined && { progressWithinMs }),
+    ...(observations && { guarantees: guaranteesIn(observations), status: statusIn(observations) }),
+  };
+}
+
+function guaranteesIn({ guarantees }: Observations): NonNullable<Baseline['guarantees']> {
+  const { operations, needs, progress, logErrors, invariants, limits } = guarantees;
+  return {
+    operations,
+    ...(progress && { needs }),
+    ...(logErrors && { logErrors }),
+    ...(invariants && { invariants }),
+    ...(limits && { limits }),
+  };
+}
+
+export const statusIn = ({ statuses }: Observations): NonNullable<Baseline['status']> => ({
+  fields: statusFields.filter((field) => statuses.some((sample) => sample[field] !== undefined)),
+  groups: new Set(statuses.flatMap(({ group }) => group ?? [])).size,
+});
+
+/** A run of an earlier release has only the note. */
+export const missedRolesIn = ({ observations, verdict }: Omit<RunRecords, 'record'>): string | undefined =>
+  observations === undefined
+    ? verdict.notes?.find((note) => note.startsWith(missedRolesNote))
+    : incidentIn(observations, 'missed-roles')?.what;
+
+/** Undefined if the run has no record or no verdict. */
+export async function readRunRecords(directory: string): Promise<RunRecords | undefined> {
+  const [record, verdict, observed] = await Promise.all([
+    readRunRecord(directory),
+    readVerdictRecord(directory),
+    readObservations(directory),
+  ]);
+  if (!record.ok || !verdict.ok) return undefined;
+  return { record: record.record, verdict: verdict.record, ...(observed.ok && { observations: observed.record }) };
+}

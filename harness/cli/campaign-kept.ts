@@ -1,0 +1,91 @@
+/** What kept findings add to `faultline campaign`: they run first, and the accepted ones fail no run. */
+import { resolve } from 'node:path';
+import type { FinishedRun } from '../campaign/campaign.ts';
+import { type AcceptedFinding, readAcceptance } from '../campaign/kept/accepted.ts';
+import { type KeptFinding, keptFiles, readKept } from '../campaign/kept/kept-file.ts';
+import { describeKept, labelOfKept } from '../campaign/kept/output.ts';
+import type { KeptResult } from '../campaign/kept/result.ts';
+import { testAll } from '../campaign/kept/test-all.ts';
+import { triage } from '../campaign/kept/triage.ts';
+import type { JobPlan } from '../campaign/races/jobs.ts';
+import type { Sharding } from '../campaign/record.ts';
+import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
+import { readVerdictRecord } from '../store/layout.ts';
+import { counted } from '../support/format.ts';
+import { oneLine, printable } from '../support/terminal.ts';
+import { type Args, flag, logToStderr, text, warn } from './command.ts';
+import { keptSettings } from './kept-options.ts';
+
+interface KeptOptions {
+  readonly store: string;
+  readonly plans: readonly JobPlan[];
+  /** The most runs at a time. */
+  readonly jobs: number;
+  readonly sharding: Sharding | undefined;
+}
+
+export class KeptInCampaign implements AsyncDisposable {
+  readonly #args: Args;
+  readonly #options: KeptOptions;
+  readonly #findings: readonly KeptFinding[];
+  readonly #accepted: readonly AcceptedFinding[];
+  readonly #replayer: LocalReplayer;
+
+  /** @throws UsageError if a kept finding or the list of accepted ones cannot be read */
+  constructor(args: Args, options: KeptOptions) {
+    const { store, plans, jobs, sharding } = options;
+    const { accepted, warnings } = readAcceptance(text(args, 'accept-file'));
+    for (const line of warnings) warn(line);
+    const findings = (args.kept === false ? [] : keptFiles().map(readKept)).filter((finding) =>
+      plans.some((plan) => isAbout(finding, plan)),
+    );
+    this.#args = args;
+    this.#options = options;
+    this.#findings = findings.filter((_, at) => sharding?.here.includes((at % sharding.of) + 1) ?? true);
+    this.#accepted = accepted.filter((finding) => plans.some((plan) => isAbout(finding, plan)));
+    this.#replayer = new LocalReplayer(store, jobs);
+  }
+
+  get hasAccepted(): boolean {
+    return this.#accepted.length > 0;
+  }
+
+  /** Tests the findings of this shard. */
+  async test(signal: AbortSignal): Promise<KeptResult[]> {
+    const args = this.#args;
+    const json = flag(args, 'json');
+    if (this.#findings.length === 0) return [];
+    if (!json) logToStderr(`replaying ${counted(this.#findings.length, 'kept finding')}`);
+    return testAll(this.#findings, {
+      store: this.#options.store,
+      accepted: this.#accepted,
+      signal,
+      environment: text(args, 'environment'),
+      withSettings: keptSettings(args),
+      onResult(result) {
+        if (json) process.stdout.write(`${printable(JSON.stringify({ kept: true, ...result }))}\n`);
+        else logToStderr(oneLine(`[kept] ${labelOfKept(result)}  ${describeKept(result)}`));
+      },
+    });
+  }
+
+  async triage(run: FinishedRun, signal: AbortSignal): Promise<FinishedRun> {
+    const { plan, result } = run;
+    const accepted = this.#accepted.filter((finding) => isAbout(finding, plan));
+    if (accepted.length === 0 || result.kind !== 'summary' || result.summary.diagnosis === undefined) return run;
+    const directory = result.summary.dir;
+    const read = await readVerdictRecord(directory);
+    if (!read.ok) return run;
+    const options = { replayer: this.#replayer, signal };
+    return { ...run, triage: await triage({ directory, verdict: read.record }, accepted, options) };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#replayer[Symbol.asyncDispose]();
+  }
+}
+
+/** A system may be renamed, or have a second file. */
+const isAbout = ({ system, replay }: KeptFinding, plan: JobPlan): boolean =>
+  system === plan.system.name ||
+  (replay !== undefined && resolve(replay.schedule.request.system) === resolve(plan.request.system));

@@ -1,0 +1,70 @@
+/** `faultline test`: runs the kept findings as regression tests. */
+import { resolve } from 'node:path';
+import type { Argv } from 'yargs';
+import { tally } from '../campaign/ci/results.ts';
+import { readAcceptance } from '../campaign/kept/accepted.ts';
+import { keptDirectory, keptFiles, readKept } from '../campaign/kept/kept-file.ts';
+import { keptLines, resultsOfKept } from '../campaign/kept/output.ts';
+import { testAll } from '../campaign/kept/test-all.ts';
+import { exitCodes, mostSevere } from '../support/exit-codes.ts';
+import { counted } from '../support/format.ts';
+import { now, requireWritable } from '../support/host.ts';
+import { onInterrupt } from '../support/interrupt.ts';
+import { painter, printable, verdictStyle, wantsColour } from '../support/terminal.ts';
+import { CiReporter, ciOptions } from './ci-reporter.ts';
+import { type Command, flag, logToStderr, number, requiredText, text, texts, warn } from './command.ts';
+import { acceptFileOption, keptSettings, settingOptions } from './kept-options.ts';
+import { storeOption } from './store-option.ts';
+
+export const test: Command = {
+  options: (argv: Argv) =>
+    ciOptions(storeOption(argv))
+      .positional('findings', {
+        type: 'string',
+        array: true,
+        describe: `names, files or directories of kept findings; default: all in ${keptDirectory}`,
+      })
+      .options({
+        ...settingOptions,
+        'accept-file': acceptFileOption,
+        jobs: { type: 'number', defaultDescription: 'one for each CPU, up to 4', describe: 'findings at a time' },
+        json: { type: 'boolean', describe: 'print one JSON object per finding' },
+      }),
+  async run(args) {
+    const startedAt = now();
+    const paths = keptFiles(texts(args, 'findings'));
+    const findings = paths.map(readKept);
+    if (findings.length === 0) {
+      logToStderr(`faultline: no kept findings; faultline keep RUN writes one to ${keptDirectory}`);
+      return exitCodes.undecided;
+    }
+    const { accepted, warnings } = readAcceptance(text(args, 'accept-file'), [...paths, ...keptFiles()]);
+    for (const line of warnings) warn(line);
+    const store = resolve(requiredText(args, 'store'));
+    requireWritable(store);
+    const ci = new CiReporter(args);
+    const json = flag(args, 'json');
+    const paint = painter(wantsColour(process.stdout));
+    if (!json) logToStderr(`replaying ${counted(findings.length, 'kept finding')}`);
+    const interrupt = onInterrupt();
+    const results = await testAll(findings, {
+      store,
+      accepted,
+      signal: interrupt.signal,
+      jobs: number(args, 'jobs'),
+      environment: text(args, 'environment'),
+      withSettings: keptSettings(args),
+      onResult(result) {
+        const lines = json ? [printable(JSON.stringify(result))] : keptLines(result, store, paint);
+        process.stdout.write(`${lines.join('\n')}\n`);
+      },
+    });
+    const verdicts = results.map(({ verdict }) => verdict);
+    const verdict = mostSevere(verdicts);
+    if (!json)
+      process.stdout.write(`\nverdict   ${paint(verdictStyle(verdict), verdict)} (${tally(verdicts, 'finding')})\n`);
+    const ciOutcome = await ci.report(resultsOfKept(results, store, startedAt), 'finding');
+    interrupt.done();
+    return exitCodes[mostSevere([verdict, ciOutcome])];
+  },
+};
