@@ -59,6 +59,7 @@ function matrixSections({ store, record, overview, page }: FinishedCampaign, pai
       ...summarizeAccepted(record.runs).flatMap((line) => wrapWithPrefix('accepted  ', oneLine(line), width)),
     ],
     failureLines(overview, (id) => reportOf(store, id)),
+    record.runs.some(({ whyNew }) => whyNew !== undefined) ? sameAsAdvice : [],
     [...undecidedLines(record.runs), ...toleranceOf(record).lines.flatMap((line) => wrapText(oneLine(line), width))],
     repeatedLines(record.runs),
     gapsOf(record),
@@ -67,6 +68,8 @@ function matrixSections({ store, record, overview, page }: FinishedCampaign, pai
     noteLines(notesInCampaign(record.runs), overview.groups.length > 0 && page !== undefined ? 0 : maxNotes),
   ];
 }
+
+const sameAsAdvice = ['If a new finding is a known bug: npx faultline keep RUN --same-as NAME'];
 
 function reachedLines(record: CampaignRecord): string[] {
   const { reached, missed } = reachedInCampaign(record);

@@ -32,10 +32,14 @@ export function readAcceptance(acceptFile?: string, paths: readonly string[] = k
   return { accepted, warnings };
 }
 
+/** The finding's main kind is a crash, a logged error or a failed assertion, and nothing else identifies it. */
+export const isKnownByMessage = ({ kinds, messages }: Pick<KeptFinding, 'kinds' | 'messages'>): boolean =>
+  messages !== undefined && ['node crashed', 'error in log', 'assertion failed'].includes(kinds[0]);
+
 /** The failure is of a kind that the finding shows, and has one of its messages, if it has any. */
 export function resembles({ kind, messages = [] }: OtherFailure, finding: KeptFinding): boolean {
   if (!finding.kinds.includes(kind)) return false;
-  if (messages.length === 0) return finding.messages === undefined;
+  if (messages.length === 0) return !isKnownByMessage(finding);
   return messages.some((message) => finding.messages?.includes(patternOf(message)));
 }
 

@@ -1,40 +1,72 @@
 /** Turns a shrunk run into a kept finding. */
 import { rankOf } from '../../diagnosis/failures/rank.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import type { OtherFailure } from '../../store/diagnosis.ts';
+import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import { type Replayer, variantOf } from '../replay/attempts.ts';
 import type { Rate } from '../replay/luck.ts';
 import { faultOf } from '../replay/needs.ts';
-import { kindsIn, patternOf, recurs, type Sought } from '../replay/same-violation.ts';
+import { patternOf, recurs, type Sought } from '../replay/same-violation.ts';
+import { withOnly } from './fault-subsets.ts';
 import type { KeptContent } from './kept-file.ts';
 import { replaysNeeded } from './replay-count.ts';
 
-/** The kinds of failure that have messages. Each is a finding of its own. */
-const kindsWithMessages = ['node crashed', 'error in log', 'assertion failed'];
+export type Identity = Pick<KeptContent, 'kinds' | 'messages'>;
 
-/**
- * What identifies the finding. One defect often shows in several kinds, so it includes the others that were seen, unless
- * they are more severe: stale reads must not hide lost writes.
- */
-export function identityOf(
-  { kind, messages }: OtherFailure,
-  seenKinds: readonly string[],
-): Pick<KeptContent, 'kinds' | 'messages'> {
-  const others = [...new Set(seenKinds)].filter(
-    (other) => other !== kind && rankOf(other) >= rankOf(kind) && !kindsWithMessages.includes(other),
-  );
-  return { kinds: [kind, ...others], ...(messages && { messages: [...new Set(messages.map(patternOf))] }) };
+/** Adds the kinds and messages of these failures. */
+export function extended({ kinds: [main, ...kinds], messages = [] }: Identity, failures: readonly Symptom[]): Identity {
+  const others = [...new Set([...kinds, ...failures.map(({ kind }) => kind)])].filter((kind) => kind !== main);
+  const all = [...new Set([...messages, ...failures.flatMap((failure) => failure.messages ?? []).map(patternOf)])];
+  return { kinds: [main, ...others], ...(all.length > 0 && { messages: all }) };
 }
 
-/** The faults of a shrunk run, apart from those that replays have shown to be unnecessary. */
-export function needsOf({ actions }: Schedule, cause: Cause | undefined): string[] {
-  const needs = actions.map(faultOf).flatMap((fault) => {
-    const probe = cause?.needs.find((one) => one.fault === fault && one.change !== 'on a follower');
-    if (probe?.result !== 'not needed') return fault;
+export type Symptom = Pick<OtherFailure, 'kind' | 'messages'>;
+
+/**
+ * One defect often shows in several kinds, so a finding has all that its shrunk run shows. If it needs no fault, no replay
+ * can tell it from another bug later, so it leaves out the more severe ones: stale reads must not hide lost writes.
+ */
+export function identityOf(main: Symptom, seen: readonly Symptom[], needs: readonly string[]): Identity {
+  const isOwn = ({ kind, messages }: Symptom): boolean =>
+    needs.length > 0 || (messages === undefined && rankOf(kind) >= rankOf(main.kind));
+  return extended({ kinds: [main.kind] }, [main, ...seen.filter(isOwn)]);
+}
+
+interface Replays {
+  readonly replayer: Replayer;
+  readonly signal: AbortSignal;
+}
+
+const replaysOfNeeds = 5;
+
+/**
+ * The faults of a shrunk run, apart from those that it can do without. Two faults may replace each other, so a replay
+ * must confirm that it can do without all of those at once.
+ */
+export async function needsOf(
+  schedule: Schedule,
+  sought: Sought,
+  cause: Cause | undefined,
+  { replayer, signal }: Replays,
+): Promise<string[]> {
+  const all = [...new Set(schedule.actions.map(faultOf))].sort();
+  const unnecessary = cause?.needs.filter(
+    ({ result, change }) => result === 'not needed' && change !== 'on a follower',
+  );
+  const remaining = all.flatMap((fault) => {
+    const probe = unnecessary?.find((one) => one.fault === fault);
+    if (probe === undefined) return fault;
     return probe.change === 'plain kill' ? 'kill' : [];
   });
-  return [...new Set(needs)].sort();
+  const needs = [...new Set(remaining)].sort();
+  if (unnecessary === undefined || unnecessary.length < 2) return needs;
+  for (let replay = 0; replay < replaysOfNeeds; replay++) {
+    const attempt = await replayer.replay(withOnly(needs, schedule), signal);
+    if (attempt.outcome !== 'checked') break;
+    await replayer.discard(attempt.run);
+    if (recurs(attempt.run.verdict, sought)) return needs;
+  }
+  return all;
 }
 
 const minReplays = 10;
@@ -44,7 +76,7 @@ const usualTestReplays = 30;
 
 interface Measured {
   readonly rate: Rate;
-  readonly kinds: readonly string[];
+  readonly seen: readonly Symptom[];
 }
 
 /** Adds replays to a measurement. The better a low rate is known, the fewer replays each test of the finding needs. */
@@ -52,10 +84,10 @@ export async function measureFurther(
   schedule: Schedule,
   sought: Sought,
   before: Rate,
-  { replayer, signal }: { readonly replayer: Replayer; readonly signal: AbortSignal },
+  { replayer, signal }: Replays,
 ): Promise<Measured> {
   const rate = { ...before };
-  const kinds: string[] = [];
+  const seen: Symptom[] = [];
   const isEnough = (): boolean =>
     rate.replays >= minReplays && (replaysNeeded({ rate, schedule }) ?? Infinity) <= usualTestReplays;
   while (!isEnough() && rate.replays < maxMeasuringReplays) {
@@ -65,7 +97,7 @@ export async function measureFurther(
     rate.replays++;
     if (!recurs(attempt.run.verdict, sought)) continue;
     rate.failed++;
-    kinds.push(...kindsIn(attempt.run.verdict));
+    seen.push(...failuresIn(attempt.run.verdict.diagnosis));
   }
-  return { rate, kinds };
+  return { rate, seen };
 }

@@ -1,10 +1,11 @@
 /** The file of a kept finding: YAML in the user's repository, format version 1. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
-import { Document, isMap, isSeq, visit } from 'yaml';
+import { Document, isMap, isSeq, parseDocument, visit } from 'yaml';
 import { z } from 'zod';
 import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
 import { type Schedule, scheduleSchema } from '../../schedule/schedule.ts';
+import { writeFileAtomic } from '../../store/atomic-file.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { readTextFile } from '../../support/text-file.ts';
@@ -19,7 +20,7 @@ const schema = z.strictObject({
   system: z.string(),
   /** The kinds of violation that the finding shows, the main one first. */
   kinds: z.tuple([z.string()], z.string()),
-  /** See `patternOf`. If present, they identify the finding. */
+  /** See `patternOf`. A failure that has messages must have one of these. */
   messages: z.array(z.string()).exactOptional(),
   /** The kinds of fault without which it does not show. */
   needs: z.array(z.string()),
@@ -84,7 +85,7 @@ const filesIn = (directory: string): string[] =>
     .map((name) => join(directory, name));
 
 /** These are written with a line for each entry. Everything inside them is on one line. */
-const blocks = ['replay', 'checked', 'guarantees', 'schedule', 'request', 'messages', 'deeds', 'operations'];
+const blocks = ['replay', 'checked', 'schedule', 'request', 'messages', 'deeds', 'operations'];
 
 /** `story` becomes the comment at the top. */
 export function serialiseKept({ replay, ...head }: KeptContent, story: readonly string[]): string {
@@ -99,7 +100,25 @@ export function serialiseKept({ replay, ...head }: KeptContent, story: readonly 
     },
   });
   document.commentBefore = story.map((line) => ` ${oneLine(line)}`.trimEnd()).join('\n');
-  return document.toString({ lineWidth: 0, singleQuote: true });
+  return document.toString(style);
+}
+
+const style = { lineWidth: 0, singleQuote: true, flowCollectionPadding: false };
+
+/** Replaces the kinds and messages in a file, and keeps its comments. */
+export async function writeIdentity(
+  path: string,
+  { kinds, messages }: Pick<KeptContent, 'kinds' | 'messages'>,
+): Promise<void> {
+  const document = parseDocument(readTextFile(path, 'kept finding'));
+  document.set('kinds', document.createNode(kinds, { flow: true }));
+  if (messages !== undefined) {
+    document.set('messages', document.createNode(messages));
+    const replay = document.get('replay', true);
+    // The long part stays last.
+    if (document.delete('replay')) document.set('replay', replay);
+  }
+  await writeFileAtomic(path, document.toString(style));
 }
 
 const storedSchedule = ({ actions, operations, ...head }: Schedule): object => ({

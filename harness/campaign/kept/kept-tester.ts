@@ -17,6 +17,7 @@ import { weakerChecks } from '../replay/weaker-checks.ts';
 import { shortStory } from '../short-story.ts';
 import { type AcceptedFinding, resembles } from './accepted.ts';
 import { proofRequestOf, whyUnproven } from './fault-proof.ts';
+import { withOnly } from './fault-subsets.ts';
 import type { KeptFinding, KeptReplay } from './kept-file.ts';
 import { replaysNeeded } from './replay-count.ts';
 import type { KeptResult } from './result.ts';
@@ -94,7 +95,8 @@ export class KeptTester {
         why: 'it is too rare to tell by replays whether it is fixed',
       };
     const schedule = this.#scheduleOf(finding, replay);
-    const proof = proofRequestOf(schedule);
+    const neededFaults = withOnly(finding.needs, schedule);
+    const proof = proofRequestOf(neededFaults);
     for (let clean = 0; clean < needed; ) {
       const run = await this.#examine(finding, await replayer.replay(variantOf(schedule, tally.replays++), signal));
       if ('state' in run) return run;
@@ -107,7 +109,7 @@ export class KeptTester {
     if (proof !== undefined) {
       const run = await this.#examine(finding, await replayer.run({ request: proof }, signal));
       if ('state' in run) return run;
-      const why = whyUnproven(run, schedule);
+      const why = whyUnproven(run, neededFaults);
       if (why !== undefined)
         return { state: 'undecided', why: `its faults can no longer be injected: ${why}`, directory: run.directory };
       await replayer.discard(run);

@@ -3,7 +3,6 @@
  * must have a finding's kind, recur with only that finding's faults, and not recur without them. In doubt, it is new.
  */
 import { join } from 'node:path';
-import type { Action } from '../../../nemesis/actions/action.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { writeReport } from '../../report/write-report.ts';
 import { plan } from '../../run/plan.ts';
@@ -18,9 +17,10 @@ import { type CheckedRun, type Replayer, variantOf } from '../replay/attempts.ts
 import { isEvidenceOfAbsence } from '../replay/measure.ts';
 import { momentsOf } from '../replay/moments.ts';
 import { faultOf } from '../replay/needs.ts';
-import { RunParts, weakened } from '../replay/parts.ts';
+import { RunParts } from '../replay/parts.ts';
 import { windowsOf } from '../replay/removals.ts';
-import { resembles, unexplainedBy, unknownMessage } from './accepted.ts';
+import { isKnownByMessage, resembles, unexplainedBy, unknownMessage } from './accepted.ts';
+import { faultsIn, withOnly, without } from './fault-subsets.ts';
 import type { KeptFinding } from './kept-file.ts';
 
 export interface NewFinding {
@@ -53,10 +53,11 @@ export async function triage(
 ): Promise<Triage> {
   const { directory, verdict } = run;
   const failures = failuresIn(verdict.diagnosis);
-  const shown = accepted.filter(
-    (finding) =>
-      (finding.messages !== undefined || finding.path === options.own?.path) &&
-      failures.some((failure) => resembles(failure, finding)),
+  const shown = accepted.filter((finding) =>
+    failures.some(
+      (failure) =>
+        (failure.messages !== undefined || finding.name === options.own?.name) && resembles(failure, finding),
+    ),
   );
   const result = (rest: Omit<Triage, 'accepted'>): Triage => ({ accepted: shown.map(({ name }) => name), ...rest });
   const [unknown, ...more] = unexplainedBy(accepted, verdict.diagnosis);
@@ -140,8 +141,7 @@ class Attribution {
     const windows = await this.#windows(schedule);
     for (const [at, index] of triedWindows.entries()) {
       const window = windows[index] ?? schedule;
-      const actions = window.actions.flatMap((action) => reducedTo(needs, action));
-      const replayed = await this.#replay(variantOf({ ...window, actions }, at), description);
+      const replayed = await this.#replay(variantOf(withOnly(needs, window), at), description);
       if ('why' in replayed) return replayed;
       if (failuresIn(replayed.shown.diagnosis).some((failure) => resembles(failure, finding))) return undefined;
     }
@@ -152,10 +152,8 @@ class Attribution {
   async #without({ needs }: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
     const { whole } = new RunParts(schedule);
     for (const fault of needs) {
-      const others = faultsIn(whole).filter((one) => one !== fault && !(fault === 'kill' && killsWith.includes(one)));
-      const actions = whole.actions.flatMap((action) => reducedTo(others, action));
       for (let at = 0; at < replaysWithoutFault; at++) {
-        const replayed = await this.#replay(variantOf({ ...whole, actions }, at), `without ${fault}`);
+        const replayed = await this.#replay(variantOf(without(fault, whole), at), `without ${fault}`);
         if ('why' in replayed) return replayed;
         if (replayed.shown.verdict !== 'violation' && !isEvidenceOfAbsence(replayed.shown))
           return { why: `a replay without ${fault} proved nothing: ${replayed.shown.why}` };
@@ -181,7 +179,7 @@ class Attribution {
     const { directory, verdict } = attempt.run;
     const faults = faultsIn(schedule);
     const possible = this.#accepted.filter(
-      ({ messages, needs }) => messages !== undefined || needs.every((fault) => faults.includes(fault)),
+      (finding) => isKnownByMessage(finding) || finding.needs.every((fault) => faults.includes(fault)),
     );
     const failures = unexplainedBy(possible, verdict.diagnosis);
     if (failures.length === 0) {
@@ -191,16 +189,4 @@ class Attribution {
     await writeReport(directory);
     return { directory, failures, why: `it shows in a replay ${description}, where no accepted finding explains it` };
   }
-}
-
-/** The faults that include a kill. */
-const killsWith = ['power', 'graceful-restart'];
-
-const faultsIn = ({ actions }: Schedule): string[] => [
-  ...new Set(actions.flatMap((action) => [faultOf(action), ...(action.kind === 'kill' ? ['kill'] : [])])),
-];
-
-function reducedTo(faults: readonly string[], action: Action): Action[] {
-  if (faults.includes(faultOf(action))) return [action];
-  return action.kind === 'kill' && faults.includes('kill') ? [weakened(action, new Set(['power', 'grace']))] : [];
 }

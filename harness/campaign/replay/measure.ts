@@ -1,12 +1,13 @@
 /** Measures how often a shrunk run fails, and what it needs, on replays that had no part in choosing it. */
 import type { Schedule } from '../../schedule/schedule.ts';
+import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { Replayer } from './attempts.ts';
 import type { Rate } from './luck.ts';
 import { absentFaults, excludableFaults, needOf, probesOf, replaysPerProbe } from './needs.ts';
-import { kindsIn, recurrenceIn, recurs, type Sought } from './same-violation.ts';
+import { recurrenceIn, recurs, type Sought } from './same-violation.ts';
 
 interface Subject {
   readonly original: Schedule;
@@ -32,7 +33,7 @@ export async function measure(
   progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}, and which faults it needs`);
   const { kind } = sought;
   const rate = { failed: 0, replays: 0 };
-  const kinds = new Set<string>();
+  const seen = new Map<string, Pick<OtherFailure, 'kind' | 'messages'>>();
   const otherKinds: Record<string, number> = {};
   const probes = probesOf(schedule).map((probe) => ({ probe, started: 0, tally: { failed: 0, replays: 0 } }));
 
@@ -54,7 +55,8 @@ export async function measure(
     while (rate.replays < times) {
       const verdict = await replayInto(rate, schedule);
       if (verdict === undefined) return;
-      for (const shown of kindsIn(verdict)) kinds.add(shown);
+      for (const { kind, messages } of failuresIn(verdict.diagnosis))
+        seen.set(JSON.stringify([kind, messages]), { kind, ...(messages && { messages }) });
       const other = recurrenceIn(verdict.diagnosis, sought)?.kind ?? kind;
       if (other !== kind) otherKinds[other] = (otherKinds[other] ?? 0) + 1;
       progress.show(`measuring: ${rate.failed} of ${rate.replays} failed`);
@@ -85,7 +87,7 @@ export async function measure(
   const needs = probes.map(({ probe, tally }) => needOf(probe, tally, rate));
   const absent = absentFaults(original, schedule);
   const excludable = excludableFaults(original, needs);
-  return { rate, cause: { needs, absent, excludable, kind, otherKinds, kinds: [...kinds] } };
+  return { rate, cause: { needs, absent, excludable, kind, otherKinds, seen: [...seen.values()] } };
 }
 
 /**

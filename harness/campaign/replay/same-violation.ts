@@ -11,9 +11,6 @@ export interface Sought {
   readonly ignores?: (failure: OtherFailure) => boolean;
 }
 
-/** The kinds of violation in a run, the headline's first. */
-export const kindsIn = ({ diagnosis }: VerdictRecord): string[] => failuresIn(diagnosis).map(({ kind }) => kind);
-
 /** One defect shows as a stale read, a lost write or diverging replicas, depending on which client looks first. */
 export function recurrenceIn(diagnosis: Diagnosis | undefined, { kind, ignores }: Sought): OtherFailure | undefined {
   const failures = failuresIn(diagnosis).filter((failure) => !ignores?.(failure));

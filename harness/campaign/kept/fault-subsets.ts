@@ -1,0 +1,22 @@
+/** A schedule with only some of its kinds of fault. A power loss and a graceful restart each include a kill. */
+import type { Schedule } from '../../schedule/schedule.ts';
+import { faultOf } from '../replay/needs.ts';
+import { weakened } from '../replay/parts.ts';
+
+export const faultsIn = ({ actions }: Schedule): string[] => [
+  ...new Set(actions.flatMap((action) => [faultOf(action), ...(action.kind === 'kill' ? ['kill'] : [])])),
+];
+
+export function withOnly(faults: readonly string[], schedule: Schedule): Schedule {
+  const actions = schedule.actions.flatMap((action) => {
+    if (faults.includes(faultOf(action))) return [action];
+    return action.kind === 'kill' && faults.includes('kill') ? [weakened(action, new Set(['power', 'grace']))] : [];
+  });
+  return { ...schedule, actions };
+}
+
+export function without(fault: string, schedule: Schedule): Schedule {
+  if (fault === 'kill') return { ...schedule, actions: schedule.actions.filter(({ kind }) => kind !== 'kill') };
+  const others = faultsIn(schedule).filter((other) => other !== fault);
+  return withOnly(others, schedule);
+}

@@ -1,0 +1,205 @@
+/** The work of `faultline keep`: shrinks a run, measures it, and writes its file. */
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { readAcceptance, soughtIn, unexplainedBy } from '../campaign/kept/accepted.ts';
+import { extended, identityOf, measureFurther, needsOf } from '../campaign/kept/keep.ts';
+import {
+  type KeptContent,
+  keptDirectory,
+  keptFiles,
+  readKept,
+  serialiseKept,
+  writeIdentity,
+} from '../campaign/kept/kept-file.ts';
+import { portable } from '../campaign/kept/project-paths.ts';
+import { maxReplays, replaysNeeded } from '../campaign/kept/replay-count.ts';
+import { baselineOf, type RunRecords, readRunRecords } from '../campaign/replay/baseline.ts';
+import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
+import { recurrenceIn, withoutDirectories } from '../campaign/replay/same-violation.ts';
+import { formatList } from '../diagnosis/grammar.ts';
+import { formatStory } from '../diagnosis/story.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import type { Schedule } from '../schedule/schedule.ts';
+import { writeFileAtomic } from '../store/atomic-file.ts';
+import { failuresIn, type OtherFailure } from '../store/diagnosis.ts';
+import { readReproduction } from '../store/reproduction.ts';
+import { findStored } from '../store/stored-directory.ts';
+import { defined } from '../support/defined.ts';
+import { UsageError } from '../support/errors.ts';
+import { counted } from '../support/format.ts';
+import { requireWritable } from '../support/host.ts';
+import { oneLine } from '../support/terminal.ts';
+import { type Args, logToStderr, requiredText, text } from './command.ts';
+import { shrinkDefaults, shrinkRun, shrinkTimeOf } from './replay-shrink.ts';
+import { resolveSchedule } from './resolve-schedule.ts';
+
+export interface Kept {
+  /** Absent if the finding cannot be kept. */
+  readonly path?: string;
+  /** Sentences for the user. */
+  readonly lines: readonly string[];
+}
+
+interface FailedRun {
+  readonly directory: string;
+  readonly records: RunRecords;
+  readonly schedule: Schedule;
+}
+
+export async function keepRun(given: string, args: Args, signal: AbortSignal): Promise<Kept> {
+  const store = resolve(requiredText(args, 'store'));
+  const limitMs = shrinkTimeOf(args);
+  requireFreeName(text(args, 'name'));
+  requireWritable(store);
+  const original = await failedRunIn(directoryOf(given, store), args);
+  const { record, verdict } = original.records;
+  const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === record.system);
+  const sought = soughtIn(defined(verdict.diagnosis, 'the run has a violation'), accepted, text(args, 'kind'));
+  portable(original.schedule);
+  const { at, environment } = original.schedule.request;
+
+  const isShrunk = (await readReproduction(original.directory))?.cause?.kind === sought.kind;
+  let shrunk = isShrunk || at !== undefined ? original : undefined;
+  if (shrunk === undefined) {
+    const request = { ...original, store, times: shrinkDefaults.times };
+    const { dir, results } = (await shrinkRun(request, limitMs, signal, args)).brief;
+    for (const line of results) logToStderr(oneLine(line));
+    if (dir !== undefined) shrunk = await failedRunIn(dir, { store });
+    // The stored schedule of a simulation is known to have failed, even if the bug has been fixed since.
+    else if (isSimulated(environment)) shrunk = original;
+  }
+  if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
+  if (shrunk === undefined) return keepWithoutReplay(record.system, sought.failure, args);
+
+  const stored = await readReproduction(shrunk.directory);
+  const isExact = isSimulated(environment) || at !== undefined;
+  const known = stored ?? { failed: Number(isExact), replays: Number(isExact) };
+  let measured = { rate: { failed: known.failed, replays: known.replays }, seen: stored?.cause?.seen ?? [] };
+  await using replayer = new LocalReplayer(store, 1);
+  // After an earlier shrink, the bug may have been fixed already.
+  if (!isShrunk) {
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(limitMs))]);
+    const further = await measureFurther(shrunk.schedule, sought, measured.rate, { replayer, signal: limited });
+    measured = { rate: further.rate, seen: [...measured.seen, ...further.seen] };
+  }
+  const needs =
+    at === undefined
+      ? await needsOf(shrunk.schedule, sought, stored?.cause, { replayer, signal })
+      : [shrunk.schedule.request.nemesis];
+  if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
+  const { rate } = measured;
+  const failure = defined(recurrenceIn(shrunk.records.verdict.diagnosis, sought), 'the shrunk run shows the violation');
+  if (rate.failed === 0) return keepWithoutReplay(record.system, failure, args);
+  const needed = replaysNeeded({ rate, schedule: shrunk.schedule });
+  const frequency = `It failed in ${rate.failed} of ${counted(rate.replays, 'replay')}`;
+  if (needed === undefined && args.accept === undefined)
+    return { lines: [`${frequency}, so a test would take more than ${maxReplays}.`, tooRareAdvice] };
+
+  const seen = [...failuresIn(shrunk.records.verdict.diagnosis), ...measured.seen].filter(
+    (other) => !sought.ignores?.({ headline: '', ...other }),
+  );
+  const identity = identityOf(failure, seen, needs);
+  const { schedule, requiredOptions } = portable(
+    at === undefined ? shrunk.schedule : { ...shrunk.schedule, actions: [], operations: [] },
+  );
+  const replay = {
+    rate,
+    ...(requiredOptions.length > 0 && { requiredOptions }),
+    checked: baselineOf(shrunk.records),
+    schedule,
+  };
+  const path = await write({ version: 1, system: record.system, ...identity, needs, replay }, failure, args);
+  const leftOut = [...new Set(seen.map(({ kind }) => kind))].filter((kind) => !identity.kinds.includes(kind));
+  return {
+    path,
+    lines: [
+      `${failure.headline}.`,
+      `It shows as ${formatList(identity.kinds)}, and needs ${needs.length === 0 ? 'no fault' : formatList(needs)}.`,
+      `${frequency}, so ${needed === undefined ? 'it is too rare for a test' : `a test replays it up to ${counted(needed, 'time')}`}.`,
+      ...leftOut.map((kind) => `Its replays also show '${kind}'. Keep that with --kind, or add it with --same-as.`),
+      ...requiredOptions.map((name) => `The option ${name} is a secret or an outside path, so pass it with --option.`),
+    ],
+  };
+}
+
+/** Records that a run shows a kept finding in other ways. Its faults still have to match. @throws UsageError */
+export async function extendKept(name: string, given: string, args: Args): Promise<Kept> {
+  const finding = readKept(defined(keptFiles([name])[0], 'a name that exists has a file'));
+  const { records } = await failedRunIn(directoryOf(given, resolve(requiredText(args, 'store'))), args);
+  const { record, verdict } = records;
+  if (record.system !== finding.system)
+    throw new UsageError(
+      `--same-as: ${finding.name} is a finding of ${finding.system}, but the run tested ${record.system}`,
+    );
+  const diagnosis = defined(verdict.diagnosis, 'the run has a violation');
+  const kind = text(args, 'kind');
+  const others = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === record.system);
+  const failures =
+    kind === undefined ? unexplainedBy([finding, ...others], diagnosis) : [soughtIn(diagnosis, [], kind).failure];
+  const identity = extended(finding, failures);
+  const added = [
+    ...identity.kinds.slice(finding.kinds.length),
+    ...(identity.messages ?? []).slice(finding.messages?.length ?? 0),
+  ];
+  if (added.length === 0)
+    return {
+      lines: ['The kinds and messages of this run are known. If it differs in its faults, keep it on its own.'],
+    };
+  await writeIdentity(finding.path, identity);
+  return { path: finding.path, lines: [`${finding.name} now also shows as:`, ...added.map((one) => `- ${one}`)] };
+}
+
+const tooRareAdvice = 'Raise --shrink-time, or keep another run that shows it.';
+
+/** A message identifies a finding even if no replay shows it. */
+async function keepWithoutReplay(system: string, failure: OtherFailure, args: Args): Promise<Kept> {
+  const problem = 'No replay showed the violation, so it cannot be a test.';
+  if (failure.messages === undefined) return { lines: [problem, tooRareAdvice] };
+  if (args.accept === undefined) return { lines: [problem, 'With --accept REASON, it is accepted by its message.'] };
+  const path = await write({ version: 1, system, ...identityOf(failure, [], []), needs: [] }, failure, args);
+  return { path, lines: [problem, 'It is accepted by its message.'] };
+}
+
+function directoryOf(given: string, store: string): string {
+  const stored = findStored(given, store);
+  if (stored === undefined) throw new UsageError(`'${given}' is not a run; faultline runs lists the stored runs`);
+  if (stored.kind === 'races')
+    throw new UsageError(
+      `'${given}' has races: faultline race --accept-all accepts those, and 'races' lists them as tests`,
+    );
+  // The links called `latest` move with each replay.
+  return realpathSync(stored.directory);
+}
+
+async function failedRunIn(directory: string, args: Args): Promise<FailedRun> {
+  const records = await readRunRecords(directory);
+  if (records?.verdict.diagnosis === undefined)
+    throw new UsageError(
+      `${relative('', directory)} has no violation; faultline runs --verdict violation lists those that do`,
+    );
+  return { directory, records, schedule: await resolveSchedule(directory, args) };
+}
+
+const pathOf = (name: string): string => join(keptDirectory, `${name}.yaml`);
+
+function requireFreeName(name: string | undefined): void {
+  if (name === undefined) return;
+  if (!/^[a-z\d][\w.-]{0,99}$/i.test(name))
+    throw new UsageError(`--name: expected letters, digits, dots and dashes, as in lost-write, found '${name}'`);
+  if (existsSync(pathOf(name)))
+    throw new UsageError(`--name: ${pathOf(name)} exists; delete it, or choose another name`);
+}
+
+async function write(content: KeptContent, { headline, story = [] }: OtherFailure, args: Args): Promise<string> {
+  const words = [content.kinds[0], ...content.needs]
+    .join(' ')
+    .toLowerCase()
+    .match(/[a-z\d]+/g) ?? ['finding'];
+  const base = text(args, 'name') ?? words.join('-').slice(0, 80);
+  let path = pathOf(base);
+  for (let number = 2; existsSync(path); number++) path = pathOf(`${base}-${number}`);
+  const comment = [headline, ...formatStory(story).map((line) => `  ${line}`), 'To test it: npx faultline test'];
+  mkdirSync(keptDirectory, { recursive: true });
+  await writeFileAtomic(path, serialiseKept(content, comment.map(withoutDirectories)));
+  return path;
+}
