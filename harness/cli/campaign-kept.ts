@@ -10,6 +10,7 @@ import { triage } from '../campaign/kept/triage.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
 import type { Sharding } from '../campaign/record.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
+import { writeReport } from '../report/write-report.ts';
 import { readVerdictRecord } from '../store/layout.ts';
 import { counted } from '../support/format.ts';
 import { oneLine, printable } from '../support/terminal.ts';
@@ -76,8 +77,10 @@ export class KeptInCampaign implements AsyncDisposable {
     const directory = result.summary.dir;
     const read = await readVerdictRecord(directory);
     if (!read.ok) return run;
-    const options = { replayer: this.#replayer, signal };
-    return { ...run, triage: await triage({ directory, verdict: read.record }, accepted, options) };
+    const triaged = await triage({ directory, verdict: read.record }, accepted, { replayer: this.#replayer, signal });
+    const shown = triaged.newFinding?.directory ?? directory;
+    if (shown !== directory) await writeReport(shown);
+    return { ...run, triage: triaged };
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
+import { isKnownByMessage } from '../campaign/kept/accepted.ts';
 import { keptFiles, nameOfKept, readKept } from '../campaign/kept/kept-file.ts';
+import { formatList } from '../diagnosis/grammar.ts';
 import { wrapText } from '../report/wrap.ts';
 import { appendAccepted, defaultAcceptedFile, readAccepted } from '../store/accepted-file.ts';
 import { UsageError } from '../support/errors.ts';
@@ -8,7 +10,7 @@ import { exitCodes } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { oneLine, printable } from '../support/terminal.ts';
-import { type Args, type Command, flag, logToStderr, requiredText, text, warnIgnored } from './command.ts';
+import { type Args, type Command, flag, logToStderr, requiredText, text, warn, warnIgnored } from './command.ts';
 import { extendKept, type Kept, keepRun } from './keep-run.ts';
 import { acceptFileOption, kindOption, settingOptions } from './kept-options.ts';
 import { shrinkDefaults } from './replay-shrink.ts';
@@ -50,8 +52,7 @@ export const keep: Command = {
     const earlier = keptFiles().find((path) => given === nameOfKept(path) || resolve(given) === resolve(path));
     if (earlier !== undefined && reason === undefined)
       throw new UsageError(`${earlier} is already kept; add --accept REASON to mark it as known`);
-    const { path, lines } =
-      earlier === undefined ? await keptOf(given, args) : { path: readKept(earlier).path, lines: [] };
+    const { path, lines } = earlier === undefined ? await keptOf(given, args) : { path: earlier, lines: [] };
     if (path === undefined) {
       logToStderr(`faultline: ${lines.join(' ')}`);
       return exitCodes.undecided;
@@ -60,6 +61,9 @@ export const keep: Command = {
     const isListed = entries.some(({ kept }) => kept === name);
     if (reason !== undefined && !isListed) await appendAccepted(acceptFile, [{ kept: name, reason }]);
     const isAccepted = isListed || reason !== undefined;
+    const finding = readKept(path);
+    if (reason !== undefined && finding.needs.length === 0 && !isKnownByMessage(finding))
+      warn(`${name} needs no fault, so it may hide other bugs that show as ${formatList(finding.kinds)}`);
     const accept = shellCommand(['npx', 'faultline', 'keep', name, '--accept', 'REASON']);
     const output = [
       ...lines.flatMap((line) => wrapText(oneLine(line), 80)),

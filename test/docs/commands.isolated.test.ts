@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { commands } from '../../harness/cli/commands.ts';
@@ -57,8 +57,13 @@ const hosts = new Hosts();
 
 async function ended(command: Command, more = ''): Promise<{ code: number | null; output: string }> {
   const directory = mkdtempSync(join(folder.path, 'reader-'));
-  const needsViolation = command.exitCode === exitCodes.violation || command.line.includes('--format issue');
+  const needsViolation = command.exitCode === exitCodes.violation || /--format issue| keep /.test(command.line);
   createInputs(directory, command, storeFor(needsViolation ? 1 : 0));
+  if (/faultline (?:test|keep .*--accept)/.test(command.line)) {
+    cpSync(join(folder.path, 'faultline-findings'), join(directory, 'faultline-findings'), { recursive: true });
+    if (!needsViolation)
+      writeFileSync(join(directory, 'faultline-accepted.yaml'), 'accept: [{ kept: stale-read, reason: known }]');
+  }
   const interrupt = /\b(?:serve|system check)\b|--follow/.test(command.line) ? { interruptAfterMs: 3000 } : {};
   return hosts.run(typed(command.line), { directory, programs, more, ...interrupt });
 }
@@ -70,6 +75,9 @@ beforeAll(async () => {
     const more = `${bug} --environment simulated --seed 1 --store ${storeFor(code)}`;
     expect(await shell(run, { directory: folder.path, programs, more })).toMatchObject({ code });
   }
+  cpSync(storeFor(1), join(folder.path, 'store'), { recursive: true });
+  const keep = 'npx faultline keep latest --name stale-read';
+  expect(await shell(keep, { directory: folder.path, programs, more: '' })).toMatchObject({ code: 0 });
 });
 afterAll(() => {
   hosts.end();

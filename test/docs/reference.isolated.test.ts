@@ -20,7 +20,7 @@ test('every section has an example', () => {
 });
 
 /** Starts a cluster, or belongs into a test file: only its types are checked (`test/harness/config/docs.isolated.test.ts`). */
-const takesMore = /await run\(|from 'vitest'/;
+const takesMore = /await run\(|await testKeptFindings|from 'vitest'/;
 const sources: Readonly<Record<string, string>> = Object.assign({}, ...pages.map(({ modules }) => modules));
 
 test('the examples print what they say', async () => {

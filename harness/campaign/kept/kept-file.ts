@@ -94,7 +94,7 @@ export function serialiseKept({ replay, ...head }: KeptContent, story: readonly 
   visit(document, {
     Pair(_, { key, value }) {
       if (!isMap(value) && !isSeq(value)) return undefined;
-      value.flow = !blocks.includes(String(key));
+      value.flow = !blocks.includes(String(key)) || value.items.length === 0;
       if (isSeq(value)) for (const item of value.items) if (isMap(item)) item.flow = true;
       return isSeq(value) || value.flow ? visit.SKIP : undefined;
     },

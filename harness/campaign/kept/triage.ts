@@ -4,7 +4,6 @@
  */
 import { join } from 'node:path';
 import { formatList } from '../../diagnosis/grammar.ts';
-import { writeReport } from '../../report/write-report.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
@@ -24,7 +23,7 @@ import { faultsIn, withOnly, without } from './fault-subsets.ts';
 import type { KeptFinding } from './kept-file.ts';
 
 export interface NewFinding {
-  /** The run itself, or a replay of it that shows the finding more clearly. */
+  /** The run itself, or a replay of it that shows the finding more clearly, and has no report yet. */
   readonly directory: string;
   /** At least one. */
   readonly failures: readonly OtherFailure[];
@@ -186,7 +185,6 @@ class Attribution {
       await replayer.discard(attempt.run);
       return { shown: verdict };
     }
-    await writeReport(directory);
     return { directory, failures, why: `it shows in a replay ${description}, where no accepted finding explains it` };
   }
 }

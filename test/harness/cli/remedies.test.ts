@@ -50,6 +50,7 @@ const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^harness\/cli\/maelstrom\//, ['maelstrom']],
   [/^harness\/cli\/init\//, ['init']],
   [/^harness\/cli\/export-issue/, ['export']],
+  [/^harness\/cli\/keep-run/, ['keep']],
   [/^harness\/cli\/run-options/, ['run', 'crash', 'simulate', 'replay']],
   [/^harness\/(cli\/soak|campaign\/(simulate|soak)\/|report\/overview\/page\/soaks)/, ['simulate']],
   [/^harness\/(cli\/crash|campaign\/crash\/)/, ['crash']],

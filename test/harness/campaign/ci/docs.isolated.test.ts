@@ -62,7 +62,8 @@ test('the GitHub Actions matrix runs one complete campaign', async () => {
   const codes = await Promise.all(
     ['1', '2'].map(async (shard) => {
       const context = { 'matrix.shard': shard, 'strategy.job-total': '2', 'github.run_id': '1234' };
-      const [code] = await step(project, `${withContext(stepOf(campaign), context)} --store shards/shard-${shard}`);
+      const line = withContext(stepOf(campaign), context).replace('--for 1h', `--store shards/shard-${shard}`);
+      const [code] = await step(project, line);
       return code;
     }),
   );

@@ -1,0 +1,78 @@
+import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { start } from '../../../support/command-line.ts';
+import { writeProject } from '../../../support/project.ts';
+
+const root = join(import.meta.dirname, '../../../..');
+const finding = 'faultline-findings/lost-write-kill.yaml';
+
+/** A copy of a project with a kept finding, at another path. */
+function checkout(defects: string) {
+  const project = writeProject({});
+  cpSync(join(root, 'test/testdata/kept-v1'), project, { recursive: true });
+  writeFileSync(join(project, 'defects'), defects);
+  return project;
+}
+
+const inProject = (cwd: string) => (line: string) => start(line.split(' '), { cwd }).ended;
+
+function edit(path: string, from: string | RegExp, to: string) {
+  writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
+}
+
+test('a kept finding fails until it is accepted, and a second bug is new', async () => {
+  const project = checkout('forgets');
+  const faultline = inProject(project);
+  const recurred = await faultline('test --junit junit.xml');
+  expect([recurred.code, recurred.stdout]).toEqual([1, expect.stringContaining('lost-write-kill has recurred')]);
+  expect(readFileSync(join(project, 'junit.xml'), 'utf8')).toMatch(/name="lost-write-kill".*<failure/);
+
+  expect((await faultline('keep lost-write-kill --accept ticket-412')).code).toBe(0);
+  writeFileSync(join(project, 'defects'), 'forgets invents');
+  const campaign = 'campaign --system tags.yaml --workload set --nemesis none --rate 50 --time-limit 2s';
+  const second = await faultline(campaign);
+  expect(second.code, second.stderr).toBe(1);
+  expect(second.stdout).toContain('lost-write-kill shows a new finding');
+  expect(second.stdout).toMatch(/^new: phantom value: 1 run/m);
+});
+
+test('a fixed finding passes in Vitest, unless its fault misses the server', async () => {
+  const project = checkout('');
+  mkdirSync(join(project, 'node_modules'));
+  symlinkSync(join(root, 'node_modules/vitest'), join(project, 'node_modules/vitest'));
+  const source = `import { testKeptFindings } from '${join(root, 'harness/api/vitest.ts')}';\nawait testKeptFindings();\n`;
+  writeFileSync(join(project, 'kept.test.mjs'), source);
+  const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run'];
+  const { all } = await execa(process.execPath, vitest, { cwd: project, all: true, env: { NO_COLOR: '1' } });
+  expect(all).toMatch(/Tests +1 passed/);
+
+  // The server has no peers, so no partition can reach it.
+  edit(join(project, finding), /kind: kill, node: n1/, 'kind: cut, links: [[n1, n2]]');
+  edit(join(project, finding), 'needs: [kill]', 'needs: [partition]');
+  const missed = await inProject(project)('test --json');
+  expect([missed.code, JSON.parse(missed.stdout).state], missed.stdout).toEqual([2, 'undecided']);
+});
+
+test('a simulated finding is kept, accepted in a search, and reported once it is gone', async () => {
+  const project = writeProject({});
+  const faultline = inProject(project);
+  const settings = '--environment simulated --workload register --nodes 3 --rate 50 --time-limit 5s --seed 1';
+  const bug = '--bug stale-follower-read';
+  expect((await faultline(`run --system raft-kv ${settings} --nemesis partition ${bug}`)).code).toBe(1);
+  const kept = await faultline('keep latest --name stale --accept known --json');
+  expect([kept.code, JSON.parse(kept.stdout).file], kept.stderr).toEqual([0, 'faultline-findings/stale.yaml']);
+  const path = join(project, 'faultline-findings/stale.yaml');
+  expect(readFileSync(path, 'utf8').split('\n').length).toBeLessThan(100);
+
+  const known = await faultline(`campaign ${settings} --nemesis partition ${bug} --prune-passes --store known`);
+  expect([known.code, known.stdout]).toEqual([0, expect.stringContaining('accepted  stale in 1 run')]);
+  expect(globSync('known/*/*/history.jsonl', { cwd: project })).not.toEqual([]);
+
+  edit(path, /bugs: .*/, 'bugs: []');
+  const fixed = await faultline(`campaign ${settings} --nemesis partition --prune-passes --store fixed`);
+  expect([fixed.code, fixed.stdout]).toEqual([0, expect.stringContaining('accepted, but not found')]);
+  expect(readdirSync(join(project, 'fixed/latest')).sort()).toEqual(['run.json', 'verdict.json']);
+  expect(globSync('fixed/campaigns/*/report.html', { cwd: project })).toHaveLength(1);
+});

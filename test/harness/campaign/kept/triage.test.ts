@@ -1,0 +1,195 @@
+import { expect, test } from 'vitest';
+import { soughtIn } from '../../../../harness/campaign/kept/accepted.ts';
+import { proofRequestOf } from '../../../../harness/campaign/kept/fault-proof.ts';
+import { faultsIn } from '../../../../harness/campaign/kept/fault-subsets.ts';
+import { identityOf, needsOf, type Symptom } from '../../../../harness/campaign/kept/keep.ts';
+import type { KeptFinding } from '../../../../harness/campaign/kept/kept-file.ts';
+import { triage } from '../../../../harness/campaign/kept/triage.ts';
+import type { Replayer } from '../../../../harness/campaign/replay/attempts.ts';
+import { patternOf, recurrenceIn } from '../../../../harness/campaign/replay/same-violation.ts';
+import { defaults } from '../../../../harness/run/plan.ts';
+import { type Schedule, serialiseSchedule } from '../../../../harness/schedule/schedule.ts';
+import type { VerdictRecord } from '../../../../harness/store/run-record.ts';
+import { type Action, actionKinds } from '../../../../nemesis/actions/action.ts';
+import { writeProject } from '../../../support/project.ts';
+
+const span = { atMs: 1000, untilMs: 2000 };
+const actions: Record<string, Action> = {
+  kill: { kind: 'kill', node: 'n1', ...span },
+  power: { kind: 'kill', node: 'n2', power: true, ...span },
+  pause: { kind: 'pause', node: 'n3', ...span },
+  partition: { kind: 'cut', links: [['n1', 'n2']], ...span },
+};
+const scheduleWith = (faults: readonly string[]): Schedule => ({
+  version: 1,
+  request: { ...defaults, workload: 'set', seed: 1, bugs: [], options: {} },
+  leaders: [],
+  majority: false,
+  final: true,
+  endedMs: 3000,
+  actions: faults.map((fault) => actions[fault]!),
+  operations: [],
+});
+
+interface Bug extends Symptom {
+  needs: string[];
+}
+
+function verdictOf([first, ...otherFailures]: Symptom[], more = {}) {
+  const diagnosis = first && { headline: first.kind, story: [], ...first, otherFailures };
+  return {
+    verdict: first ? 'violation' : 'pass',
+    why: '',
+    diagnosis,
+    findings: [],
+    vacuity: [],
+    ...more,
+  } as never as VerdictRecord;
+}
+
+/** A system in which each bug shows exactly if a run has all the faults that it needs. */
+function systemWith(bugs: Bug[]) {
+  const shown = (schedule: Schedule) =>
+    bugs.filter(({ needs }) => needs.every((fault) => faultsIn(schedule).includes(fault)));
+  const failuresOf = (schedule: Schedule) => [
+    ...new Map(shown(schedule).map(({ needs, ...one }) => [one.kind, one])).values(),
+  ];
+  const stored = new Set();
+  const replayer: Replayer & { replays: number } = {
+    untilRoom: async () => true,
+    async replay(schedule) {
+      const directory = `replay ${replayer.replays++}`;
+      stored.add(directory);
+      return { outcome: 'checked', run: { directory, verdict: verdictOf(failuresOf(schedule)) }, wallMs: 1 };
+    },
+    discard: async ({ directory }) => void stored.delete(directory),
+    replays: 0,
+  };
+  return { failuresOf, replayer, stored };
+}
+
+const { signal } = new AbortController();
+const known = (bug: Bug) => ({ name: 'known', ...identityOf(bug, [], bug.needs), needs: bug.needs }) as KeptFinding;
+
+async function triaged(accepted: KeptFinding[], bugs: Bug[], faults: string[], { more = {}, replayer = {} } = {}) {
+  const system = systemWith(bugs);
+  const schedule = scheduleWith(faults);
+  const directory = writeProject({ 'schedule.json': serialiseSchedule(schedule) });
+  const run = { directory, verdict: verdictOf(system.failuresOf(schedule), more) };
+  const result = await triage(run, accepted, { replayer: { ...system.replayer, ...replayer }, signal });
+  const kept = result.newFinding?.directory ?? directory;
+  expect([...system.stored]).toEqual(kept === directory ? [] : [kept]);
+  return { ...result, replays: system.replayer.replays };
+}
+
+const stale = { kind: 'stale read', needs: ['partition'] };
+const crash = (message: string) => ({ kind: 'node crashed', messages: [message], needs: ['kill'] });
+const all = Object.keys(actions);
+
+test('a violation is accepted if it has the kind and needs the same faults', async () => {
+  const result = await triaged([known(stale)], [stale], all);
+  expect(result).toEqual({ accepted: ['known'], replays: 3 });
+});
+
+test.each([
+  ['another kind', [stale, { kind: 'lost write', needs: ['partition'] }], 'lost write', /has this kind/],
+  [
+    'the same kind and another fault',
+    [stale, { ...stale, needs: ['pause'] }],
+    'stale read',
+    /replay without partition/,
+  ],
+  ['the same kind and no fault', [stale, { ...stale, needs: [] }], 'stale read', /replay without partition/],
+  ['a further fault, alone', [{ ...stale, needs: ['partition', 'kill'] }], 'stale read', /with only partition/],
+  ['a crash', [stale, crash('oops')], 'node crashed', /has this message/],
+])('a second bug with %s is new', async (_, bugs, kind, why) => {
+  const { newFinding } = await triaged([known(stale)], bugs, all);
+  expect([newFinding?.failures.map((one) => one.kind), newFinding?.why]).toEqual([[kind], expect.stringMatching(why)]);
+});
+
+test('a run that lacks a needed fault takes no replay', async () => {
+  const result = await triaged([known(stale)], [{ ...stale, needs: ['kill'] }], ['kill']);
+  expect([result.newFinding?.why, result.replays]).toEqual(['known needs partition, which this run lacks', 0]);
+});
+
+test('a power loss includes a kill, but a kill is no power loss', async () => {
+  const lost = (fault: string) => ({ kind: 'lost write', needs: [fault] });
+  expect((await triaged([known(lost('kill'))], [lost('kill')], ['power'])).newFinding).toBeUndefined();
+  expect((await triaged([known(lost('power'))], [lost('kill')], ['power'])).newFinding?.why).toMatch(/without power/);
+});
+
+test('two accepted findings of one kind do not make each other new', async () => {
+  const other = { ...stale, needs: ['pause'] };
+  const result = await triaged([known(stale), { ...known(other), name: 'other' }], [stale, other], all);
+  expect(result.newFinding).toBeUndefined();
+});
+
+test.each([
+  [{ outcome: 'error', why: 'no port' }, /could not be run/],
+  [{ outcome: 'interrupted' }, /interrupted/],
+  [
+    { outcome: 'checked', run: { verdict: verdictOf([], { vacuity: [{ kind: 'ready', ok: false }] }) } },
+    /proved nothing/,
+  ],
+])('in doubt, a finding is new: %j', async (attempt, why) => {
+  const replayer = { replay: async () => attempt };
+  expect((await triaged([known(stale)], [stale], ['partition'], { replayer })).newFinding?.why).toMatch(why);
+});
+
+test('a crash is matched by its message, without a replay', async () => {
+  const accepted = [known(crash('exit code 2: Jan 3 panic: index 17 at /home/a/db/log.go:88 (0xc000123)'))];
+  const same = crash('exit code 2: Feb 14 panic: index 204 at /ci/build/db/log.go:91 (0xc0ff4ab)');
+  expect(await triaged(accepted, [same], all)).toEqual({ accepted: ['known'], replays: 0 });
+  expect(accepted[0]!.messages![0]).not.toContain('/home');
+  const both = { ...same, messages: [...same.messages, 'exit code 2: panic: nil map'] };
+  expect((await triaged(accepted, [both], all)).newFinding?.why).toMatch(/this message/);
+  const silent = { kind: 'node crashed', needs: [] };
+  expect((await triaged(accepted, [silent], all)).newFinding).toBeDefined();
+  expect(patternOf("cannot read 'term'")).not.toBe(patternOf("cannot read 'index'"));
+});
+
+test('an accepted violation does not hide a cluster that did not recover, or a fault that missed', async () => {
+  const unmet = (check: object) => ({ more: { vacuity: [{ ok: false, what: 'unmet', ...check }] } });
+  expect((await triaged([known(stale)], [stale], all, unmet({ kind: 'recovered' }))).undecided).toBe('unmet');
+  const oops = crash('oops');
+  expect((await triaged([known(oops)], [oops], all, unmet({ kind: 'recovered' }))).undecided).toBeUndefined();
+  expect((await triaged([known(oops)], [oops], all, unmet({ cause: 'missed' }))).undecided).toBe('unmet');
+});
+
+test('a finding without faults leaves out a more severe kind', () => {
+  const seen = [{ kind: 'lost write' }, { kind: 'causal reverse' }];
+  expect(identityOf(stale, seen, []).kinds).toEqual(['stale read', 'causal reverse']);
+  expect(identityOf(stale, seen, ['kill']).kinds).toEqual(['stale read', 'lost write', 'causal reverse']);
+});
+
+test('shrinking seeks the kind that is not accepted, and ignores the other', () => {
+  const { diagnosis } = verdictOf([stale, { kind: 'lost write' }]);
+  const sought = soughtIn(diagnosis!, [known(stale)], undefined);
+  expect(sought.kind).toBe('lost write');
+  expect(recurrenceIn(verdictOf([stale]).diagnosis, sought)).toBeUndefined();
+  expect(soughtIn(diagnosis!, [], undefined).kind).toBe('stale read');
+  expect(() => soughtIn(diagnosis!, [], 'lost writes')).toThrow("'lost write'");
+});
+
+test('two faults that replace each other both stay needed', async () => {
+  const cause = { needs: ['pause', 'partition'].map((fault) => ({ fault, change: 'removed', result: 'not needed' })) };
+  const needs = (bugs: Bug[]) =>
+    needsOf(scheduleWith(['pause', 'partition']), stale, cause as never, {
+      replayer: systemWith(bugs).replayer,
+      signal,
+    });
+  expect(await needs([stale, { ...stale, needs: ['pause'] }])).toEqual(['partition', 'pause']);
+  expect(await needs([{ ...stale, needs: [] }])).toEqual([]);
+});
+
+test.each(Object.keys(actionKinds).filter((kind) => !['administer', 'upgrade', 'pause-client'].includes(kind)))(
+  'a run can prove the fault behind the action %s',
+  (kind) => {
+    expect(proofRequestOf({ ...scheduleWith([]), actions: [{ kind } as Action] })?.nemesis).toMatch(/^[a-z-]+$/);
+  },
+);
+
+test('an admin action that the system no longer has cannot be injected', () => {
+  const schedule = { ...scheduleWith([]), actions: [{ kind: 'administer', order: 'rebalance' } as Action] };
+  expect(() => proofRequestOf(schedule)).toThrow("unknown admin action 'rebalance'");
+});
