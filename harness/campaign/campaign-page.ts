@@ -7,14 +7,16 @@ import type { CampaignData, CampaignHead } from '../report/overview/updates.ts';
 import { shippedBundle } from '../report/shipped-bundle.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
+import { coverageOf } from './coverage.ts';
 import { resultOfSearch } from './crash/result.ts';
 import { gapsOf } from './gaps.ts';
 import { describeKept, labelOfKept } from './kept/output.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';
-import { skippedInCampaign } from './skipped-faults.ts';
 import { toleranceOf } from './tolerance.ts';
+import { checkedIn, faultsIn } from './totals.ts';
+import { describeUntested, untestedIn } from './untested.ts';
 
 /** Writes the campaign's HTML page next to its record. */
 export async function writeCampaignPage(
@@ -42,10 +44,9 @@ const dataOf = (store: string, campaign: CampaignRecord): CampaignData => ({
 /** The campaign's metadata, without its runs. */
 export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
-  const skippedFaults = skippedInCampaign(campaign.runs);
   const notes = notesInCampaign(campaign.runs);
-  const { reached, missed } = reachedInCampaign(campaign);
-  const coverage = [...reached, ...missed.map((line) => `never: ${line}`)];
+  const reached = reachedInCampaign(campaign);
+  const untested = untestedIn(campaign).map(describeUntested);
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
   const triagedRuns = campaign.runs.filter(({ accepted, whyNew }) => accepted !== undefined || whyNew !== undefined);
   const kept = campaign.kept?.map((result) => {
@@ -59,8 +60,11 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
     startedAt,
     planned,
     command,
-    ...(skippedFaults.length > 0 && { skippedFaults }),
-    ...(coverage.length > 0 && { reached: coverage }),
+    checked: checkedIn(campaign.runs),
+    faults: faultsIn(campaign.runs),
+    coverage: coverageOf(campaign),
+    ...(untested.length > 0 && { untested }),
+    ...(reached.length > 0 && { reached }),
     ...(notes.length > 0 && { notes }),
     ...(measured.length > 0 && { availability: availabilityTable(measured) }),
     ...(repeatedRuns.length > 0 && { repeatedRuns }),

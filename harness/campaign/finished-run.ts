@@ -9,9 +9,10 @@ import type { OtherFailure } from '../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { prunePass } from '../store/prune-pass.ts';
 import { endOf } from '../store/run-summary.ts';
-import { storedRuns } from '../store/stored-runs.ts';
+import { storedRuns, totalOf } from '../store/stored-runs.ts';
 import { defined } from '../support/defined.ts';
 import type { FinishedRun } from './campaign.ts';
+import { guaranteesIn } from './guarantees.ts';
 import { verdictOf } from './progress.ts';
 import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRun } from './record.ts';
@@ -117,6 +118,9 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...(verdict.ok && verdictOf(run) === 'undecided' && isTolerable(verdict.record) && { isTolerable: true }),
     ...(notes.length > 0 && { notes }),
     ...(summary.verdict === 'pass' && summary.weakEvidence && { weakEvidence: [...summary.weakEvidence] }),
+    ...(verdict.ok && {
+      checked: { guarantees: guaranteesIn(verdict.record.findings), operations: totalOf(summary).ok },
+    }),
     ...(summary.availability && { availability: summary.availability }),
     ...(verdict.ok && verdict.record.reached && { reached: verdict.record.reached }),
     ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),

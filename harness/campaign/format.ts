@@ -1,5 +1,4 @@
 import { dirname, relative } from 'node:path';
-import { walkIn } from '../../nemesis/fault-list.ts';
 import {
   type Cell,
   type FailureGroup,
@@ -10,7 +9,8 @@ import {
 } from '../report/overview/overview.ts';
 import { describeRestated, seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
-import { counted, shellCommand } from '../support/format.ts';
+import { defined } from '../support/defined.ts';
+import { counted, describeNemesis, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
 
 /** The default terminal width. */
@@ -39,11 +39,10 @@ function systemLines(system: string, cells: readonly Cell[], paint: Paint): stri
         .join('  ')
         .trimEnd();
     const header = [oneLine(system).padEnd(namesWidth), ...block.map((column) => column.nemesis.padEnd(column.width))];
-    return [
-      ...(i === 0 ? [] : ['']),
-      paint('dim', header.join('  ').trimEnd()),
-      ...workloads.map((workload, at) => row(workload, ({ texts }) => texts[at]!)),
-    ];
+    const rows = workloads.flatMap((workload, at) =>
+      block.some(({ texts }) => texts[at]) ? row(workload, ({ texts }) => texts[at] ?? '') : [],
+    );
+    return [...(i === 0 ? [] : ['']), paint('dim', header.join('  ').trimEnd()), ...rows];
   });
 }
 
@@ -56,8 +55,9 @@ function blocksOf<Column extends { readonly width: number }>(
   let left = 0;
   for (const column of columns) {
     left -= column.width + 2;
-    if (blocks.length > 0 && left >= 0) {
-      blocks.at(-1)!.push(column);
+    const last = blocks.at(-1);
+    if (last !== undefined && left >= 0) {
+      last.push(column);
       continue;
     }
     blocks.push([column]);
@@ -71,38 +71,53 @@ function paintCell(text: string, cellWidth: number, paint: Paint): string {
   return (text === '' ? '' : paint(style, text)) + ' '.repeat(cellWidth - text.length);
 }
 
+type ReportOf = (id: string) => string | undefined;
+
 /** Lists each kind of failure once, with the story of its smallest run and the command to run next. */
-export function failureLines({ groups, restated }: Overview, reportOf: (id: string) => string | undefined): string[] {
-  const lines = groups.flatMap((group, i) => {
-    const { smallest, isSecondary } = group;
-    const { id, workload, nemesis, races, operations, bugs, headline, command } = smallest;
-    const { shrunk, whyNew } = smallest;
-    // The story of a secondary group is on the page.
-    const { story = [] } = isSecondary ? {} : smallest;
-    const report = reportOf(shrunk?.id ?? id);
-    const planted = bugs.length === 0 ? [] : [`bug ${bugs.join(', ')}`];
-    const size = races ? [] : [counted(operations, 'operation')];
-    const where = [workload, walkIn(nemesis) ?? nemesis, ...planted, seedOrRaces(smallest), ...size];
-    const label = shrunk?.id === undefined ? '  shrink    ' : '  try fix   ';
-    return [
-      ...(i === 0 ? [] : ['']),
-      ...wrapText(oneLine(formatFailureGroup(group)), width),
-      ...wrapWithPrefix('  ', oneLine(headline), width),
-      ...(shrunk?.id === undefined ? story : shrunk.story).flatMap(wrappedStoryLine),
-      ...(shrunk?.results ?? []).flatMap((result) => wrapWithPrefix('  ', oneLine(result), width)),
-      ...(whyNew === undefined || isSecondary ? [] : wrapWithPrefix('  why new   ', oneLine(whyNew), width)),
-      ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
-      ...(report === undefined || isSecondary ? [] : [`  report    ${oneLine(report)}`]),
-      ...(report === undefined || !isReplayable(smallest)
-        ? wrappedCommand(command, '  repeat    ')
-        : wrappedCommand(
-            nextCommand(smallest, () => relative('', dirname(report)), isSecondary),
-            label,
-          )),
-    ];
-  });
-  return restated.length === 0 ? lines : [...lines, '', ...wrapText(oneLine(describeRestated(restated)), width)];
+export function failureLines({ groups, restated }: Overview, reportOf: ReportOf): string[] {
+  const { main = [], secondary = [] } = Object.groupBy(groups, ({ isSecondary }) =>
+    isSecondary ? 'secondary' : 'main',
+  );
+  const [worst] = secondary;
+  const also = [
+    ...secondary.flatMap((group) =>
+      wrapText(oneLine(`${formatFailureGroup(group)} (${group.smallest.headline})`), width),
+    ),
+    ...(worst === undefined ? [] : commandLines(worst, reportOf)),
+    ...(restated.length === 0 ? [] : wrapText(oneLine(describeRestated(restated)), width)),
+  ];
+  return [...main.map((group) => groupLines(group, reportOf)), also]
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]));
 }
+
+function groupLines(group: FailureGroup, reportOf: ReportOf): string[] {
+  const { id, bugs, races, operations, headline, story = [], shrunk, whyNew } = group.smallest;
+  const report = reportOf(shrunk?.id ?? id);
+  const planted = bugs.length === 0 ? [] : [`bug ${bugs.join(', ')}`];
+  const size = races ? [] : [counted(operations, 'operation')];
+  const where = [nameOf(group.smallest), ...planted, ...size];
+  return [
+    ...wrapText(oneLine(formatFailureGroup(group)), width),
+    ...wrapWithPrefix('  ', oneLine(headline), width),
+    ...(shrunk?.id === undefined ? story : shrunk.story).flatMap(wrappedStoryLine),
+    ...(shrunk?.results ?? []).flatMap((result) => wrapWithPrefix('  ', oneLine(result), width)),
+    ...(whyNew === undefined ? [] : wrapWithPrefix('  why new   ', oneLine(whyNew), width)),
+    ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
+    ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
+    ...commandLines(group, reportOf),
+  ];
+}
+
+function commandLines({ smallest, isSecondary }: FailureGroup, reportOf: ReportOf): string[] {
+  const { id, shrunk, command } = smallest;
+  const report = reportOf(shrunk?.id ?? id);
+  if (report === undefined || !isReplayable(smallest)) return wrappedCommand(command, '  repeat    ');
+  const next = nextCommand(smallest, () => relative('', dirname(report)), isSecondary);
+  return wrappedCommand(next, shrunk?.id === undefined ? '  shrink    ' : '  try fix   ');
+}
+
+const nameOf = (run: RunDot): string => [run.workload, describeNemesis(run.nemesis), seedOrRaces(run)].join(' · ');
 
 /** Wraps after the time. */
 export function wrappedStoryLine(line: string): string[] {
@@ -114,22 +129,30 @@ export function wrappedStoryLine(line: string): string[] {
 export const formatFailureGroup = ({ kind, fault, runs, system, smallest, isSecondary }: FailureGroup): string =>
   `${smallest.whyNew === undefined ? '' : 'new: '}${isSecondary ? 'also ' : ''}${kind}${fault === undefined ? '' : `, with ${fault}`}: ${counted(runs.length, 'run')} of ${system}`;
 
-/** Lists the undecided and interrupted runs. */
-export function undecidedLines(runs: readonly RunDot[]): string[] {
+/** Lists the reasons of the undecided and interrupted runs, the most frequent first, each with one run. */
+export function undecidedLines(runs: readonly RunDot[], reportOf: ReportOf, maxReasons: number): string[] {
   const open = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
-  return open.flatMap(({ workload, nemesis, verdict, headline, ...run }) => {
-    const head = `${verdict}  `;
-    const reason = headline === '' ? '' : `: ${oneLine(headline)}`;
-    return wrapWithPrefix(head, `${oneLine(workload)} · ${nemesis} · ${oneLine(seedOrRaces(run))}${reason}`, width);
+  const byReason = Map.groupBy(open, ({ verdict, headline }) => verdict + headline.replaceAll(/\d[\d,.]*/g, '0'));
+  const groups = [...byReason.values()].sort((a, b) => b.length - a.length);
+  const left = groups.slice(maxReasons).flat().length;
+  const lines = groups.slice(0, maxReasons).flatMap((same) => {
+    const run = defined(same[0], 'no group is empty');
+    const report = reportOf(run.id);
+    return [
+      `${run.verdict}: ${counted(same.length, 'run')}`,
+      ...(run.headline === '' ? [] : wrapWithPrefix('  ', oneLine(run.headline), width)),
+      ...wrapWithPrefix(same.length === 1 ? '  run       ' : '  example   ', oneLine(nameOf(run)), width),
+      ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
+    ];
   });
+  return left === 0 ? lines : [...lines, `and ${counted(left, 'undecided run')} with other reasons, on the page`];
 }
 
 /** Lists the runs that were repeated because of an overload. */
 export function repeatedLines(runs: readonly RunDot[]): string[] {
   return runs.flatMap((run) => {
     if (run.firstAttempt === undefined) return [];
-    const name = `${run.workload} · ${run.nemesis} · ${seedOrRaces(run)}`;
-    const text = `${name}: ${run.verdict} when alone; undecided at first, when ${run.firstAttempt.overload}`;
+    const text = `${nameOf(run)}: ${run.verdict} when alone; undecided at first, when ${run.firstAttempt.overload}`;
     return wrapWithPrefix('repeated  ', oneLine(text), width);
   });
 }

@@ -7,10 +7,10 @@ export function notesInCampaign(runs: readonly CampaignRun[]): string[] {
   return [...(weak.length > 0 ? [ofWeak] : []), ...notesOfRuns(runs)];
 }
 
-/** The most frequent first. Those that differ only in their numbers are listed once. */
+/** The most frequent first. Those that differ only in their numbers, or in the details after a semicolon, are listed once. */
 function notesOfRuns(runs: readonly CampaignRun[]): string[] {
   const all = runs.flatMap((run) => (run.notes ?? []).map((note) => ({ run, note })));
-  return [...Map.groupBy(all, ({ note }) => note.replaceAll(/\d[\d,.]*/g, '0')).values()]
+  return [...Map.groupBy(all, ({ note }) => note.replace(/; .*/s, '').replaceAll(/\d[\d,.]*/g, '0')).values()]
     .map((similar) => ({ example: similar[0]?.note, count: new Set(similar.map(({ run }) => run)).size }))
     .sort((a, b) => b.count - a.count)
     .map(({ example, count }) => `${example} (${counted(count, 'run')})`);

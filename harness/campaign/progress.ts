@@ -1,7 +1,7 @@
-import { walkIn } from '../../nemesis/fault-list.ts';
 import { listsPoints } from '../config/crash-point.ts';
 import { endOf } from '../store/run-summary.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
+import { describeNemesis } from '../support/format.ts';
 import { monotonicMs } from '../support/host.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -28,8 +28,7 @@ export const silentProgress: Progress = {
 function nameOf(plan: JobPlan): string {
   if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
   const { at } = plan.request;
-  if (at === undefined)
-    return oneLine(`${plan.system.name} ${plan.workload.name} ${walkIn(plan.nemesis) ?? plan.nemesis}`);
+  if (at === undefined) return oneLine(`${plan.system.name} ${plan.workload.name} ${describeNemesis(plan.nemesis)}`);
   return listsPoints(at) ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
 }
 

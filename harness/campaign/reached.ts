@@ -2,18 +2,30 @@
 import type { Reached } from '../store/reached.ts';
 import { count } from '../support/format.ts';
 import type { CampaignRecord } from './record.ts';
-import { untestedIn } from './untested.ts';
 
-export interface ReachedText {
-  readonly reached: readonly string[];
-  /** Each with the setting that would reach it. */
-  readonly missed: readonly string[];
+interface Total {
+  readonly name: string;
+  readonly total: number;
+  /** The setting that would reach it. */
+  readonly advice: string;
 }
 
-export function reachedInCampaign(record: CampaignRecord): ReachedText {
-  const { runs } = record;
+/** One line for each group of counts. */
+export const reachedInCampaign = (record: CampaignRecord): string[] =>
+  totalsOf(record)
+    .map((group) => group.filter(({ total }) => total > 0).map(({ name, total }) => `${name}: ${count(total)}`))
+    .filter((group) => group.length > 0)
+    .map((group) => group.join('; '));
+
+export const unreachedIn = (record: CampaignRecord): { what: string; how: string }[] =>
+  totalsOf(record)
+    .flat()
+    .filter(({ total }) => total === 0)
+    .map(({ name, advice }) => ({ what: name, how: advice }));
+
+function totalsOf({ runs }: CampaignRecord): Total[][] {
   const all = runs.flatMap(({ reached }) => reached ?? []);
-  if (all.length === 0) return { reached: [], missed: [] };
+  if (all.length === 0) return [];
   const sum = (of: (one: Reached) => number | undefined): number =>
     all.reduce((total, one) => total + (of(one) ?? 0), 0);
   const named = (field: 'situations' | 'logEvents', advice: string) =>
@@ -27,7 +39,7 @@ export function reachedInCampaign(record: CampaignRecord): ReachedText {
     : "if the system has a leader, report it in 'status'";
   const leaderChanges = { name: 'leader changes', total: sum((one) => one.leaderChanges), advice: leaderAdvice };
   const hasCluster = runs.some(({ reached, nodes }) => reached !== undefined && nodes !== 1);
-  const groups = [
+  return [
     [
       ...(hasCluster ? [leaderChanges] : []),
       {
@@ -44,19 +56,4 @@ export function reachedInCampaign(record: CampaignRecord): ReachedText {
     named('logEvents', "check the pattern in 'logEvents', or list an option's value that causes it in 'worthTrying'"),
     named('situations', 'raise --time-limit or --concurrency'),
   ];
-  return {
-    reached: groups
-      .map((group) =>
-        group
-          .filter(({ total }) => total > 0)
-          .map(({ name, total }) => `${name}: ${count(total)}`)
-          .join('; '),
-      )
-      .filter((line) => line !== ''),
-    missed: groups
-      .flat()
-      .filter(({ total }) => total === 0)
-      .map(({ name, advice }) => `${name} (${advice})`)
-      .concat(untestedIn(record)),
-  };
 }

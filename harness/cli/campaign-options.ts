@@ -18,6 +18,11 @@ import {
 } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
+export const detailsOption = {
+  type: 'boolean',
+  describe: 'also print the table of runs, what they reached, and every gap and note',
+} as const;
+
 export const toleranceOption = {
   type: 'string',
   describe: 'pass with up to this share of undecided runs, such as 5%, if passing runs tested the same',
@@ -68,6 +73,7 @@ export const campaignOptions = (argv: Argv): Argv =>
       matrix: { type: 'boolean', describe: 'instead of the search, run each usual workload with each usual fault' },
       plan: { type: 'boolean', describe: 'list the runs without executing them' },
       shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
+      details: detailsOption,
       json: { type: 'boolean', describe: 'print one JSON object per run' },
     })
     .group(
@@ -90,7 +96,7 @@ export const campaignOptions = (argv: Argv): Argv =>
       ],
       'Execution:',
     )
-    .group(outputOptions, 'Output:');
+    .group([...outputOptions, 'details'], 'Output:');
 
 const fileArgument = (argv: Argv): Argv =>
   argv.positional('file', {

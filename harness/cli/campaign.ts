@@ -213,8 +213,9 @@ export const campaign: Command = {
     const errors: ExitOutcome[] = (infrastructureError ?? unproven) === undefined ? [] : ['error'];
     const verdict = mostSevere([...outcomes, ...errors, ciOutcome]);
     const isDefault = (text(args, 'file') ?? text(args, 'system') ?? configInUse().campaign) === undefined;
-    const advice = isDefault && verdict === 'pass' ? sampleOfViolation : [];
-    if (!json) process.stdout.write(formatCampaign(done, { colour: wantsColour(process.stdout), verdict, advice }));
+    const next = isDefault && verdict === 'pass' ? sampleOfViolation : undefined;
+    const format = { colour: wantsColour(process.stdout), verdict, next, details: flag(args, 'details') };
+    if (!json) process.stdout.write(formatCampaign(done, format));
     return exitCodes[verdict];
   },
 };
@@ -246,8 +247,5 @@ const jsonOf = (run: FinishedRun): object => {
       };
 };
 
-/** Shows new users how to produce a violation. The README starts with the same command. */
-const sampleOfViolation = [
-  'See a violation:',
-  'npx faultline run --system raft-kv --bug stale-follower-read --rate 100 --time-limit 5s',
-];
+/** Shows new users how to produce a violation. */
+const sampleOfViolation = 'npx faultline run --system raft-kv --bug stale-follower-read';

@@ -27,6 +27,7 @@ export const commandGroups: readonly CommandGroup[] = [
         usage: 'campaign [file]',
         summary: 'search for bugs with many runs, or run those of a YAML file',
         examples: [
+          'campaign',
           'campaign --environment docker',
           'campaign --system my-db.yaml --nodes 3',
           'campaign --workload register,lock --nemesis partition,clock',

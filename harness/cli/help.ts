@@ -8,7 +8,7 @@ export const configOption = {
 } as const;
 
 const mainUses = [
-  ['  Run a campaign', 'faultline campaign --environment docker'],
+  ['  Run a campaign', 'faultline campaign'],
   ['  Open a report', 'faultline report latest --open'],
   ['  Plug in a system', 'faultline init my-db.yaml'],
 ] as const;

@@ -16,7 +16,7 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
-import { toleranceOption, toleratedShareIn } from './campaign-options.ts';
+import { detailsOption, toleranceOption, toleratedShareIn } from './campaign-options.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, requiredText, texts } from './command.ts';
 import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces } from './race-output.ts';
@@ -32,6 +32,7 @@ export const merge: Command = {
         describe: 'stores of the shards, or a directory of them; they are not changed',
       })
       .option('tolerate-undecided', { ...toleranceOption, defaultDescription: 'as in the shards' })
+      .option('details', detailsOption)
       .option('json', { type: 'boolean', describe: 'print the record of each campaign as a JSON object' }),
   async run(args) {
     const paths = texts(args, 'stores').map((store) => resolve(store));
@@ -64,7 +65,7 @@ export const merge: Command = {
     if (isEmpty) logToStderr(`no campaign found; single runs are in ${target}`);
     const finished = await Promise.all(campaigns.map((campaign) => finishCampaign(target, campaign)));
     for (const one of finished) {
-      const report = formatCampaign(one, { colour: wantsColour(process.stdout) });
+      const report = formatCampaign(one, { colour: wantsColour(process.stdout), details: flag(args, 'details') });
       process.stdout.write(flag(args, 'json') ? `${printable(JSON.stringify(one.record))}\n` : report);
     }
     for (const { summary } of seeds)

@@ -64,6 +64,13 @@ const performs = (fault: string, kind: ActionKind): boolean =>
 export const usualFaultOf = (kind: ActionKind): string =>
   faultKinds.find(({ actions }) => actions.includes(kind))?.name ?? kind;
 
+/** The fault that a user would name to get this action. */
+export function faultOfAction(action: Action): string {
+  if ('power' in action) return 'power';
+  if (action.kind === 'damage-files') return action.how === 'wipe' ? 'data-loss' : 'disk';
+  return 'graceMs' in action ? 'graceful-restart' : usualFaultOf(action.kind);
+}
+
 /** `kill` or `partition`, also for a step of a scenario. */
 export function faultKindOf(episode: FaultEpisode): string {
   if (!episode.isScenario) return episode.fault;

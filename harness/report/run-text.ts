@@ -56,7 +56,7 @@ export function runSummary(
     verdict?.availability === undefined ? [] : availabilityLines(verdict.availability, paint),
     verdict?.figures === undefined ? [] : figureLines(verdict.figures),
     run.faults.length === 0 ? ['no faults were injected'] : faultLines(run.faults, paint),
-    place === undefined ? skippedFaultLines(run.skippedFaults) : skippedLine(run.skippedFaults ?? [], 'in the report'),
+    place === undefined ? skippedFaultLines(run.skippedFaults) : skippedLine(run.skippedFaults ?? []),
   ];
   const notes = noteLines({ verdict, reportPath });
   const parts = [

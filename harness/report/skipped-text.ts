@@ -19,12 +19,12 @@ export function skippedFaultLines(skipped: readonly SkippedFault[] = []): string
 }
 
 /** Names as many faults as fit into one line. */
-export function skippedLine(skipped: readonly SkippedFault[], where: 'in the report' | 'on the page'): string[] {
+export function skippedLine(skipped: readonly SkippedFault[]): string[] {
   const names = [...new Set(skipped.map(({ name }) => oneLine(name)))];
   if (names.length === 0) return [];
   const lineWith = (shown: number): string => {
     const more = shown < names.length ? ` and ${names.length - shown} more` : '';
-    return `skipped   ${names.slice(0, shown).join(', ')}${more} (reasons ${where})`;
+    return `skipped   ${names.slice(0, shown).join(', ')}${more} (reasons in the report)`;
   };
   let shown = names.length;
   while (shown > 1 && lineWith(shown).length > width) shown--;

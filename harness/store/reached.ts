@@ -7,6 +7,8 @@ export const reachedSchema = z.object({
   /** Absent if no node was seen to lead. */
   leaderChanges: z.number().exactOptional(),
   restarts: z.number(),
+  /** How often each kind of fault was injected, also by walks and scenarios. */
+  faults: counts.exactOptional(),
   /** The time with at least two kinds of fault. */
   overlapMs: z.number(),
   situations: counts,

@@ -37,3 +37,14 @@ export const normalizeNemesis = (nemesis: string): string =>
     .map((fault) => fault.trim())
     .sort()
     .join();
+
+const mainFaults = ['partition', 'clock', 'kill'];
+
+/** A walk is named by its main faults, as in `partition, clock, kill and 5 more`. */
+export function describeNemesis(nemesis: string): string {
+  const faults = splitFaults(nemesis).filter((fault) => walkIn(fault) === undefined);
+  if (walkIn(nemesis) === undefined || faults.length === 0) return nemesis;
+  const ordered = [...new Set([...mainFaults.filter((fault) => faults.includes(fault)), ...faults])];
+  const more = ordered.length - mainFaults.length;
+  return more <= 1 ? ordered.join(', ') : `${ordered.slice(0, mainFaults.length).join(', ')} and ${more} more`;
+}

@@ -1,13 +1,13 @@
 /** Turns a shrunk run into a kept finding. */
 import { rankOf } from '../../diagnosis/failures/rank.ts';
+import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import { type Replayer, variantOf } from '../replay/attempts.ts';
 import type { Rate } from '../replay/luck.ts';
-import { faultOf } from '../replay/needs.ts';
 import { patternOf, recurs, type Sought } from '../replay/same-violation.ts';
-import { withOnly } from './fault-subsets.ts';
+import { faultsIn, without } from './fault-subsets.ts';
 import type { KeptContent } from './kept-file.ts';
 import { replaysNeeded } from './replay-count.ts';
 
@@ -23,13 +23,22 @@ export function extended({ kinds: [main, ...kinds], messages = [] }: Identity, f
 export type Symptom = Pick<OtherFailure, 'kind' | 'messages'>;
 
 /**
- * One defect often shows in several kinds, so a finding has all that its shrunk run shows. If it needs no fault, no replay
- * can tell it from another bug later, so it leaves out the more severe ones: stale reads must not hide lost writes.
+ * One defect often shows in several kinds, so a finding has those that its shrunk run shows. If it needs no fault, no
+ * replay can tell it from another bug later, so it leaves out the more severe ones: stale reads must not hide lost writes.
+ * The original run may have shown other bugs too, so the same holds for the kinds that only that run had.
  */
-export function identityOf(main: Symptom, seen: readonly Symptom[], needs: readonly string[]): Identity {
+export function identityOf(
+  main: Symptom,
+  seen: readonly Symptom[],
+  needs: readonly string[],
+  originalKinds: readonly string[] = [],
+): Identity {
   const isOwn = ({ kind, messages }: Symptom): boolean =>
     needs.length > 0 || (messages === undefined && rankOf(kind) >= rankOf(main.kind));
-  return extended({ kinds: [main.kind] }, [main, ...seen.filter(isOwn)]);
+  const own = [main, ...seen.filter(isOwn)];
+  const worst = Math.min(...own.map(({ kind }) => rankOf(kind)));
+  const lesser = originalKinds.filter((kind) => rankOf(kind) >= worst).map((kind) => ({ kind }));
+  return extended({ kinds: [main.kind] }, [...own, ...lesser]);
 }
 
 interface Replays {
@@ -37,11 +46,11 @@ interface Replays {
   readonly signal: AbortSignal;
 }
 
-const replaysOfNeeds = 5;
+const replaysPerFault = 3;
 
 /**
- * The faults of a shrunk run, apart from those that it can do without. Two faults may replace each other, so a replay
- * must confirm that it can do without all of those at once.
+ * Removes each kind of fault that a shrunk run can do without, and returns the others. Two faults may replace each other,
+ * so each removal builds on the earlier ones.
  */
 export async function needsOf(
   schedule: Schedule,
@@ -49,24 +58,26 @@ export async function needsOf(
   cause: Cause | undefined,
   { replayer, signal }: Replays,
 ): Promise<string[]> {
-  const all = [...new Set(schedule.actions.map(faultOf))].sort();
-  const unnecessary = cause?.needs.filter(
-    ({ result, change }) => result === 'not needed' && change !== 'on a follower',
-  );
-  const remaining = all.flatMap((fault) => {
-    const probe = unnecessary?.find((one) => one.fault === fault);
-    if (probe === undefined) return fault;
-    return probe.change === 'plain kill' ? 'kill' : [];
-  });
-  const needs = [...new Set(remaining)].sort();
-  if (unnecessary === undefined || unnecessary.length < 2) return needs;
-  for (let replay = 0; replay < replaysOfNeeds; replay++) {
-    const attempt = await replayer.replay(withOnly(needs, schedule), signal);
-    if (attempt.outcome !== 'checked') break;
-    await replayer.discard(attempt.run);
-    if (recurs(attempt.run.verdict, sought)) return needs;
+  async function stillFails(smaller: Schedule): Promise<boolean> {
+    for (let replay = 0; replay < replaysPerFault; replay++) {
+      const attempt = await replayer.replay(variantOf(smaller, replay), signal);
+      if (attempt.outcome !== 'checked') return false;
+      await replayer.discard(attempt.run);
+      if (recurs(attempt.run.verdict, sought)) return true;
+    }
+    return false;
   }
-  return all;
+  const isKnownNeed = (fault: string): boolean =>
+    cause?.needs.some((one) => one.fault === fault && one.result === 'needed' && one.change !== 'on a follower') ??
+    false;
+  // Kills go last, because a power loss is first reduced to one.
+  const faults = faultsIn(schedule).sort((a, b) => Number(a === 'kill') - Number(b === 'kill'));
+  let rest = schedule;
+  for (const fault of faults.filter((one) => !isKnownNeed(one))) {
+    const smaller = without(fault, rest);
+    if (await stillFails(smaller)) rest = smaller;
+  }
+  return [...new Set(rest.actions.map(faultOfAction))].sort();
 }
 
 const minReplays = 10;

@@ -3,6 +3,7 @@
  * must have a finding's kind, recur with only that finding's faults, and not recur without them. In doubt, it is new.
  */
 import { join } from 'node:path';
+import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -15,7 +16,6 @@ import { UsageError } from '../../support/errors.ts';
 import { type CheckedRun, type Replayer, variantOf } from '../replay/attempts.ts';
 import { isEvidenceOfAbsence } from '../replay/measure.ts';
 import { momentsOf } from '../replay/moments.ts';
-import { faultOf } from '../replay/needs.ts';
 import { RunParts } from '../replay/parts.ts';
 import { windowsOf } from '../replay/removals.ts';
 import { isKnownByMessage, resembles, unexplainedBy, unknownMessage } from './accepted.ts';
@@ -129,7 +129,7 @@ class Attribution {
   async #mismatchWith(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
     const lacking = finding.needs.filter((fault) => !faultsIn(schedule).includes(fault));
     if (lacking.length > 0) return { why: `${finding.name} needs ${formatList(lacking)}, which this run lacks` };
-    const hasOtherFaults = schedule.actions.some((action) => !finding.needs.includes(faultOf(action)));
+    const hasOtherFaults = schedule.actions.some((action) => !finding.needs.includes(faultOfAction(action)));
     return (hasOtherFaults ? await this.#withOnly(finding, schedule) : undefined) ?? this.#without(finding, schedule);
   }
 

@@ -1,6 +1,6 @@
 /** What a bug needs: replays a shrunk run without each of its kinds of fault, to see whether it still fails. */
 import { type Action, nodesIn, swapNodes } from '../../../nemesis/actions/action.ts';
-import { usualFaultOf } from '../../diagnosis/fault-episodes.ts';
+import { faultOfAction, usualFaultOf } from '../../diagnosis/fault-episodes.ts';
 import { plan } from '../../run/plan.ts';
 import { peersOf } from '../../schedule/peers.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -16,16 +16,10 @@ export interface Probe extends Pick<Need, 'fault' | 'change'> {
 /** A fault counts as needed below this probability that its absence passed by luck. */
 const maxLuck = 0.05;
 
-export function faultOf(action: Action): string {
-  if ('power' in action) return 'power';
-  if (action.kind === 'damage-files') return action.how === 'wipe' ? 'data-loss' : 'disk';
-  return 'graceMs' in action ? 'graceful-restart' : usualFaultOf(action.kind);
-}
-
 export function probesOf(schedule: Schedule): Probe[] {
   const { actions } = schedule;
   const peers = peersOf(plan(schedule.request));
-  return [...Map.groupBy(actions, faultOf)].flatMap(([fault, own]): Probe[] => {
+  return [...Map.groupBy(actions, faultOfAction)].flatMap(([fault, own]): Probe[] => {
     const changing = (change: Probe['change'], replace: (action: Action) => Action[]): Probe => ({
       fault,
       change,
@@ -73,6 +67,6 @@ export function excludableFaults({ request }: Schedule, needs: readonly Need[]):
 /** The kinds of fault that shrinking has removed altogether. */
 export function absentFaults(original: Schedule, shrunk: Schedule): string[] {
   // A power loss is a kill too.
-  const kept = shrunk.actions.flatMap((action) => [faultOf(action), usualFaultOf(action.kind)]);
-  return [...new Set(original.actions.map(faultOf))].filter((fault) => !kept.includes(fault));
+  const kept = shrunk.actions.flatMap((action) => [faultOfAction(action), usualFaultOf(action.kind)]);
+  return [...new Set(original.actions.map(faultOfAction))].filter((fault) => !kept.includes(fault));
 }

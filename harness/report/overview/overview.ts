@@ -1,3 +1,4 @@
+import { rankOf } from '../../diagnosis/failures/rank.ts';
 import type { RaceHead } from '../../store/head.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { normalizeNemesis } from '../../support/format.ts';
@@ -102,7 +103,7 @@ export interface FailureGroup {
 
 export interface Overview {
   readonly cells: readonly Cell[];
-  /** Most frequent first, and secondary ones last. */
+  /** Most frequent first. The secondary ones follow, the most severe first. */
   readonly groups: readonly FailureGroup[];
   /** The kinds that have no group, because they only restate the failures of one. */
   readonly restated: readonly string[];
@@ -124,7 +125,9 @@ export function overviewOf(runs: readonly RunDot[]): Overview {
     )
     .filter((run) => !groups.some(({ system, kind }) => system === run.system && kind === run.kind));
   const distinct = hidden.filter(({ isRestatement }) => !isRestatement);
-  const secondary = failureGroups(distinct).map((group): FailureGroup => ({ ...group, isSecondary: true }));
+  const secondary = failureGroups(distinct)
+    .map((group): FailureGroup => ({ ...group, isSecondary: true }))
+    .sort((a, b) => rankOf(a.kind) - rankOf(b.kind));
   const restated = [...new Set(hidden.map(({ kind }) => kind))].filter(
     (kind) => !distinct.some((run) => run.kind === kind),
   );

@@ -1,5 +1,5 @@
 import type { StoredHead } from '../../store/head.ts';
-import type { RunRecord, SkippedFault, VerdictRecord } from '../../store/run-record.ts';
+import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import type { AvailabilityTable } from '../data/availability.ts';
 import type { CrashSearchResult } from './crash-search.ts';
 import type { RunDot } from './overview.ts';
@@ -34,9 +34,14 @@ export interface CampaignHead {
   readonly gaps?: readonly string[];
   /** For a finished `faultline crash`. */
   readonly crash?: CrashSearchResult;
+  /** What was checked and injected in total, as phrases. */
+  readonly checked?: readonly string[];
+  readonly faults?: readonly string[];
+  readonly coverage?: readonly CoverageTable[];
+  /** Each with the way to test it. */
+  readonly untested?: readonly string[];
   readonly reached?: readonly string[];
   readonly notes?: readonly string[];
-  readonly skippedFaults?: readonly SkippedFault[];
   readonly availability?: AvailabilityTable;
   /** The runs with a `firstAttempt`, which their own directories do not record. */
   readonly repeatedRuns?: readonly RunDot[];
@@ -45,6 +50,24 @@ export interface CampaignHead {
   readonly kept?: readonly KeptRow[];
   /** Why undecided runs are tolerated, or not. */
   readonly tolerance?: readonly string[];
+}
+
+export interface CoverageTable {
+  readonly system: string;
+  readonly faults: readonly string[];
+  /** Each has a cell for each fault. */
+  readonly rows: readonly { readonly workload: string; readonly cells: readonly CoverageCell[] }[];
+}
+
+/** The runs of one workload that had one kind of fault. */
+export interface CoverageCell {
+  /** `not searched`: the search never combines the two. */
+  readonly state: 'passed' | 'failed' | 'undecided' | 'skipped' | 'not tested' | 'not searched';
+  readonly why?: string;
+  readonly runs: number;
+  readonly injections: number;
+  /** Of the first few runs, those that did not pass first. */
+  readonly ids: readonly string[];
 }
 
 /** The test of a kept finding. */

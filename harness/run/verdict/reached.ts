@@ -1,12 +1,16 @@
 import type { Action } from '../../../nemesis/actions/action.ts';
+import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
+import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
+import { simultaneousMs } from '../../diagnosis/fault-intervals.ts';
 import type { Availability } from '../../store/availability.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import type { Reached } from '../../store/reached.ts';
+import type { RunRecord } from '../../store/run-record.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { restartsIn } from './situations.ts';
 
 export function reachedIn(
-  { observations, schedule }: RecordedRun,
+  { run, observations, schedule }: RecordedRun,
   { leaderChanges }: Availability,
   checks: readonly CoverageCheck[],
 ): Reached {
@@ -14,10 +18,39 @@ export function reachedIn(
   return {
     ...(leaderChanges !== undefined && { leaderChanges }),
     restarts: restartsIn(observations.processes).length,
+    faults: injectionsByFault(run, schedule?.actions ?? []),
     overlapMs: Math.round(overlapMsOf(schedule?.actions ?? [])),
     situations: Object.fromEntries(situations),
     logEvents: observations.logs?.events ?? {},
   };
+}
+
+/** A fault that was skipped had no effect, and one from a config file leaves no actions. */
+function injectionsByFault(
+  { faults, skippedFaults = [] }: RunRecord,
+  actions: readonly Action[],
+): Record<string, number> {
+  // Healing re-adds every member, including those that were never removed.
+  const byFault = Map.groupBy(
+    actions.filter(({ kind }) => kind !== 'add'),
+    faultOfAction,
+  );
+  const counts = [
+    ...Array.from(byFault, ([fault, own]) => [fault, injectionsIn(own)] as const),
+    ...faults.filter(({ name }) => isOwnFault(name)).map(({ name, injections }) => [name, injections] as const),
+  ];
+  return Object.fromEntries(counts.filter(([fault]) => !skippedFaults.some(({ name }) => name === fault)));
+}
+
+/** The actions of one injection start together, or overlap and end together, like the steps of a strobing clock. */
+function injectionsIn(actions: readonly Action[]): number {
+  const sorted = actions.toSorted((a, b) => a.atMs - b.atMs);
+  return sorted.filter(({ atMs, untilMs }, at) => {
+    const previous = sorted[at - 1];
+    if (previous === undefined) return true;
+    const endsTogether = atMs < previous.untilMs && Math.abs(untilMs - previous.untilMs) <= simultaneousMs;
+    return atMs - previous.atMs > simultaneousMs && !endsTogether;
+  }).length;
 }
 
 function overlapMsOf(actions: readonly Action[]): number {

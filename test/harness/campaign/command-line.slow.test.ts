@@ -37,11 +37,11 @@ beforeAll(async () => {
 afterAll(directory.remove);
 
 describe('a campaign', () => {
-  test('prints the result matrix, each kind of failure once, and the page path', () => {
+  test('prints each kind of failure once, what was tested, and the page path', () => {
     expect(whole.code).toBe(1);
-    expect(whole.stdout).toMatch(/^raft-kv {2}kill {11}none\nset {6}1 of 1 failed {2}1 passed$/m);
+    expect(whole.stdout).toMatch(/^checked {3}no lost writes.* on [\d,]+ operations\nfaults {4}.* \d+ crash/m);
     expect(whole.stdout).toMatch(/ s {2}client .* is missing\n.*^ {2}shrink {4}npx faultline replay .*--shrink$/ms);
-    expect(whole.stdout).not.toContain('See a violation');
+    expect(whole.stdout).not.toContain('--bug stale-follower-read');
     const page = /^campaign {2}(.*)$/m.exec(whole.stdout)![1]!;
     expect(readFileSync(page, 'utf8')).toContain('<!doctype html>');
   });

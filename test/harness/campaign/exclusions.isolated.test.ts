@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { planCampaign } from '../../../harness/campaign/planning.ts';
-import { reachedInCampaign } from '../../../harness/campaign/reached.ts';
+import { unreachedIn } from '../../../harness/campaign/reached.ts';
 import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
-import { untestedIn } from '../../../harness/campaign/untested.ts';
+import { describeUntested, untestedIn } from '../../../harness/campaign/untested.ts';
 import { checkSystems } from '../../../harness/cli/system-check.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { plan, type RunRequest } from '../../../harness/run/plan.ts';
@@ -153,13 +153,19 @@ test('a campaign says what it leaves out, and why', () => {
   const system = systemWith({ isolation: 'read-committed', excludeFaults: ['pause'] });
   const { scope, runs } = planned({ system });
   expect(runs.map((run) => run.plan.nemesis).join()).not.toMatch(/pause|stale-leader/);
-  const ended = [{ workload: 'register', nemesis: 'random-walk,partition,kill,power,link,slow-disk,disk,stuck-disk' }];
-  expect(untestedIn({ scope, runs: ended } as never)).toEqual([
+  const ended = [
+    {
+      workload: 'register',
+      verdict: 'pass',
+      nemesis: 'random-walk,partition,kill,power,link,slow-disk,disk,stuck-disk',
+    },
+  ];
+  expect(untestedIn({ scope, runs: ended } as never).map(describeUntested)).toEqual([
     expect.stringMatching(/^bank .*read-committed.*--workload/),
     expect.stringMatching(/^pause, stale-leader .*does not claim to survive 'pause'/),
     expect.stringMatching(/^clock with unfenced-lock.*assume correct clocks/),
     expect.stringMatching(/^client-pause with unfenced-lock .*fencing tokens/),
-    'register with clock, graceful-restart, lost-reply, connection-reset; keyspace; unfenced-lock (search longer, as in faultline campaign --for 1h)',
+    'register with clock, graceful-restart, lost-reply, connection-reset; keyspace; unfenced-lock (search longer, with --for 1h)',
   ]);
 });
 
@@ -192,7 +198,7 @@ test('system check rejects a misspelt exclusion', async () => {
 
 test.each([1, 3])('missing leader changes are reported only for a cluster: %d nodes', (nodes) => {
   const reached = { restarts: 1, overlapMs: 1, situations: {}, logEvents: {} };
-  const { missed } = reachedInCampaign({ runs: [{ nodes, reached }] } as never);
+  const missed = unreachedIn({ runs: [{ nodes, reached }] } as never).map(({ what }) => what);
   expect(missed).toEqual(nodes === 1 ? [] : [expect.stringContaining('leader changes')]);
 });
 

@@ -87,7 +87,7 @@ describe('failures', () => {
     expect(failureLines(overviewOf(runs), report).join('\n')).toBe(`lost write, with kill: 2 runs of raft-kv
   3 acknowledged writes were lost
      1.000 s  n1 is killed
-  smallest  set · kill · bug no-fsync · seed 7 · 40 operations
+  smallest  set · kill · seed 7 · bug no-fsync · 40 operations
   report    store/small/report.html
   shrink    npx faultline replay store/small --shrink`);
   });
@@ -112,7 +112,7 @@ describe('failures', () => {
     expect(filterRuns(runs, { also: 'two leaders' })).toEqual([runs[0]]);
     expect(text).not.toContain('also node crashed');
     expect(text).toMatch(
-      /also two leaders: 1 run of raft-kv\n {2}n1 and n2 both.*\n.*\n.*store\/both --shrink --kind 'two leaders'$/,
+      /also two leaders: 1 run of raft-kv \(n1 and n2 both.*\n.*store\/both --shrink --kind 'two leaders'$/,
     );
   });
 
@@ -137,11 +137,18 @@ describe('failures', () => {
   });
 });
 
-test('undecided runs are listed with their reason, within 80 columns', () => {
-  const headline = `while 'partition' was active, 99 read, 0 write, 0 cas succeeded (at least 3 of each needed)`;
-  const lines = undecidedLines([dot(), dot({ verdict: 'undecided', seed: 18, headline }), dot(lost)]);
-  expect(lines.join('\n')).toBe(`undecided  set · kill · seed 18: while 'partition' was active, 99 read, 0 write,
-           0 cas succeeded (at least 3 of each needed)`);
+test('undecided runs are grouped by their reason, within 80 columns', () => {
+  const undecided = (seed: number, reads: number) => {
+    const headline = `while 'partition' was active, ${reads} read, 0 write, 0 cas succeeded (at least 3 of each needed)`;
+    return dot({ verdict: 'undecided', seed, headline });
+  };
+  const runs = [dot(), dot({ verdict: 'interrupted' }), undecided(18, 99), undecided(19, 7), dot(lost)];
+  expect(undecidedLines(runs, () => 'report.html', 1).join('\n')).toBe(`undecided: 2 runs
+  while 'partition' was active, 99 read, 0 write, 0 cas succeeded (at least 3 of
+  each needed)
+  example   set · kill · seed 18
+  report    report.html
+and 1 undecided run with other reasons, on the page`);
 });
 
 test('the report of a run is named only if it was written', () => {
@@ -154,21 +161,4 @@ test('the report of a run is named only if it was written', () => {
   writeFileSync(join(store, run.id, 'report.html'), '');
   expect(output()).toContain(join(store, run.id, 'report.html'));
   rmSync(store, { recursive: true });
-});
-
-test('the summary ends with the skipped faults in one line, the page and the verdict', () => {
-  const skippedFaults = Array.from({ length: 12 }, (_, at) => ({ name: `fault-${at}`, reason: 'no', remedy: 'none' }));
-  const firstAttempt = { id: 'first', why: 'too few writes', overload: 'the CPUs were busy' };
-  const runs = [{ ...dot({ firstAttempt }), bugs: [], command: [], skippedFaults }];
-  const record = { version: 1 as const, id: 'c', startedAt: '', planned: 2, command: [], runs };
-  const output = formatCampaign({ store: 'store', record, overview: overviewOf(runs), page: 'page.html' });
-  expect(output.split('\n\n').slice(1)).toEqual([
-    `repeated  set · kill · seed 1: pass when alone; undecided at first, when the
-          CPUs were busy`,
-    '1 of 2 runs was not executed',
-    `skipped   fault-0, fault-1, fault-2, fault-3 and 8 more (reasons on the page)
-campaign  page.html
-verdict   undecided (1 run: 1 pass)
-`,
-  ]);
 });

@@ -1,11 +1,11 @@
-import { duration } from '../../../support/format.ts';
+import { describeNemesis, duration } from '../../../support/format.ts';
 import { Availability } from '../../page/availability.tsx';
 import { Command } from '../../page/command.tsx';
-import { SkippedFaults } from '../../page/skipped-faults.tsx';
 import type { RunDot } from '../overview.ts';
 import { isFailure, seedOrRaces, summarizeCampaign, summarizeFailureKinds } from '../summaries.ts';
 import type { CampaignHead } from '../updates.ts';
 import { Cells } from './cells.tsx';
+import { Coverage } from './coverage.tsx';
 import { CrashSearch } from './crash-search.tsx';
 import { Failures } from './failures.tsx';
 import { Kept } from './kept.tsx';
@@ -25,6 +25,8 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
     .filter((run) => campaign === undefined || campaigns.length === 1 || run.campaign === campaign.id)
     .filter((run) => !repeated.some(({ firstAttempt }) => firstAttempt?.id === run.id));
   const ended = runs.filter(({ id }) => !live.some((now) => now.id === id));
+  const filter = campaigns.length > 1 ? campaign?.id : undefined;
+  const coverage = campaign?.coverage ?? [];
   if (campaign?.crash !== undefined)
     return (
       <>
@@ -47,32 +49,47 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
       {campaign && <CampaignFacts campaign={campaign} runs={ended} />}
       {campaigns.length > 1 && <CampaignSelect campaigns={campaigns} id={campaign?.id} />}
       <Live live={live} runs={state.runs} />
-      {ended.length > 0 && (
-        <section aria-labelledby="cells">
-          <h2 id="cells">Workloads and faults</h2>
-          <Cells runs={ended} campaign={campaigns.length > 1 ? campaign?.id : undefined} />
-          <Legend />
-        </section>
-      )}
       {ended.some(isFailure) && (
         <section aria-labelledby="failures">
-          <h2 id="failures">Failures</h2>
-          <Failures runs={ended} campaign={campaigns.length > 1 ? campaign?.id : undefined} />
+          <h2 id="failures">Findings</h2>
+          <Failures runs={ended} campaign={filter} />
         </section>
       )}
       <Kept rows={campaign?.kept} runs={ended} />
       <Undecided runs={ended} tolerance={campaign?.tolerance} />
+      {ended.length > 0 && (
+        <section aria-labelledby="cells">
+          <h2 id="cells">Workloads and faults</h2>
+          <Totals label="Checked" phrases={campaign?.checked} />
+          <Totals label="Faults" phrases={campaign?.faults} />
+          {coverage.length > 0 && <Coverage tables={coverage} runs={ended} />}
+          <details open={coverage.length === 0}>
+            <summary>The runs by their requested faults</summary>
+            <Cells runs={ended} campaign={filter} />
+          </details>
+          <Legend />
+        </section>
+      )}
+      <Lines id="untested" title="Not tested" lines={campaign?.untested} />
       <Repeated runs={repeated} />
       <Availability table={campaign?.availability} />
-      {campaign?.crash === undefined && <Lines id="reached" title="What the runs reached" lines={campaign?.reached} />}
-      {campaign?.crash === undefined && <Lines id="notes" title="Notes" lines={campaign?.notes} />}
-      <SkippedFaults skipped={campaign?.skippedFaults} />
+      <Lines id="reached" title="What the runs reached" lines={campaign?.reached} />
+      <Lines id="notes" title="Notes" lines={campaign?.notes} />
       {campaign && (
         <section aria-label="Repeat the campaign">
           <Command what="Repeat the campaign:" command={campaign.command} />
         </section>
       )}
     </>
+  );
+}
+
+function Totals({ label, phrases = [] }: { readonly label: string; readonly phrases: readonly string[] | undefined }) {
+  if (phrases.length === 0) return null;
+  return (
+    <p>
+      <strong>{label}:</strong> {phrases.join(', ')}.
+    </p>
   );
 }
 
@@ -144,7 +161,7 @@ function Undecided({ runs, tolerance }: { readonly runs: readonly RunDot[]; read
         {undecided.slice(0, 20).map((run) => (
           <li key={run.id}>
             <RunLink run={run}>
-              {run.workload} with {run.nemesis}, {seedOrRaces(run)}
+              {run.workload} with {describeNemesis(run.nemesis)}, {seedOrRaces(run)}
             </RunLink>
             : {run.headline || (run.races ? 'still running, or ended early' : 'the run ended before it was checked')}
           </li>
@@ -169,7 +186,7 @@ function Repeated({ runs }: { readonly runs: readonly RunDot[] }) {
         {runs.map(({ firstAttempt, ...run }) => (
           <li key={run.id}>
             <RunLink run={run}>
-              {run.workload} with {run.nemesis}, {seedOrRaces(run)}
+              {run.workload} with {describeNemesis(run.nemesis)}, {seedOrRaces(run)}
             </RunLink>
             : {run.verdict}. <RunLink run={{ ...run, id: firstAttempt?.id ?? '' }}>The first attempt</RunLink> was
             undecided: {firstAttempt?.why}; {firstAttempt?.overload}.

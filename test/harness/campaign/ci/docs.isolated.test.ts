@@ -52,7 +52,7 @@ const stepOf = (job: { steps: { run?: string }[] }): string =>
   job.steps.find(({ run }) => run?.startsWith('npx --no faultline'))!.run!;
 
 /** Matches a result with both shards and no missing run. */
-const isWhole = /^set {6}1 passed {2}1 of 1 failed$/m;
+const isWhole = /^verdict {3}violation \(2 runs: 1 violation, 1 pass\)/m;
 
 test('the GitHub Actions matrix runs one complete campaign', async () => {
   const { campaign, merge } = github.jobs;

@@ -162,6 +162,11 @@ test('a finding without faults leaves out a more severe kind', () => {
   expect(identityOf(stale, seen, ['kill']).kinds).toEqual(['stale read', 'lost write', 'causal reverse']);
 });
 
+test('of the kinds that only the original run had, a finding has those that are no more severe', () => {
+  const original = ['lost write', 'causal reverse'];
+  expect(identityOf(stale, [], ['kill'], original).kinds).toEqual(['stale read', 'causal reverse']);
+});
+
 test('shrinking seeks the kind that is not accepted, and ignores the other', () => {
   const { diagnosis } = verdictOf([stale, { kind: 'lost write' }]);
   const sought = soughtIn(diagnosis!, [known(stale)], undefined);
@@ -171,14 +176,14 @@ test('shrinking seeks the kind that is not accepted, and ignores the other', () 
   expect(() => soughtIn(diagnosis!, [], 'lost writes')).toThrow("'lost write'");
 });
 
-test('two faults that replace each other both stay needed', async () => {
+test('of two faults that replace each other, one stays needed', async () => {
   const cause = { needs: ['pause', 'partition'].map((fault) => ({ fault, change: 'removed', result: 'not needed' })) };
   const needs = (bugs: Bug[]) =>
     needsOf(scheduleWith(['pause', 'partition']), stale, cause as never, {
       replayer: systemWith(bugs).replayer,
       signal,
     });
-  expect(await needs([stale, { ...stale, needs: ['pause'] }])).toEqual(['partition', 'pause']);
+  expect(await needs([stale, { ...stale, needs: ['pause'] }])).toEqual(['partition']);
   expect(await needs([{ ...stale, needs: [] }])).toEqual([]);
 });
 
