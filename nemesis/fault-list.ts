@@ -1,4 +1,5 @@
 /** Splits a value of `--nemesis`. The pattern of a trigger, as in `kill@/term \d{1,3}: lost/`, may contain any separator. */
+import { defined } from './defined.ts';
 
 /** As in JavaScript, a pattern ends at the first slash that is neither escaped nor in a character class. */
 const trigger = /@\s*(\/(?:\\.|\[(?:\\.|[^\\\]])*\]|[^\\/[])*\/[a-z]*)/;
@@ -7,7 +8,9 @@ const item = new RegExp(`(?:^|,)((?:${trigger.source}|@.*|[^,])*)`, 'gs');
 
 /** Like `split(',')`, but ignores the commas in patterns. */
 export const splitFaults = (nemesis: string): string[] =>
-  nemesis.includes('@') ? Array.from(nemesis.matchAll(item), ([, fault]) => fault!) : nemesis.split(',');
+  nemesis.includes('@')
+    ? Array.from(nemesis.matchAll(item), ([, fault]) => defined(fault, 'the pattern captures the fault'))
+    : nemesis.split(',');
 
 /** Splits `pause=3s@/snapshot/` into `pause=3s` and `/snapshot/`. The duration may also follow the trigger. */
 export function splitTrigger(text: string): { readonly fault: string; readonly pattern?: string } {
@@ -26,7 +29,7 @@ export function compilePattern(pattern: string): RegExp | string {
   try {
     return new RegExp(pattern.slice(1, end), pattern.slice(end + 1));
   } catch (error) {
-    return `${(error as Error).message.split(': ').at(-1)!.toLowerCase()}; put a backslash before a special character to match it literally`;
+    return `${defined((error as Error).message.split(': ').at(-1), 'a split has a last part').toLowerCase()}; put a backslash before a special character to match it literally`;
   }
 }
 

@@ -2,8 +2,10 @@
  * The final progress test: a minority stays broken until the end, and the healthy, connected majority must make
  * progress without it (the liveness phase of TigerBeetle's simulator).
  */
+
 import { capabilityOf } from './capability.ts';
 import type { Cluster, Link, NodeName } from './cluster.ts';
+import { defined } from './defined.ts';
 import type { Time } from './fault.ts';
 import { allLinks } from './faults/partition-shapes.ts';
 import type { RandomSource } from './random.ts';
@@ -59,7 +61,7 @@ export function drawMinority(
   const maxLost = Math.floor((nodes.length - 1) / 2);
   const possible = faultCycle.filter((outage) => isPossible(outage, cluster) && !parts[outage].some(isExcluded));
   if (maxLost === 0 || possible.length === 0) return undefined;
-  const outage = possible[seed % possible.length]!;
+  const outage = defined(possible[seed % possible.length], 'some outage is possible');
   const drawn = shuffled(random, nodes);
   const first = leader !== undefined && random() < 0.75 ? [leader] : [];
   const lost = [...new Set([...first, ...drawn])];
@@ -96,7 +98,10 @@ export async function prepareMinorityFault(cluster: Cluster, { outage, nodes }: 
   await capabilityOf(cluster, 'disks').slowSync(node, newcomerSyncMs);
   const leader = await cluster.leader();
   // Not awaited: the response arrives only once the new server has caught up.
-  if (leader !== undefined) capabilityOf(cluster, 'membership').order!(leader, 'add', node).catch(() => undefined);
+  if (leader !== undefined)
+    defined(capabilityOf(cluster, 'membership').order, 'members take orders')(leader, 'add', node).catch(
+      () => undefined,
+    );
   await time.sleep(preparationMs);
 }
 
@@ -107,19 +112,20 @@ export async function injectMinorityFault(
 ): Promise<void> {
   const { outage } = minority;
   const lost = (node: NodeName): boolean => minority.nodes.includes(node);
-  const cut = (links: (link: Link) => boolean): Promise<void> => partitioning!.cut(allLinks(nodes).filter(links));
+  const cut = (links: (link: Link) => boolean): Promise<void> =>
+    defined(partitioning, 'links can be cut').cut(allLinks(nodes).filter(links));
   switch (outage) {
     case 'dead':
-      await Promise.all(minority.nodes.map((node) => processes!.kill(node)));
+      await Promise.all(minority.nodes.map((node) => defined(processes, 'processes can be signalled').kill(node)));
       break;
     case 'new': {
       const [newcomer, ...dead] = minority.nodes;
       await cut(({ from, to }) => from === newcomer || to === newcomer);
-      await Promise.all(dead.map((node) => processes!.kill(node)));
+      await Promise.all(dead.map((node) => defined(processes, 'processes can be signalled').kill(node)));
       break;
     }
     case 'stopped':
-      await Promise.all(minority.nodes.map((node) => processes!.pause(node)));
+      await Promise.all(minority.nodes.map((node) => defined(processes, 'processes can be signalled').pause(node)));
       break;
     case 'cut-off':
       return cut(({ from, to }) => lost(from) || lost(to));

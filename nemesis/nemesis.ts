@@ -10,6 +10,7 @@
 import { waitForLine } from './actions/wait-for-line.ts';
 import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
 import { confirmHit, missed, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
+import { defined } from './defined.ts';
 import { type Evidence, type Fault, type Json, type Stage, type Time, unproven } from './fault.ts';
 import { diskUsers, nodesOfTarget, susceptibleNodes } from './faults/disk-users.ts';
 import { severalGroups } from './faults/targets.ts';
@@ -146,7 +147,7 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   const take = async (turns: readonly Turn[]): Promise<void> => {
     try {
       for (const turn of withFollowing(turns, signal)) {
-        const track = tracks.get(turn.fault)!;
+        const track = defined(tracks.get(turn.fault), 'each fault has a track');
         if (signal.aborted || isRuledOut(track, turn)) track.skipped++;
         else if (track.fault.trigger !== undefined) await runTriggered(track, track.fault.trigger, turn);
         else await (turn.solo ? runSoloTurns : takeTurn)(track, { ...turn, atMs: turn.atMs + timeline.lateMs });
@@ -156,14 +157,16 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
       failed.abort();
     }
   };
-  const isTriggered = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.trigger !== undefined;
+  const isTriggered = ({ fault }: Turn): boolean =>
+    defined(tracks.get(fault), 'each fault has a track').fault.trigger !== undefined;
   const triggered = schedule.filter(isTriggered).map((turn) => take([turn]));
   const soloTurns = schedule.filter(({ solo }) => solo);
   await take(soloTurns);
   // If the solo phase ends late, shift the remaining turns, so that they do not all start at once.
   timeline.postpone(time.nowMs() - startMs - endOf(soloTurns));
   const free = schedule.filter((turn) => !turn.solo && !isTriggered(turn));
-  const isExclusive = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.rhythm.exclusive === true;
+  const isExclusive = ({ fault }: Turn): boolean =>
+    defined(tracks.get(fault), 'each fault has a track').fault.rhythm.exclusive === true;
   await take(free.filter(isExclusive));
   const mixed = free.filter((turn) => !isExclusive(turn));
   const timed = [...Map.groupBy(mixed, ({ fault }) => fault).values()].map((turns) => take(turns));

@@ -15,6 +15,7 @@ import {
   type RunPlan,
   type RunRequest,
 } from '../run/plan.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { type WorkloadSettings, workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
@@ -113,7 +114,10 @@ export function expandCampaign(
 ): RunPlan[][] {
   let next = overrides.seed ?? seed;
   const cells = campaign.map((given) => cellsOf(given, overrides));
-  const total = campaign.reduce((sum, { repeat = 1 }, at) => sum + repeat * cells[at]!.length, 0);
+  const total = campaign.reduce(
+    (sum, { repeat = 1 }, at) => sum + repeat * defined(cells[at], 'each entry has its cells').length,
+    0,
+  );
   if (total > maxCampaignRuns)
     throw new UsageError(
       `expected at most ${maxCampaignRuns} runs (the limit on the size of a campaign), found ${total}; lower repeat, or list fewer systems, workloads or nemeses`,

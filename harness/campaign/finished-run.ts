@@ -105,7 +105,10 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
   const notes = (verdict.ok ? notesOf(verdict.record) : (summary.notes ?? [])).filter(
     (note) => !ofSituations.includes(note),
   );
-  const broken = endOf(summary) === 'error' ? error(summary.infrastructureError!) : {};
+  const broken =
+    endOf(summary) === 'error'
+      ? error(defined(summary.infrastructureError, 'a run that ends in an error names it'))
+      : {};
   const { diagnosis, invariants = [] } = summary;
   const ofCrash = diagnosis?.crashTrace === undefined ? [] : [diagnosis.sentence, ...diagnosis.crashTrace];
   const explanation = [...ofCrash, ...invariantDetails(invariants, diagnosis)];
@@ -158,6 +161,15 @@ function withoutDirectory({ plan, startedAt }: FinishedRun): Omit<CampaignRun, '
     startedAt: startedAt.toISOString(),
     operations: 0,
     command: commandOfJob(plan),
-    ...('races' in plan && { races: [{ race: plan.request.race!, verdict: 'undecided', why: '', findings: 0 }] }),
+    ...('races' in plan && {
+      races: [
+        {
+          race: defined(plan.request.race, 'a job of races names its race'),
+          verdict: 'undecided',
+          why: '',
+          findings: 0,
+        },
+      ],
+    }),
   };
 }

@@ -1,3 +1,4 @@
+import { defined } from '../support/defined.ts';
 import { mergeSearches, searchOf } from './crash/record.ts';
 import { type CampaignRecord, type CampaignRun, inPlanOrder, type Sharding, withPlannedByShard } from './record.ts';
 
@@ -23,7 +24,7 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
   return {
     ...beginning,
     id,
-    ...(ends.length < records.length ? {} : { endedAt: ends.sort().at(-1)! }),
+    ...(ends.length < records.length ? {} : { endedAt: defined(ends.sort().at(-1), 'a campaign has a shard') }),
     runs,
     ...(whole && { planned: whole.planned, sharding: whole }),
     ...(required.size > 0 && { required: [...required.values()].sort((a, b) => a.place - b.place) }),

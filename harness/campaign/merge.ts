@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { markLatest } from '../store/layout.ts';
 import { storedRuns } from '../store/stored-runs.ts';
+import { defined } from '../support/defined.ts';
 import { mergeCampaignRecords, planOf } from './merge-records.ts';
 import { assignToCampaign, copyRuns } from './merge-runs.ts';
 import {
@@ -40,7 +41,9 @@ export async function mergeStores(
   }
   const existing = await readCampaigns(target);
   const groups = Map.groupBy([...existing, ...incoming], planOf);
-  const changed = [...groups.values()].filter((own) => own.length > 1 || incoming.includes(own[0]!));
+  const changed = [...groups.values()].filter(
+    (own) => own.length > 1 || incoming.includes(defined(own[0], 'no group is empty')),
+  );
   const campaigns = mergeCampaignRecords(changed.flat());
   for (const campaign of campaigns) await saveCampaign(target, campaign);
   const superseded = existing.filter(

@@ -8,6 +8,7 @@ import { systemNamed } from '../config/systems.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults } from '../run/plan.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
 import {
@@ -103,12 +104,16 @@ export function planCampaign(request: CampaignRequest, pace?: Pace): PlannedCamp
   const common = {
     warnings,
     ...(searches && { scope: scopeOfSearch(overrides) }),
-    command: [...commandFor(file, ofRuns, all[0]!.seed, overrides), ...(matrix ? ['--matrix'] : [])],
+    command: [
+      ...commandFor(file, ofRuns, defined(all[0], 'the campaign has runs').seed, overrides),
+      ...(matrix ? ['--matrix'] : []),
+    ],
     *endless(): Generator<PlannedRun, undefined> {
       if (ofRuns.length < matrices.length)
         throw new UsageError('--for: races cannot be repeated with other seeds; remove them from the file');
       const source = searches ? searchRuns(overrides, seed, pace) : repeated(ofRuns);
-      for (const run of withPlaces(expandEach(source, all[0]!.seed, overrides), jobs)) if (isOwn(run)) yield run;
+      for (const run of withPlaces(expandEach(source, defined(all[0], 'the campaign has runs').seed, overrides), jobs))
+        if (isOwn(run)) yield run;
     },
     requiredPlaces(): number[] {
       if (searches && overrides.settings?.workloads === undefined) return [];
@@ -120,7 +125,7 @@ export function planCampaign(request: CampaignRequest, pace?: Pace): PlannedCamp
     },
   };
   if (shard === undefined) return { ...common, runs, planned: all.length };
-  if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]!.seed === undefined)
+  if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]?.seed === undefined)
     throw new UsageError('--shard: all shards need the same --seed, so that they split the same list of runs');
   const part = itemsOfShard(runs, own, expectedMs);
   const sharding = { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length };

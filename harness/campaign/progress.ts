@@ -1,5 +1,6 @@
 import { listsPoints } from '../config/crash-point.ts';
 import { endOf } from '../store/run-summary.ts';
+import { defined } from '../support/defined.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { describeNemesis } from '../support/format.ts';
 import { monotonicMs } from '../support/host.ts';
@@ -119,7 +120,7 @@ export const verdictOf = ({ result, triage }: FinishedRun): ExitOutcome => {
   if (result.kind === 'summary' && triage !== undefined && triage.newFinding === undefined)
     return endOf({ ...result.summary, verdict: triage.undecided === undefined ? 'pass' : 'undecided' });
   if (result.kind === 'summary') return endOf(result.summary);
-  if (result.kind === 'races') return result.record.results[0]!.verdict;
+  if (result.kind === 'races') return defined(result.record.results[0], 'a race of a campaign has one result').verdict;
   return result.kind === 'error' ? 'error' : 'undecided';
 };
 

@@ -1,6 +1,7 @@
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import type { SkippedFault } from '../store/run-record.ts';
+import { defined } from '../support/defined.ts';
 import type { CampaignRun } from './record.ts';
 
 /**
@@ -8,7 +9,7 @@ import type { CampaignRun } from './record.ts';
  * of the campaign, the name says for which.
  */
 export function skippedInCampaign(runs: readonly CampaignRun[]): SkippedFault[] {
-  const hasOneSystem = runs.every(({ system }) => system === runs[0]!.system);
+  const hasOneSystem = runs.every(({ system }) => system === runs[0]?.system);
   const parts = Map.groupBy(runs, ({ system, workload }) => (hasOneSystem ? workload : `${system} ${workload}`));
   const skips = [...parts].flatMap(([part, own]) => {
     const byName = new Map(own.flatMap(({ skippedFaults = [] }) => skippedFaults).map((fault) => [fault.name, fault]));
@@ -18,7 +19,7 @@ export function skippedInCampaign(runs: readonly CampaignRun[]): SkippedFault[] 
   });
   const partsWithSkips = [...parts.values()].filter((own) => own.some(({ skippedFaults }) => skippedFaults)).length;
   return [...Map.groupBy(skips, ({ fault }) => `${fault.name} ${fault.reason}`).values()].map((same) => {
-    const { fault } = same[0]!;
+    const { fault } = defined(same[0], 'no group is empty');
     if (same.length === partsWithSkips && !runs.some((run) => injects(run, fault.name))) return fault;
     return { ...fault, name: `${fault.name} (with ${same.map(({ part }) => part).join(', ')})` };
   });

@@ -13,6 +13,7 @@ import { readSchedule } from '../schedule/schedule-file.ts';
 import { files } from '../store/names.ts';
 import { type Reproduction, writeReproduction } from '../store/reproduction.ts';
 import type { RunRecord } from '../store/run-record.ts';
+import { defined } from '../support/defined.ts';
 import { counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
 
@@ -88,7 +89,7 @@ function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): 
   );
   const clean = runs.length - doubts.length;
   const luck = luckOf(rate, clean);
-  const needed = cleanReplaysNeeded(rate)!;
+  const needed = defined(cleanReplaysNeeded(rate), 'some replay has failed');
   const moreNeeded = Math.max(0, needed - clean);
   const isSameSetup = !hasOtherSettings(replays) && conditionsOf(request).definitions === rate.definitions;
   const isSameProgram = runs.some(({ record }) => testsSame(record, original.record));

@@ -14,6 +14,7 @@ import { files } from '../store/names.ts';
 import { readReproduction } from '../store/reproduction.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
 import { findStored } from '../store/stored-directory.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { requireWritable } from '../support/host.ts';
@@ -83,7 +84,11 @@ export const replay: Command = {
     const schedules = await Promise.all(texts(args, 'what').map((given) => resolveSchedule(given, args)));
     // The links called `latest` move with each replay.
     const directories = stored.map((one) => one && realpathSync(one.directory));
-    if (shrinks) return replayAndShrink({ schedule: schedules[0]!, directory: directories[0], store, times }, args);
+    if (shrinks)
+      return replayAndShrink(
+        { schedule: defined(schedules[0], 'the command names one run'), directory: directories[0], store, times },
+        args,
+      );
     const interrupt = onInterrupt();
     const options: ReplayOptions = { times, store, signal: interrupt.signal, quiet: json };
     const replays: Replay[] = [];

@@ -104,7 +104,7 @@ const describeLinks = (links: readonly DirectedLink[]): string =>
 function sidesOf(links: readonly DirectedLink[]): Sides | undefined {
   const cut = new Set(links.map(linkName));
   const ends = [...new Set(links.flat())].sort();
-  const [from, to] = links[0]!;
+  const [from, to] = defined(links[0], 'a partition cuts a link');
   const isBothWays = cut.has(linkName([to, from]));
   // In a two-way partition, the nodes that `from` can still reach are on its side.
   const side = ends.filter((node) => (isBothWays ? !cut.has(linkName([from, node])) : cut.has(linkName([node, to]))));

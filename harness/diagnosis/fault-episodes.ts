@@ -9,6 +9,7 @@ import {
 import { faultKindNamed, faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import { smallestMajority } from '../../nemesis/faults/targets.ts';
 import { type Injection, injectionsOf } from '../schedule/notes.ts';
+import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
 import { type FaultInterval, intervalsOf, intervalsOfCuts, isInstant, simultaneousMs } from './fault-intervals.ts';
@@ -74,7 +75,7 @@ export function faultOfAction(action: Action): string {
 /** `kill` or `partition`, also for a step of a scenario. */
 export function faultKindOf(episode: FaultEpisode): string {
   if (!episode.isScenario) return episode.fault;
-  return isPowerLoss(episode) ? 'power' : usualFaultOf(episode.actions[0]!.kind);
+  return isPowerLoss(episode) ? 'power' : usualFaultOf(defined(episode.actions[0], 'an episode has an action').kind);
 }
 
 export const isPowerLoss = ({ fault, actions, followsCrash }: FaultEpisode): boolean =>
@@ -104,7 +105,7 @@ export function faultEpisodesOf(facts: RunFacts): FaultEpisode[] {
     ...intervalsOfCuts(actions.filter((action) => action.kind === 'cut')),
   ];
   const episodes = intervals.map((interval): FaultEpisode => {
-    const action = interval.actions[0]!;
+    const action = defined(interval.actions[0], 'an episode has an action');
     const fault = faultAt(action);
     const isProgressTest = fault === progressTestFault;
     const victims = victimsOf(joined(interval.actions), nodes);
@@ -151,12 +152,12 @@ const clientsOf = (action: Action): number[] =>
 
 /** Merges actions on individual links into one action. */
 function joined(actions: readonly Action[]): readonly Action[] {
-  const first = actions[0]!;
+  const first = defined(actions[0], 'an episode has an action');
   return 'links' in first ? [{ ...first, links: actions.flatMap(linksOf) }] : actions;
 }
 
 function healedAfter({ actions, toMs, lastMs }: FaultInterval, all: readonly Action[]): Healed {
-  const first = actions[0]!;
+  const first = defined(actions[0], 'an episode has an action');
   const { endsWithProcess, wording } = definitionOf(first.kind);
   if (isInstant(first)) return { links: [], nodes: actions.flatMap(touchedBy), clients: [] };
   if (wording.one !== undefined && wording.one.ended === undefined) return { links: [], nodes: [], clients: [] };

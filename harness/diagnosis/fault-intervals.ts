@@ -2,7 +2,9 @@
  * On real processes, the links of one partition or the victims of one kill are hit milliseconds apart. This module joins
  * such actions into one interval without moving any time, so that a statement about an interval is exactly true.
  */
+
 import { type Action, type ActionOf, type DirectedLink, linkName } from '../../nemesis/actions/action.ts';
+import { defined } from '../support/defined.ts';
 
 /** Actions of one kind that started and ended together. Times are milliseconds of the schedule. */
 export interface FaultInterval {
@@ -53,10 +55,10 @@ function intervalOf(actions: readonly Action[]): FaultInterval {
     (action, at) => action.kind !== 'step-clock' || actions.findIndex((other) => isSameNode(other, action)) === at,
   );
   const ends = actions.map(({ untilMs }) => untilMs);
-  const fromMs = firstOfEach.at(-1)!.atMs;
+  const fromMs = defined(firstOfEach.at(-1), 'an interval has an action').atMs;
   return {
     actions,
-    firstMs: actions[0]!.atMs,
+    firstMs: defined(actions[0], 'an interval has an action').atMs,
     fromMs,
     toMs: Math.max(fromMs, Math.min(...ends)),
     lastMs: Math.max(...ends),
@@ -85,14 +87,22 @@ export function intervalsOfCuts(cuts: readonly Cut[]): FaultInterval[] {
     while (isStep(first - 1, first) && !isStep(first - 1, first - 2)) first--;
     while (isStep(last + 1, last)) last++;
     const { atMs: fromMs, untilMs: toMs } = period;
-    return [{ actions: [period], firstMs: periods[first]!.atMs, fromMs, toMs, lastMs: periods[last]!.untilMs }];
+    return [
+      {
+        actions: [period],
+        firstMs: defined(periods[first], 'the period exists').atMs,
+        fromMs,
+        toMs,
+        lastMs: defined(periods[last], 'the period exists').untilMs,
+      },
+    ];
   });
 }
 
 function periodsOf(cuts: readonly Cut[]): Cut[] {
   const times = [...new Set(cuts.flatMap(({ atMs, untilMs }) => [atMs, untilMs]))].sort((a, b) => a - b);
   const periods = times.slice(1).map((untilMs, index): Cut => {
-    const atMs = times[index]!;
+    const atMs = defined(times[index], 'the time exists');
     const active = cuts.filter((cut) => cut.atMs <= atMs && cut.untilMs >= untilMs);
     const step = active.findLast((cut) => cut.step !== undefined)?.step;
     return { kind: 'cut', links: distinct(active.flatMap((cut) => cut.links)), atMs, untilMs, ...(step && { step }) };

@@ -1,5 +1,7 @@
 /** Selects faults by their time and their targets. That says nothing about the cause, which only replays can show. */
+
 import { type Action, definitionOf } from '../../nemesis/actions/action.ts';
+import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { Proof } from './failure.ts';
 import { type FaultEpisode, isPowerLoss } from './fault-episodes.ts';
@@ -14,7 +16,9 @@ const lastingStates: readonly unknown[] = ['killed', 'bad disk', 'removed', 'upg
 /** One of each is enough, unless lines are left. */
 const conditions = ['slow links', 'wrong clock', 'slow'];
 
-const effectOf = ({ actions: [first] }: FaultEpisode): string => definitionOf(first!.kind).wording.state ?? first!.kind;
+const effectOf = ({ actions: [first] }: FaultEpisode): string =>
+  definitionOf(defined(first, 'an episode has an action').kind).wording.state ??
+  defined(first, 'an episode has an action').kind;
 
 /** The faults that were active between the last correct observation and the first wrong one. */
 export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEpisode[]): FaultEpisode[] =>
@@ -22,12 +26,12 @@ export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEp
 
 /** The episode, and those that killed or paused other nodes at the same moment, but ended at other times. */
 function withSimultaneous(episode: FaultEpisode, all: readonly FaultEpisode[]): FaultEpisode[] {
-  const { kind } = episode.actions[0]!;
+  const { kind } = defined(episode.actions[0], 'an episode has an action');
   const group = [episode];
   if (kind !== 'kill' && kind !== 'pause') return group;
   for (const other of all.filter((one) => one !== episode && startTogether(one, episode))) {
     const isAlike =
-      other.actions[0]!.kind === kind &&
+      defined(other.actions[0], 'an episode has an action').kind === kind &&
       other.followsCrash === episode.followsCrash &&
       isPowerLoss(other) === isPowerLoss(episode);
     if (isAlike && group.every((one) => startTogether(one, other))) group.push(other);
@@ -61,7 +65,7 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
     return hits(episode) ? 1 : 2;
   };
   const priorities = new Map(episodes.map((episode) => [episode, priorityOf(episode)]));
-  const priority = (episode: FaultEpisode): number => priorities.get(episode)!;
+  const priority = (episode: FaultEpisode): number => defined(priorities.get(episode), 'each episode has a priority');
   const during = faultsDuring(proof, episodes).sort((a, b) => priority(a) - priority(b));
   const requested = during.filter(({ isProgressTest }) => !isProgressTest);
   const ended = episodes.filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1);
@@ -74,7 +78,7 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   const isInstant = proof.fromNs === proof.toNs;
   // A node that fails at its start is explained by its own last crash, even if another node is still down.
   const representative = (alike: readonly FaultEpisode[]): FaultEpisode =>
-    (isInstant ? alike.find((one) => priority(one) <= 1) : undefined) ?? alike[0]!;
+    (isInstant ? alike.find((one) => priority(one) <= 1) : undefined) ?? defined(alike[0], 'no group is empty');
   const oneOfEach = (some: readonly FaultEpisode[]) => Array.from(Map.groupBy(some, effectOf).values(), representative);
   const maxKinds = isInstant ? Infinity : oneOfEach(requested).length + maxEarlier;
   const distinct = oneOfEach([...requested, ...earlier]).slice(0, maxKinds);

@@ -1,5 +1,6 @@
 import { definitionOf } from '../../nemesis/actions/action.ts';
 import type { StatusSample } from '../store/observations.ts';
+import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import { describeNodeState, labelOf } from './describe-fault.ts';
 import { faultEpisodesOf } from './fault-episodes.ts';
@@ -12,7 +13,7 @@ export type { NodeSpan, NodeState };
 /** The fault and leadership intervals of all nodes, in time order. */
 export function nodeSpans(facts: RunFacts): NodeSpan[] {
   const affected = faultEpisodesOf(facts).flatMap((episode) => {
-    const { state } = definitionOf(episode.actions[0]!.kind).wording;
+    const { state } = definitionOf(defined(episode.actions[0], 'an episode has an action').kind).wording;
     if (state === undefined) return [];
     const { fromNs, toNs, fault } = episode;
     return episode.nodes.map((node): NodeSpan => {

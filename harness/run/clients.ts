@@ -5,6 +5,7 @@ import type { Exchange } from '../client/exchange.ts';
 import { watcherOf } from '../client/watcher.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import type { OutcomeCounts } from '../store/run-record.ts';
+import { defined } from '../support/defined.ts';
 import { randomFrom } from '../support/random.ts';
 import { aborted, sleep, type Time } from '../support/time.ts';
 import type { ClientOperation, Generator } from '../workloads/generator/generator.ts';
@@ -250,9 +251,11 @@ export class Clients {
     const { nodes } = this;
     const { workload } = this.#options.plan;
     const at = workload.roaming === true ? this.#nextNodeIndex++ : worker;
-    const pinned = (workload.roaming ? undefined : this.#serving.get(worker)) ?? nodes[at % nodes.length]!;
+    const pinned =
+      (workload.roaming ? undefined : this.#serving.get(worker)) ??
+      defined(nodes[at % nodes.length], 'clients have a node');
     const others = nodes.filter((node) => !this.avoided.includes(node));
-    const node = this.avoided.includes(pinned) ? others[at % others.length]! : pinned;
+    const node = this.avoided.includes(pinned) ? (others[at % others.length] ?? pinned) : pinned;
     return { ...operation, node: operation.node ?? node };
   }
 
@@ -261,7 +264,7 @@ export class Clients {
     const { nodes } = this;
     const { system } = this.#options.plan;
     if (system.health.servedBy === undefined || type === 'fail') return;
-    const next = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
+    const next = defined(nodes[(nodes.indexOf(node) + 1) % nodes.length], 'clients have a node');
     this.#serving.set(worker, type === 'ok' ? node : next);
   }
 

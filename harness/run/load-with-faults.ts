@@ -7,6 +7,7 @@ import { peersOf } from '../schedule/peers.ts';
 import { asRecorded, playbackGenerator } from '../schedule/playback.ts';
 import { RoleTracker } from '../schedule/role-tracker.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
+import { defined } from '../support/defined.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { followed, stagger, until, withChance } from '../workloads/generator/combinators.ts';
@@ -162,7 +163,7 @@ function variedLoadOf({ options: { plan, environment } }: RunState, faults: read
 function roleTrackerOf({ options, recording }: RunState): RoleTracker | undefined {
   const { plan, schedule, environment } = options;
   if (schedule === undefined || environment.isVirtualTime) return undefined;
-  const { cluster, leader } = recording!;
+  const { cluster, leader } = defined(recording, 'the load is recorded');
   return new RoleTracker({
     schedule,
     cluster,
@@ -209,7 +210,7 @@ async function abortAtCrash(
   over: AbortSignal,
 ): Promise<void> {
   while (!over.aborted && running.crashes().length === 0) await sleep(time, crashPollMs, over);
-  if (!over.aborted) crash.abort(`${running.crashes()[0]!.node} crashed`);
+  if (!over.aborted) crash.abort(`${defined(running.crashes()[0], 'a node has crashed').node} crashed`);
 }
 
 /**
@@ -236,7 +237,10 @@ function generatorOf(
     schedule === undefined
       ? until(endNs, rate === 0 ? idle : paced(observed(workload.load(undefined, nodes))))
       : playbackGenerator({
-          operations: (roles === undefined ? withLeader(schedule, recording!.leader) : schedule).operations,
+          operations: (roles === undefined
+            ? withLeader(schedule, defined(recording, 'the load is recorded').leader)
+            : schedule
+          ).operations,
           adapt: workload.adapt ?? asRecorded,
           beganNs: environment.time.nowNs(),
           endNs,

@@ -18,6 +18,7 @@ import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config
 import { serviceProvider } from '../databases/services/provide.ts';
 import { environmentNamed, environments, outlivesRun, requireField } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
 import { concurrency, durationMs } from '../support/units.ts';
@@ -86,13 +87,15 @@ export function plan(request: RunRequest): RunPlan {
   const newOptions = optionsOf(system, forSystem, bugs, -1);
   const prefix = environment.nodes === 'existing' ? freshScope() : '';
   const withServices = serviceProvider(environment);
-  const defined = withServices(system.configured?.(options, prefix, bugs) ?? system);
-  const { system: configured, ...resolved } = environment.resolve?.(defined, options, request.nemesis) ?? {
-    system: defined,
+  const served = withServices(system.configured?.(options, prefix, bugs) ?? system);
+  const { system: configured, ...resolved } = environment.resolve?.(served, options, request.nemesis) ?? {
+    system: served,
   };
   const scope = resolved.compose !== undefined && resolved.compose.olderData === undefined ? '' : prefix;
   const { topology, maelstrom } = configured;
-  const workload = fitted ?? maelstromWorkload(request.workload, maelstrom!.settings);
+  const workload =
+    fitted ??
+    maelstromWorkload(request.workload, defined(maelstrom, 'a system without a workload has Maelstrom nodes').settings);
   const nodes = nodeNames(configured, environment.nodeCount?.(system) ?? requestedNodes(request, system));
   checkNemesis(request, workload, configured, nodes);
   const seed = wholeNumber(request.seed, '--seed', 0, Number.MAX_SAFE_INTEGER);
@@ -216,7 +219,9 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
   const triggered = nemesis.faults.find(({ trigger }) => trigger !== undefined);
   const whyNoLogs = triggered && environmentNamed(request.environment).whyNoLogs?.(system);
   if (whyNoLogs !== undefined)
-    throw new UsageError(`--nemesis: ${triggered!.name} waits for a log line, but ${whyNoLogs}`);
+    throw new UsageError(
+      `--nemesis: ${defined(triggered, 'a fault has a trigger').name} waits for a log line, but ${whyNoLogs}`,
+    );
   const changing = changingOption(system, request);
   const upgrades = nemesis.faults.some(({ name }) => name === 'upgrade');
   if (changing !== undefined && !upgrades)
@@ -263,11 +268,11 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
   const routed = system.topology?.roles.find(({ hosts }) => hosts !== undefined);
   if (routed !== undefined && !isSimulated(name))
     throw new UsageError(
-      `${system.placeOf!(['roles', routed.name, 'hosts'])}: in the environment ${name}, the nodes would call the real ${routed.hosts!.join(', ')}; use ${setting('environment', 'simulated')}, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
+      `${defined(system.placeOf, 'the system comes from a definition')(['roles', routed.name, 'hosts'])}: in the environment ${name}, the nodes would call the real ${defined(routed.hosts, 'the role has hosts').join(', ')}; use ${setting('environment', 'simulated')}, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
     );
   if (system.generatedTls !== undefined && !['processes', 'containers'].includes(environment.nodes))
     throw new UsageError(
-      `${system.placeOf!(['tls', 'generate'])}: in the environment ${name}, nodes cannot get generated certificates; use ${setting('environment', 'local')} or docker, or name your own with 'tls.ca'`,
+      `${defined(system.placeOf, 'the system comes from a definition')(['tls', 'generate'])}: in the environment ${name}, nodes cannot get generated certificates; use ${setting('environment', 'local')} or docker, or name your own with 'tls.ca'`,
     );
   if (field !== undefined || system.processes !== undefined) return;
   const other = environments.find((one) => one.field !== undefined && system[one.field] !== undefined);
@@ -279,14 +284,14 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
 
 /** The first half of an error message, including the location in the system file. */
 export const missingStartMessage = (system: System): string =>
-  `${system.placeOf!(['start'])}: system '${system.name}' has no start command`;
+  `${defined(system.placeOf, 'the system comes from a definition')(['start'])}: system '${system.name}' has no start command`;
 
 /** Returns the options of the workload, and the request without them. */
 function splitOptions(request: RunRequest, system: System, workload?: Workload): [Record<string, string>, RunRequest] {
   const declared = workload?.options ?? {};
   const given = Object.entries(request.options);
   const own = given.filter(([name]) => Object.hasOwn(declared, name) && !Object.hasOwn(system.options, name));
-  for (const [name, value] of own) checkOptionValue(name, value, declared[name]!);
+  for (const [name, value] of own) checkOptionValue(name, value, defined(declared[name], 'the option is declared'));
   const options = Object.fromEntries(given.filter((entry) => !own.includes(entry)));
   return [Object.fromEntries(own), { ...request, options }];
 }
@@ -326,7 +331,7 @@ function optionsOf(
     const values = system.options[key]?.values?.includes(given) ? [given] : given.split('..');
     if (values.length > 2 || values[0] === values[1])
       throw new UsageError(`--option ${name}: '${given}' must be one value, or two different ones as OLD..NEW`);
-    const value = values.at(side)!;
+    const value = defined(values.at(side), 'an option has a value');
     const declared =
       system.options[key] ?? fail(unknownName(`option of system '${system.name}'`, name, optionNames(system)));
     checkOptionValue(name, value, declared);

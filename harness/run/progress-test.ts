@@ -144,9 +144,8 @@ const minAppliedEntries = 50;
  * votes, so if it may have caught up, only the new server is partitioned.
  */
 function unlessCaughtUp(minority: Minority, before: Statuses, now: Statuses): Minority {
-  const [newcomer] = minority.nodes;
   const isBusy = appliedIn(now) - appliedIn(before) >= minAppliedEntries;
-  return minority.outage !== 'new' || isBusy ? minority : { outage: 'cut-off', nodes: [newcomer!] };
+  return minority.outage !== 'new' || isBusy ? minority : { outage: 'cut-off', nodes: minority.nodes.slice(0, 1) };
 }
 
 const appliedIn = (statuses: Statuses): number =>

@@ -8,6 +8,7 @@ import {
 import { masked, SecretValues } from '../../system-under-test/define/secret-values.ts';
 import type { Exchange } from '../client/exchange.ts';
 import type { NodeStart, StoredExchange } from '../store/violation-record.ts';
+import { defined } from '../support/defined.ts';
 
 /** A shorter credential may be a word such as `postgres`, so it is hidden only where its name shows what it is. */
 const minDistinctLength = 12;
@@ -134,7 +135,10 @@ export class Redactor {
     if (/^(?:none|off|disabled)$/i.test(value)) return this.text(value);
     if (/cookie/i.test(name)) for (const [cookie] of value.matchAll(cookieValue)) this.#learn(cookie);
     if (locationName.test(name) || !isCredential(value, secretPathOf(name))) return this.text(value);
-    const [, scheme = '', credential = ''] = /^((?:Basic|Bearer) )?(.*)$/s.exec(value)!;
+    const [, scheme = '', credential = ''] = defined(
+      /^((?:Basic|Bearer) )?(.*)$/s.exec(value),
+      'the pattern matches any text',
+    );
     this.#learn(credential.replace(/^(["'])(.*)\1$/, '$2'));
     return `${scheme}***`;
   }

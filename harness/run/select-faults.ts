@@ -13,6 +13,7 @@ import { notInAll, type SkipReason } from '../cluster/tracing.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import type { SkippedFault } from '../store/run-record.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
 import { exclusionOf } from '../workloads/exclusions.ts';
@@ -95,10 +96,13 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   const { name } = fault;
   const reason = fault.possible(cluster);
   if (reason === true) return undefined;
-  const { needs, combines = [] } = faultKindNamed(name)!;
-  const parts = combines.map((part) => faultKindNamed(part)!.make(undefined, defaultFaultSettings));
+  const { needs, combines = [] } = defined(faultKindNamed(name), 'the fault is in the catalogue');
+  const parts = combines.map((part) =>
+    defined(faultKindNamed(part), 'the fault is in the catalogue').make(undefined, defaultFaultSettings),
+  );
   const missingPart = parts.find((part) => part.possible(cluster) === reason);
-  if (missingPart !== undefined) return { ...impossible(missingPart, plan, cluster, running)!, name };
+  if (missingPart !== undefined)
+    return { ...defined(impossible(missingPart, plan, cluster, running), 'the missing part is impossible'), name };
   if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2)
     return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
   const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);
@@ -108,7 +112,9 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
 
 /** What makes a kind of fault possible, unless the running cluster knows better. */
 export function usualRemedy(name: string, environment: string): string {
-  const remedy = findEnvironment(environment)?.remedies?.[name] ?? faultKindNamed(name)!.remedy;
+  const remedy =
+    findEnvironment(environment)?.remedies?.[name] ??
+    defined(faultKindNamed(name), 'the fault is in the catalogue').remedy;
   return typeof remedy === 'string' ? remedy : remedy(setting);
 }
 
@@ -156,6 +162,6 @@ export function inapplicableFaults(
     const injections = evidence.map(({ inject }) => inject);
     const example = injections.findLast(({ miss }) => miss?.kind === 'inapplicable');
     const isIdle = injections.every(({ unmeasurable, miss }) => unmeasurable && miss?.kind !== 'unconfirmed');
-    return example !== undefined && isIdle ? [{ name, reason: example.what, remedy: example.miss!.remedy }] : [];
+    return example?.miss !== undefined && isIdle ? [{ name, reason: example.what, remedy: example.miss.remedy }] : [];
   });
 }

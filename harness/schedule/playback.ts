@@ -45,7 +45,7 @@ export function playbackGenerator({ operations, adapt, beganNs, endNs, roles }: 
         const late = [...clients.values()].some((client) => nextOf(client) < operations.length);
         return late ? { kind: 'wait', rest: this } : { kind: 'done' };
       }
-      const { client: worker, atMs: _, ...recorded } = operations[first]!;
+      const { client: worker, atMs: _, ...recorded } = defined(operations[first], 'the operation is in the schedule');
       const client = defined(clients.get(worker), 'each worker of the schedule has a client');
       const rest = generatorOf(new Map(clients).set(worker, { ...client, done: client.done + 1 }));
       const node = roles?.actualOf(recorded.node) ?? recorded.node;
@@ -58,8 +58,8 @@ export function playbackGenerator({ operations, adapt, beganNs, endNs, roles }: 
       return generatorOf(new Map(clients).set(completed.worker, { ...client, seen }));
     },
   });
-  const due = [...operations.keys()].filter((at) => dueNs[at]! < endNs);
-  const todo = Map.groupBy(due, (at) => operations[at]!.client);
+  const due = [...operations.keys()].filter((at) => defined(dueNs[at], 'each operation is due') < endNs);
+  const todo = Map.groupBy(due, (at) => defined(operations[at], 'the operation is in the schedule').client);
   return generatorOf(new Map([...todo].map(([worker, todo]) => [worker, { todo, done: 0, seen: [] }])));
 }
 

@@ -132,7 +132,7 @@ export class RoleTracker {
 
   /** Returns the actions that start now with their actual nodes. Waits if the leader has yet to be elected. */
   async retarget(starting: readonly Action[], active: readonly Action[], signal: AbortSignal): Promise<Action[]> {
-    const { atMs } = starting[0]!;
+    const { atMs } = defined(starting[0], 'some action starts');
     const { leader: recorded, step } = starting.find(({ leader }) => leader !== undefined) ?? {};
     if (recorded !== undefined) {
       const actual = (): string | undefined => this.#leaders.get(step?.group);
@@ -149,7 +149,7 @@ export class RoleTracker {
    * so the leader is queried now, and the mapping of the other actions stays as it is.
    */
   async retargetTriggered(actions: readonly Action[], signal: AbortSignal): Promise<Action[]> {
-    const { kind, atMs, leader: recorded, trigger } = actions[0]!;
+    const { kind, atMs, leader: recorded, trigger } = defined(actions[0], 'some action starts');
     const mapped = (): Action[] => actions.map((action) => this.#mapping.apply(action));
     if (recorded === undefined || trigger?.aim !== 'leader') return mapped();
     for (const endMs = this.clock.nowMs() + this.#electionWaitMs; !signal.aborted && this.clock.nowMs() < endMs; ) {
@@ -182,7 +182,7 @@ export class RoleTracker {
     const reason = alignment === 'electing' ? 'no leader was elected' : `${actual} led instead of ${expected}`;
     for (const action of starting) {
       const nodes = nodesIn(this.#mapping.apply(action));
-      const isAffected = alignment === 'electing' || nodes.includes(expected) || nodes.includes(actual!);
+      const isAffected = alignment === 'electing' || nodes.some((node) => node === expected || node === actual);
       if (nodes.length > 0 && isAffected) this.#misses.add(`${action.kind} at ${seconds(atMs * nsPerMs)} (${reason})`);
     }
   }

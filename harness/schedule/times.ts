@@ -1,4 +1,5 @@
 import type { Span } from '../../nemesis/actions/action.ts';
+import { defined } from '../support/defined.ts';
 import { durationMs } from '../support/units.ts';
 import type { Leadership, Schedule } from './schedule.ts';
 
@@ -54,7 +55,7 @@ export function between(schedule: Schedule, fromMs: number, untilMs: number): Sc
 
 /** Drops the progress test, and treats its actions and operations as part of the ordinary load. */
 export function withoutProgressTest(schedule: Schedule): Schedule {
-  const endMs = Math.floor(timesOf(schedule).at(-1)!) + 1;
+  const endMs = Math.floor(defined(timesOf(schedule).at(-1), 'a schedule has an end')) + 1;
   return { ...schedule, majority: false, endedMs: endMs, request: { ...schedule.request, timeLimit: `${endMs}ms` } };
 }
 

@@ -1,4 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
+import { defined } from '../support/defined.ts';
 import type { Completed } from './generator/generator.ts';
 import { isContestedLock } from './lease-contests.ts';
 import { hasPrefix, probePrefix } from './lease-moves.ts';
@@ -59,8 +60,8 @@ function heldBy(key: string, seen: readonly Completed[]) {
   const granted = seen.findLastIndex(({ operation }) => operation.f === 'acquire' && isAbout(operation.key));
   const token = seen[granted]?.result;
   if (!isGrant(token)) return undefined;
-  const lock = seen[granted]!.operation.key as string;
-  const { owner } = seen[granted]!.operation.value as { readonly owner: string };
+  const lock = defined(seen[granted], 'the grant was seen').operation.key as string;
+  const { owner } = defined(seen[granted], 'the grant was seen').operation.value as { readonly owner: string };
   const under = seen
     .slice(granted + 1)
     .filter(({ operation }) => operation.key === lock || operation.key === resourceOf(lock));

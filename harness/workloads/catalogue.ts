@@ -1,6 +1,7 @@
 import { defaultMaelstromSettings } from '../../system-under-test/contract/maelstrom.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { defined } from '../support/defined.ts';
 import { unknownName } from '../support/errors.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { workloads } from './built-in.ts';
@@ -38,7 +39,8 @@ export function workloadNamed(name: string): Workload {
   const found = knownWorkloads().find((workload) => workload.name === name);
   const names = knownWorkloads().map((workload) => workload.name);
   if (found !== undefined) return found;
-  if (Object.hasOwn(maelstromWorkloads, name)) return maelstromWorkloads[name]!(defaultMaelstromSettings);
+  if (Object.hasOwn(maelstromWorkloads, name))
+    return defined(maelstromWorkloads[name], 'the workload is listed')(defaultMaelstromSettings);
   throw unknownName('workload', name, names);
 }
 

@@ -1,4 +1,5 @@
 import type { System } from '../../system-under-test/contract/system.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { operationNames, requiredOperations } from './catalogue.ts';
 import { without } from './generator/combinators.ts';
@@ -40,7 +41,7 @@ function withoutUnsupported(system: System, workload: Workload): Workload {
     );
   const operations = [...workload.operations, ...(workload.occasional ?? [])];
   const names = operationNames({ ...workload, operations });
-  const lacking = operations.filter((_, at) => !offered(names[at]!));
+  const lacking = operations.filter((_, at) => !offered(defined(names[at], 'each operation has a name')));
   if (lacking.length === 0) return workload;
   return {
     ...workload,

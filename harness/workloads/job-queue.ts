@@ -3,6 +3,7 @@ import { jobQueue } from '../../checkers/index.ts';
 import { parseDurationMs } from '../../system-under-test/contract/duration.ts';
 import { type JobGuarantees, jobGuaranteesError } from '../../system-under-test/contract/jobs.ts';
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { nsPerMs } from '../support/time.ts';
 import { insist, phases } from './generator/combinators.ts';
@@ -43,7 +44,8 @@ export const jobQueueWorkload: Workload = {
         const key = `j${series}${number}`;
         return {
           operations: [{ f: 'job-submit', key }],
-          next: ([submission]) => polling(key, submission!.type === 'ok' ? maxPolls : 1, firstPollMs),
+          next: ([submission]) =>
+            polling(key, defined(submission, 'the submission has completed').type === 'ok' ? maxPolls : 1, firstPollMs),
         };
       },
     }),
@@ -74,7 +76,7 @@ const polling = (key: Value, polls: number, afterMs: number): Round => ({
   operations: [statusOf(key)],
   afterMs,
   next([status]) {
-    const { finished, effects } = fieldsOf(status!);
+    const { finished, effects } = fieldsOf(defined(status, 'the poll has completed'));
     if (finished === true) return effects === 0 ? { operations: [statusOf(key)], afterMs: firstPollMs } : undefined;
     return polls > 1 ? polling(key, polls - 1, Math.min(2 * afterMs, maxPollMs)) : undefined;
   },
@@ -114,7 +116,7 @@ interface Pending {
 
 function withStatus(pending: Pending, completed: Completed): Pending {
   const { finished, effects } = fieldsOf(completed);
-  const key = completed.operation.key!;
+  const key = completed.operation.key ?? null;
   if (finished === true && (effects !== 0 || pending.withoutEffect.includes(key))) return pending;
   const withoutEffect = finished === true ? [...pending.withoutEffect, key] : pending.withoutEffect;
   return { again: [...pending.again, statusOf(key)], withoutEffect };

@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { allowedLeaseMs, longLeaseMs } from '../../system-under-test/contract/leases.ts';
+import { defined } from '../support/defined.ts';
 import { integer, pick } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import { eachProcess, followed } from './generator/combinators.ts';
@@ -222,7 +223,7 @@ const release = ({ lock, owner, token }: HeldLock): ClientOperation => ({
 
 const invoke = (context: Context, operation: ClientOperation, rest: Generator): Next => ({
   kind: 'operation',
-  worker: context.free[0]!,
+  worker: defined(context.free[0], 'a worker is free'),
   operation,
   rest,
 });

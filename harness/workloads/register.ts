@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/index.ts';
+import { defined } from '../support/defined.ts';
 import { finalReadsOnEveryNode } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import { withContests } from './generator/contests.ts';
@@ -83,7 +84,7 @@ function loadWith(features: RegisterFeatures, active = activeKeys): Workload['lo
 function registerKey(key: string, next: number, seen: Value): Generator {
   return {
     next(context) {
-      const worker = context.free[0]!;
+      const worker = defined(context.free[0], 'a worker is free');
       const roll = context.random();
       if (onlyReads(worker, context.workers) || roll < 0.15) {
         return { kind: 'operation', worker, operation: { f: 'read', key }, rest: this };

@@ -63,7 +63,7 @@ function load(state: LoadState): Generator {
   const { requests, succeeded, due } = state;
   return {
     next({ free, random }): Next {
-      const step = { kind: 'operation', worker: free[0]! } as const;
+      const step = { kind: 'operation', worker: defined(free[0], 'a worker is free') } as const;
       const [first, ...later] = due;
       if (first !== undefined) return { ...step, operation: first, rest: load({ ...state, due: later }) };
       const possible = requests.filter(({ needs }) => needs.every((name) => succeeded.includes(name)));
@@ -106,7 +106,7 @@ function choose(random: Random, requests: readonly DeclaredRequest[]): string {
     left -= weight;
     if (left < 0) return name;
   }
-  return requests.at(-1)!.name;
+  return defined(requests.at(-1), 'the system has requests').name;
 }
 
 interface Unanswered {
@@ -135,7 +135,7 @@ function untilAnswered(open: readonly Unanswered[]): Generator {
       const operation = { f: one.f, node: one.node, value: { seed: newSeed(random) } };
       return {
         kind: 'operation',
-        worker: free[0]!,
+        worker: defined(free[0], 'a worker is free'),
         operation,
         rest: untilAnswered(open.with(open.indexOf(one), sent)),
       };
@@ -146,7 +146,14 @@ function untilAnswered(open: readonly Unanswered[]): Generator {
         open.flatMap((one) => {
           if (one.f !== f || one.node !== node) return [one];
           const isOver = isAnswered(completed) || one.tries >= maxFinalTries;
-          return isOver ? [] : [{ ...one, dueNs: one.startedNs! + finalRestMs * nsPerMs }];
+          return isOver
+            ? []
+            : [
+                {
+                  ...one,
+                  dueNs: defined(one.startedNs, 'a request that completes has started') + finalRestMs * nsPerMs,
+                },
+              ];
         }),
       );
     },

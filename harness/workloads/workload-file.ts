@@ -1,5 +1,6 @@
 import { misspelledName } from '../../checkers/history/misspelling.ts';
 import { warnOnce } from '../../system-under-test/define/warn-once.ts';
+import { defined } from '../support/defined.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf } from '../support/module-file.ts';
 import { workloads } from './built-in.ts';
@@ -58,7 +59,10 @@ const keepingReplacements =
   (options, system) => {
     const isKept = (field: keyof Workload): boolean => copy[field] === original[field];
     // Other checkers may not know deletes.
-    const configured = original.configured!(options, isKept('checkers') ? system : { ...system, hasOwnDelete: true });
+    const configured = defined(original.configured, 'the workload can be configured')(
+      options,
+      isKept('checkers') ? system : { ...system, hasOwnDelete: true },
+    );
     const followsLoad = ['situations', 'valueBytes'];
     return Object.fromEntries(
       Object.entries(configured).filter(

@@ -1,6 +1,7 @@
 /** Replays recorded actions on a cluster at their original times or log lines, without checking their effects. */
 
 import type { Cluster, NodeName } from '../cluster.ts';
+import { defined } from '../defined.ts';
 import type { Time } from '../fault.ts';
 import type { RecordedStep, StepRecorder } from '../step.ts';
 import type { Firing } from '../trigger.ts';
@@ -55,7 +56,7 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
         const starting = [...transition.started, ...transition.instants];
         if (retarget !== undefined && firing === undefined && starting.length > 0 && !signal.aborted)
           for (const [at, action] of (await retarget(starting, active)).entries())
-            replacements.set(starting[at]!, action);
+            replacements.set(defined(starting[at], 'each action has one replacement'), action);
         if (signal.aborted) break;
         const ended = transition.ended.map(replaced);
         const started = transition.started.map(replaced);

@@ -13,6 +13,7 @@
  */
 
 import { type Cluster, type DiskCalls, type DiskSpace, diskCalls, type NodeName } from '../cluster.ts';
+import { defined } from '../defined.ts';
 import {
   type Evidence,
   type Fault,
@@ -150,7 +151,7 @@ const injectors: Readonly<Record<DiskFaultKind, (stage: Stage, target: DiskTarge
 
   async error(stage, { nodes, calls }) {
     const errors = required(stage.cluster.diskErrors);
-    await Promise.all(nodes.map((node) => errors.fail(node, calls!)));
+    await Promise.all(nodes.map((node) => errors.fail(node, defined(calls, 'a disk error names its calls'))));
     return untilCallsFail(stage, nodes, 'EIO', errors.failedCalls);
   },
 
@@ -181,7 +182,9 @@ async function corruptData(
   const processes = required(cluster.processes);
   const diskDamage = required(cluster.diskDamage);
   await Promise.all(nodes.map((node) => processes.kill(node)));
-  const refusals = await Promise.all(nodes.map((node) => diskDamage[how]!(node, share).then(() => null, String)));
+  const refusals = await Promise.all(
+    nodes.map((node) => defined(diskDamage[how], 'the damage is possible here')(node, share).then(() => null, String)),
+  );
   const damaged = nodes.filter((_, at) => refusals[at] === null);
   return damaged.length > 0
     ? proven(`killed, with ${what}: ${damaged.join(', ')}`, { refusals })
@@ -205,7 +208,9 @@ async function stillFull(
 ): Promise<Evidence> {
   if (space.leftBytes === undefined)
     return unmeasurable('no node has written anything since its disk filled up', { states });
-  const leftBytes = await Promise.all(nodes.map((node) => space.leftBytes!(node)));
+  const leftBytes = await Promise.all(
+    nodes.map((node) => defined(space.leftBytes, 'the free space can be measured')(node)),
+  );
   return leftBytes.every((bytes) => bytes === 0)
     ? proven(`the disks of ${nodes.join(', ')} are full, and the nodes keep running`, { states, leftBytes })
     : unproven(`the disks of ${nodes.join(', ')} have space again`, { states, leftBytes });

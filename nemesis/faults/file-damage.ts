@@ -2,8 +2,10 @@
  * `disk:flip`, `disk:truncate` and `data-loss` for a program whose file format is unknown. Kills nodes, damages the data
  * that they wrote during the load, and restarts them. Evidence: the files and bytes, and each node's reaction.
  */
+
 import { capabilityOf } from '../capability.ts';
 import type { Cluster, Damage, DamagedFile, DamageKind, DamageReaction, DamageResult, NodeName } from '../cluster.ts';
+import { defined } from '../defined.ts';
 import {
   type Evidence,
   type Fault,
@@ -45,7 +47,7 @@ export function orFileDamage<Target extends { readonly [field: string]: Json }>(
 }
 
 function possible({ fileDamage }: Cluster, how: DamageKind): true | string {
-  if (fileDamage!.candidates(how, []).length > 0) return true;
+  if (defined(fileDamage, 'files can be damaged').candidates(how, []).length > 0) return true;
   if (how === 'flip') return 'no node keeps its files in a directory of the run';
   const why =
     how === 'wipe'
@@ -108,7 +110,8 @@ const reactions: Readonly<Record<DamageReaction, string>> = {
 
 const changes: Readonly<Record<DamageKind, (file: DamagedFile) => string>> = {
   flip: ({ path, offsets }) => `a flipped bit in ${path} (at byte ${abridged(offsets)})`,
-  truncate: ({ path, offsets, bytes }) => `${path} cut from ${offsets[0]! + bytes} to ${offsets[0]} bytes`,
+  truncate: ({ path, offsets, bytes }) =>
+    `${path} cut from ${defined(offsets[0], 'the damage has an offset') + bytes} to ${offsets[0]} bytes`,
   wipe: ({ path, bytes }) => `${path} deleted (${bytes} bytes)`,
 };
 

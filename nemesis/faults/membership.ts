@@ -6,6 +6,7 @@
 
 import { capabilityOf } from '../capability.ts';
 import type { NodeName } from '../cluster.ts';
+import { defined } from '../defined.ts';
 import {
   defaultRhythm,
   type Evidence,
@@ -62,7 +63,7 @@ export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
     const members = capabilityOf(stage.cluster, 'membership');
     const [node] = nodes as [NodeName];
     try {
-      await members[methods[change]]!(node);
+      await defined(members[methods[change]], 'the change is possible here')(node);
     } catch (error) {
       const measured = members.isUserDefined?.() ? { required: [change] } : {};
       return unmeasurable(`the change did not complete: ${(error as Error).message}`, measured);
@@ -74,7 +75,10 @@ export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
     for (let turn = 1; change === 'transfer'; turn++) {
       await time.sleep(leadershipMs, signal);
       if (signal.aborted) return;
-      await capabilityOf(cluster, 'membership').handOver!(nodes[turn % nodes.length]!);
+      await defined(
+        capabilityOf(cluster, 'membership').handOver,
+        'the leader can hand over',
+      )(defined(nodes[turn % nodes.length], 'the cluster has nodes'));
     }
   },
 

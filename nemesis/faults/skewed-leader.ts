@@ -6,6 +6,7 @@
  * Evidence: that of both `partition` and `clock`.
  */
 
+import { defined } from '../defined.ts';
 import { type Evidence, type Fault, observeAll, proven } from '../fault.ts';
 import { intBetween } from '../random.ts';
 import { type ClockTarget, clock, clockKind } from './clock.ts';
@@ -77,6 +78,9 @@ export const skewedLeaderKind: FaultKind<SkewedLeaderTarget> = {
   needs: 'leader',
   remedy: "report the leader in 'status', and use three or more nodes that support partition and clock",
   actions: ['cut', 'step-clock'],
-  actionsOf: (target) => [...partitionKind.actionsOf!(target), ...clockKind.actionsOf!(target)],
+  actionsOf: (target) => [
+    ...defined(partitionKind.actionsOf, 'its parts have actions')(target),
+    ...defined(clockKind.actionsOf, 'its parts have actions')(target),
+  ],
   mayInterrupt: 'leader',
 };

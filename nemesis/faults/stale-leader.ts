@@ -12,6 +12,7 @@
 
 import { capabilityOf } from '../capability.ts';
 import type { Link, NodeName } from '../cluster.ts';
+import { defined } from '../defined.ts';
 import { type Fault, observeAll, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { intBetween, shuffled } from '../random.ts';
 import { type FaultKind, type FaultSettings, perNode } from './kind.ts';
@@ -81,11 +82,11 @@ export const staleLeader = (settings: Pick<FaultSettings, 'promisesFailover'> = 
     const toLeader = lost.map(({ node }): Link => ({ from: node, to: leader }));
     const first = toLeader.slice(0, 1);
     await links.cut(first);
-    const { state, how } = (await links.probe(first))[0]!;
-    const link = `${lost[0]!.node}>${leader}`;
+    const { state, how } = defined((await links.probe(first))[0], 'each probe has a result');
+    const link = `${defined(lost[0], 'some link is lost').node}>${leader}`;
     if (state === 'through') return unproven(`${link} still carries data after the cut`, { link, how });
     if (state === 'unmeasurable') return unmeasurable(`${link} could not be measured: ${how}`, { link, how });
-    const losses = [...toLeader.slice(0, -1), { from: leader, to: lost.at(-1)!.node }];
+    const losses = [...toLeader.slice(0, -1), { from: leader, to: defined(lost.at(-1), 'some link is lost').node }];
     for (const [at, { thenMs }] of lost.entries()) {
       await links.cut(losses.slice(0, at + 1));
       await time.sleep(thenMs, signal);

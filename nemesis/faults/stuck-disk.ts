@@ -37,7 +37,7 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
     for (;;) {
       await time.sleep(pollIntervalMs, signal);
       const waitingMs = await waits(stalls, nodes);
-      const stuck = nodes.filter((node) => waitingMs[node]! >= stuckMs);
+      const stuck = nodes.filter((node) => (waitingMs[node] ?? 0) >= stuckMs);
       if (stuck.length > 0)
         return proven(`a sync has been blocked for ${stuckMs} ms or more on ${stuck.join(', ')}`, { waitingMs });
       if (signal.aborted || time.nowMs() >= deadlineMs)
@@ -49,7 +49,7 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
     const stalls = capabilityOf(cluster, 'stalls');
     await Promise.all(nodes.map((node) => stalls.release(node)));
     const waitingMs = await waits(stalls, nodes);
-    const stuck = nodes.filter((node) => waitingMs[node]! >= stuckMs);
+    const stuck = nodes.filter((node) => (waitingMs[node] ?? 0) >= stuckMs);
     return stuck.length === 0
       ? proven(`no sync is blocked on ${nodes.join(', ')}`, { waitingMs })
       : unproven(`a sync is still blocked on ${stuck.join(', ')}`, { waitingMs });

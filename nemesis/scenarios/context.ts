@@ -1,5 +1,6 @@
 import { capabilityOf } from '../capability.ts';
 import type { Cluster, Link, LinkQuality, MemberOrder, NodeName } from '../cluster.ts';
+import { defined } from '../defined.ts';
 import type { Stage } from '../fault.ts';
 import { untilAborted } from '../faults/admin.ts';
 import { linksIn } from '../faults/link-scope.ts';
@@ -100,7 +101,7 @@ export class ScenarioContext {
     for (const node of nodes) {
       this.#throwIfAborted();
       this.#log(`remove ${node}`);
-      await capabilityOf(this.#cluster, 'membership').remove!(node);
+      await defined(capabilityOf(this.#cluster, 'membership').remove, 'members can be removed')(node);
     }
   }
 
@@ -161,7 +162,7 @@ export class ScenarioContext {
   #send(to: NodeName, order: MemberOrder, node: NodeName): Promise<void> {
     this.#throwIfAborted();
     this.#log(`command to ${to}: ${order} ${node}`);
-    return capabilityOf(this.#cluster, 'membership').order!(to, order, node);
+    return defined(capabilityOf(this.#cluster, 'membership').order, 'members take orders')(to, order, node);
   }
 
   async #cut(links: readonly Link[]): Promise<void> {

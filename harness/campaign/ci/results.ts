@@ -76,5 +76,5 @@ export const mergeResults = (all: readonly CiResults[]): CiResults => ({
   problems: all.flatMap(({ problems }) => problems),
   notes: all.flatMap(({ notes = [] }) => notes),
   annotations: all.flatMap(({ annotations = [] }) => annotations),
-  ...(all.length === 1 && all[0]!.table !== undefined ? { table: all[0]!.table } : {}),
+  ...(all.length === 1 && all[0]?.table && { table: all[0].table }),
 });

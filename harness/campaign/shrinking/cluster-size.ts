@@ -5,6 +5,7 @@ import { outlivesRun } from '../../environments/catalogue.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
+import { defined } from '../../support/defined.ts';
 import { exclusionOf } from '../../workloads/exclusions.ts';
 
 /** False if the system or the environment decides which nodes there are. */
@@ -25,7 +26,7 @@ export function fewerNodes(schedule: Schedule, from: number, count: number): Sch
   const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);
   if (exclusionOf({ kind: 'size', nodes: remaining.length }, { system }) !== undefined) return undefined;
   // Renumber without gaps: n1, n2, n4 become n1, n2, n3.
-  const name = (node: string): string => all[remaining.indexOf(node)]!;
+  const name = (node: string): string => defined(all[remaining.indexOf(node)], 'only remaining nodes are renamed');
   const stays = (node: string): boolean => remaining.includes(node);
   const fewer = actions
     .map((action) =>
@@ -51,7 +52,9 @@ export function fewerNodes(schedule: Schedule, from: number, count: number): Sch
     actions: fewer,
     operations: operations.map((operation, at) => ({
       ...operation,
-      node: name(stays(operation.node) ? operation.node : remaining[at % remaining.length]!),
+      node: name(
+        stays(operation.node) ? operation.node : defined(remaining[at % remaining.length], 'some nodes remain'),
+      ),
     })),
   };
 }

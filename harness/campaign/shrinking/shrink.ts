@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { withoutDurations } from '../../../nemesis/fault-length.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
+import { defined } from '../../support/defined.ts';
 import { withoutReads } from './passes.ts';
 import { type Candidate, smallerSchedules, startOfStage } from './smaller.ts';
 import { quickStages, type ShrinkStage } from './stages.ts';
@@ -99,7 +100,11 @@ const maxShortEvents = 6;
 export async function shrinkQuickly(options: ShrinkOptions): Promise<ShrinkResult> {
   const { starts, maxRuns, onSmaller, signal } = options;
   // A crash or a lost write rarely needs the reads, which are often half of the work.
-  const quick = await shrink({ ...options, starts: [withoutReads(starts[0]!), ...starts], stages: quickStages });
+  const quick = await shrink({
+    ...options,
+    starts: [withoutReads(defined(starts[0], 'shrinking has a start')), ...starts],
+    stages: quickStages,
+  });
   const best = quick.schedule;
   if (best === undefined || eventsIn(best) <= maxShortEvents || signal.aborted) return quick;
   const isBetter = (schedule: Schedule): boolean => eventsIn(schedule) < eventsIn(best);

@@ -8,6 +8,7 @@ import { declaredOptionName } from '../../config/option-aliases.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
 import { clusterOf, plan, type RunRequest } from '../../run/plan.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
@@ -169,7 +170,7 @@ export function admit(data: unknown): { unit: WorkUnit } | { refusal: string } {
 function parsed<Value>(schema: z.ZodType<Value>, given: unknown): Value {
   const { data, error } = schema.safeParse(given);
   if (error === undefined) return data;
-  const { path, message } = error.issues[0]!;
+  const { path, message } = defined(error.issues[0], 'a failed parse has an issue');
   throw new UsageError(`invalid job: ${path.length === 0 ? '' : `${path.join('.')}: `}${message}`);
 }
 

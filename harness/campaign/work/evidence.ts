@@ -15,6 +15,7 @@ import { files } from '../../store/names.ts';
 import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';
 import { parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
 import { endOf } from '../../store/run-summary.ts';
+import { defined } from '../../support/defined.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
@@ -68,10 +69,10 @@ export async function packRun(given: RunResult, store: string, limit = maxEviden
   if (given.result.kind === 'races') {
     const { record, dir } = given.result;
     // The logs of a recording may have its credentials.
-    if (record.results.some(({ derived }) => derived !== undefined)) return { result };
+    if (dir === undefined || record.results.some(({ derived }) => derived !== undefined)) return { result };
     const isPass = record.results.every(({ verdict }) => verdict === 'pass');
-    const packed = await packFiles(dir!, isPass, limit).catch(() => undefined);
-    return { result, ...(packed && { evidence: { id: relative(store, dir!), ...packed } }) };
+    const packed = await packFiles(dir, isPass, limit).catch(() => undefined);
+    return { result, ...(packed && { evidence: { id: relative(store, dir), ...packed } }) };
   }
   const summary = given.result.kind === 'summary' ? given.result.summary : undefined;
   const directory = summary?.dir ?? (await onlyRunIn(store));
@@ -87,7 +88,7 @@ export async function packRun(given: RunResult, store: string, limit = maxEviden
 
 async function onlyRunIn(store: string): Promise<string | undefined> {
   const ids = await runsIn(store).catch(() => []);
-  return ids.length === 1 ? resolve(store, ids[0]!) : undefined;
+  return ids.length === 1 ? resolve(store, defined(ids[0], 'there is one id')) : undefined;
 }
 
 /**
@@ -155,7 +156,8 @@ function localRecord(contents: Map<string, Buffer>): RunRecord {
   if (!read.ok) throw new Error(`${files.run}: ${read.problem}`);
   const { workloadFile: _, ...run } = read.record;
   requireNoPaths(run);
-  const schedule = contents.has(files.schedule) ? parseSchedule(contents.get(files.schedule)!.toString()) : undefined;
+  const stored = contents.get(files.schedule);
+  const schedule = stored && parseSchedule(stored.toString());
   if (schedule !== undefined && 'schedule' in schedule) requireNoPaths(schedule.schedule.request);
   const names: Record<string, string> = { '--system': run.system, '--workload': run.workload };
   const flags = run.command.flatMap((word, at) =>
@@ -167,10 +169,10 @@ function localRecord(contents: Map<string, Buffer>): RunRecord {
 /** The directory appears complete or not at all. If another writer is first, its directory stays. */
 async function writeRun(store: string, directory: string, run: RunRecord, given: Map<string, Buffer>): Promise<void> {
   const contents = new Map<string, Buffer | string>(given).set(files.run, serialise(run));
-  if (given.has(files.report)) {
+  const page = given.get(files.report)?.toString();
+  if (page !== undefined) {
     const replay = given.has(files.schedule) ? replayCommand(directory) : undefined;
     const problems = run.leftOut ? [describeLeftOut(run.leftOut)] : [];
-    const page = given.get(files.report)!.toString();
     contents.set(files.report, await relocatedReport(page, { directory, run, replay, problems }));
   }
   const temporary = await mkdtemp(join(store, '.incoming-'));

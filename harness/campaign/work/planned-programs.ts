@@ -15,6 +15,7 @@ import type { StartedProgram } from '../../config/programs/fingerprint.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import type { RunRequest } from '../../run/plan.ts';
+import { defined } from '../../support/defined.ts';
 
 /** The part of a request that selects its programs. */
 export type Setup = Pick<RunRequest, 'system' | 'environment' | 'nodes' | 'options'>;
@@ -50,10 +51,15 @@ export async function plannedPrograms(setup: Setup): Promise<StartedProgram[]> {
 function versionsOf(system: System, given: Setup['options']): Setup['options'][] {
   const own = Object.entries(given).filter(([name]) => Object.hasOwn(system.options, name));
   const sides = own.map(([name, value]) =>
-    system.options[name]!.values?.includes(value) ? [value] : value.split('..'),
+    defined(system.options[name], 'the option is declared').values?.includes(value) ? [value] : value.split('..'),
   );
   return (sides.some(({ length }) => length > 1) ? [0, -1] : [0]).map((side) =>
-    Object.fromEntries(own.map(([name], at) => [name, sides[at]!.at(side)!])),
+    Object.fromEntries(
+      own.map(([name], at) => [
+        name,
+        defined(defined(sides[at], 'each option has its values').at(side), 'an option has a value'),
+      ]),
+    ),
   );
 }
 

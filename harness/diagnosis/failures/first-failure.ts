@@ -1,6 +1,8 @@
-import type { Failure } from '../failure.ts';
+import type { Failure, Proof } from '../failure.ts';
 import { formatTime } from '../grammar.ts';
 import { isSeenByClients } from './rank.ts';
+
+type Timed = Failure & { readonly proof: Proof };
 
 /**
  * Selects the first failure that clients saw, because later ones may be its consequences. A more severe failure takes its
@@ -8,17 +10,17 @@ import { isSeenByClients } from './rank.ts';
  */
 export function firstFailure(candidates: readonly (Failure | undefined)[]): Failure | undefined {
   const bySeverity = candidates.filter((one) => one !== undefined).sort((a, b) => a.rank - b.rank);
-  const timed = bySeverity.filter(({ proof, rank }) => proof !== undefined && isSeenByClients(rank));
-  const firstNs = Math.min(...timed.map(({ proof }) => proof!.toNs));
+  const timed = bySeverity.filter((one): one is Timed => one.proof !== undefined && isSeenByClients(one.rank));
+  const firstNs = Math.min(...timed.map(({ proof }) => proof.toNs));
   const [first] = timed
-    .filter(({ proof }) => proof!.fromNs <= firstNs)
-    .sort((a, b) => a.rank - b.rank || a.proof!.toNs - b.proof!.toNs);
+    .filter(({ proof }) => proof.fromNs <= firstNs)
+    .sort((a, b) => a.rank - b.rank || a.proof.toNs - b.proof.toNs);
   const [worst] = bySeverity;
   if (worst === undefined) return undefined;
   const othersThan = (chosen: Failure): Failure[] =>
     bySeverity.flatMap((one) => [...(one === chosen ? [] : [one]), ...(one.others ?? [])]);
   if (first === undefined) return { ...worst, others: othersThan(worst) };
-  const earlier = timed.find(({ proof }) => proof!.toNs === firstNs && firstNs < first.proof!.toNs);
+  const earlier = timed.find(({ proof }) => proof.toNs === firstNs && firstNs < first.proof.toNs);
   const remarks = [
     ...(first.remarks ?? []),
     ...(earlier === undefined || first.remarks?.length

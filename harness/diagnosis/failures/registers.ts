@@ -1,6 +1,7 @@
 import { ABSENT, FAILED, type History } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical, isList } from '../../../checkers/history/tables/values.ts';
+import { defined } from '../../support/defined.ts';
 import type { Failure } from '../failure.ts';
 import { buildFailure, earliest, formatValue, inFigures, ofKey } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
@@ -122,7 +123,7 @@ function counterexampleOf(
   evidence: Evidence,
   affected: readonly number[],
 ): { culprit: number; others: readonly number[] } {
-  const culprit = earliest(evidence.history, affected)!;
+  const culprit = defined(earliest(evidence.history, affected), 'some operation is affected');
   const involved = evidence.explained().find(({ operation }) => operation === culprit)?.involved ?? [];
   return { culprit, others: involved.filter((op) => op !== culprit) };
 }

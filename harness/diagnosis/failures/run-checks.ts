@@ -63,7 +63,7 @@ function logged({ why, details }: Finding): Failure {
     ...runFailure('error in log', `${first.node} logged an error`, 'errors in logs', affected),
     sentence: why,
     messages: Array.isArray(lines) ? lines.map(String) : [],
-    events: [{ atNs: first.atNs, text: `${first.node} logs: ${matches[0]!.line}` }],
+    events: [{ atNs: first.atNs, text: `${first.node} logs: ${matches[0]?.line}` }],
   };
 }
 

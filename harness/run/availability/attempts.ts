@@ -4,6 +4,7 @@ import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { isHttpError } from '../../../system-under-test/contract/application.ts';
 import { firstWhere } from '../../diagnosis/operation-index.ts';
 import type { Outage } from '../../store/availability.ts';
+import { defined } from '../../support/defined.ts';
 import { isRead, isRefusal, valueAt } from '../../workloads/effects.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { type Interval, lengthOf, type Period } from './periods.ts';
@@ -113,7 +114,13 @@ export class Attempts {
   isDue(op: number): boolean {
     if (this.seeksServer) return true;
     const periods = this.#periods;
-    const period = periods[firstWhere(periods.length, (at) => periods[at]!.toNs > this.history.invokedNs[op]!)];
+    const period =
+      periods[
+        firstWhere(
+          periods.length,
+          (at) => defined(periods[at], 'the search stays within the periods').toNs > this.history.invokedNs[op]!,
+        )
+      ];
     if (period === undefined || period.withBadClientLinks?.includes(this.history.node(op)!)) return false;
     return period.healthy.includes(this.chosenNode(op)!);
   }

@@ -32,7 +32,11 @@ export function availabilityByFault(
     const spans = joined(periods.filter((period) => namesOf(period).includes(fault) && period.healthy.length > 0));
     const outages = attempts.kinds.flatMap((kind) => {
       // The next fault cuts short the recovery from the previous one, which has its own figure.
-      const outage = longestOutage(kind, spans, (span) => fault !== noFault || span.toNs === periods.at(-1)!.toNs);
+      const outage = longestOutage(
+        kind,
+        spans,
+        (span) => fault !== noFault || span.toNs === defined(periods.at(-1), 'the load has a period').toNs,
+      );
       return outage === undefined ? [] : [[kind.name, outage] as const];
     });
     const recovery = slowestRecovery(attempts, periods, fault);
@@ -58,7 +62,11 @@ export function joined(periods: readonly Period[]): Span[] {
     if (last?.at(-1)?.toNs === period.fromNs) last.push(period);
     else groups.push([period]);
   }
-  return groups.map((group) => ({ fromNs: group[0]!.fromNs, toNs: group.at(-1)!.toNs, periods: group }));
+  return groups.map((group) => ({
+    fromNs: defined(group[0], 'no group is empty').fromNs,
+    toNs: defined(group.at(-1), 'no group is empty').toNs,
+    periods: group,
+  }));
 }
 
 function longestOutage(

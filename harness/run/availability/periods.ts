@@ -1,10 +1,12 @@
 /** Divides a run into periods in which no fault started or ended. */
+
 import { definitionOf } from '../../../nemesis/actions/action.ts';
 import { clientsEnd } from '../../../nemesis/cluster.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
 import type { NodeSighting, ProcessEvent, StatusSample } from '../../store/observations.ts';
+import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { healthyNodes, type Impairment, type ReportedGroup, type Requirement } from './needs.ts';
 
@@ -65,7 +67,7 @@ export function periodsOf(load: Interval, input: PeriodInput): Period[] {
   const changes = [...endsOf(disturbances)].sort((a, b) => a - b);
   const bounds = [load.fromNs, ...changes.filter((ns) => ns > load.fromNs && ns < load.toNs), load.toNs];
   const periods = bounds.slice(1).map((toNs, at): Period => {
-    const fromNs = bounds[at]!;
+    const fromNs = defined(bounds[at], 'each period has a start');
     const active = disturbances.filter((one) => one.fromNs <= fromNs && fromNs < one.toNs);
     const apart = new Set(active.flatMap(({ links }) => links.map((link) => link.join())));
     const leaderByGroup = new Map(leaders.filter(({ atNs }) => atNs <= fromNs).map(({ group, node }) => [group, node]));
@@ -135,7 +137,7 @@ function disturbancesOf(episode: FaultEpisode, { facts, processes, statuses }: P
     const start = processes.find((one) => one.node === node && one.event === 'start' && one.atNs >= fromNs);
     return { fault, fromNs, toNs: start?.atNs ?? never, nodes: [node], links: [] };
   };
-  const { impairs = 'targets' } = definitionOf(actions[0]!.kind);
+  const { impairs = 'targets' } = definitionOf(defined(actions[0], 'no group is empty').kind);
   switch (impairs) {
     case 'nothing':
       return [whileActive([])];

@@ -4,6 +4,7 @@ import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import { files } from '../../store/names.ts';
 import type { LogMatch, Observations } from '../../store/observations.ts';
+import { defined } from '../../support/defined.ts';
 import { seconds } from '../../support/format.ts';
 import type { JudgedExit } from './exit-excuses.ts';
 import { logExcuses } from './log-excuses.ts';
@@ -16,7 +17,7 @@ const describe = ({ node, atNs, lineNumber, line, count }: LogMatch): string =>
 
 const firstOfEachNode = (matches: readonly LogMatch[]): LogMatch[] =>
   [...Map.groupBy(matches, ({ node }) => node).values()].map((own) => ({
-    ...own[0]!,
+    ...defined(own[0], 'no group is empty'),
     count: own.reduce((sum, { count }) => sum + count, 0),
   }));
 
@@ -31,7 +32,8 @@ export function logCheckers(run: RecordedRun, exits: readonly JudgedExit[]): Che
   const lines = [...new Set(unexcused.map(({ line }) => line))];
   const unread = guarantees.needs.serving.filter((node) => (logs[node]?.state ?? 'missing') === 'missing');
   const findingOf = (): Omit<Finding, 'checker'> => {
-    if (matches.length > 0) return { verdict: violation(describe(matches[0]!), []), details: { matches, lines } };
+    if (matches.length > 0)
+      return { verdict: violation(describe(defined(matches[0], 'a line matches')), []), details: { matches, lines } };
     if (unread.length > 0)
       return { verdict: undecided(`the system has 'logErrors', but the run has no log of ${unread.join(', ')}`) };
     const {

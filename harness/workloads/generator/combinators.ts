@@ -1,3 +1,4 @@
+import { defined } from '../../support/defined.ts';
 import type { Random } from '../../support/random.ts';
 import { exponential } from '../../support/random.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
@@ -17,7 +18,7 @@ export function withRest(next: Exclude<Next, { kind: 'done' }>, rest: Generator)
 export function each(plan: (worker: number, context: Context) => ClientOperation): Generator {
   const self: Generator = {
     next(context) {
-      const worker = context.free[0]!;
+      const worker = defined(context.free[0], 'a worker is free');
       return { kind: 'operation', worker, operation: plan(worker, context), rest: self };
     },
     update: () => self,
@@ -31,7 +32,12 @@ export function list(operations: readonly ClientOperation[], from = 0): Generato
     next(context) {
       const operation = operations[from];
       if (operation === undefined) return done;
-      return { kind: 'operation', worker: context.free[0]!, operation, rest: list(operations, from + 1) };
+      return {
+        kind: 'operation',
+        worker: defined(context.free[0], 'a worker is free'),
+        operation,
+        rest: list(operations, from + 1),
+      };
     },
     update() {
       return this;
@@ -62,7 +68,7 @@ export function insist(
       const waiting = at < all.length ? retries : retries.slice(1);
       return {
         kind: 'operation',
-        worker: context.free[0]!,
+        worker: defined(context.free[0], 'a worker is free'),
         operation: first.operation,
         rest: go(at + 1, waiting, [...open, { ...first, startedNs: context.nowNs }], notBeforeNs),
       };
@@ -95,8 +101,9 @@ export function mix(parts: readonly { readonly weight: number; readonly generato
       for (const part of parts) sum += part.weight;
       let at = context.random() * sum;
       let chosen = 0;
-      while (chosen < parts.length - 1 && at >= parts[chosen]!.weight) at -= parts[chosen++]!.weight;
-      const next = parts[chosen]!.generator.next(context);
+      while (chosen < parts.length - 1 && at >= defined(parts[chosen], 'a mix has parts').weight)
+        at -= defined(parts[chosen++], 'a mix has parts').weight;
+      const next = defined(parts[chosen], 'a mix has parts').generator.next(context);
       if (next.kind === 'done') return mix(parts.filter((_, i) => i !== chosen)).next(context);
       const rest = mix(parts.map((part, i) => (i === chosen ? { ...part, generator: next.rest } : part)));
       return withRest(next, rest);
@@ -260,7 +267,7 @@ export function perKey(options: {
   const rotate = (slots: readonly KeySlot[], created: number): Generator => ({
     next(context) {
       const chosen = Math.floor(context.random() * slots.length);
-      const slot = slots[chosen]!;
+      const slot = defined(slots[chosen], 'the slot exists');
       const next = slot.generator.next(context);
       const replace = (by: KeySlot, total: number) =>
         rotate(

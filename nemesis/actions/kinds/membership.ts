@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { defined } from '../../defined.ts';
 import { at, define, node, repairEach } from '../definition.ts';
 
 /** Removes the node from the cluster until it is added back. With `emptied`, its data is also destroyed. */
@@ -18,7 +19,10 @@ export const takeOut = define({
   wording: {
     state: 'removed',
     one: {
-      started: (be, [action]) => (action!.emptied ? `${be} removed and wiped` : `${be} removed from the cluster`),
+      started: (be, [action]) =>
+        defined(action, 'a sentence is about an action').emptied
+          ? `${be} removed and wiped`
+          : `${be} removed from the cluster`,
       ended: (be) => `${be} added again`,
     },
   },
@@ -58,6 +62,9 @@ export const order = define({
   begin: (membership, { to, order, node }) => membership.order?.(to, order, node),
   recorders: { 'membership.order': (log, to, order, node) => log.instant({ to, order, node }) },
   wording: {
-    one: { started: (be, [action]) => `${be} to be ${outcomes[action!.order]}, by a command to ${action!.to}` },
+    one: {
+      started: (be, [action]) =>
+        `${be} to be ${outcomes[defined(action, 'a sentence is about an action').order]}, by a command to ${defined(action, 'a sentence is about an action').to}`,
+    },
   },
 });

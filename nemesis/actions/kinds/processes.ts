@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { NodeName } from '../../cluster.ts';
+import { defined } from '../../defined.ts';
 import { type ActionRecorder, at, define, ms, node, type ReplayState, repairEach, share } from '../definition.ts';
 import { percent } from '../wording.ts';
 
@@ -151,7 +152,8 @@ export const starveCpu = define({
   wording: {
     state: 'slow',
     one: {
-      started: (be, [action]) => `${be} throttled to ${percent(action!.share)} of a CPU`,
+      started: (be, [action]) =>
+        `${be} throttled to ${percent(defined(action, 'a sentence is about an action').share)} of a CPU`,
       ended: (be) => `${be} unthrottled`,
     },
   },
