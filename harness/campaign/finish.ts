@@ -1,4 +1,6 @@
-import { type Overview, overviewOf } from '../report/overview/overview.ts';
+import { join } from 'node:path';
+import { isReplayable, type Overview, overviewOf } from '../report/overview/overview.ts';
+import { markLatest } from '../store/layout.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { writeCampaignPage } from './campaign-page.ts';
 import type { CampaignRecord } from './record.ts';
@@ -19,6 +21,15 @@ export async function finishCampaign(store: string, record: CampaignRecord): Pro
     if (describeDiskError(error) === undefined) throw error;
   });
   return { store, record, overview, page: page?.path };
+}
+
+/** Makes `latest` the run that the user will want to open, shrink or keep. */
+export async function markFirstFinding({ store, overview }: FinishedCampaign): Promise<void> {
+  const finding = overview.groups.map(({ smallest }) => smallest).find(isReplayable);
+  if (finding === undefined) return;
+  await markLatest(store, join(store, finding.shrunk?.id ?? finding.id)).catch((error: unknown) => {
+    if (describeDiskError(error) === undefined) throw error;
+  });
 }
 
 /** Orders workloads and faults as the plan lists them, regardless of which run started first. */

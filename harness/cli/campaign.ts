@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
-import { finishCampaign } from '../campaign/finish.ts';
+import { finishCampaign, markFirstFinding } from '../campaign/finish.ts';
 import { campaignRun, prunedIfPass } from '../campaign/finished-run.ts';
 import { describePace } from '../campaign/pace/describe.ts';
 import { measurePace, needsTrial } from '../campaign/pace/measure-pace.ts';
@@ -199,6 +199,7 @@ export const campaign: Command = {
     }
     const missing: ExitOutcome[] = ended.length < expected.length ? ['undecided'] : [];
     const results = resultsOf(done, expected);
+    await markFirstFinding(done);
     const outcomes = [...outcomesOf(record), ...missing];
     // Any other outcome already shows that the campaign did not pass.
     const unproven = outcomes.every((one) => one === 'pass') ? doubt : undefined;

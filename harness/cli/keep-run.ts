@@ -15,7 +15,7 @@ import { portable } from '../campaign/kept/project-paths.ts';
 import { maxReplays, replaysNeeded } from '../campaign/kept/replay-count.ts';
 import { baselineOf, type RunRecords, readRunRecords } from '../campaign/replay/baseline.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
-import { kindsWithoutMessages, recurrenceIn, withoutDirectories } from '../campaign/replay/same-violation.ts';
+import { recurrenceIn, withoutDirectories } from '../campaign/replay/same-violation.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { formatStory } from '../diagnosis/story.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
@@ -98,10 +98,7 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
   const seen = [...failuresIn(shrunk.records.verdict.diagnosis), ...measured.seen].filter(
     (other) => !sought.ignores?.({ headline: '', ...other }),
   );
-  const originalKinds = (stored?.cause?.originalKinds ?? kindsWithoutMessages(verdict.diagnosis)).filter(
-    (kind) => !sought.ignores?.({ kind, headline: '' }),
-  );
-  const identity = identityOf(failure, seen, needs, originalKinds);
+  const identity = identityOf(failure, seen, needs);
   const { schedule, requiredOptions } = portable(
     at === undefined ? shrunk.schedule : { ...shrunk.schedule, actions: [], operations: [] },
   );
@@ -112,9 +109,7 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
     schedule,
   };
   const path = await write({ version: 1, system: record.system, ...identity, needs, replay }, failure, args);
-  const leftOut = [...new Set([...seen.map(({ kind }) => kind), ...originalKinds])].filter(
-    (kind) => !identity.kinds.includes(kind),
-  );
+  const leftOut = [...new Set(seen.map(({ kind }) => kind))].filter((kind) => !identity.kinds.includes(kind));
   return {
     path,
     lines: [
@@ -123,7 +118,7 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
       `${frequency}, so ${needed === undefined ? 'it is too rare for a test' : `a test replays it up to ${counted(needed, 'time')}`}.`,
       ...leftOut.map(
         (kind) =>
-          `The run also shows '${kind}', which may be another bug. Keep that with --kind, or add it with --same-as.`,
+          `Its replays also show '${kind}', which may be another bug. Keep that with --kind, or add it with --same-as.`,
       ),
       ...requiredOptions.map((name) => `The option ${name} is a secret or an outside path, so pass it with --option.`),
     ],

@@ -50,7 +50,8 @@ function systemFor(stored: string, given: string | undefined): string {
   if (given !== undefined && isSystemPath(given) && (basename(given) === basename(stored) || !existsSync(stored)))
     return given;
   const copy = isAbsolute(stored) && existsSync(stored) ? copyHere(stored) : undefined;
-  if (copy !== undefined) warn(`the replay tests ${stored}; to test this directory, use faultline replay RUN --system ${copy}`);
+  if (copy !== undefined)
+    warn(`the replay tests ${stored}; to test this directory, use faultline replay RUN --system ${copy}`);
   return stored;
 }
 

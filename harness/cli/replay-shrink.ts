@@ -7,7 +7,7 @@ import { readAcceptance, soughtIn } from '../campaign/kept/accepted.ts';
 import { maxPacedRuns } from '../campaign/pacing.ts';
 import { ExecutorReplayer } from '../campaign/replay/attempts.ts';
 import { cleanReplaysNeeded, type Rate } from '../campaign/replay/luck.ts';
-import { kindsWithoutMessages, type Sought } from '../campaign/replay/same-violation.ts';
+import type { Sought } from '../campaign/replay/same-violation.ts';
 import { type FailedRun, type ShrinkOutcome, shrinkStored } from '../campaign/replay/shrink-stored.ts';
 import { formatShrunk, formatSize, type ShrunkRun, shrinkSeed } from '../campaign/simulate/shrink-seed.ts';
 import { Simulators } from '../campaign/simulate/simulators.ts';
@@ -159,11 +159,7 @@ async function soughtOf(directory: string, args: Args): Promise<(Sought & Omit<F
   if (verdict?.diagnosis === undefined) return undefined;
   const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === run?.system);
   const loadNs = run?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
-  return {
-    ...soughtIn(verdict.diagnosis, accepted, text(args, 'kind')),
-    kinds: kindsWithoutMessages(verdict.diagnosis),
-    loadNs,
-  };
+  return { ...soughtIn(verdict.diagnosis, accepted, text(args, 'kind')), loadNs };
 }
 
 function formatOutcome(outcome: ShrinkOutcome): string {

@@ -27,7 +27,7 @@ export function findingText(finding: Finding): string {
 
 export function gapsText(gaps: readonly Gap[]): string {
   const lines = gaps.map(({ names, reason, remedy }) => `    ${names.join(', ')}: ${reason}; ${remedy}\n`);
-  return gaps.length === 0 ? '' : `--  not tried, and not possible in a run:\n${lines.join('')}`;
+  return gaps.length === 0 ? '' : `--  neither this check nor a run can test these:\n${lines.join('')}`;
 }
 
 export function totalText(systems: readonly CheckedSystem[], isInterrupted: boolean): string {

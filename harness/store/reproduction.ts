@@ -25,8 +25,6 @@ const cause = z.object({
   /** The kind of violation of the original run, and how many fresh replays failed only with each other kind. */
   kind: z.string(),
   otherKinds: z.record(z.string(), z.int()),
-  /** The failures of the original run that have no messages. */
-  originalKinds: z.array(z.string()).exactOptional(),
   /** Every failure that the fresh replays showed. See `Diagnosis`. */
   seen: z.array(z.object({ kind: z.string(), messages: z.array(z.string()).exactOptional() })).exactOptional(),
 });

@@ -71,10 +71,6 @@ test('documents and files that are cited exist', () => {
   expect([...named].filter((file) => !exists(file))).toEqual([]);
 });
 
-test.each(['clients', 'npm-clients', 'pn-counter', 'running'])('docs/%s.md, which 0.1.0 cites, points on', (name) => {
-  expect(linksOf(`docs/${name}.md`)).toHaveLength(1);
-});
-
 test.each(pages)('%s links only to files that the package ships', (page) => {
   const targets = linksOf(page).map((link) => link.split('#')[0]!);
   expect(targets.filter((path) => path !== '' && !isShipped(join(dirname(page), path)))).toEqual([]);

@@ -142,11 +142,15 @@ export class WrittenTypes {
     return isClassDeclaration(declaration) ? 'unknown' : this.spelledOut(symbol);
   }
 
-  /** `(typeof list)[number]`, in the order of the list. */
-  private elements({ objectType }: IndexedAccessTypeNode): string | undefined {
+  /** `(typeof list)[number]`, in the order of the list, or the type of a field whose owner cannot be imported. */
+  private elements(node: IndexedAccessTypeNode): string | undefined {
     const { checker } = this.project;
-    const list = checker.getTypeFromTypeNode(objectType);
-    if (!list?.isTypeReference() || !list.getTarget().isTupleType()) return undefined;
+    const list = checker.getTypeFromTypeNode(node.objectType);
+    if (!list?.isTypeReference() || !list.getTarget().isTupleType()) {
+      const owner = this.referred(node.objectType);
+      const isHidden = owner !== undefined && !this.isExported(owner) && (owner.flags & SymbolFlags.TypeParameter) === 0;
+      return isHidden ? this.printed(checker.getTypeFromTypeNode(node)) : undefined;
+    }
     return checker
       .getTypeArguments(list)
       .map((one) => this.printed(one))

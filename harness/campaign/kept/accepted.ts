@@ -1,5 +1,6 @@
 /** The kept findings that are accepted, and which failures they can explain without a replay. */
 import { join } from 'node:path';
+import { rankOf, violatesSafety } from '../../diagnosis/failures/rank.ts';
 import { defaultAcceptedFile, readAccepted } from '../../store/accepted-file.ts';
 import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import { unknownName } from '../../support/errors.ts';
@@ -53,9 +54,21 @@ export function unexplainedBy(findings: readonly KeptFinding[], diagnosis: Diagn
   const shown = findings.filter((finding) => failures.some((failure) => resembles(failure, finding)));
   return failures.filter((failure) => {
     if (failure.messages !== undefined) return unknownMessage(failure, shown) !== undefined;
-    return !failure.isRestatement && !shown.some(({ kinds }) => kinds.includes(failure.kind));
+    const isExplainedBy = (finding: KeptFinding): boolean =>
+      finding.kinds.includes(failure.kind) ||
+      failures.some((cause) => resembles(cause, finding) && mayFollow(failure, cause, finding));
+    return !failure.isRestatement && !shown.some(isExplainedBy);
   });
 }
+
+/**
+ * Lost writes also show as stale reads, and a crash as an outage, but not the other way round. Replays without the
+ * finding's faults tell such a consequence from another bug, so a finding that needs none has no consequences.
+ */
+const mayFollow = ({ kind }: OtherFailure, cause: OtherFailure, finding: KeptFinding): boolean =>
+  (finding.needs.length > 0 || cause.messages !== undefined) &&
+  rankOf(kind) >= rankOf(cause.kind) &&
+  violatesSafety(kind) === violatesSafety(cause.kind);
 
 /**
  * What to shrink or keep of a run: the given kind, or else the first that is not accepted. Replays then ignore the

@@ -25,20 +25,11 @@ export type Symptom = Pick<OtherFailure, 'kind' | 'messages'>;
 /**
  * One defect often shows in several kinds, so a finding has those that its shrunk run shows. If it needs no fault, no
  * replay can tell it from another bug later, so it leaves out the more severe ones: stale reads must not hide lost writes.
- * The original run may have shown other bugs too, so the same holds for the kinds that only that run had.
  */
-export function identityOf(
-  main: Symptom,
-  seen: readonly Symptom[],
-  needs: readonly string[],
-  originalKinds: readonly string[] = [],
-): Identity {
+export function identityOf(main: Symptom, seen: readonly Symptom[], needs: readonly string[]): Identity {
   const isOwn = ({ kind, messages }: Symptom): boolean =>
     needs.length > 0 || (messages === undefined && rankOf(kind) >= rankOf(main.kind));
-  const own = [main, ...seen.filter(isOwn)];
-  const worst = Math.min(...own.map(({ kind }) => rankOf(kind)));
-  const lesser = originalKinds.filter((kind) => rankOf(kind) >= worst).map((kind) => ({ kind }));
-  return extended({ kinds: [main.kind] }, [...own, ...lesser]);
+  return extended({ kinds: [main.kind] }, [main, ...seen.filter(isOwn)]);
 }
 
 interface Replays {

@@ -66,8 +66,11 @@ export async function triage(
     return result({ newFinding: { directory, failures: [unknown, ...more], why } });
   }
   for (;;) {
-    const [failure, ...others] = unexplainedBy(shown, verdict.diagnosis);
+    const open = unexplainedBy(shown, verdict.diagnosis);
+    // The others may be its consequences.
+    const failure = open.find((one) => accepted.some((finding) => resembles(one, finding))) ?? open[0];
     if (failure === undefined) break;
+    const others = open.filter((one) => one !== failure);
     const found = await new Attribution(directory, failure, accepted, options).find();
     if ('name' in found) shown.push(found);
     else return result({ newFinding: { directory, failures: [failure, ...others], ...found } });

@@ -11,9 +11,6 @@ export interface Sought {
   readonly ignores?: (failure: OtherFailure) => boolean;
 }
 
-export const kindsWithoutMessages = (diagnosis: Diagnosis | undefined): string[] =>
-  failuresIn(diagnosis).flatMap(({ kind, messages }) => (messages === undefined ? kind : []));
-
 /** One defect shows as a stale read, a lost write or diverging replicas, depending on which client looks first. */
 export function recurrenceIn(diagnosis: Diagnosis | undefined, { kind, ignores }: Sought): OtherFailure | undefined {
   const failures = failuresIn(diagnosis).filter((failure) => !ignores?.(failure));

@@ -32,8 +32,6 @@ import { type SearchResult, searchSmaller } from './search.ts';
 export interface FailedRun {
   readonly schedule: Schedule;
   readonly failure: OtherFailure;
-  /** See `Cause.originalKinds`. */
-  readonly kinds: readonly string[];
   readonly ignores?: NonNullable<Sought['ignores']>;
   /** When the load began, on the clock of the diagnosis. */
   readonly loadNs: number;
@@ -120,12 +118,7 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   const measured = error === undefined ? await measure(subject, { ...options, signal: over }) : undefined;
   if (measured !== undefined) {
     const { rate, cause } = measured;
-    await writeReproduction(directory, {
-      version: 1,
-      ...rate,
-      ...conditionsOf(schedule.request),
-      cause: { ...cause, originalKinds: [...run.kinds] },
-    });
+    await writeReproduction(directory, { version: 1, ...rate, ...conditionsOf(schedule.request), cause });
   }
   const diagnosis = defined(verdict.diagnosis, 'a run that shows the violation has a diagnosis');
   const failure = defined(recurrenceIn(diagnosis, sought), 'the best run shows the violation');

@@ -162,9 +162,15 @@ test('a finding without faults leaves out a more severe kind', () => {
   expect(identityOf(stale, seen, ['kill']).kinds).toEqual(['stale read', 'lost write', 'causal reverse']);
 });
 
-test('of the kinds that only the original run had, a finding has those that are no more severe', () => {
-  const original = ['lost write', 'causal reverse'];
-  expect(identityOf(stale, [], ['kill'], original).kinds).toEqual(['stale read', 'causal reverse']);
+test('a lesser kind in the same run is a consequence, unless it needs other faults or no replay can tell', async () => {
+  const lost = { kind: 'lost write', needs: ['kill'] };
+  const kindOfNew = async (accepted: Bug, other: Bug) =>
+    (await triaged([known(accepted)], [other, accepted], all)).newFinding?.failures.map(({ kind }) => kind);
+  expect(await kindOfNew(lost, { ...stale, needs: ['kill'] })).toBeUndefined();
+  expect(await kindOfNew(lost, stale)).toEqual(['stale read']);
+  expect(await kindOfNew({ ...lost, needs: [] }, { ...stale, needs: [] })).toEqual(['stale read']);
+  expect(await kindOfNew(lost, { kind: 'no progress', needs: ['kill'] })).toEqual(['no progress']);
+  expect(await kindOfNew(crash('oops'), { kind: 'no recovery', needs: ['kill'] })).toBeUndefined();
 });
 
 test('shrinking seeks the kind that is not accepted, and ignores the other', () => {
