@@ -11,11 +11,10 @@ import type { Page } from 'playwright-core';
 import { serve } from '../../harness/serve/server.ts';
 import { openReport, startBrowser } from '../harness/report/browser.ts';
 import { start, temporaryStore } from '../support/command-line.ts';
-import { root } from './commands.ts';
+import { blocksOf, pages, root } from './commands.ts';
 
 export const recordedTextPath = join(import.meta.dirname, 'pictures.json');
 
-/** The run of the tutorial's third chapter. */
 const run = '--system raft-kv --workload set --nemesis kill --bug ack-before-fsync --environment simulated --seed 1';
 
 const campaign = `
@@ -44,7 +43,8 @@ interface Session {
   open(path: string): Promise<Page>;
 }
 
-async function simulated({ store, faultline, open }: Session): Promise<Picture[]> {
+async function simulated(session: Session): Promise<Picture[]> {
+  const { store, faultline, open } = session;
   const file = join(store, 'campaign.yaml');
   writeFileSync(file, campaign);
   await faultline('campaign', file, '--seed', '1');
@@ -53,14 +53,35 @@ async function simulated({ store, faultline, open }: Session): Promise<Picture[]
   await overview.evaluate(`for (const word of document.querySelectorAll('.command span'))
     word.textContent = word.textContent.replace(/^.*\\/([^/]+)\\/\\d{8}T[^/]+$/, 'store/$1/…');`);
 
-  const report = await open(JSON.parse(await faultline('run', ...run.split(' '), '--json')).report);
+  return [
+    ...(await ofRun(session, run, ['report', 'timeline'])),
+    await capture('campaign', overview, '[aria-labelledby=failures]', '[aria-labelledby=cells]'),
+    await served(store, overview),
+    ...(await ofRun(session, tutorialRun(store), ['carts', 'carts-timeline'])),
+  ];
+}
+
+async function ofRun(
+  { faultline, open }: Session,
+  args: string,
+  [top, timeline]: [string, string],
+): Promise<Picture[]> {
+  const report = await open(JSON.parse(await faultline('run', ...args.split(' '), '--json')).report);
   await report.getByRole('button', { name: 'show the violation' }).click();
   return [
-    await capture('report', report, 'header', '[aria-labelledby=story]'),
-    await capture('timeline', report, '#timeline', '#timeline .explorer'),
-    await capture('campaign', overview, '[aria-labelledby=cells]', '[aria-labelledby=failures]'),
-    await served(store, overview),
+    await capture(top, report, 'header', '[aria-labelledby=story]'),
+    await capture(timeline, report, '#timeline', '#timeline .explorer'),
   ];
+}
+
+/** Writes the files of the tutorial's first chapter, and returns the arguments of a run on its server. */
+function tutorialRun(directory: string): string {
+  for (const { text } of blocksOf(pages.get('docs/tutorial/1-describe-your-server.md')!)) {
+    const name = /^(?:\/\/|#) (\S+)\n/.exec(text)?.[1];
+    if (name !== undefined) writeFileSync(join(directory, name), text);
+  }
+  const load = '--workload set --nemesis kill --rate 50 --time-limit 6s';
+  return `--system ${join(directory, 'carts.yaml')} ${load} --environment simulated --seed 1`;
 }
 
 async function served(store: string, page: Page): Promise<Picture> {

@@ -22,10 +22,9 @@ const hasPostgres =
 function shortened(line: string, isOutputShown: boolean): string {
   if (isOutputShown) return line;
   const command = line.replace(/\s+#.*/, '');
-  if (/ campaign --system carts\.yaml /.test(line)) return `${command} --seed 1 --stop-on-violation`;
-  if (/ simulate --system carts\.yaml /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
-  if (/ run --system tickets\S+ .*# pass/.test(line)) return `${command} --rate 50`;
-  return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;
+  if (/ campaign .*# violation/.test(line)) return `${command} --seed 1 --nemesis kill --rate 20 --time-limit 4s`;
+  if (/ campaign .*# pass/.test(line)) return `${command} --seed 1 --no-kept --shard 1/1000`;
+  return / run --system tickets\S+ .*# pass/.test(line) ? `${command} --rate 50` : line;
 }
 
 async function run(line: string, isOutputShown: boolean): Promise<string> {
@@ -66,7 +65,7 @@ function expectExcerpt(excerpt: string, page: string): void {
   expect(unindented(sources.join('\n'))).toContain(unindented(excerpt));
 }
 
-test.for(chapters)('%s', { timeout: 600_000 }, async ([, page], context) => {
+test.for(chapters)('%s', { timeout: 900_000 }, async ([, page], context) => {
   if (page.includes('examples/tickets') && !hasPostgres && process.env.CI === undefined) {
     const why = 'PostgreSQL is not installed (Debian package postgresql)';
     console.warn(`skipped: ${why}`);
@@ -90,7 +89,7 @@ test.for(chapters)('%s', { timeout: 600_000 }, async ([, page], context) => {
   expect(executed.length).toBeGreaterThan(before);
 });
 
-test('the workflow runs the campaign that passed, which wrote JUnit XML', () => {
+test('the workflow runs the test that passed, which wrote JUnit XML', () => {
   expect(executed).toContain(parse(read('.github/workflows/faultline.yaml')).jobs.faultline.steps[3].run);
-  expect(read('junit.xml').match(/<testcase /g)).toHaveLength(2);
+  expect(read('junit.xml').match(/<testcase /g)).toHaveLength(1);
 });

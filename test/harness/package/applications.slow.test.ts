@@ -32,9 +32,7 @@ test.each(npmExamples)('%s declares the packages that it imports, in the version
 });
 
 test('the tutorial, which has its own test, runs the commands of tickets', () => {
-  const chapter = pages
-    .get('docs/tutorial/6-test-an-app-and-its-database.md')!
-    .replaceAll('tickets/tickets', 'tickets');
+  const chapter = pages.get('docs/tutorial/apps-and-databases.md')!.replaceAll('tickets/tickets', 'tickets');
   const runs = commandsOf(chapter).filter((line) => line.startsWith('npx faultline'));
   expect(runs).toEqual(commandsOf(read('tickets', 'README.md')));
 });

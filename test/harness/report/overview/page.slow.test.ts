@@ -63,6 +63,11 @@ describe.skipIf(noBrowser !== undefined)(`the overview page ${noBrowser ?? ''}`,
       const path = await pageOf(campaignOf(runs));
       ({ page, complaints } = await openReport(browser, path));
       expect(await textOf('h1')).toBe('2 of 4 runs failed');
+      expect(await page.locator('h2').allInnerTexts()).toEqual(['Findings', 'Workloads and faults']);
+      expect(await textOf('table.coverage thead')).toBe('Workload no faults partition clock kill pause');
+      expect(await textOf('table.coverage tbody tr')).toBe('register passed not tested not tested failed not tested');
+      expect(await page.locator('.coverage .failed a.run-dot').count()).toBe(3);
+      await page.getByText('The runs by their requested faults').click();
       expect(await textOf('table.cells tbody tr')).toBe('register 1 passed 2 of 3 failed');
       expect(await page.locator('.failures > li').count()).toBe(1);
       expect(await textOf('.failures > li')).toMatch(/^lost write 2 runs .* seed 2 · 1 operation.* --seed 2/);
