@@ -45,7 +45,7 @@ const faultsOf = ({ nemesis }: { readonly nemesis: string }): string[] => splitF
 /** Where the user has chosen the faults. */
 function unrequestedFaults(record: CampaignRecord): Untested[] {
   const runs = record.runs.filter((run) => isDecided(run) && run.reached?.faults !== undefined);
-  if (record.scope !== undefined || isPart(record) || runs.length === 0) return [];
+  if (record.scope !== undefined || record.crash !== undefined || isPart(record) || runs.length === 0) return [];
   const injections = injectionsIn(runs);
   const requested = record.runs.flatMap((run) => [
     ...faultsOf(run),

@@ -59,7 +59,8 @@ const keepingReplacements =
   (options, system) => {
     const isKept = (field: keyof Workload): boolean => copy[field] === original[field];
     // Other checkers may not know deletes.
-    const configured = defined(original.configured, 'the workload can be configured')(
+    const configured = defined(original.configured, 'the workload can be configured').call(
+      original,
       options,
       isKept('checkers') ? system : { ...system, hasOwnDelete: true },
     );

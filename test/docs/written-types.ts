@@ -148,7 +148,8 @@ export class WrittenTypes {
     const list = checker.getTypeFromTypeNode(node.objectType);
     if (!list?.isTypeReference() || !list.getTarget().isTupleType()) {
       const owner = this.referred(node.objectType);
-      const isHidden = owner !== undefined && !this.isExported(owner) && (owner.flags & SymbolFlags.TypeParameter) === 0;
+      const isHidden =
+        owner !== undefined && !this.isExported(owner) && (owner.flags & SymbolFlags.TypeParameter) === 0;
       return isHidden ? this.printed(checker.getTypeFromTypeNode(node)) : undefined;
     }
     return checker

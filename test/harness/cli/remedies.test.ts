@@ -57,7 +57,7 @@ const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^harness\/(config\/crash-point|run\/crash\/crash-plan)/, ['run', 'crash']],
   [/^harness\/(race\/derive\/|campaign\/races\/race-command)/, ['race']],
   [/^harness\/(campaign\/scorecard\/|cli\/blind-scorecard)/, ['scorecard']],
-  [/^harness\/campaign\/(planning|campaign-file|reached)/, ['campaign']],
+  [/^harness\/campaign\/(planning|campaign-file|reached|untested)/, ['campaign']],
   [/^harness\/(cli\/execution|campaign\/(queue|work)\/)/, withJobs],
   [/^harness\/cli\/(resolve-schedule|replay-rate|replay-shrink)/, ['replay']],
   [/^harness\/(cli\/)?system-check/, ['system']],

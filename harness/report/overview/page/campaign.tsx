@@ -148,7 +148,13 @@ export const Legend = () => (
 );
 
 /** Lists undecided and interrupted runs with their reasons. */
-function Undecided({ runs, tolerance }: { readonly runs: readonly RunDot[]; readonly tolerance: CampaignHead['tolerance'] }) {
+function Undecided({
+  runs,
+  tolerance,
+}: {
+  readonly runs: readonly RunDot[];
+  readonly tolerance: CampaignHead['tolerance'];
+}) {
   const undecided = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
   if (undecided.length === 0) return null;
   return (

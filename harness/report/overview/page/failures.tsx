@@ -17,18 +17,20 @@ interface FailuresProps {
 /** Distinct failures, the most frequent first, each with its smallest example and the command that repeats it. */
 export function Failures({ runs, campaign, overTime = false }: FailuresProps) {
   const { groups, restated } = overviewOf(runs);
-  return (<>
-    <ol class="failures">
-      {groups.map((group) => (
-        <Group
-          key={`${group.system} ${group.kind} ${group.fault}`}
-          group={group}
-          campaign={campaign}
-          overTime={overTime}
-        />
-      ))}
-    </ol>
-{restated.length > 0 && <p>{describeRestated(restated)}</p>}</>
+  return (
+    <>
+      <ol class="failures">
+        {groups.map((group) => (
+          <Group
+            key={`${group.system} ${group.kind} ${group.fault}`}
+            group={group}
+            campaign={campaign}
+            overTime={overTime}
+          />
+        ))}
+      </ol>
+      {restated.length > 0 && <p>{describeRestated(restated)}</p>}
+    </>
   );
 }
 

@@ -4,7 +4,13 @@ import type { KeptRow } from '../updates.ts';
 import { RunLink } from './run-link.tsx';
 
 /** The tests of kept findings, and the runs that showed accepted ones. */
-export function Kept({ rows = [], runs }: { readonly rows: readonly KeptRow[] | undefined; readonly runs: readonly RunDot[] }) {
+export function Kept({
+  rows = [],
+  runs,
+}: {
+  readonly rows: readonly KeptRow[] | undefined;
+  readonly runs: readonly RunDot[];
+}) {
   const accepted = summarizeAccepted(runs);
   if (rows.length + accepted.length === 0) return null;
   return (

@@ -13,7 +13,9 @@ export function OtherFailures({ diagnosis: { otherFailures = [] } }: { readonly 
             {headline}
             {isRestatement && ' (the same operations)'}
           </summary>
-          <pre class="crash-trace">{story.map(({ atNs, text }) => `${formatTime(atNs)}  ${text}`).join('\n') || kind}</pre>
+          <pre class="crash-trace">
+            {story.map(({ atNs, text }) => `${formatTime(atNs)}  ${text}`).join('\n') || kind}
+          </pre>
         </details>
       ))}
     </section>

@@ -60,7 +60,10 @@ test('an undecided replay counts as clean only if it tested about as much as the
 
 test('a pass does not count if its faults may have hit other roles than in the run that failed', () => {
   const note = `${missedRolesNote} kill at 1.0 s`;
-  const missed = { record: { operations: {} }, verdict: { verdict: 'pass', notes: [note], findings: [], vacuity: [] } } as never;
+  const missed = {
+    record: { operations: {} },
+    verdict: { verdict: 'pass', notes: [note], findings: [], vacuity: [] },
+  } as never;
   expect(whyNotClean(missed, baselineOf(runWith([])))).toBe(note);
   expect(whyNotClean(missed, baselineOf(missed))).toBeUndefined();
 });

@@ -151,7 +151,12 @@ test('errors in a row end the search', async () => {
 
 async function causeOf(actions: Action[], kindOf: KindOf) {
   const { time, stored, replayer } = fakeReplayer(kindOf);
-  const subject = { original: whole, schedule: { ...whole, actions }, sought: { kind: 'lost write' }, estimatedRate: 0.8 };
+  const subject = {
+    original: whole,
+    schedule: { ...whole, actions },
+    sought: { kind: 'lost write' },
+    estimatedRate: 0.8,
+  };
   const progress = { show: () => undefined, log: () => undefined };
   const measured = await time.run(
     measure(subject, { replayer, times: 10, signal: new AbortController().signal, progress }),

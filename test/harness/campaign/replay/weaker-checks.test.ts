@@ -25,9 +25,9 @@ test.each([
 });
 
 test('stricter checks can confirm a fix', () => {
-  expect(weakerChecks(runOf({ bound: 'bound=1', guarantees: { logErrors: ['panic', 'fatal'] } }), baselineOf(runOf({})))).toEqual(
-    [],
-  );
+  expect(
+    weakerChecks(runOf({ bound: 'bound=1', guarantees: { logErrors: ['panic', 'fatal'] } }), baselineOf(runOf({}))),
+  ).toEqual([]);
 });
 
 test('a run without observations needs the check that it failed', () => {
