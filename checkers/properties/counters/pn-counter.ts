@@ -89,7 +89,7 @@ export function pnCounter(options: CounterOptions = {}): Checker {
           undecidedReason ??= `${mismatch}; but it started before the last add had completed`;
         else if (reads.areMarked) violations.add('wrong-total', op, () => ({ why: mismatch, operations: [op] }));
         else
-          undecidedReason ??= `${mismatch}; but no read is marked as final (phase, or :final?), and the counter may not have settled`;
+          undecidedReason ??= `${mismatch}; but no successful read is marked as final (phase, or :final?), and the counter may not have settled`;
       }
       for (const op of unanswered.get(key) ?? []) {
         const what = describeUnanswered(history, op);

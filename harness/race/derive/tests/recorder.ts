@@ -173,9 +173,11 @@ export class Recorder {
     const { recording } = this;
     const { context } = step;
     this.states.onStep(step, false);
-    if (!this.#testbed.servers.includes(step.exchange.connection.link.from)) return;
+    const isServer = this.#testbed.servers.includes(step.exchange.connection.link.from);
     const named = typeof context === 'object' ? this.#byContext.get(context.id) : undefined;
-    if (named === undefined && isOutsideRequests(step)) {
+    // A worker's write may belong to a request's job, or to a timer.
+    if (!isServer || (named === undefined && isOutsideRequests(step))) {
+      if (!isServer && step.queue !== undefined) return;
       for (const write of writesOf(step)) recording.backgroundWrites.add(write);
       return;
     }

@@ -102,6 +102,24 @@ const cases = {
       },
     ]);
   },
+  async 'a write that a worker sends only during the recording is named'() {
+    const trigger = join(store.path, 'trigger');
+    const environment = { TRIGGER: trigger, DATABASE_URL: '{{urls.db}}' };
+    const worker = JSON.stringify({
+      ports: 0,
+      dependsOn: ['db', 'app'],
+      command: ['node', misleadingApp],
+      environment,
+    });
+    const withWorker = join(store.path, 'worker.yaml');
+    writeFileSync(
+      withWorker,
+      readFileSync(misleadingSystem, 'utf8').replace('clientsUse', `  worker: ${worker}\nclientsUse`),
+    );
+    const record = `${sending('/add/1-locked')}; touch ${trigger}; while [ -e ${trigger} ]; do sleep 0.1; done`;
+    const { races, explanation } = await race({ system: withWorker, record, store: store.path });
+    expect(races[0]!.notes, explanation).toContainEqual(expect.stringMatching(/^not explored: .*counter.signed/));
+  },
   async 'the time limit ends the process tree of the command'() {
     const file = join(store.path, 'pid');
     const { races } = await race({

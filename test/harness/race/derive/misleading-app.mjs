@@ -1,11 +1,13 @@
 /** Handlers whose responses hide what they did. With paths as arguments, it is their client. */
 import { randomUUID } from 'node:crypto';
+import { existsSync, rmSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 
 // An import would also load Node's WebSocket client, which takes a third of the start.
 const { createServer } = process.getBuiltinModule('node:http');
 
-const { BASE_URL, DATABASE_URL, PORT } = process.env;
+const { BASE_URL, DATABASE_URL, PORT, TRIGGER } = process.env;
 const sign = (challenge) => [...challenge].reverse().join('');
 
 async function request(paths) {
@@ -57,4 +59,17 @@ async function serve() {
   }).listen(PORT, '127.0.0.1');
 }
 
-await (process.argv.length > 2 ? request(process.argv.slice(2)) : serve());
+/** Writes once when the file appears, and then deletes it. */
+async function work() {
+  const pool = new pg.Pool({ connectionString: DATABASE_URL });
+  await pool.query('select 1');
+  for (;;) {
+    await sleep(50);
+    if (!existsSync(TRIGGER)) continue;
+    await pool.query('update counter set signed = signed + 1');
+    rmSync(TRIGGER);
+  }
+}
+
+if (TRIGGER !== undefined) await work();
+else await (process.argv.length > 2 ? request(process.argv.slice(2)) : serve());
