@@ -44,7 +44,7 @@ const dataOf = (store: string, campaign: CampaignRecord): CampaignData => ({
 /** The campaign's metadata, without its runs. */
 export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
-  const notes = notesInCampaign(campaign.runs);
+  const notes = notesInCampaign(campaign);
   const reached = reachedInCampaign(campaign);
   const untested = untestedIn(campaign).map(describeUntested);
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);

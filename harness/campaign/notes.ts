@@ -1,14 +1,14 @@
 import { counted } from '../support/format.ts';
-import type { CampaignRun } from './record.ts';
+import type { CampaignRecord, CampaignRun } from './record.ts';
 
-export function notesInCampaign(runs: readonly CampaignRun[]): string[] {
+export function notesInCampaign({ runs, kept = [] }: Pick<CampaignRecord, 'runs' | 'kept'>): string[] {
   const weak = runs.flatMap(({ weakEvidence = [] }) => weakEvidence.slice(0, 1));
   const ofWeak = `${counted(weak.length, 'run')} passed on weak evidence, such as: ${weak[0]}`;
-  return [...(weak.length > 0 ? [ofWeak] : []), ...notesOfRuns(runs)];
+  return [...(weak.length > 0 ? [ofWeak] : []), ...notesOfRuns([...runs, ...kept])];
 }
 
 /** The most frequent first. Those that differ only in their numbers, or in the details after a semicolon, are listed once. */
-function notesOfRuns(runs: readonly CampaignRun[]): string[] {
+function notesOfRuns(runs: readonly Pick<CampaignRun, 'notes'>[]): string[] {
   const all = runs.flatMap((run) => (run.notes ?? []).map((note) => ({ run, note })));
   return [...Map.groupBy(all, ({ note }) => note.replace(/; .*/s, '').replaceAll(/\d[\d,.]*/g, '0')).values()]
     .map((similar) => ({ example: similar[0]?.note, count: new Set(similar.map(({ run }) => run)).size }))

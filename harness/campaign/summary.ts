@@ -119,7 +119,7 @@ function notesOf(record: CampaignRecord): string[] {
     ...(repeated === 0
       ? []
       : [`an overload left ${counted(repeated, 'run')} undecided at first; each was repeated alone`]),
-    ...notesInCampaign(record.runs),
+    ...notesInCampaign(record),
   ];
 }
 
@@ -146,7 +146,7 @@ const allFacts = (record: CampaignRecord): string[] => [
   ...totalLines(record, Infinity),
   ...reachedInCampaign(record).flatMap((line) => labelled('reached', line)),
   ...untestedIn(record).flatMap((one) => labelled('untested', describeUntested(one))),
-  ...notesInCampaign(record.runs).flatMap((note) => labelled('note', note)),
+  ...notesInCampaign(record).flatMap((note) => labelled('note', note)),
 ];
 
 function verdictLines(record: CampaignRecord, verdict: ExitOutcome, paint: Paint): string[] {

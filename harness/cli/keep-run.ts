@@ -7,6 +7,7 @@ import {
   type KeptContent,
   keptDirectory,
   keptFiles,
+  nameOfKept,
   readKept,
   serialiseKept,
   writeIdentity,
@@ -165,7 +166,11 @@ async function keepWithoutReplay(system: string, failure: OtherFailure, args: Ar
 
 function directoryOf(given: string, store: string): string {
   const stored = findStored(given, store);
-  if (stored === undefined) throw new UsageError(`'${given}' is not a run; faultline runs lists the stored runs`);
+  if (stored === undefined) {
+    const kept = keptFiles().map(nameOfKept);
+    const others = kept.length === 0 ? '' : `, and the kept findings are ${formatList(kept)}`;
+    throw new UsageError(`'${given}' is not a run; faultline runs lists the stored runs${others}`);
+  }
   if (stored.kind === 'races')
     throw new UsageError(
       `'${given}' has races: faultline race --accept-all accepts those, and 'races' lists them as tests`,

@@ -61,8 +61,9 @@ export const test: Command = {
     });
     const verdicts = results.map(({ verdict }) => verdict);
     const verdict = mostSevere(verdicts);
-    if (!json)
-      process.stdout.write(`\nverdict   ${paint(verdictStyle(verdict), verdict)} (${tally(verdicts, 'finding')})\n`);
+    const { length } = results.filter(({ state }) => state === 'accepted');
+    const totals = tally(verdicts, 'finding') + (length === 0 ? '' : `, ${length} of them as accepted`);
+    if (!json) process.stdout.write(`\nverdict   ${paint(verdictStyle(verdict), verdict)} (${totals})\n`);
     const ciOutcome = await ci.report(resultsOfKept(results, store, startedAt), 'finding');
     interrupt.done();
     return exitCodes[mostSevere([verdict, ciOutcome])];

@@ -144,7 +144,7 @@ export class NodeProcess {
         // Do not wait for a process that was never spawned.
         await (child === undefined ? onSpawn(undefined) : this.#killChild(child));
         const exitedOnItsOwn = child?.pid !== undefined && this.#expectedToExit !== child;
-        throw exitedOnItsOwn ? this.#startError(`it terminated with ${describeExit(child!)}`) : error;
+        throw exitedOnItsOwn ? this.#exitError(child!) : error;
       }
     });
   }
@@ -324,11 +324,16 @@ export class NodeProcess {
   async #listening(child: ChildProcess, ports: readonly number[]): Promise<void> {
     for (let waitedMs = 0; waitedMs < listenTimeoutMs; waitedMs += 20) {
       if (this.#spawnError !== undefined) throw this.#startError(this.#spawnError);
-      if (hasExited(child)) throw this.#startError(`it terminated with ${describeExit(child)}`);
+      if (hasExited(child)) throw this.#exitError(child);
       const accepted = await Promise.all(ports.map((port) => acceptsConnections({ host: this.#options.host, port })));
       if (accepted.includes(true) || (this.#options.listens === false && waitedMs > 0)) return;
       await wait(20);
     }
+  }
+
+  #exitError(child: ChildProcess): Error {
+    const hint = child.exitCode === 0 ? ' (a server must stay in the foreground)' : '';
+    return this.#startError(`it terminated with ${describeExit(child)}${hint}`);
   }
 
   #startError(why: string): Error {

@@ -32,7 +32,7 @@ export interface KeptTesterOptions {
   readonly withSettings: (request: RunRequest, name: string) => RunRequest;
 }
 
-interface Outcome extends Pick<KeptResult, 'state' | 'why' | 'story'> {
+interface Outcome extends Pick<KeptResult, 'state' | 'why' | 'story' | 'notes'> {
   readonly directory?: string;
 }
 
@@ -106,17 +106,19 @@ export class KeptTester {
         return { state: 'undecided', why: `its replays prove nothing: ${doubt}`, directory: run.directory };
       await replayer.discard(run);
     }
+    const notes: string[] = [];
     if (proof !== undefined) {
       const run = await this.#examine(finding, await replayer.run({ request: proof }, signal));
       if ('state' in run) return run;
       const why = whyUnproven(run, neededFaults);
       if (why !== undefined)
         return { state: 'undecided', why: `its faults can no longer be injected: ${why}`, directory: run.directory };
+      notes.push(...(run.verdict.notes ?? []));
       await replayer.discard(run);
     }
     const { failed, replays } = replay.rate;
     const why = `${counted(needed, 'clean replay')}; with the bug, ${failed} of ${replays} failed`;
-    return { state: isAccepted ? 'accepted, but not found' : 'fixed', why };
+    return { state: isAccepted ? 'accepted, but not found' : 'fixed', why, ...(notes.length > 0 && { notes }) };
   }
 
   /** @throws UsageError */

@@ -29,11 +29,12 @@ export function describeKept({ name, state, why, reason }: KeptResult): string {
 export const labelOfKept = ({ state, verdict }: KeptResult): string => (state === 'accepted' ? state : verdict);
 
 export function keptLines(result: KeptResult, store: string, paint: Paint): string[] {
-  const { verdict, id, story = [] } = result;
+  const { verdict, id, story = [], notes = [] } = result;
   const label = labelOfKept(result);
   const [first = '', ...rest] = wrapWithPrefix(label.padEnd(labelWidth), oneLine(describeKept(result)), width);
   const text = [paint(verdictStyle(verdict), label) + first.slice(label.length), ...rest];
-  if (verdict === 'pass' || id === undefined) return text;
+  const noteLines = notes.flatMap((note) => wrapWithPrefix('  note'.padEnd(labelWidth), oneLine(note), width));
+  if (verdict === 'pass' || id === undefined) return [...text, ...noteLines];
   return [...text, ...story.flatMap(wrappedStoryLine), `  report    ${oneLine(join(store, id, files.report))}`];
 }
 
@@ -48,7 +49,7 @@ export function resultsOfKept(results: readonly KeptResult[], store: string, sta
       verdict: result.verdict,
       seconds: result.wallMs / 1000,
       headline: describeKept(result),
-      ...(result.verdict === 'pass' && { explanation: [describeKept(result)] }),
+      ...(result.verdict === 'pass' && { explanation: [describeKept(result), ...(result.notes ?? [])] }),
       details: [
         ...(result.story ?? []),
         ...(result.id === undefined ? [] : [`run ${relative('', join(store, result.id))}`]),

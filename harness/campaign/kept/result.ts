@@ -15,6 +15,8 @@ export const keptResultSchema = z.object({
   /** The run that shows the result, relative to the store. */
   id: z.string().exactOptional(),
   story: z.array(z.string()).exactOptional(),
+  /** Those of the run that proved the faults, such as a server that no fault reached. */
+  notes: z.array(z.string()).exactOptional(),
 });
 
 export type KeptResult = z.infer<typeof keptResultSchema>;

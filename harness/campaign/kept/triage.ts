@@ -52,11 +52,11 @@ export async function triage(
 ): Promise<Triage> {
   const { directory, verdict } = run;
   const failures = failuresIn(verdict.diagnosis);
+  // A further kind counts as a consequence only after replays without the finding's faults.
+  const isOwnAlone = ({ name, kinds }: KeptFinding): boolean =>
+    name === options.own?.name && failures.every(({ kind, isRestatement }) => isRestatement || kinds.includes(kind));
   const shown = accepted.filter((finding) =>
-    failures.some(
-      (failure) =>
-        (failure.messages !== undefined || finding.name === options.own?.name) && resembles(failure, finding),
-    ),
+    failures.some((failure) => (failure.messages !== undefined || isOwnAlone(finding)) && resembles(failure, finding)),
   );
   const result = (rest: Omit<Triage, 'accepted'>): Triage => ({ accepted: shown.map(({ name }) => name), ...rest });
   const [unknown, ...more] = unexplainedBy(accepted, verdict.diagnosis);
@@ -176,7 +176,8 @@ class Attribution {
   async #replay(schedule: Schedule, description: string): Promise<{ readonly shown: VerdictRecord } | Mismatch> {
     const { replayer, signal } = this.#options;
     const attempt = await replayer.replay(schedule, signal);
-    if (attempt.outcome === 'interrupted') return { why: 'its replays were interrupted' };
+    if (attempt.outcome === 'interrupted')
+      return { why: 'it may be an accepted one: the command stopped before replays could tell' };
     if (attempt.outcome === 'error') return { why: `a replay could not be run: ${attempt.why}` };
     const { directory, verdict } = attempt.run;
     const faults = faultsIn(schedule);

@@ -101,14 +101,14 @@ test('any pass fits 15 lines of 80 columns, and --details leaves nothing out', (
       expect(lines.length).toBeLessThanOrEqual(15);
       expect(lines.filter(({ length }) => length > 80)).toEqual([]);
       const details = summaryOf(record, { details: true }).replaceAll(/\s+/g, ' ');
-      for (const note of notesInCampaign(runs)) expect(details).toContain(note);
+      for (const note of notesInCampaign({ runs })) expect(details).toContain(note);
     }),
   );
 });
 
 test('a note appears once, whatever details the runs add to it', () => {
   const notes = ['power loss was modeled; n1 lost a rename', 'power loss was modeled; nothing was lost'];
-  expect(notesInCampaign(notes.map((note) => run({ notes: [note] })))).toEqual([`${notes[0]} (2 runs)`]);
+  expect(notesInCampaign({ runs: notes.map((note) => run({ notes: [note] })) })).toEqual([`${notes[0]} (2 runs)`]);
 });
 
 test('the table of workloads and faults has a state for every pair', () => {

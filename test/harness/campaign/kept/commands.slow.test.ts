@@ -1,7 +1,18 @@
-import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import {
+  appendFileSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { start } from '../../../support/command-line.ts';
 import { writeProject } from '../../../support/project.ts';
 
@@ -55,6 +66,17 @@ test('a fixed finding passes in Vitest, unless its fault misses the server', asy
   expect([missed.code, JSON.parse(missed.stdout).state], missed.stdout).toEqual([2, 'undecided']);
 });
 
+test('a pass names a server that the kill does not reach', async () => {
+  const outside = createServer((socket) => socket.on('error', () => undefined)).listen(0, '127.0.0.1');
+  onTestFinished(() => void outside.close());
+  await once(outside, 'listening');
+  const { port } = outside.address() as AddressInfo;
+  const project = checkout('');
+  appendFileSync(join(project, 'tags.mjs'), `(await import('node:net')).connect(${port}, '127.0.0.1');\n`);
+  const { stdout } = await inProject(project)('test');
+  expect(stdout).toContain(`note    n1 uses a server on port ${port}`);
+});
+
 test('a simulated finding is kept, accepted in a search, and reported once it is gone', async () => {
   const project = writeProject({});
   const faultline = inProject(project);
@@ -67,7 +89,7 @@ test('a simulated finding is kept, accepted in a search, and reported once it is
   expect(readFileSync(path, 'utf8').split('\n').length).toBeLessThan(100);
 
   const known = await faultline(`campaign ${settings} --nemesis partition ${bug} --prune-passes --store known`);
-  expect([known.code, known.stdout]).toEqual([0, expect.stringContaining('accepted  stale in 1 run')]);
+  expect([known.code, known.stdout]).toEqual([0, expect.stringContaining('accepted stale in 1 run')]);
   expect(globSync('known/*/*/history.jsonl', { cwd: project })).not.toEqual([]);
 
   edit(path, /bugs: .*/, 'bugs: []');

@@ -126,7 +126,7 @@ test('two accepted findings of one kind do not make each other new', async () =>
 
 test.each([
   [{ outcome: 'error', why: 'no port' }, /could not be run/],
-  [{ outcome: 'interrupted' }, /interrupted/],
+  [{ outcome: 'interrupted' }, /stopped before replays/],
   [
     { outcome: 'checked', run: { verdict: verdictOf([], { vacuity: [{ kind: 'ready', ok: false }] }) } },
     /proved nothing/,
