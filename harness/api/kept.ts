@@ -10,29 +10,9 @@ import { plan } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
 import { requireWritable } from '../support/host.ts';
 import { painter } from '../support/terminal.ts';
+import type { KeptOptions } from './kept-options.ts';
 
 export { keptFiles, nameOfKept } from '../campaign/kept/kept-file.ts';
-
-/**
- * Options of `testKeptFindings`.
- *
- * @example
- * import type { KeptOptions } from 'faultline/vitest';
- *
- * export const options: KeptOptions = { findings: ['lost-write-kill'], options: { binary: 'build/debug/db' } };
- */
-export interface KeptOptions {
-  /** Names, files or directories. Default: all files in `faultline-findings`. */
-  readonly findings?: readonly string[];
-  /** Replace options of the system. */
-  readonly options?: Readonly<Record<string, string>>;
-  /** Default: `faultline-accepted.yaml`. */
-  readonly acceptFile?: string;
-  /** The config file. Default: the one in the working directory. */
-  readonly config?: string;
-  /** Receives the replays that fail. Default: `store`. */
-  readonly store?: string;
-}
 
 /** Tests one kept finding, like `faultline test`. @throws Error if a file cannot be read */
 export async function testKept(

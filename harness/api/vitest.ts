@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { AnyModel } from '../../checkers/index.ts';
-import type { KeptOptions } from './kept.ts';
+import type { KeptOptions } from './kept-options.ts';
 import { toBeLinearizable, toPass } from './matchers.ts';
 
 declare module 'vitest' {
@@ -64,9 +64,13 @@ export async function testKeptFindings(options: KeptOptions = {}): Promise<void>
   if (paths.length === 0) throw new Error('no kept findings; faultline keep RUN writes one');
   for (const path of paths)
     test(`kept finding ${nameOfKept(path)}`, { timeout: 0 }, async ({ signal, annotate }) => {
-      const { verdict, reason, explanation } = await testKept(path, { ...options, signal }, () => import('./index.ts'));
+      const { verdict, reason, notes, explanation } = await testKept(
+        path,
+        { ...options, signal },
+        () => import('./index.ts'),
+      );
       expect(verdict, explanation).toBe('pass');
-      if (reason !== undefined) await annotate(explanation);
+      if (reason !== undefined || notes !== undefined) await annotate(explanation);
     });
 }
 

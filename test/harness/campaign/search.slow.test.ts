@@ -8,11 +8,11 @@ const run = (line: string) =>
   faultline(...line.split(' '), '--environment', 'simulated', '--seed', '1', '--store', store.path);
 
 test('a pass says what it reached, and what it did not', async () => {
-  const { code, stdout } = await run('campaign --for 1ms --jobs 1 --nodes 1');
+  const { code, stdout } = await run('campaign --for 1ms --jobs 1 --nodes 1 --details');
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/^reached +concurrent operations on one key: \d+/m);
-  expect(stdout).toMatch(/^never +keyspace; set; counter; .*\s+\(search longer/m);
-  expect(stdout).not.toMatch(/^never +leader changes/m);
+  expect(stdout).toMatch(/^untested +keyspace; set; counter; .*\s+\(search longer/m);
+  expect(stdout).not.toMatch(/^untested +leader changes/m);
 });
 
 test('a long search ends at its first violation, with the command that shrinks it', async () => {

@@ -69,5 +69,5 @@ test('a campaign shows the warnings of its runs', async () => {
     'campaign',
     ...argumentsOf('--nodes 1 --nemesis none --option mode=text-term --time-limit 2s'),
   );
-  expect(stdout).toMatch(/^note +status.term is not a number.*\(1 run\)$/m);
+  expect(stdout).toMatch(/^note +status.term is not a number.*\s+.*\(1 run\)$/m);
 });
