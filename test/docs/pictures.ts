@@ -20,7 +20,7 @@ const run = '--system raft-kv --workload set --nemesis kill --bug ack-before-fsy
 const campaign = `
 systems: raft-kv
 workloads: [register, lock]
-nemeses: [kill, pause]
+nemeses: [partition]
 bugs: stale-follower-read
 environment: simulated
 nodes: 3

@@ -36,7 +36,13 @@ async function run(line: string, isOutputShown: boolean): Promise<string> {
     npm_config_prefer_offline: 'true',
   };
   const command = shortened(line, isOutputShown);
-  const result = await execa('sh', ['-c', command], { cwd: project.path, env, all: true, reject: false });
+  const result = await execa('sh', ['-c', command], {
+    cwd: project.path,
+    env,
+    all: true,
+    reject: false,
+    stripFinalNewline: false,
+  });
   expect(result.exitCode, `${line}\n${result.all}`).toBe(promisedExitCode(line));
   executed.push(line.replace(/\s+#.*/, ''));
   return result.all;
