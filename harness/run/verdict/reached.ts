@@ -6,6 +6,7 @@ import type { Availability } from '../../store/availability.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import type { Reached } from '../../store/reached.ts';
 import type { RunRecord } from '../../store/run-record.ts';
+import { nsPerMs } from '../../support/time.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { restartsIn } from './situations.ts';
 
@@ -27,12 +28,15 @@ export function reachedIn(
 
 /** A fault that was skipped had no effect, and one from a config file leaves no actions. */
 function injectionsByFault(
-  { faults, skippedFaults = [] }: RunRecord,
+  { faults, skippedFaults = [], phases }: RunRecord,
   actions: readonly Action[],
 ): Record<string, number> {
+  // The partition that checks a majority after the load tests no workload.
+  const load = phases.find(({ name }) => name === 'load');
+  const loadMs = load?.endNs === undefined ? Infinity : Math.floor((load.endNs - load.startNs) / nsPerMs);
   // Healing re-adds every member, including those that were never removed.
   const byFault = Map.groupBy(
-    actions.filter(({ kind }) => kind !== 'add'),
+    actions.filter(({ kind, atMs }) => kind !== 'add' && atMs < loadMs),
     faultOfAction,
   );
   const counts = [

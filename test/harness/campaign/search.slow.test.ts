@@ -15,6 +15,11 @@ test('a pass says what it reached, and what it did not', async () => {
   expect(stdout).not.toMatch(/^untested +leader changes/m);
 });
 
+test('a campaign of pauses counts no partition', async () => {
+  const { stdout } = await run('campaign --workload register --nemesis pause --nodes 3 --rate 20 --time-limit 10s');
+  expect(stdout).toMatch(/^faults +0 partitions, .* [1-9]\d* pauses?$/m);
+});
+
 test('a long search ends at its first violation, with the command that shrinks it', async () => {
   const { code, stdout } = await run('campaign --for 1h --jobs 2 --stop-on-violation --bug ack-before-fsync');
   expect(code, stdout).toBe(1);
