@@ -31,7 +31,7 @@ function injectionsByFault(
   { faults, skippedFaults = [], phases }: RunRecord,
   actions: readonly Action[],
 ): Record<string, number> {
-  // The partition that checks a majority after the load tests no workload.
+  // The fault that checks a majority after the load tests no workload.
   const load = phases.find(({ name }) => name === 'load');
   const loadMs = load?.endNs === undefined ? Infinity : Math.floor((load.endNs - load.startNs) / nsPerMs);
   // Healing re-adds every member, including those that were never removed.

@@ -126,8 +126,8 @@ test("the counts of a run's faults agree with the nemesis's own", async () => {
   const nemesis = 'partition,pause';
   const { verdict, record } = await simulate({ nemesis, timeLimit: '10s', rate: 20, nodes: 3, seed: 2 });
   const injected = Object.fromEntries(record.faults.map(({ name, injections }) => [name, injections]));
-  // The progress test that ends a simulation adds one partition or kill.
+  // The partition or kill of the progress test, which ends a simulation, does not count.
   const { partition = 0, pause, kill = 0 } = verdict.reached?.faults ?? {};
-  expect([partition + kill, pause]).toEqual([injected.partition! + 1, injected.pause]);
+  expect([partition + kill, pause]).toEqual([injected.partition, injected.pause]);
   expect(guaranteesIn(verdict.findings)).toEqual(['linearizability']);
 });
