@@ -63,7 +63,7 @@ export function unexplainedBy(findings: readonly KeptFinding[], diagnosis: Diagn
 
 /**
  * Lost writes also show as stale reads, and a crash as an outage, but not the other way round. Replays without the
- * finding's faults tell such a consequence from another bug, so a finding that needs none has no consequences.
+ * finding's faults distinguish such a consequence from another bug. Without a needed fault, none is assumed.
  */
 const mayFollow = ({ kind }: OtherFailure, cause: OtherFailure, finding: KeptFinding): boolean =>
   (finding.needs.length > 0 || cause.messages !== undefined) &&

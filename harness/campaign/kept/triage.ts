@@ -177,7 +177,7 @@ class Attribution {
     const { replayer, signal } = this.#options;
     const attempt = await replayer.replay(schedule, signal);
     if (attempt.outcome === 'interrupted')
-      return { why: 'it may be an accepted one: the command stopped before replays could tell' };
+      return { why: 'the command stopped before replays compared it with the accepted findings' };
     if (attempt.outcome === 'error') return { why: `a replay could not be run: ${attempt.why}` };
     const { directory, verdict } = attempt.run;
     const faults = faultsIn(schedule);

@@ -162,7 +162,7 @@ test('a finding without faults leaves out a more severe kind', () => {
   expect(identityOf(stale, seen, ['kill']).kinds).toEqual(['stale read', 'lost write', 'causal reverse']);
 });
 
-test('a lesser kind in the same run is a consequence, unless it needs other faults or no replay can tell', async () => {
+test('a lesser kind in the same run is a consequence, unless it needs other faults or the finding needs none', async () => {
   const lost = { kind: 'lost write', needs: ['kill'] };
   const kindOfNew = async (accepted: Bug, other: Bug) =>
     (await triaged([known(accepted)], [other, accepted], all)).newFinding?.failures.map(({ kind }) => kind);
