@@ -1,0 +1,51 @@
+name: garage
+summary: the object store Garage, with three copies of each object
+# Garage promises that a read sees every acknowledged write, but not that reads are linearizable.
+reads: eventual
+start:
+  command: [garage, '--config={{configDirectory}}/garage.toml', server]
+  ports: [admin]
+  sizes: [3, 5]
+  direct: true
+  environment:
+    GARAGE_RPC_SECRET: &secret '{{$substring(secrets.run, 6) & $substring(secrets.run, 6)}}' # 64 hexadecimal digits
+    GARAGE_ADMIN_TOKEN: '{{secrets.run}}'
+    RUST_LOG: garage=info,garage_api_common=warn
+  files:
+    garage.toml: |
+      metadata_dir = "{{directory}}/meta"
+      data_dir = "{{directory}}/data"
+      replication_factor = 3
+      db_engine = "sqlite"
+      metadata_fsync = true
+      data_fsync = true
+      rpc_bind_addr = "{{host}}:{{peerPort}}"
+      rpc_public_addr = "{{peer}}"
+      s3_api = { api_bind_addr = "{{host}}:{{clientPort}}", s3_region = "us-east-1" }
+      admin = { api_bind_addr = "{{host}}:{{ports.admin}}" }
+bootstrap:
+  - command: [node, form-cluster.mjs, '{{$json(nodes)}}']
+    environment: { TOKEN: '{{secrets.run}}', SECRET: *secret }
+sign: { accessKey: GK000000000000000000000001, secretKey: *secret }
+status: { request: { method: HEAD, path: /bucket } }
+logErrors: ['panicked at']
+operations:
+  read:
+    request: { path: '/bucket/{{key}}' }
+    answers:
+      - { when: status = 200, ok: body }
+      - { when: 'status = 404 and $contains(body, "NoSuchKey")', ok: null }
+  write:
+    request: { method: PUT, path: '/bucket/{{key}}', text: '{{$json(value)}}' }
+    answers: [{ when: status = 200, ok: true }]
+  delete:
+    request: { method: DELETE, path: '/bucket/{{key}}' }
+    answers: [{ when: status = 204, ok: true }]
+  set-add:
+    request: { method: PUT, path: '/bucket/sets/{{key}}/{{value}}', text: '{{$json(value)}}' }
+    answers: [{ when: status = 200, ok: true }]
+  set-read:
+    request: { path: '/bucket?list-type=2&prefix=sets%2F{{key}}%2F' }
+    answers:
+      - when: 'status = 200 and $contains(body, "<IsTruncated>false")'
+        ok: '[$match(body, /\/(\d+)<\/Key>/).$number(groups[0])]'
