@@ -4,6 +4,8 @@ import { exponential } from '../../support/random.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
 import type { ClientOperation, Completed, Context, Generator, Next } from './generator.ts';
 
+export { insist } from './insist.ts';
+
 const done: Next = { kind: 'done' };
 
 /** The same step with another successor. Spreading is slow here, where steps of all shapes pass. */
@@ -43,53 +45,6 @@ export function list(operations: readonly ClientOperation[], from = 0): Generato
       return this;
     },
   };
-}
-
-/**
- * Emits these operations, retrying each until it succeeds or has been tried `attempts` times. A retry starts at least
- * `restMs` after the failed attempt started. With `enough`, a success counts only if that returns true.
- *
- * Every attempt is a separate operation.
- */
-export function insist(
-  operations: readonly ClientOperation[],
-  {
-    attempts,
-    restMs,
-    enough = () => true,
-  }: { readonly attempts: number; readonly restMs: number; readonly enough?: (completed: Completed) => boolean },
-): Generator {
-  const all = operations.map((operation): Attempt => ({ operation, left: attempts, startedNs: 0 }));
-  const go = (at: number, retries: readonly Attempt[], open: readonly Attempt[], notBeforeNs: number): Generator => ({
-    next(context) {
-      const first = all[at] ?? retries[0];
-      if (first === undefined) return open.length === 0 ? done : { kind: 'wait', rest: this };
-      if (context.nowNs < notBeforeNs) return { kind: 'wait', untilNs: notBeforeNs, rest: this };
-      const waiting = at < all.length ? retries : retries.slice(1);
-      return {
-        kind: 'operation',
-        worker: defined(context.free[0], 'a worker is free'),
-        operation: first.operation,
-        rest: go(at + 1, waiting, [...open, { ...first, startedNs: context.nowNs }], notBeforeNs),
-      };
-    },
-    update(completed) {
-      const ended = open.find((attempt) => attempt.operation === completed.operation);
-      if (ended === undefined) return this;
-      const stillOpen = open.filter((attempt) => attempt !== ended);
-      if ((completed.type === 'ok' && enough(completed)) || ended.left <= 1)
-        return go(at, retries, stillOpen, notBeforeNs);
-      const again = { ...ended, left: ended.left - 1 };
-      return go(at, [...retries, again], stillOpen, Math.max(notBeforeNs, ended.startedNs + restMs * nsPerMs));
-    },
-  });
-  return go(0, [], [], 0);
-}
-
-interface Attempt {
-  readonly operation: ClientOperation;
-  readonly left: number;
-  readonly startedNs: number;
 }
 
 /** Draws each operation from one of these generators, by weight. Ends when all have ended. */

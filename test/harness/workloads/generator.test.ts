@@ -123,6 +123,41 @@ describe('generators', () => {
     expect(tries('c')[1]!.fromNs - tries('c')[0]!.fromNs).toBeGreaterThanOrEqual(100e6);
   });
 
+  test('insist: gets every operation through a system that refuses concurrent ones', async () => {
+    let generator = insist(
+      Array.from({ length: 500 }, (_, key) => ({ f: 'read', key })),
+      { attempts: 2, restMs: 100 },
+    );
+    const served = new Set<unknown>();
+    // Each round starts all operations that the generator allows, and serves only the last of them.
+    for (let nowNs = 0, isDone = false; !isDone; nowNs += 1e6) {
+      const open: ClientOperation[] = [];
+      while (open.length < 20) {
+        const next = generator.next({ nowNs, free: [open.length] } as never);
+        isDone = next.kind === 'done';
+        if (next.kind !== 'operation') break;
+        open.push(next.operation);
+        generator = next.rest;
+      }
+      for (const operation of open) {
+        const type = operation === open.at(-1) ? 'ok' : 'fail';
+        if (type === 'ok') served.add(operation.key);
+        generator = generator.update({ operation, type } as never);
+      }
+    }
+    expect(served.size).toBe(500);
+  });
+
+  test('insist: does not wait for each operation in turn if all are refused', async () => {
+    const operations = Array.from({ length: 50 }, (_, key) => ({ f: 'read', key }));
+    const all = await performed(insist(operations, { attempts: 5, restMs: 100 }), {
+      workers: 50,
+      result: () => ({ type: 'fail', error: 'down', node: 'n1' }),
+    });
+    expect(all).toHaveLength(250);
+    expect(new Set(all.map(({ fromNs }) => fromNs)).size).toBeLessThan(12);
+  });
+
   test('mix: draws by weight, and the others continue when one ends', async () => {
     const parts = [
       { weight: 3, generator: each(() => ({ f: 'read' })) },

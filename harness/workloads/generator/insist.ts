@@ -1,0 +1,75 @@
+import { defined } from '../../support/defined.ts';
+import { nsPerMs } from '../../support/time.ts';
+import type { ClientOperation, Completed, Generator } from './generator.ts';
+
+interface InsistOptions {
+  readonly attempts: number;
+  readonly restMs: number;
+  readonly enough?: (completed: Completed) => boolean;
+}
+
+interface Attempt {
+  readonly operation: ClientOperation;
+  readonly left: number;
+  readonly startedNs: number;
+  /** The previous attempt definitely failed. */
+  readonly wasRefused: boolean;
+  readonly isAlone: boolean;
+}
+
+interface State {
+  /** The next operation that has had no attempt. */
+  readonly at: number;
+  readonly retries: readonly Attempt[];
+  readonly open: readonly Attempt[];
+  /** No attempt starts earlier, unless one succeeds first. */
+  readonly notBeforeNs: number;
+  /** This many retries may overlap, because one has failed on its own. */
+  readonly together: number;
+}
+
+/**
+ * Emits these operations, retrying each until it succeeds or has been tried `attempts` times. A retry starts at least
+ * `restMs` after the failed attempt started. With `enough`, a success counts only if that returns true.
+ *
+ * Every attempt is a separate operation. Some systems refuse concurrent operations, so refused ones are retried one at a
+ * time, for as long as that succeeds.
+ */
+export function insist(
+  operations: readonly ClientOperation[],
+  { attempts, restMs, enough = () => true }: InsistOptions,
+): Generator {
+  const unstarted = { left: attempts, startedNs: Number.NEGATIVE_INFINITY, wasRefused: false, isAlone: false };
+  const all = operations.map((operation): Attempt => ({ operation, ...unstarted }));
+  const restEndOf = ({ startedNs }: Attempt): number => startedNs + restMs * nsPerMs;
+  const go = (state: State): Generator => ({
+    next({ nowNs, free }) {
+      const { at, retries, open, notBeforeNs, together } = state;
+      const first = all[at] ?? retries[0];
+      if (first === undefined) return open.length === 0 ? { kind: 'done' } : { kind: 'wait', rest: this };
+      const isAlone = first.wasRefused && together === 0;
+      if (isAlone && open.length > 0) return { kind: 'wait', rest: this };
+      const untilNs = Math.max(notBeforeNs, restEndOf(first));
+      if (nowNs < untilNs) return { kind: 'wait', untilNs, rest: this };
+      const taken =
+        at < all.length ? { at: at + 1 } : { retries: retries.slice(1), together: Math.max(0, together - 1) };
+      return {
+        kind: 'operation',
+        worker: defined(free[0], 'a worker is free'),
+        operation: first.operation,
+        rest: go({ ...state, ...taken, open: [...open, { ...first, startedNs: nowNs, isAlone }] }),
+      };
+    },
+    update(completed) {
+      const ended = state.open.find((attempt) => attempt.operation === completed.operation);
+      if (ended === undefined) return this;
+      const open = state.open.filter((attempt) => attempt !== ended);
+      if (completed.type === 'ok' && enough(completed)) return go({ ...state, open, notBeforeNs: 0 });
+      const again = { ...ended, left: ended.left - 1, wasRefused: completed.type === 'fail' };
+      const retries = again.left > 0 ? [...state.retries, again] : state.retries;
+      const notBeforeNs = again.left > 0 ? Math.max(state.notBeforeNs, restEndOf(ended)) : state.notBeforeNs;
+      return go({ ...state, open, retries, notBeforeNs, together: ended.isAlone ? retries.length : state.together });
+    },
+  });
+  return go({ at: 0, retries: [], open: [], notBeforeNs: 0, together: 0 });
+}
