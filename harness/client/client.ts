@@ -62,6 +62,8 @@ export class Client {
   readonly #options: ClientOptions;
   #client: string | undefined;
   #sequence = 0;
+  /** The node of the last success. */
+  #server: string | undefined;
   /** Responses that violate the system's own contract. They are reported and never interpreted. */
   readonly protocolErrors: ProtocolError[] = [];
 
@@ -85,6 +87,7 @@ export class Client {
     const named = (object === undefined ? sent : { ...sent, object }) as Operation;
     const session = this.#client === undefined ? undefined : { client: this.#client, sequence: ++this.#sequence };
     let indefinite: Omit<Extract<ClientResult, { type: 'info' }>, 'type'> | undefined;
+    let refusalOfServer: ClientResult | undefined;
     for (let attempt = 0; ; attempt++) {
       const target = nodes[(first + attempt) % nodes.length]!;
       // Think time applies only once, not to retries that look for the serving node.
@@ -93,17 +96,21 @@ export class Client {
       const node = outcome.servedBy ?? target;
       const redirect = outcome.wasRedirected ? { redirectedBy: target } : undefined;
       if (outcome.kind === 'ok') {
+        this.#server = node;
         const seen = valueBytes === undefined ? outcome : withoutPadding(outcome, operation, valueBytes);
         return Object.assign(okResult(scaleResult(operation.f, seen, 1 / speed), node), redirect);
       }
       // A node that rejects a later attempt is not the one that may have executed the operation.
       if (outcome.kind === 'info') indefinite = { error: indefinite?.error ?? outcome.error, node, ...redirect };
       else if (outcome.sessionOver) this.#client = undefined; // the next operation opens another
+      const refusal: ClientResult = { type: 'fail', error: outcome.error, node, ...redirect };
+      // The other nodes only report that they do not serve.
+      if (seeksServer && node === this.#server) refusalOfServer = refusal;
       const maxAttempts = seeksServer && outcome.kind === 'fail' ? Math.max(attempts, nodes.length) : attempts;
       if (attempt + 1 < maxAttempts && (indefinite === undefined || session !== undefined)) continue;
       // The operation definitely failed only if every attempt did.
       if (indefinite !== undefined) return { type: 'info', ...indefinite };
-      return { type: 'fail', error: outcome.error, node, ...redirect };
+      return refusalOfServer ?? refusal;
     }
   }
 
