@@ -17,7 +17,7 @@ import { killOrphans, processState, send, signal } from '../support/process-tabl
 import { readAnnouncement } from './announcement.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
 import { DiskFaultTimer } from './disk-fault-timer.ts';
-import { type Signal, waitForSignal } from './tree-signals.ts';
+import { type Signal, untilReaped, waitForSignal } from './tree-signals.ts';
 
 /** A process that is not listening by then is assumed to be waiting for something else, such as its peers. */
 const listenTimeoutMs = 3000;
@@ -126,6 +126,7 @@ export class NodeProcess {
       if (this.#halted || this.state !== 'gone') return;
       // The kernel may show the previous incarnation as dead before its exit event fires. Report that exit first.
       if (this.#child !== undefined) await this.#waitForTreeExit(this.#child);
+      if (this.#child?.pid !== undefined) await untilReaped(this.#child.pid);
       const { command, host, onStarting, onSpawn } = this.#options;
       const ports = this.#options.ports?.();
       const resolved = await command(this.#incarnation++, this.#generation);

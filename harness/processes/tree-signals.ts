@@ -41,3 +41,18 @@ function signalLate(processes: readonly OwnedProcess[], name: Signal): boolean {
   for (const one of late) send(one.pid, name);
   return late.length === 0;
 }
+
+const reapTimeoutMs = 3000;
+/** False once a wait has been in vain, as in a container whose first process reaps no orphans. */
+let areOrphansReaped = true;
+
+/**
+ * Waits until init has reaped the dead processes of a group, which some inits do only every few seconds. Until then their
+ * ids exist, and a program that finds one in its pid file takes its predecessor for alive.
+ */
+export async function untilReaped(group: number): Promise<void> {
+  for (let waitedMs = 0; areOrphansReaped && send(-group, 0); waitedMs += pollIntervalMs) {
+    if (waitedMs > reapTimeoutMs) areOrphansReaped = false;
+    await wait(pollIntervalMs);
+  }
+}

@@ -87,7 +87,8 @@ export function signal(pid: number, name: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): bo
 /** Kills the processes left in the group of a leader that has just exited. */
 export const killOrphans = (leader: number): boolean => send(-leader, 'SIGKILL');
 
-export function send(pid: number, name: NodeJS.Signals): boolean {
+/** The signal 0 only tests for existence. */
+export function send(pid: number, name: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(pid, name);
   } catch (error) {
