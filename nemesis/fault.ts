@@ -53,6 +53,8 @@ export interface Stage {
   readonly logs?: Logs | undefined;
   /** @internal */
   readonly steps?: StepRecorder | undefined;
+  /** @internal */
+  readonly needsRestart?: ((node: NodeName) => Promise<boolean>) | undefined;
 }
 
 /** The information available to a fault when it chooses its targets. */

@@ -54,6 +54,8 @@ export interface NemesisOptions {
   readonly speed?: number | undefined;
   /** Waits until all nodes are back, so that the next solo turn does not take a second one away. */
   readonly untilReady?: (() => Promise<unknown>) | undefined;
+  /** Waits for a node whose disk has space again, and resolves to true if it stays unready. */
+  readonly needsRestart?: Stage['needsRestart'];
   /** How far the solo phase, and the wait for a fault's goal, may extend the schedule. */
   readonly maxExtensionMs?: number;
   /** Called after the solo phase with the time by which the schedule is extended, and again whenever that changes. */
@@ -397,12 +399,13 @@ async function injectAndHold(
 ): Promise<Injection> {
   const { fault, context } = track;
   const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, steps, timeline } = context;
+  const hooks = { journal, watchLoad, varyLoad, logs, steps, needsRestart: context.needsRestart };
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
   if (mayExtendRun) timeline.extend();
   const lengths = { turnMs: untilMs - startedAtMs, overtimeMs: timeline.endMs - untilMs };
-  const stage: Stage = { cluster, time, signal, journal, watchLoad, varyLoad, hadLeader, logs, steps, ...lengths };
+  const stage: Stage = { cluster, time, signal, hadLeader, ...hooks, ...lengths };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;

@@ -55,14 +55,26 @@ export function injectFaults(
   state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
   const { failoverMs, nodes, system } = plan;
   const wait = { running, health: system.health, nodes, time, signal: stop, stopsAtCrash: true };
+  const rejoinMs = minRejoinMs + 3 * (failoverMs ?? 0);
+  async function needsRestart(node: string): Promise<boolean> {
+    const health = { status: system.health.status };
+    const { missing } = await untilReady({ ...wait, health, nodes: [node], limitMs: rejoinMs, stopsAtCrash: false });
+    if (missing === undefined || stop.aborted) return false;
+    state.observer.note([
+      `a node was restarted, because it was not ready ${Math.round(rejoinMs / 1000)} s after a full disk`,
+    ]);
+    return true;
+  }
+  // With a bound, a system promises to recover by itself.
+  const mayRestart = !environment.isVirtualTime && state.progressBound === undefined;
   return runFaults({
     ...stage,
     ...overtime,
     journal: options.journal,
     failoverMs,
     speed: system.speed,
-    untilReady:
-      failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: minRejoinMs + 3 * failoverMs }),
+    untilReady: failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: rejoinMs }),
+    needsRestart: mayRestart ? needsRestart : undefined,
     varyLoad: state.variedLoad?.vary,
     hadLeader: state.observer.statusLog.leaders.length > 0,
     mustServe: (loss) => mustServe(state, loss),

@@ -191,13 +191,17 @@ async function corruptData(
     : unmeasurable(`no data to corrupt: ${nodes.join(', ')}`, { refusals });
 }
 
-async function freeSpace({ cluster, time }: Stage, node: NodeName): Promise<void> {
+async function freeSpace({ cluster, time, needsRestart }: Stage, node: NodeName): Promise<void> {
   const space = required(cluster.space);
   // A reference node's emulated disk is freed by a restart. Kill the node, since it may not have written and stopped yet.
   if (space.leftBytes === undefined && space.failedCalls === undefined) return required(cluster.processes).kill(node);
   await space.free(node);
+  if (!(await space.failedCalls?.(node))?.length) return;
   // A node that has just got an error may be about to exit, and must then be restarted.
-  if ((await space.failedCalls?.(node))?.length) await time.sleep(exitGraceMs);
+  await time.sleep(exitGraceMs);
+  // Some programs stop serving instead, and wait for an operator.
+  const processes = required(cluster.processes);
+  if ((await processes.state(node)) === 'running' && (await needsRestart?.(node))) await processes.kill(node);
 }
 
 /** Not every system stops: some reject writes and keep running, or have nothing to write. */
