@@ -60,7 +60,13 @@ export async function loadWithFaults(
   const onFound = state.invariants || state.stopsAtCrash ? found.signal : undefined;
   const stopEarly = onViolation ? AbortSignal.any([onViolation, found.signal]) : onFound;
   const broken = new AbortController();
-  const early = AbortSignal.any([signal, broken.signal, ...(stopEarly === undefined ? [] : [stopEarly])]);
+  const decided = new AbortController();
+  const early = AbortSignal.any([
+    signal,
+    broken.signal,
+    decided.signal,
+    ...(stopEarly === undefined ? [] : [stopEarly]),
+  ]);
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);
 
@@ -120,6 +126,9 @@ export async function loadWithFaults(
   inspectStatuses(state, running, over.signal);
   if (state.options.watchesLeader) void watchLeader(recording.cluster, time, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
+  // Overtime only gathers the evidence for a pass, which a crash has ruled out.
+  else if (allowsOvertime && !environment.isVirtualTime)
+    void sleep(time, plan.timeLimitMs, over.signal).then(() => abortAtCrash(running, time, decided, over.signal));
   if (!environment.isVirtualTime && serviceRoles(plan.system.topology).length > 0)
     void abortAtFailure(running, time, broken, over.signal);
   const checking = state.invariants?.duringLoad(clients.gate, AbortSignal.any([early, over.signal]));
