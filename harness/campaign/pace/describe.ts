@@ -30,7 +30,8 @@ export function describePace(pace: Pace, runs: readonly PlannedRun[], jobs: numb
     describeValues(base),
     problem,
   ].filter(Boolean);
-  const why = fast === undefined ? whyNotFaster : `failover ${inSeconds(fast.failoverMs ?? 0)}`;
+  const fastRate = fast?.maxRate === undefined ? '' : `, at most ${Math.ceil(fast.maxRate)} operations/s`;
+  const why = fast === undefined ? whyNotFaster : `failover ${inSeconds(fast.failoverMs ?? 0)}${fastRate}`;
   const speed = `speed ${(fast ?? base).speed}${why === undefined ? '' : ` (${why})`}`;
 
   const plans = runs.flatMap(({ plan }) => ('races' in plan ? [] : plan));

@@ -56,7 +56,8 @@ export function fitToPace(run: DefaultRun, pace: Pace | undefined, { settings }:
   const { rate: usualRate = defaults.rate, 'time-limit': usualLimit = defaults.timeLimit } = run.load;
   const usualMs = durationMs(usualLimit, 'the time limit of a drawn run');
   // Half, because faults take nodes away, and other runs take CPU time.
-  const maxRate = Math.max(1, Math.floor((pace.base.maxRate ?? Infinity) / 2));
+  const measuredRates = [pace.base, ...(speed > 1 ? [pace.fast] : [])].map((trial) => trial?.maxRate ?? Infinity);
+  const maxRate = Math.max(1, Math.floor(Math.min(...measuredRates) / 2));
   const sized = run.isFailover ? withHold(run, 3 * failoverMs) : run;
   const neededMs = Math.max(
     (run.isWalk ? failoversPerRun.walk : failoversPerRun.other) * failoverMs + (run.isWalk ? 4 * restartMs : 0),

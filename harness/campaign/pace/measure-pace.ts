@@ -2,7 +2,7 @@
 
 import { maxFailoverMs } from '../../../nemesis/faults/succession.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
-import { promisesFailover } from '../../run/availability/needs.ts';
+import { mayFailOver } from '../../run/availability/needs.ts';
 import { defaults, type RunRequest } from '../../run/plan.ts';
 import type { TrialResult } from '../../run/trial/result.ts';
 import { defined } from '../../support/defined.ts';
@@ -53,7 +53,7 @@ export async function measurePace(
   const boundMs = progress?.isDeclared ? progress.withinMs?.(setup.options) : undefined;
   const request = firstRequest(setup, overrides, boundMs);
   const base = await execute(request);
-  if (request.speed !== undefined || !promisesFailover(setup.system, setup.nodes)) return { base };
+  if (request.speed !== undefined || !mayFailOver(setup.system, setup.nodes)) return { base };
   const exclusion = exclusionOf({ kind: 'fast-clocks' }, contextOf(setup));
   if (exclusion !== undefined) return { base, whyNotFaster: exclusion.reason };
 

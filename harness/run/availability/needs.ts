@@ -43,6 +43,10 @@ export function hasElectingRole({ topology, health }: System): boolean {
 export const promisesFailover = (system: System, size: number): boolean =>
   size >= 3 && toleratesAnyMinority(system) && needsOf(system) === 'majority';
 
+/** Whether a trial should wait for a failover. */
+export const mayFailOver = (system: System, size: number): boolean =>
+  promisesFailover(system, size) || hasElectingRole(system);
+
 export interface Requirement {
   /** The nodes that clients use. */
   readonly serving: readonly string[];

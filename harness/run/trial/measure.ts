@@ -2,12 +2,13 @@
 
 import { repair } from '../../../nemesis/heal-all.ts';
 import { measureFailover } from '../../../nemesis/walk/failover.ts';
+import { electingGroups } from '../../../nemesis/walk/focus.ts';
 import { Walker } from '../../../nemesis/walk/walker.ts';
 import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
 import { randomFrom } from '../../support/random.ts';
 import { nowMs, nsPerMs, sleep } from '../../support/time.ts';
 import { stagger, until } from '../../workloads/generator/combinators.ts';
-import { promisesFailover } from '../availability/needs.ts';
+import { mayFailOver } from '../availability/needs.ts';
 import { faultTime } from '../inject-faults.ts';
 import { forLaterPhase } from '../load-with-faults.ts';
 import type { RunState } from '../run-state.ts';
@@ -69,11 +70,11 @@ async function measureFaults(state: RunState, started: StartedSystem, result: Tr
   const faults = selectFaults(plan, cluster, started.running).faults.map(({ name }) => name);
   const withoutPower = faults.filter((name) => name !== 'power');
   const walk = { random: randomFrom(plan.seed, 'trial'), faults: withoutPower, unitMs: walkerUnitMs };
-  const walker = new Walker({ cluster, time, signal }, walk);
+  const walker = new Walker({ cluster, time, signal }, walk).forEpisode(electingGroups(cluster)[0]);
   await walker.findLeader();
   // It has to rejoin after the failover anyway, and its restart causes no further election.
   const node = walker.leader;
-  if (state.observer.statusLog.leaders.length > 0 && promisesFailover(plan.system, plan.nodes.length)) {
+  if (state.observer.statusLog.leaders.length > 0 && mayFailOver(plan.system, plan.nodes.length)) {
     result.failoverMs = plan.failoverMs ?? (await measureFailover(walker, plan.timeLimitMs));
   }
   if (walker.has('kill')) await walker.context().kill(node);

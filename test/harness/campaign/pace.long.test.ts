@@ -69,6 +69,13 @@ describe('a search at its pace', () => {
       expect([rate, workload.timeoutMs]).toEqual([4, 6000]);
   });
 
+  test('stays within the lower load that it sustains on fast clocks', () => {
+    const plans = plansAt({ base: trial(1, 12_000, { maxRate: 40 }), fast: trial(20, 600, { maxRate: 12 }) });
+    const rates = plans.filter(({ request }) => request.speed !== undefined).map(({ rate }) => rate);
+    expect(new Set(rates)).toEqual(new Set([6]));
+    expect(plans.find(({ request }) => request.speed === undefined)?.rate).toBeGreaterThan(6);
+  });
+
   test('keeps one run at normal speed, and leases that clients can use', () => {
     const plans = plansAt(slow);
     expect(plans.filter(({ request: { speed } }) => speed === undefined)).toHaveLength(1);
