@@ -28,6 +28,8 @@ export interface Replayer {
   /** Waits until this machine can take another replay. Resolves to false once the signal has aborted. */
   untilRoom(signal: AbortSignal): Promise<boolean>;
   replay(schedule: Schedule, signal: AbortSignal): Promise<Attempt>;
+  /** From now on, one replay runs at a time. Returns false if that was so already, or the user has chosen their number. */
+  runAlone?(): boolean;
   /** Removes a run from the store. */
   discard(run: Pick<CheckedRun, 'directory'>): Promise<void>;
 }
@@ -39,6 +41,7 @@ export class ExecutorReplayer implements Replayer {
   readonly #pacer = new Pacer();
   /** With their start times. */
   readonly #running = new Map<Promise<Attempt>, number>();
+  #slots: number;
   #finishedMs = 0;
   #place = 0;
 
@@ -46,13 +49,20 @@ export class ExecutorReplayer implements Replayer {
   constructor(executor: Executor, minRunning: number) {
     this.#executor = executor;
     this.#minRunning = minRunning;
+    this.#slots = executor.slots;
+  }
+
+  runAlone(): boolean {
+    if (this.#slots <= this.#minRunning) return false;
+    this.#slots = 1;
+    return true;
   }
 
   async untilRoom(signal: AbortSignal): Promise<boolean> {
     while (!signal.aborted) {
       const active = this.#running.size;
       const runMs = [...this.#running.values()].reduce((sum, ms) => sum + monotonicMs() - ms, this.#finishedMs);
-      const isFull = active >= this.#executor.slots;
+      const isFull = active >= this.#slots;
       if (!isFull && active < this.#minRunning) break;
       const oneEnds = Promise.race(this.#running.keys()).then(() => false);
       if (await (isFull ? oneEnds : Promise.race([oneEnds, this.#pacer.hasRoom(active, runMs)]))) break;
@@ -72,7 +82,7 @@ export class ExecutorReplayer implements Replayer {
   }
 
   async run(unit: Work, signal: AbortSignal): Promise<Attempt> {
-    while (this.#running.size >= this.#executor.slots) await Promise.race(this.#running.keys());
+    while (this.#running.size >= this.#slots) await Promise.race(this.#running.keys());
     const startMs = monotonicMs();
     const attempt: Promise<Attempt> = this.#execute(unit, signal).finally(() => {
       this.#running.delete(attempt);

@@ -46,7 +46,27 @@ export interface SearchResult {
 /** One error may be the candidate's fault, but several in a row are the machine's. */
 const maxErrorsInARow = 3;
 
+/** If this many replays were overloaded, and none has failed, the replays may be hiding the bug from each other. */
+const maxOverloaded = 4;
+
 export async function searchSmaller(options: SearchOptions): Promise<SearchResult> {
+  const { replayer, signal, onReplay, onBest } = options;
+  const overloaded = new AbortController();
+  const first = await search({ ...options, signal: AbortSignal.any([signal, overloaded.signal]) }, () => {
+    if (replayer.runAlone?.()) overloaded.abort();
+  });
+  if (!overloaded.signal.aborted || signal.aborted) return first;
+  if (first.best !== undefined) await replayer.discard(first.best.run);
+  const alone = await search({
+    ...options,
+    onReplay: (replays) => onReplay(first.replays + replays),
+    onBest: (best, replays) => onBest(best, first.replays + replays),
+  });
+  const totals = { replays: first.replays + alone.replays, failed: first.failed + alone.failed };
+  return { ...alone, ...totals, others: [...first.others, ...alone.others] };
+}
+
+async function search(options: SearchOptions, onOverload?: () => void): Promise<SearchResult> {
   const { sought, replayer, onReplay, onBest } = options;
   const { kind } = sought;
   const parts = new RunParts(options.schedule);
@@ -63,6 +83,7 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
   let failed = 0;
   let replays = 0;
   let errorsInARow = 0;
+  let overloaded = 0;
 
   /** Returns whether the run may be part of the result. */
   function keep(trial: Trial, found: Best): boolean {
@@ -91,6 +112,8 @@ export async function searchSmaller(options: SearchOptions): Promise<SearchResul
     const hasFailed = recurs(run.verdict, sought);
     const momentsMs = hasFailed ? await options.momentsOf(run, schedule, sought) : [];
     if (hasFailed) failed++;
+    if (run.verdict.vacuity.some(({ cause }) => cause === 'overload')) overloaded++;
+    if (failed === 0 && overloaded === maxOverloaded) onOverload?.();
     trial.hasFailed = hasFailed;
     trial.momentsMs = momentsMs.map((ms) => parts.wholeTimeOf(ms, trial.removed));
     overheadsMs.push(Math.max(0, wallMs - limitMs(schedule)));

@@ -32,7 +32,12 @@ const inconclusive: Record<string, object> = {
   'was not decided': { findings: [{ verdict: 'undecided' }] },
 };
 
-type KindOf = (schedule: Schedule) => string | undefined;
+const withoutViolation: Record<string, object> = {
+  ...inconclusive,
+  overloaded: { vacuity: [{ kind: 'rate', ok: true, cause: 'overload' }] },
+};
+
+type KindOf = (schedule: Schedule, slots?: number) => string | undefined;
 
 /** Three replays run at once, and each takes 4 s besides its load. `kindOf` may also return `error`, or an inconclusive end. */
 function fakeReplayer(kindOf: KindOf) {
@@ -40,9 +45,14 @@ function fakeReplayer(kindOf: KindOf) {
   const stored = new Set<string>();
   let runs = 0;
   let running = 0;
+  let slots = 3;
   const replayer: Replayer = {
+    runAlone() {
+      slots = 1;
+      return true;
+    },
     async untilRoom(signal) {
-      while (running >= 3 && !signal.aborted) await time.sleep(500);
+      while (running >= slots && !signal.aborted) await time.sleep(500);
       return !signal.aborted;
     },
     async replay(schedule, signal) {
@@ -51,13 +61,13 @@ function fakeReplayer(kindOf: KindOf) {
       await time.sleep(wallMs, signal);
       running--;
       if (signal.aborted) return { outcome: 'interrupted' };
-      const kind = kindOf(schedule);
+      const kind = kindOf(schedule, slots);
       if (kind === 'error') return { outcome: 'error', why: 'no port' };
       const directory = `run ${runs++}`;
       stored.add(directory);
       const verdict =
-        kind === undefined || kind in inconclusive
-          ? { verdict: 'undecided', vacuity: [], findings: [], ...(kind && inconclusive[kind]) }
+        kind === undefined || kind in withoutViolation
+          ? { verdict: 'undecided', vacuity: [], findings: [], ...(kind && withoutViolation[kind]) }
           : { verdict: 'violation', diagnosis: { kind }, vacuity: [], findings: [] };
       return { outcome: 'checked', run: { directory, verdict: verdict as never }, wallMs };
     },
@@ -98,6 +108,13 @@ test('faults, time, nodes and clients are removed, and only the best run stays s
   expect(best!.schedule).toMatchObject({ actions: [{ kind: 'pause' }], request: { nodes: 3, concurrency: '1' } });
   expect(limitMs(best!.schedule)).toBeLessThan(2500);
   expect([stored, isIncomplete]).toEqual([[best!.run.directory], false]);
+});
+
+test('a bug that overloaded replays hide is shrunk by one replay at a time', async () => {
+  const alone = atRates(1, 1, 0);
+  const { best, stored } = await search((schedule, slots) => (slots === 1 ? alone(schedule) : 'overloaded'));
+  expect(kindsIn(best!.schedule)).toEqual(['pause']);
+  expect(stored).toEqual([best!.run.directory]);
 });
 
 test.each(seeds)('a schedule that fails only by rare chance is not the result (seed %i)', async (seed) => {
