@@ -18,9 +18,12 @@ export function compileStatusReader(field: Field, given: StatusTemplate, compile
   const sources = expressionNames.flatMap((name) => {
     const expression = given[name];
     if (expression === undefined) return [];
-    return `"${name}": ${compiler.source([...field, name], expression, [...responseNames, 'node'])}`;
+    return { name, source: compiler.source([...field, name], expression, [...responseNames, 'node']) };
   });
-  const read = program(`{${sources.join(', ')}}`);
+  const fields = sources.map(({ name, source }) => `"${name}": ${source}`);
+  const isReady = sources.find(({ name }) => name === 'ready')?.source ?? 'false';
+  // The other expressions may fail on the response of a node that is not ready.
+  const read = program(`(${isReady}) = true ? {${fields.join(', ')}} : {}`);
   const declared = (['applied', 'digest'] as const).filter((name) => given[name] !== undefined);
   const path = field.join('.');
   return async (node, response, globals) => {
