@@ -10,6 +10,8 @@ const dumpLines = [
   // Rust, Node's native stacks and the sanitizers
   /^ *\d+: +(0x[\da-f]+ |\S*::).*(\n {8,}at .*)?$/,
   /^ +#\d+ 0x[\da-f]+ .*$/,
+  // The backtrace of glibc
+  /^.*\) ?\[0x[\da-f]+\]$/,
 ];
 const dumpLine = new RegExp(`(?:${dumpLines.map(({ source }) => source).join('|')})\n?`, 'gm');
 
@@ -36,7 +38,7 @@ const crashReports: readonly CrashReport[] = [
   // Node and Python, if the interpreter itself fails
   { heading: /^FATAL ERROR: |^Fatal Python error: /, maxLinesAfter: 50 },
   // C and C++
-  { heading: /\bAssertion [`'].*' failed|\bAssertion failed: / },
+  { heading: /\bAssertion [`'].*' failed|\bAssertion failed: |\bFAILED \w*assert\(|\] Check failed: / },
   { heading: /^terminate called /, continuation: /^ {2}what\(\): / },
   { heading: /^==\d+==ERROR: \w+Sanitizer\b/, maxLinesAfter: 80 },
 ];

@@ -74,6 +74,12 @@ const isScriptTrailer = (line: string): boolean =>
 const withoutErrorProperties = (log: string): string =>
   log.replaceAll(/^( +at .*|\[\w*Error\b.*\]) \{\n(?: .*\n)*\}$/gm, '$1');
 
+/** Command-line libraries print the usage beside any error that ends a program. */
+function withoutUsage(log: string): string {
+  const rest = log.replaceAll(/^usage(?: of \S+)?:.*\n(?:(?:[ \t].*|[a-z ]+:)?(?:\n|$))*/gim, '');
+  return rest.trim() === '' ? log : rest;
+}
+
 /** A spinner erases its line and draws it again. */
 const asDisplayed = (log: string): string =>
   log
@@ -82,7 +88,7 @@ const asDisplayed = (log: string): string =>
     .join('\n');
 
 const linesOf = (log: string): string[] =>
-  withoutStackDumps(withoutErrorProperties(asDisplayed(log)))
+  withoutStackDumps(withoutErrorProperties(withoutUsage(asDisplayed(log))))
     .split('\n')
     .filter((line) => line.trim() !== '' && !isScriptTrailer(line));
 

@@ -9,7 +9,10 @@ import { simultaneousMs } from './fault-intervals.ts';
 
 /** Damage can be older than the last correct observation, so a story also has this many earlier faults of its nodes. */
 const maxEarlier = 2;
-/** Of the faults that ended longer ago, a story has only the last one that may have changed a node's files. */
+/**
+ * Of the faults that ended longer ago, a story has only the last one that may have changed a node's files. That of a crash
+ * has the last of each kind, since damage often shows only at a later restart.
+ */
 const maxAgeNs = 5000 * nsPerMs;
 const lastingStates: readonly unknown[] = ['killed', 'bad disk', 'removed', 'upgraded', undefined];
 
@@ -70,12 +73,16 @@ export function nearbyFaults(proof: Proof, episodes: readonly FaultEpisode[], no
   const requested = during.filter(({ isProgressTest }) => !isProgressTest);
   const ended = episodes.filter((one) => one.lastNs < proof.fromNs && priority(one) <= 1);
   ended.sort((a, b) => b.lastNs - a.lastNs);
-  const lasting = ended.find(({ actions }) => actions.some(isLasting));
-  const earlier = ended.filter(
-    (one, at) => proof.fromNs - one.lastNs <= maxAgeNs || one === lasting || (at === 0 && requested.length === 0),
-  );
   // A crash or a stall has no last correct observation.
   const isInstant = proof.fromNs === proof.toNs;
+  const lastOfEachKind = Map.groupBy(
+    ended.filter(({ actions }) => actions.some(isLasting)),
+    effectOf,
+  ).values();
+  const lasting = Array.from(lastOfEachKind, ([last]) => last).slice(0, isInstant ? undefined : 1);
+  const earlier = ended.filter(
+    (one, at) => proof.fromNs - one.lastNs <= maxAgeNs || lasting.includes(one) || (at === 0 && requested.length === 0),
+  );
   // A node that fails at its start is explained by its own last crash, even if another node is still down.
   const representative = (alike: readonly FaultEpisode[]): FaultEpisode =>
     (isInstant ? alike.find((one) => priority(one) <= 1) : undefined) ?? defined(alike[0], 'no group is empty');

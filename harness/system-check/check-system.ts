@@ -3,7 +3,8 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
-import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
+import type { ClusterPlan, Crash, Environment, RunningCluster } from '../cluster/environment.ts';
+import { describeTail } from '../cluster/node-log.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
@@ -136,10 +137,18 @@ export async function checkSystem({
         );
     if (isSetUp)
       await checkRunningCluster({ system, workload, running: started, series, time: environment.time, onFinding });
+    // The checks above only report that such a node did not respond.
+    const [crash] = isReady ? started.crashes() : [];
+    if (crash !== undefined) onFinding({ shows: 'the nodes stay up', mistake: mistakeOfCrash(system, crash) });
     return [...guaranteeGaps(system), ...gaps];
   } finally {
     await running?.stop();
   }
+}
+
+function mistakeOfCrash(system: System, { node, how, logTail }: Crash): SystemFileError {
+  const error = new Error(`${node} crashed with ${how}; ${describeTail(logTail)}`);
+  return new SystemFileError(placeOfStartError(system, error), system.redact?.(error.message) ?? error.message);
 }
 
 /** Starts the nodes as a run with partitions does, since the check of the links predicts such a run. */

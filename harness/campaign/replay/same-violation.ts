@@ -1,7 +1,9 @@
 /** Which violations of a replay count as a recurrence of the original one. */
+
 import { violatesSafety } from '../../diagnosis/failures/rank.ts';
 import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
+import { withoutDirectories } from '../../support/log-text.ts';
 
 /** The violation that replays look for. */
 export interface Sought {
@@ -22,10 +24,6 @@ export function recurrenceIn(diagnosis: Diagnosis | undefined, { kind, ignores }
 
 export const recurs = ({ diagnosis }: VerdictRecord, sought: Sought): boolean =>
   recurrenceIn(diagnosis, sought) !== undefined;
-
-/** Removes the directories from absolute paths. */
-export const withoutDirectories = (text: string): string =>
-  text.replaceAll(/(?:file:\/\/|(?<![\w.:/-]))(?:\/[^\s/'"():]+)+\/(?=[^\s/])/g, '…/');
 
 const dayOrMonth = /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g;
 

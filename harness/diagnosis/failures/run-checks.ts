@@ -1,5 +1,6 @@
 import type { History } from '../../../checkers/history/history.ts';
 import type { Finding } from '../../store/run-record.ts';
+import { withoutDirectories, withoutTimestamp } from '../../support/log-text.ts';
 import type { Affected, Failure } from '../failure.ts';
 import { formatList, formatTime } from '../grammar.ts';
 import { assertionFailure } from './assertions.ts';
@@ -45,9 +46,12 @@ function crashed({ why, details }: Finding): Failure {
     typeof node === 'string' && typeof atNs === 'number' ? [{ node, atNs }] : [],
   );
   const { node, lastWords } = crashes[0] ?? {};
-  const detail = typeof lastWords === 'string' && lastWords.trim() !== '' ? `: ${lastWords}` : '';
+  const message = typeof lastWords === 'string' ? withoutDirectories(withoutTimestamp(lastWords)).trim() : '';
+  const detail = message === '' ? '' : `: ${message}`;
   const headline = typeof node === 'string' ? truncateHeadline(`${node} crashed${detail}`) : why;
-  const events = affected.slice(0, 1).map(({ node, atNs }) => ({ atNs, text: `${node} crashes` }));
+  // The cause is often at the end of a long message.
+  const omitted = headline.endsWith('…') ? detail : '';
+  const events = affected.slice(0, 1).map(({ node, atNs }) => ({ atNs, text: `${node} crashes${omitted}` }));
   const isExplained = crashes.every((crash) => String(crash.lastWords ?? '').trim() !== '');
   const messages = isExplained ? crashes.map((crash) => `${crash.how}: ${crash.lastWords}`) : [];
   return { ...runFailure('node crashed', headline, 'crashes', affected), events, messages };

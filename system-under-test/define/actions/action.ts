@@ -16,7 +16,7 @@ import {
 } from '../compiler.ts';
 import { rejectReturnedFailure } from '../defined-operation.ts';
 import type { Globals } from '../defined-processes.ts';
-import { describeResponse, excerpt } from '../excerpt.ts';
+import { bothEnds, describeResponse } from '../excerpt.ts';
 import { hasRuleFor, Redirects } from '../redirects.ts';
 import type { Field } from '../source.ts';
 import { tlsNames, type ValidTls } from '../start-fields.ts';
@@ -162,7 +162,7 @@ function commandStep(field: Field, step: Step, scope: ActionScope): Send {
     const environment = (await buildEnvironment(variables)) as Record<string, string>;
     const place = step.inContainer ? containerOf(context) : context.operator!;
     const { exitCode, stdout, stderr } = await place.run({ words, environment, directory }, signal);
-    const output = excerpt(redact(`${stderr} ${stdout}`).replaceAll(/\s+/g, ' ').trim());
+    const output = bothEnds(redact(`${stderr} ${stdout}`).replaceAll(/\s+/g, ' ').trim());
     return {
       response: { status: exitCode, body: jsonOrText(stdout) },
       description: `exit code ${exitCode}${output && `: ${output}`}`,

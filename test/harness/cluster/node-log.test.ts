@@ -23,6 +23,19 @@ test.each([
   ['', ''],
   ["[Error: short read] {\n  code: 'E'\n}\n\nNode.js v24.21.0", '[Error: short read]'],
   ['listening\nout of memory\n', 'out of memory'],
+  [
+    `Error: database is locked\nUsage:\n  demo [flags]\n\nFlags:\n${'  -v, --verbose   verbose logging\n'.repeat(12)}\n`,
+    'Error: database is locked',
+  ],
+  [
+    'usage: serve [-h]\n         [--port PORT]\nserve: unrecognized arguments: -x\n',
+    'serve: unrecognized arguments: -x',
+  ],
+  ['Usage: serve PORT\n', 'Usage: serve PORT'],
+  [
+    `map.h: 403: FAILED store_assert(m < size)\n version 20\n${' 8: /lib/libc.so.6(+0x94db8) [0x7f5e5fd91db8]\n'.repeat(20)}`,
+    'map.h: 403: FAILED store_assert(m < size)',
+  ],
   [thrown.join('\n'), 'Error: no quorum'],
   [[...thrown, '', 'Node.js v24.21.0', ''].join('\n'), 'Error: no quorum'],
   [
