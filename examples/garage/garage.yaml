@@ -26,6 +26,10 @@ start:
 bootstrap:
   - command: [node, form-cluster.mjs, '{{$json(nodes)}}']
     environment: { TOKEN: '{{secrets.run}}', SECRET: *secret }
+# Garage saves its list of peers only once a minute. In production, `bootstrap_peers` would list them.
+afterStart:
+  - command: [node, form-cluster.mjs, '{{$json(nodes)}}', '{{node}}']
+    environment: { TOKEN: '{{secrets.run}}' }
 sign: { accessKey: GK000000000000000000000001, secretKey: *secret }
 status: { request: { method: HEAD, path: /bucket } }
 logErrors: ['panicked at']

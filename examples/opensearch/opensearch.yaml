@@ -28,7 +28,7 @@ start:
       -XX:+UseSerialGC
       -XX:TieredStopAtLevel=1
       -XX:-UsePerfData
-      -Djava.io.tmpdir={{configDirectory}}
+      -Djava.io.tmpdir={{directory}}
       -javaagent:agent/opensearch-agent.jar
     log4j2.properties: |
       appender.console.type = Console

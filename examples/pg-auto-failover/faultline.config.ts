@@ -10,26 +10,12 @@ async function connect(host: string, port: number, user: string, database: strin
   return client;
 }
 
-/** `create --run` also restarts a node that exists. Its state stays on the node's disk, and its pid file does not. */
-function pgAutoctl(directory: string, configDirectory: string, args: (string | number)[]) {
+/** `create --run` also starts a node that exists. */
+function pgAutoctl(directory: string, args: (string | number)[], wrapper: string[] = []) {
+  const settings = ['--pgdata', `${directory}/pgdata`, '--auth', 'trust', '--no-ssl', '--run'];
   return {
-    command: [
-      'pg_autoctl',
-      'create',
-      ...args,
-      '--pgdata',
-      `${directory}/pgdata`,
-      '--auth',
-      'trust',
-      '--no-ssl',
-      '--run',
-    ],
-    environment: {
-      HOME: directory,
-      XDG_CONFIG_HOME: `${directory}/config`,
-      XDG_DATA_HOME: `${directory}/state`,
-      XDG_RUNTIME_DIR: configDirectory,
-    },
+    command: [...wrapper, 'pg_autoctl', 'create', ...args, ...settings],
+    environment: { HOME: directory, XDG_CONFIG_HOME: `${directory}/config`, XDG_DATA_HOME: `${directory}/state` },
   };
 }
 
@@ -48,12 +34,12 @@ const confirm = "pg_logical_emit_message(true, 'faultline', '')";
 const system = defineSystem({
   name: 'pg-auto-failover',
   summary: 'PostgreSQL under pg_auto_failover',
+  directory: import.meta.dirname,
   readyWithinMs: 120_000,
   roles: {
     monitor: {
       user: 'postgres',
-      start: ({ host, port, directory, configDirectory }) =>
-        pgAutoctl(directory, configDirectory, ['monitor', '--hostname', host, '--pgport', port]),
+      start: ({ host, port, directory }) => pgAutoctl(directory, ['monitor', '--hostname', host, '--pgport', port]),
       async ready({ host, port }) {
         const client = await connect(host, port, 'autoctl_node', 'pg_auto_failover');
         await client.query('SELECT FROM pgautofailover.node').finally(() => client.end());
@@ -66,11 +52,15 @@ const system = defineSystem({
       peers: true,
       user: 'postgres',
       dependsOn: ['monitor'],
-      start: ({ node, host, port, directory, configDirectory, addresses }) =>
-        pgAutoctl(directory, configDirectory, [
-          ...['postgres', '--name', node, '--hostname', host, '--listen', host, '--pgport', port],
-          ...['--monitor', `postgres://autoctl_node@${addresses.monitor[0]}/pg_auto_failover`],
-        ]),
+      start: ({ node, host, port, directory, addresses }) =>
+        pgAutoctl(
+          directory,
+          [
+            ...['postgres', '--name', node, '--hostname', host, '--listen', host, '--pgport', port],
+            ...['--monitor', `postgres://autoctl_node@${addresses.monitor[0]}/pg_auto_failover`],
+          ],
+          ['sh', 'restart-always.sh'],
+        ),
       async bootstrap({ nodes }) {
         for (const { host, port } of nodes) {
           const client = await connect(host, port, 'postgres', 'postgres');
