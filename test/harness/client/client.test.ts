@@ -188,3 +188,10 @@ test.each([
   expect(await client.perform({ f: 'write', key: 'k', value: 1 })).toMatchObject({ type: 'info' });
   expect(misread).toEqual(expected);
 });
+
+test('if every node refuses, the result is the refusal of the one that served last', async () => {
+  const replies = [refused, replyWith('ok'), refused, replyWith('failed'), refused];
+  const { client, ending } = perform(replies, { seeksServer: true });
+  expect(await ending).toMatchObject({ type: 'ok', node: 'n2' });
+  expect(await client.perform({ f: 'write', key: 'x', value: 2 })).toMatchObject({ error: 'said failed', node: 'n2' });
+});

@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
+import { storeFile, systemOf } from '../../harness/system-check/scripted-cluster.ts';
 
 async function statusOf(reported: object) {
   const definition = { name: 'it', start: () => ['it'], connect: () => ({}), status: () => reported, operations: {} };
@@ -19,4 +20,13 @@ test('an unusable index causes a warning, and the node is still ready', async ()
   expect(await statusOf({ leads: false, applied: 'soon' })).toEqual({ id: 'n1', role: 'follower' });
   expect(write).toHaveBeenCalledWith(expect.stringContaining('status.applied: expected a whole number'));
   write.mockRestore();
+});
+
+test('the other expressions of a status are evaluated only for a node that is ready', async () => {
+  const status = ['  ready: body.leader != null', '  leads: $lookup(body.names, body.leader) = node'];
+  const { health } = systemOf(storeFile({ status }));
+  const statusWith = (leader: string | null) =>
+    health.status({ node: 'n1', http: async () => ({ status: 200, body: { leader, names: { a: 'n1' } } }) } as never);
+  expect(await statusWith('a')).toEqual({ id: 'n1', role: 'leader' });
+  expect(await statusWith(null)).toBeUndefined();
 });
