@@ -77,7 +77,8 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   let timer = setTimeout(() => searchOver.abort(), limitMs);
   let size = 'no smaller run yet';
   const { best, replays, failed, others, error, estimatedRate, isIncomplete } = await searchSmaller({
-    schedule: run.schedule,
+    // After a crash, a replay would only wait in vain for the node to recover.
+    schedule: kind === 'node crashed' && !run.ignores ? { ...run.schedule, stopsAtCrash: true } : run.schedule,
     sought,
     momentsMs: momentsOf(run.failure, run.schedule, run.loadNs),
     momentsOf: momentsOfReplay,
