@@ -16,7 +16,7 @@ start:
       auth_service_required = none
       auth_client_required = none
       run_dir = {{configDirectory}}
-      crash_dir = {{configDirectory}}
+      crash_dir = {{directory}}/crashes
       mon_data = {{directory}}/store
       mon_cluster_log_to_file = false
       # The nodes share a disk that may be nearly full.
