@@ -1,4 +1,5 @@
 """Runs one Ceph monitor, and passes HTTP requests on to it through librados."""
+
 import json
 import os
 import shutil
@@ -40,7 +41,12 @@ def connect():
     with connecting:
         if client is None:
             rank = json.loads(status())["rank"]
-            settings = {"mon_client_target_rank": str(rank), "rados_mon_op_timeout": "10", "log_file": "", "admin_socket": ""}
+            settings = {
+                "mon_client_target_rank": str(rank),
+                "rados_mon_op_timeout": "10",
+                "log_file": "",
+                "admin_socket": "",
+            }
             created = rados.Rados(conffile=conf, conf=settings)
             created.connect()
             client = created

@@ -2,6 +2,8 @@ name: garage
 summary: the object store Garage, with three copies of each object
 # Garage promises that a read sees every acknowledged write, but not that reads are linearizable.
 reads: eventual
+# Even with metadata_fsync, no database engine of Garage syncs each commit.
+excludeFaults: [power]
 start:
   command: [garage, '--config={{configDirectory}}/garage.toml', server]
   ports: [admin]
