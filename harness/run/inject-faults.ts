@@ -14,6 +14,7 @@ import { groupsIn, healthyNodes, type Impairment, requirementOf } from './availa
 import { logsOf } from './node-logs.ts';
 import { untilReady } from './readiness.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
+import { excludedFrom } from './select-faults.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
 
@@ -66,7 +67,8 @@ export function injectFaults(
     return true;
   }
   // With a bound, a system promises to recover by itself.
-  const mayRestart = !environment.isVirtualTime && state.progressBound === undefined;
+  const mayRestart =
+    !environment.isVirtualTime && state.progressBound === undefined && excludedFrom(plan, 'kill') === undefined;
   return runFaults({
     ...stage,
     ...overtime,
