@@ -88,6 +88,7 @@ export class Client {
     const session = this.#client === undefined ? undefined : { client: this.#client, sequence: ++this.#sequence };
     let indefinite: Omit<Extract<ClientResult, { type: 'info' }>, 'type'> | undefined;
     let refusalOfServer: ClientResult | undefined;
+    const refusingResponses: Refusal[] = [];
     for (let attempt = 0; ; attempt++) {
       const target = nodes[(first + attempt) % nodes.length]!;
       // Think time applies only once, not to retries that look for the serving node.
@@ -103,14 +104,15 @@ export class Client {
       // A node that rejects a later attempt is not the one that may have executed the operation.
       if (outcome.kind === 'info') indefinite = { error: indefinite?.error ?? outcome.error, node, ...redirect };
       else if (outcome.sessionOver) this.#client = undefined; // the next operation opens another
-      const refusal: ClientResult = { type: 'fail', error: outcome.error, node, ...redirect };
+      const refusal: Refusal = { type: 'fail', error: outcome.error, node, ...redirect };
       // The other nodes only report that they do not serve.
       if (seeksServer && node === this.#server) refusalOfServer = refusal;
+      if (seeksServer && outcome.origin?.status !== undefined) refusingResponses.push(refusal);
       const maxAttempts = seeksServer && outcome.kind === 'fail' ? Math.max(attempts, nodes.length) : attempts;
       if (attempt + 1 < maxAttempts && (indefinite === undefined || session !== undefined)) continue;
       // The operation definitely failed only if every attempt did.
       if (indefinite !== undefined) return { type: 'info', ...indefinite };
-      return refusalOfServer ?? refusal;
+      return onlyDifferent(refusingResponses) ?? refusalOfServer ?? refusal;
     }
   }
 
@@ -148,6 +150,15 @@ export class Client {
     if (outcome.kind === 'info' && status >= 200 && status < 300 && !isExpected) onMisread?.(f, outcome.error);
     return outcome;
   }
+}
+
+type Refusal = Extract<ClientResult, { type: 'fail' }>;
+
+/** Followers all refuse alike, so one that differs is the leader's, even if that leader has never served. */
+function onlyDifferent(refusals: readonly Refusal[]): Refusal | undefined {
+  const groups = [...Map.groupBy(refusals, ({ error }) => error).values()];
+  const singles = groups.filter(({ length }) => length === 1);
+  return groups.length === 2 && singles.length === 1 ? singles[0]?.[0] : undefined;
 }
 
 type Success = Extract<Outcome, { kind: 'ok' }>;

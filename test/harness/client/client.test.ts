@@ -195,3 +195,24 @@ test('if every node refuses, the result is the refusal of the one that served la
   expect(await ending).toMatchObject({ type: 'ok', node: 'n2' });
   expect(await client.perform({ f: 'write', key: 'x', value: 2 })).toMatchObject({ error: 'said failed', node: 'n2' });
 });
+
+test('if every node refuses, the result is the one response that differs from the others', async () => {
+  const file = bound(
+    `${head}  write: { request: { method: PUT, path: / }, answers: [{ when: status = 503, failed: body }] }`,
+  );
+  const bodies = ['not the leader', 'transfer in progress', 'not the leader'];
+  const transport = new Script(bodies.map((body) => ({ kind: 'response', status: 503, body })));
+  const performer = new DirectPerformer({
+    system: file,
+    nodes,
+    transport,
+    time: realTime(),
+    pause: async () => undefined,
+  });
+  const result = await clientOf(transport, { performer, seeksServer: true }).perform({
+    f: 'write',
+    key: 'k',
+    value: 1,
+  });
+  expect(result).toMatchObject({ type: 'fail', node: 'n2', error: expect.stringContaining('transfer in progress') });
+});
