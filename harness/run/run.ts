@@ -220,7 +220,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   if (!state.endsEarly && (schedule?.final ?? true))
     await finalOperations(state, clients, running.lostToDamage?.() ?? []);
   if (topology !== undefined && !state.endsEarly)
-    observer.report('stayed-down', stayedDown(topology, state.statuses, clients.finalAttempts));
+    observer.report('stayed-down', stayedDown(topology, health, state.statuses, clients.finalAttempts));
   if (!state.endsEarly) await checkInvariantsAfterLoad(state);
   await clients.close();
   const startNote = await startNoteOf(state, running);
