@@ -48,6 +48,8 @@ export interface NodeProcessOptions {
   wipe(): void;
   /** Called before a process is spawned. */
   onStarting(): Promise<void>;
+  /** Called before a start if the ids of the previous processes are still in use. */
+  onZombies?(): void;
   /** Takes the place of `onStarting` for a process that runs to completion. */
   onStartingOnce?(): Promise<void>;
   /** Called right after the spawn, before the announcement. `pid` is undefined if the spawn failed. */
@@ -126,7 +128,7 @@ export class NodeProcess {
       if (this.#halted || this.state !== 'gone') return;
       // The kernel may show the previous incarnation as dead before its exit event fires. Report that exit first.
       if (this.#child !== undefined) await this.#waitForTreeExit(this.#child);
-      if (this.#child?.pid !== undefined) await untilReaped(this.#child.pid);
+      if (this.#child?.pid !== undefined && !(await untilReaped(this.#child.pid))) this.#options.onZombies?.();
       const { command, host, onStarting, onSpawn } = this.#options;
       const ports = this.#options.ports?.();
       const resolved = await command(this.#incarnation++, this.#generation);

@@ -48,11 +48,13 @@ let areOrphansReaped = true;
 
 /**
  * Waits until init has reaped the dead processes of a group, which some inits do only every few seconds. Until then their
- * ids exist, and a program that finds one in its pid file takes its predecessor for alive.
+ * ids exist, and a program that finds one in its pid file takes its predecessor for alive. Resolves to false if they
+ * remain.
  */
-export async function untilReaped(group: number): Promise<void> {
+export async function untilReaped(group: number): Promise<boolean> {
   for (let waitedMs = 0; areOrphansReaped && send(-group, 0); waitedMs += pollIntervalMs) {
     if (waitedMs > reapTimeoutMs) areOrphansReaped = false;
     await wait(pollIntervalMs);
   }
+  return !send(-group, 0);
 }

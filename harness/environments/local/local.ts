@@ -256,8 +256,9 @@ export class LocalCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    const { control, hits, outside, guard, services, links, disks, traced } = this.#parts;
+    const { control, hits, outside, guard, services, links, disks, traced, exits } = this.#parts;
     return [
+      ...exits.notes,
       ...control.steps.notes,
       ...this.#mockNotes,
       ...hits.notes,

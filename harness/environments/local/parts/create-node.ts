@@ -27,7 +27,7 @@ export interface CreateNodeOptions {
   readonly supervisor: Pick<RunSupervisor, 'handle'>;
   readonly trees: Pick<ProcessTrees, 'onSpawn' | 'descendantsOf' | 'assertFaultsCanReach'>;
   readonly outside: Pick<OutsideServers, 'watch'>;
-  readonly exits: Pick<NodeExits, 'onUnexpectedExit'>;
+  readonly exits: Pick<NodeExits, 'onUnexpectedExit' | 'onZombies'>;
   /** For a service that runs in a container. */
   readonly container: Omit<ServiceContainerOptions, 'service'>;
   onStarted(node: NodeName): void;
@@ -89,6 +89,7 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       plan.onProcess?.(name, 'exit', how);
       if (!isExpected) exits.onUnexpectedExit(name, how, diskFaults);
     },
+    onZombies: () => exits.onZombies(),
     afterExit: () => launchers.afterExit(name),
     wipe: () => {
       options.onWipe(name);

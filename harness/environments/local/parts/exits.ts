@@ -23,6 +23,7 @@ export class NodeExits {
   readonly #options: NodeExitsOptions;
   readonly #crashes: Crash[] = [];
   readonly #underFaults: ExitUnderFault[] = [];
+  #hasZombies = false;
 
   constructor(options: NodeExitsOptions) {
     this.#options = options;
@@ -42,6 +43,17 @@ export class NodeExits {
         .of(node)
         .start()
         .catch(() => undefined);
+  }
+
+  onZombies(): void {
+    this.#hasZombies = true;
+  }
+
+  get notes(): string[] {
+    if (!this.#hasZombies || this.#crashes.length + this.#underFaults.length === 0) return [];
+    return [
+      'init did not reap the killed processes of a node, so a program with a pid file may have refused to restart; in a container, use `docker run --init`',
+    ];
   }
 
   get crashes(): Crash[] {
