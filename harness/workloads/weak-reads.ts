@@ -28,6 +28,10 @@ export const weakSetCheckers = (_: Workload, reads: WeakReads): Checker[] => [
 const weakReadCheckersOf = ({ isOwn, maelstrom, traits }: Workload) =>
   isOwn || maelstrom !== undefined ? undefined : traits?.weakReadCheckers;
 
+/** Whether `atReads` replaces the workload's checkers. */
+export const hasWeakChecks = (workload: Workload, reads: ReadGuarantee | undefined): boolean =>
+  areWeak(reads) && weakReadCheckersOf(workload) !== undefined;
+
 /** Why the workload cannot test a system with these reads; undefined if it can. */
 export const whyUnsuitable = (
   { name, isOwn, traits }: Workload,

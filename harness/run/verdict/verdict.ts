@@ -28,6 +28,7 @@ import { requestCoverage } from './request-coverage.ts';
 import { shutdownNotes } from './shutdowns.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
+import { unlessUnconverged } from './unconverged.ts';
 import { walkCoverage, walkNotes } from './walk-coverage.ts';
 import { loadStatsOf, weaknesses } from './weak-coverage.ts';
 import { mayHaveCrashed, stayedUp, wellFormed } from './witnesses.ts';
@@ -86,7 +87,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const findings = excusing(incidentIn(observations, 'distortion')?.what, [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
-    ...excusing(incidentIn(observations, 'old-data')?.what, leases.findings),
+    ...excusing(incidentIn(observations, 'old-data')?.what, unlessUnconverged(recordedRun, leases.findings)),
     ...findingsOf(nodeCheckers(recordedRun, exits, progress.checkers)),
   ]);
   const figures = limits && figuresOf(history, run.messages, findings);

@@ -142,8 +142,15 @@ describe('followers that read locally', () => {
     expect((await faultline('check', dir)).code).toBe(0);
   });
 
-  test('show a replica that stays behind in the final reads, without any index', async () => {
+  test('leave a replica that stays behind undecided without a bound, also in a later check', async () => {
     const system = variant({ top: 'reads: eventual', hasReplicas: false });
+    const { verdict, why, dir } = await run(system, `${flags} --option bug=no-catch-up`);
+    expect({ verdict, why }).toEqual({ verdict: 'undecided', why: expect.stringContaining('replicas still differed') });
+    expect((await faultline('check', dir)).code).toBe(2);
+  });
+
+  test('show a replica that stays behind in the final reads, without any index', async () => {
+    const system = variant({ top: 'reads: eventual\nprogress: { within: 5s }', hasReplicas: false });
     const { diagnosis } = await run(system, `${flags} --option bug=no-catch-up`);
     expect(diagnosis.kind).toBe('stale read');
     const [, node] = /The final reads differ on .* at (n\d)\./.exec(diagnosis.sentence) ?? [];
