@@ -9,6 +9,7 @@ start:
   ports: [admin]
   sizes: [3, 5]
   direct: true
+  readyWithin: 90s # a node waits 30 s or more before it reconnects to a peer
   environment:
     GARAGE_RPC_SECRET: &secret '{{$substring(secrets.run, 6) & $substring(secrets.run, 6)}}' # 64 hexadecimal digits
     GARAGE_ADMIN_TOKEN: '{{secrets.run}}'
@@ -33,7 +34,8 @@ afterStart:
   - command: [node, form-cluster.mjs, '{{$json(nodes)}}', '{{node}}']
     environment: { TOKEN: '{{secrets.run}}' }
 sign: { accessKey: GK000000000000000000000001, secretKey: *secret }
-status: { request: { method: HEAD, path: /bucket } }
+# A listing needs a quorum.
+status: { request: { path: '/bucket?list-type=2&max-keys=1' } }
 logErrors: ['panicked at']
 operations:
   read:
