@@ -1,6 +1,6 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 
-type Limited = Pick<System, 'describeField' | 'processes' | 'topology'>;
+type Limited = Pick<System, 'describeField' | 'processes' | 'speed' | 'topology'>;
 
 /**
  * Names the field that gives the nodes more time to start, as the user's file spells it. Undefined if there is none, as
@@ -17,5 +17,6 @@ export function readyWithinField(
 /** A sentence that continues the message of a timeout, or ''. */
 export function slowStartAdvice(system: Limited, environment?: string): string {
   const field = readyWithinField(system, environment);
-  return field === undefined ? '' : `. If the start is only slow, raise ${field}`;
+  const fastClocks = system.speed === undefined ? '' : '. Fast clocks can keep a cluster from starting: lower --speed';
+  return field === undefined ? fastClocks : `. If the start is only slow, raise ${field}${fastClocks}`;
 }

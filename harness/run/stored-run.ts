@@ -31,6 +31,7 @@ import { plan as planOf, type RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
 import { type Confirmation, confirmationOf } from './speed/confirmation.ts';
+import { repeatSlower } from './speed/slower-start.ts';
 import { TestedPrograms } from './tested-programs.ts';
 import { repeatUntraced } from './tracing.ts';
 import { ViolationRecorder } from './violation/violation-recorder.ts';
@@ -101,9 +102,7 @@ async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   const directory = await newDirectory(work.store, work.plan).catch(rethrowStoreError);
   let outcome: Outcome;
   try {
-    const attempt = (earlierLoop: Crash | undefined) =>
-      repeatUntraced((tracerObstacle) => inDirectory(directory, { ...work, earlierLoop, tracerObstacle }), work.signal);
-    outcome = await repeatAfterLoop(attempt, work.signal).catch(rethrowStoreError);
+    outcome = await untilLastAttempt(directory, work).catch(rethrowStoreError);
   } catch (error) {
     // Remove the directory of a run that failed before recording anything. Keep that of a run that failed later,
     // and one with a log that the message names.
@@ -114,6 +113,19 @@ async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
     throw error;
   }
   return finish(work, directory, outcome);
+}
+
+function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Outcome> {
+  const { signal } = work;
+  const attempt = (options: StoredRunOptions): Promise<Outcome> =>
+    repeatAfterLoop(
+      (earlierLoop) =>
+        repeatUntraced((tracerObstacle) => inDirectory(directory, { ...options, earlierLoop, tracerObstacle }), signal),
+      signal,
+    );
+  // A single run and a replay keep the speed that they were asked for.
+  if (work.campaign === undefined || work.schedule !== undefined) return attempt(work);
+  return repeatSlower(work.plan, (plan, notes) => attempt({ ...work, plan, notes }), signal);
 }
 
 async function finish(work: StoredRunOptions, directory: string, outcome: Outcome): Promise<StoredRun> {

@@ -49,6 +49,18 @@ describe.runIf(canTrace)('on fast clocks', () => {
     expect(readFileSync(join(summary.dir, 'history.jsonl'), 'utf8')).toMatch(/"ttlMs":200\b/);
   });
 
+  test('a campaign repeats a run at a lower speed if its cluster does not start, and a single run does not', async () => {
+    const flags = '--workload set --nemesis pause --rate 60 --time-limit 4s --speed 12 --option defect=slow-start';
+    const { stdout } = await faultline('campaign', ...server, ...flags.split(' '), '--json');
+    const repeated = JSON.parse(stdout.split('\n')[0]!);
+    expect([repeated.verdict, speedOf(repeated)], repeated.why).toEqual(['pass', 4]);
+    expect(repeated.notes).toContain('the cluster did not start at speed 12, so the run was repeated at speed 4');
+
+    const single = await faultline('run', ...server, ...flags.split(' '));
+    expect(single.stdout + single.stderr).toContain('the start timed out');
+    expect(single.code).not.toBe(0);
+  });
+
   test('a search measures its system before the first run', async () => {
     const flags = '--for 1ms --time-limit 3s --speed 2 --option defect=loss'.split(' ');
     const { code, stdout, stderr } = await faultline('campaign', ...server, ...flags);

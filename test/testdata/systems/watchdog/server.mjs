@@ -1,6 +1,7 @@
 // Sets in memory. `watchdog` exits once its clock is far ahead of the real time, which it learns from a new file.
 import { statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { setTimeout } from 'node:timers/promises';
 
 const [port, directory, defect] = process.argv.slice(2);
 const sets = new Map();
@@ -10,6 +11,15 @@ function aheadMs() {
   const nowMs = Date.now();
   writeFileSync(`${directory}/probe`, 'x');
   return nowMs - statSync(`${directory}/probe`).mtimeMs;
+}
+
+// Fails above a speed of about 7. Both clocks are read for the same interval, so a busy machine does not matter.
+if (defect === 'slow-start') {
+  const startMs = Date.now();
+  const startAheadMs = aheadMs();
+  await setTimeout(3000);
+  const gainedMs = aheadMs() - startAheadMs;
+  if (gainedMs > 0.85 * (Date.now() - startMs)) throw new Error('the start timed out');
 }
 
 createServer((request, response) => {
