@@ -17,6 +17,6 @@ export function readyWithinField(
 /** A sentence that continues the message of a timeout, or ''. */
 export function slowStartAdvice(system: Limited, environment?: string): string {
   const field = readyWithinField(system, environment);
-  const fastClocks = system.speed === undefined ? '' : '. Fast clocks can keep a cluster from starting: lower --speed';
+  const fastClocks = system.speed === undefined ? '' : '. Fast clocks can cause this too: try a lower speed';
   return field === undefined ? fastClocks : `. If the start is only slow, raise ${field}${fastClocks}`;
 }
