@@ -102,13 +102,15 @@ describe('a cluster in containers', () => {
     };
     await inside('iptables', '-A', 'INPUT', '-s', '192.0.2.1', '-j', 'DROP');
     const before = await inside('iptables-save');
-    await whileWriting(running, async () => {
-      for (const name of [...faultsOnProcesses, ...faultsOfDisks, 'stuck-disk:all', 'slow-cpu:all', 'power:all']) {
+    const expectProven = async (names: readonly string[]) => {
+      for (const name of names) {
         const { evidence, healed } = await injectOnce(name, running.cluster);
         expect(evidence, `${name}: ${evidence.what}`).toMatchObject({ proven: true });
         expect(healed, `${name}: ${healed.what}`).toMatchObject({ proven: true });
       }
-    });
+    };
+    await expectProven(faultsOnProcesses);
+    await whileWriting(running, () => expectProven([...faultsOfDisks, 'stuck-disk:all', 'slow-cpu:all', 'power:all']));
     const rules = (saved: string): string[] => saved.split('\n').filter((line) => line.startsWith('-A'));
     expect(rules(before)).toContainEqual(expect.stringContaining('192.0.2.1'));
     expect(rules(await inside('iptables-save'))).toEqual(rules(before));

@@ -4,6 +4,7 @@ import { realTime } from '../../../harness/support/real-time.ts';
 import { sleep } from '../../../harness/support/time.ts';
 import type { Cluster } from '../../../nemesis/cluster.ts';
 import type { Evidence, Json } from '../../../nemesis/fault.ts';
+import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { parseNemesis } from '../../../nemesis/parse-nemesis.ts';
 import { stream } from '../../../nemesis/random.ts';
 import { targetingContext } from '../../nemesis/targeting-context.ts';
@@ -15,6 +16,21 @@ export const faultsOnProcesses = [
 ] as const;
 
 export const faultsOfDisks = ['disk:torn', 'disk:full', 'disk:flip'] as const;
+
+/**
+ * A busy host adds up to 100 ms to a round trip or a sync, which hides a delay of a random size. These are larger. Link
+ * defects are on all links, so that their evidence does not depend on one probe.
+ */
+function clearTargets({ nodes }: Cluster): Readonly<Record<string, object>> {
+  const links = allLinks(nodes).map(({ from, to }) => [from, to]);
+  return {
+    'link:delay': { links, delayMs: 250 },
+    'link:jitter': { links, delayMs: 250, jitterMs: 200 },
+    'link:loss': { links },
+    'link:bandwidth': { links },
+    'slow-disk': { syncMs: 200 },
+  };
+}
 
 /** Injects and heals one fault in real time, and returns the evidence of both. */
 export async function injectOnce(
@@ -30,7 +46,8 @@ export async function injectOnce(
     time: { nowMs: () => time.nowNs() / 1e6, sleep: (ms: number, signal?: AbortSignal) => sleep(time, ms, signal) },
     signal: new AbortController().signal,
   };
-  const target = fault.aim(targetingContext(cluster, stream(11, fault.name))) as Json;
+  const drawn = fault.aim(targetingContext(cluster, stream(11, fault.name))) as object;
+  const target = { ...drawn, ...clearTargets(cluster)[name] } as Json;
   const evidence = await fault.inject(stage, target);
   return { evidence, healed: await fault.heal(stage, target) };
 }
