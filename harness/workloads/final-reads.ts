@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { insist } from './generator/combinators.ts';
+import { insist, phases } from './generator/combinators.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
 
@@ -45,6 +45,14 @@ export const finalReadsOnEveryNode = (nodes: readonly string[], keys: readonly V
     keys.flatMap((key) => nodes.map((node) => ({ f: 'read', key, node }))),
     retries,
   );
+
+/** Makes a `final` that uses `finalReads` read the older keys on every node too. */
+export const withAllKeysOnEveryNode =
+  (final: Workload['final']): Workload['final'] =>
+  (nodes, keys) => {
+    const batches = Map.groupBy(keys, (_, index) => Math.floor(index / keysOnEveryNode));
+    return phases([...batches.values()].map((batch) => final(nodes, batch)));
+  };
 
 /**
  * Which final operations with the name `f` must succeed, at least on a retry: `each` of them, one `per key` with any value

@@ -4,6 +4,7 @@ import { causalReverse, monotonicReads, readYourWrites, setFull } from '../../ch
 import { orderedReads, writtenValues } from '../../checkers/properties/sessions/stale-registers.ts';
 import type { ReadGuarantee } from '../../system-under-test/contract/system.ts';
 import { UsageError } from '../support/errors.ts';
+import { withAllKeysOnEveryNode } from './final-reads.ts';
 import { withLoadReadsFailed } from './load-reads.ts';
 import { convergenceMs } from './lost-keys.ts';
 import type { WeakReads, Workload } from './workload.ts';
@@ -54,6 +55,8 @@ export function atReads(workload: Workload, reads: ReadGuarantee | undefined, se
     ...workload,
     settleMs,
     alwaysSettles: true,
+    // One node's read cannot distinguish a lost write from a replica that lags.
+    final: withAllKeysOnEveryNode(workload.final),
     checkers: () => weakReadCheckers(workload, reads),
   };
 }

@@ -8,9 +8,9 @@ import { hasWeakChecks } from '../../workloads/weak-reads.ts';
 import { excusing } from './conclude.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
-const cause = `the replicas still differed after ${convergenceMs / 1000} s, and no 'progress.within' says how soon they must converge`;
+const cause = `the replicas still differed or did not respond after ${convergenceMs / 1000} s, and no 'progress.within' says how soon they must converge`;
 
-/** Excuses the violations that rely on a final read with which that of another node disagrees. */
+/** Excuses the violations that rely on a final read that another node does not confirm. */
 export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly Finding[]): readonly Finding[] {
   const { history, run, observations, workload } = recordedRun;
   if (!hasWeakChecks(workload, run.reads) || observations.guarantees.progress !== undefined) return findings;
@@ -20,14 +20,16 @@ export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly F
   );
 }
 
-/** The event indexes of the final reads of each key for which they differ. */
+/** The event indexes of the final reads of each key for which they differ, or failed on some node. */
 function disputedFinalReads(history: History): Set<number> {
   const reads = ['read', 'get'].map((name) => history.names.find(name));
-  const isFinalRead = (op: number): boolean =>
-    history.outcome[op] === OK && reads.some((f) => f === history.f[op]) && history.phase(op) === 'final';
+  const isFinalRead = (op: number): boolean => reads.some((f) => f === history.f[op]) && history.phase(op) === 'final';
   const disputed = [...byKey(history)].flatMap(({ operations }) => {
-    const finals = [...operations].filter(isFinalRead);
-    return new Set(finals.map((op) => stateReadBy(history, op))).size > 1 ? finals : [];
+    const attempts = [...operations].filter(isFinalRead);
+    const finals = attempts.filter((op) => history.outcome[op] === OK);
+    const readAt = new Set(finals.map((op) => history.node(op)));
+    const states = new Set(finals.map((op) => stateReadBy(history, op)));
+    return states.size > 1 || attempts.some((op) => !readAt.has(history.node(op))) ? finals : [];
   });
   return new Set(disputed.map((op) => history.index(op)));
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { judge } from '../../../checkers/checker.ts';
 import { readHistory } from '../../../checkers/history/format.ts';
+import { randomFrom } from '../../../harness/support/random.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { atReads } from '../../../harness/workloads/weak-reads.ts';
 
@@ -39,4 +40,18 @@ test.each([
 
 test('a workload that needs current reads is refused', () => {
   expect(() => atReads(workloadNamed('sessions'), 'eventual')).toThrow(/needs stronger reads than .*'reads: eventual'/);
+});
+
+test.each(['set', 'counter', 'write-once', 'archive', 'register'])('%s reads every key on every node', (name) => {
+  const nodes = ['n1', 'n2', 'n3'];
+  const keys = Array.from({ length: 45 }, (_, number) => `k${number}`);
+  const context = { nowNs: 0, free: [0], workers: 1, processOf: () => 0, random: randomFrom(1, 'test') };
+  const reads = [];
+  let next = atReads(workloadNamed(name), 'eventual').final(nodes, keys).next(context);
+  while (next.kind === 'operation') {
+    const { operation, rest } = next;
+    reads.push(`${operation.key} at ${operation.node}`);
+    next = rest.update({ operation, type: 'ok' } as never).next(context);
+  }
+  expect(reads).toEqual(keys.flatMap((key) => nodes.map((node) => `${key} at ${node}`)));
 });

@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { historyOf } from '../../../../checkers/history/pairing.ts';
+import { unlessUnconverged } from '../../../../harness/run/verdict/unconverged.ts';
+import { findingRecord } from '../../../../harness/store/run-record.ts';
+import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
+import { atReads } from '../../../../harness/workloads/weak-reads.ts';
+import { eventsOf } from '../../../checkers/history/events.ts';
+import { unlimited } from '../../../checkers/properties/check-helpers.ts';
+
+/** The verdict on a write of 1, and final reads such as `n1 null, n2 fail`. */
+function verdictOn(finalReads: string, guarantees: object) {
+  const write = ['invoke', 'ok'].map((type) => [0, type, 'write', { key: 'x', value: 1 }]);
+  const reads = finalReads.split(', ').flatMap((read) => {
+    const [node, result] = read.split(' ');
+    const fields = { key: 'x', node, phase: 'final' };
+    const completion =
+      result === 'fail' ? [1, 'fail', 'read', fields] : [1, 'ok', 'read', { ...fields, value: JSON.parse(result!) }];
+    return [[1, 'invoke', 'read', fields], completion];
+  });
+  const history = historyOf(eventsOf([...write, ...reads] as never));
+  const workload = atReads(workloadNamed('register'), 'eventual');
+  const finding = findingRecord(workload.checkers()[0]!.check(history, unlimited));
+  const run = { history, workload, run: { reads: 'eventual' }, observations: { guarantees } };
+  return unlessUnconverged(run as never, [finding])[0]!.verdict;
+}
+
+test.each([
+  ['n1 1, n2 1', 'pass', 'pass'],
+  ['n1 null, n2 null', 'violation', 'violation'],
+  ['n1 null, n2 fail, n2 null', 'violation', 'violation'],
+  ['n1 null, n2 1', 'undecided', 'violation'],
+  ['n1 null, n2 fail', 'undecided', 'violation'],
+])('the final reads %s are %s without a bound, and %s with one', (reads, withoutBound, withBound) => {
+  expect(verdictOn(reads, {})).toBe(withoutBound);
+  expect(verdictOn(reads, { progress: { withinMs: 5000 } })).toBe(withBound);
+});
