@@ -14,14 +14,20 @@ export async function repeatSlower<T extends RunOutcome>(
 ): Promise<T> {
   const { speed = 1, ...request } = plan.request;
   if (speed === 1) return attempt(plan, []);
+  let why: string;
   try {
     const first = await attempt(plan, []);
-    const hasStarted = incidentIn(first.observations, 'not-ready', 'failed-start') === undefined;
-    if (hasStarted || first.verdict.verdict === 'violation' || signal.aborted) return first;
+    const failure = incidentIn(first.observations, 'failed-start', 'not-ready');
+    if (failure === undefined || first.verdict.verdict === 'violation' || signal.aborted) return first;
+    why = failure.what;
   } catch (error) {
     if (!(error instanceof EnvironmentError) || signal.aborted) throw error;
+    why = error.message;
   }
   const lower = Math.ceil(speed / slowdown);
-  const note = `the cluster did not start at speed ${speed}, so the run was repeated at speed ${lower}`;
-  return attempt(planOf(lower === 1 ? request : { ...request, speed: lower }), [note]);
+  const notes = [
+    `the cluster did not start at speed ${speed}, so the run was repeated at speed ${lower}`,
+    `at speed ${speed}: ${why}`,
+  ];
+  return attempt(planOf(lower === 1 ? request : { ...request, speed: lower }), notes);
 }

@@ -64,6 +64,12 @@ test('with a progress bound, it must recover by itself', async () => {
   expect(notes).not.toContainEqual(restartNote);
 });
 
+test('a system that excludes kills is not restarted either', async () => {
+  const { verdict, notes = [] } = await run(project('none', 'excludeFaults: [kill]'), 'disk:full=1s+60s', '10s');
+  expect(verdict).toBe('undecided');
+  expect(notes).not.toContainEqual(restartNote);
+});
+
 test("a restarted node does not find its predecessor's process id in use", async () => {
   const { verdict, why } = await run(project('pid-file'), 'kill=100ms+1s', '6s');
   expect(verdict, why).toBe('pass');

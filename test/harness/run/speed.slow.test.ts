@@ -55,6 +55,7 @@ describe.runIf(canTrace)('on fast clocks', () => {
     const repeated = JSON.parse(stdout.split('\n')[0]!);
     expect([repeated.verdict, speedOf(repeated)], repeated.why).toEqual(['pass', 4]);
     expect(repeated.notes).toContain('the cluster did not start at speed 12, so the run was repeated at speed 4');
+    expect(repeated.notes).toContainEqual(expect.stringMatching(/^at speed 12: .*the start timed out/s));
 
     const single = await faultline('run', ...server, ...flags.split(' '));
     expect(single.stdout + single.stderr).toContain('the start timed out');
