@@ -8,7 +8,7 @@ import { hasWeakChecks } from '../../workloads/weak-reads.ts';
 import { excusing } from './conclude.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
-const cause = `the replicas still differed or did not respond after ${convergenceMs / 1000} s, and no 'progress.within' says how soon they must converge`;
+const cause = `the replicas still differed after ${convergenceMs / 1000} s or were not all read, and no 'progress.within' says how soon they must converge`;
 
 /** Excuses the violations that rely on a final read that another node does not confirm. */
 export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly Finding[]): readonly Finding[] {
@@ -20,16 +20,17 @@ export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly F
   );
 }
 
-/** The event indexes of the final reads of each key for which they differ, or failed on some node. */
+/** The event indexes of the final reads of each key for which they differ, or are missing on some node. */
 function disputedFinalReads(history: History): Set<number> {
   const reads = ['read', 'get'].map((name) => history.names.find(name));
   const isFinalRead = (op: number): boolean => reads.some((f) => f === history.f[op]) && history.phase(op) === 'final';
-  const disputed = [...byKey(history)].flatMap(({ operations }) => {
-    const attempts = [...operations].filter(isFinalRead);
+  const attemptsByKey = [...byKey(history)].map(({ operations }) => [...operations].filter(isFinalRead));
+  const nodes = new Set(attemptsByKey.flat().map((op) => history.node(op)));
+  const disputed = attemptsByKey.flatMap((attempts) => {
     const finals = attempts.filter((op) => history.outcome[op] === OK);
-    const readAt = new Set(finals.map((op) => history.node(op)));
     const states = new Set(finals.map((op) => stateReadBy(history, op)));
-    return states.size > 1 || attempts.some((op) => !readAt.has(history.node(op))) ? finals : [];
+    // Reads are counted, because several nodes may redirect theirs to the same one.
+    return states.size > 1 || finals.length < nodes.size ? finals : [];
   });
   return new Set(disputed.map((op) => history.index(op)));
 }

@@ -7,12 +7,12 @@ import { atReads } from '../../../../harness/workloads/weak-reads.ts';
 import { eventsOf } from '../../../checkers/history/events.ts';
 import { unlimited } from '../../../checkers/properties/check-helpers.ts';
 
-/** The verdict on a write of 1, and final reads such as `n1 null, n2 fail`. */
+/** The verdict on a write of 1, and final reads such as `n1 null, n2 fail`. A third word names another key. */
 function verdictOn(finalReads: string, guarantees: object) {
   const write = ['invoke', 'ok'].map((type) => [0, type, 'write', { key: 'x', value: 1 }]);
   const reads = finalReads.split(', ').flatMap((read) => {
-    const [node, result] = read.split(' ');
-    const fields = { key: 'x', node, phase: 'final' };
+    const [node, result, key = 'x'] = read.split(' ');
+    const fields = { key, node, phase: 'final' };
     const completion =
       result === 'fail' ? [1, 'fail', 'read', fields] : [1, 'ok', 'read', { ...fields, value: JSON.parse(result!) }];
     return [[1, 'invoke', 'read', fields], completion];
@@ -30,6 +30,9 @@ test.each([
   ['n1 null, n2 fail, n2 null', 'violation', 'violation'],
   ['n1 null, n2 1', 'undecided', 'violation'],
   ['n1 null, n2 fail', 'undecided', 'violation'],
+  ['n1 null, n1 null y, n2 null y', 'undecided', 'violation'],
+  // Both nodes redirect the reads of a key to its owner.
+  ['n1 null, n1 null, n2 null y, n2 null y', 'violation', 'violation'],
 ])('the final reads %s are %s without a bound, and %s with one', (reads, withoutBound, withBound) => {
   expect(verdictOn(reads, {})).toBe(withoutBound);
   expect(verdictOn(reads, { progress: { withinMs: 5000 } })).toBe(withBound);
