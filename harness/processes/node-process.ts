@@ -42,6 +42,8 @@ export interface NodeProcessOptions {
   spawn(command: Command, logPath: string): ChildProcess;
   /** For nodes that may fork: the live processes in the process tree of `pid`. */
   descendants?(pid: number): readonly OwnedProcess[];
+  /** Called after SIGKILL was sent, to end a tracer that would keep the process from exiting. */
+  afterKill?(): Promise<void> | undefined;
   /** Called once the process tree is dead. Kills and starts wait for it. */
   afterExit?(): Promise<void> | undefined;
   /** Removes all data. */
@@ -303,6 +305,7 @@ export class NodeProcess {
       this.#options.descendants?.(child.pid); // record the children now, before they are orphaned
       signal(child.pid, 'SIGKILL');
     }
+    await this.#options.afterKill?.();
     await this.#waitForTreeExit(child);
   }
 

@@ -12,7 +12,8 @@ const completedSync = new RegExp(`\\b(?:${calls.replaceAll(',', '|')})(?:\\(| re
 /** A regular expression for the other system calls that need disk space. Their names differ between architectures. */
 const allocatingCalls = '/^(p?write|open|creat|mkdir|rename|link|fallocate|ftruncate|sendfile|splice|copy_file_range)';
 const maxSamples = 20;
-const attachTimeoutMs = 2000;
+/** Only catches a hang: on a busy host, strace may need seconds. */
+const attachTimeoutMs = 10_000;
 const detachTimeoutMs = 1000;
 /** Longer than any run. A blocked call continues when strace detaches. */
 const foreverMs = 24 * 3_600_000;
@@ -87,7 +88,7 @@ export class DiskTracer {
     return this.slow(0);
   }
 
-  /** Detaches strace so that the caller can stop the process. `resume` reattaches it. */
+  /** Detaches strace so that the process can stop or exit. `resume` reattaches it. */
   suspend(): Promise<void> {
     this.#isSuspended = true;
     return this.#retrace();

@@ -93,6 +93,8 @@ export class HostProcess {
         : { ports: () => program.ports, descendants: () => processesOutsideGroup(helperGid, name) }),
       command: (incarnation, generation) => this.#command ?? this.#referenceCommand(incarnation, generation),
       onStarting: async () => traced?.start(image === undefined ? nodeUser : undefined),
+      // strace holds a killed thread until the delay of its sync is over, which for a stuck disk is never.
+      afterKill: () => options.diskTracer.suspend?.(),
       afterExit: () => traced?.end(),
       onSpawn: async () => undefined,
       onAddressChange: async (address) => {

@@ -89,7 +89,10 @@ describe('a cluster in containers', () => {
     expect(await left()).toEqual([]);
   });
 
-  test('injects, proves and heals every fault without touching other firewall rules', async () => {
+  // On a busy host, the start and the restarts alone take minutes.
+  test('injects, proves and heals every fault without touching other firewall rules', {
+    timeout: 600_000,
+  }, async () => {
     const running = await start({ clientProcesses: 2 });
     // Concurrent test files also have containers for a node n1.
     const container = engine.getContainer((await left()).find((name) => name.endsWith('-n1'))!.slice(1));
@@ -248,6 +251,23 @@ test('synced data survives other faults that overlap a power loss', async () => 
   );
   await Promise.all(nodes.map((node) => processes!.start(node)));
   expect(await eventually(applied, (entries) => entries >= before)).toBeGreaterThanOrEqual(before);
+});
+
+test('a node whose sync is stuck can be killed, and its cluster stopped', async () => {
+  const running = await start({ nodes: ['n1'] });
+  const { stalls, processes } = running.cluster;
+  const stall = () =>
+    whileWriting(running, async () => {
+      await stalls!.stall('n1');
+      expect(await eventually(() => stalls!.waitingMs('n1'), Boolean)).toBeGreaterThan(0);
+    });
+  await stall();
+  await processes!.kill('n1');
+  expect(await processes!.state('n1')).toBe('gone');
+  await processes!.start('n1');
+  await stall();
+  await running.stop();
+  expect(await left()).toEqual([]);
 });
 
 test('a harness killed during a partition leaves no container, and clean removes only its network', async () => {
