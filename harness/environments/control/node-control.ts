@@ -308,8 +308,9 @@ export class NodeControl {
     const fromNs = time.nowNs();
     const fromWallMs = wallMs();
     const clocks = await this.#clocksOf(node);
-    const toNs = time.nowNs();
+    // The wall-clock interval lies inside the measured one, so a stall between two lines widens the uncertainty.
     const toWallMs = wallMs();
+    const toNs = time.nowNs();
     if (clocks === undefined) throw new Error(`${node} returned no clock reading`);
     const { wallMs: nodeMs, ...monotonic } = clocks;
     return {

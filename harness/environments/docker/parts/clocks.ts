@@ -4,6 +4,9 @@ import type { System } from '../../../../system-under-test/contract/system.ts';
 import type { NodeControl } from '../../control/node-control.ts';
 import type { ClockCalls } from '../host.ts';
 
+const maxSamples = 30;
+const precisionMs = 5;
+
 /** Docker Desktop and similar engines run in a VM with its own clock. */
 export class EngineClock {
   /** How far the engine's clock is ahead of the local one. */
@@ -11,17 +14,20 @@ export class EngineClock {
 
   readonly wallMs = (): number => Date.now() + this.#offsetMs;
 
-  /** Estimates the offset from the sample with the shortest round trip. */
+  /**
+   * Each round trip bounds the offset from both sides. An error in the estimate would make a correct clock look skewed
+   * for the whole run, so a busy host is sampled longer, and an offset counts only if the bounds exclude zero.
+   */
   async measure(host: Pick<ClockCalls, 'wallMs'>): Promise<void> {
-    let best = { ahead: 0, tookMs: Number.POSITIVE_INFINITY };
-    for (let sample = 0; sample < 5; sample++) {
+    let minMs = Number.NEGATIVE_INFINITY;
+    let maxMs = Number.POSITIVE_INFINITY;
+    for (let sample = 0; sample < maxSamples && maxMs - minMs > precisionMs; sample++) {
       const sentAtMs = Date.now();
-      const startMs = performance.now();
       const remoteMs = await host.wallMs();
-      const tookMs = performance.now() - startMs;
-      if (tookMs < best.tookMs) best = { ahead: remoteMs - sentAtMs - tookMs / 2, tookMs };
+      minMs = Math.max(minMs, remoteMs - Date.now());
+      maxMs = Math.min(maxMs, remoteMs - sentAtMs);
     }
-    this.#offsetMs = best.ahead;
+    this.#offsetMs = minMs <= 0 && maxMs >= 0 ? 0 : (minMs + maxMs) / 2;
   }
 }
 
