@@ -20,6 +20,7 @@ const repliesNeeded: Readonly<Record<StreamDefect, number>> = { delay: 1, jitter
 const timeoutMs = 2000;
 const pollIntervalMs = 200;
 const minBaselineRounds = 5;
+const maxHealRounds = 5;
 
 export async function verifyByRoundTrips(stage: Stage, target: Target, shape: () => Promise<void>): Promise<Evidence> {
   const before = await probeBaseline(stage, target, payloadOf(target));
@@ -29,7 +30,14 @@ export async function verifyByRoundTrips(stage: Stage, target: Target, shape: ()
 
 /** The links are healed once their round-trip times no longer show the defect. */
 export async function verifyHealByRoundTrips(capability: LinkQualities, target: Target): Promise<Evidence> {
-  const times = roundTrips(await capability.probe(linksOf(target), payloadOf(target)));
+  // A busy host only ever makes a probe slower, so a slow round is repeated.
+  for (let round = 1; ; round++) {
+    const evidence = evaluateHeal(target, roundTrips(await capability.probe(linksOf(target), payloadOf(target))));
+    if (evidence.proven || evidence.unmeasurable || round === maxHealRounds) return evidence;
+  }
+}
+
+function evaluateHeal(target: Target, times: readonly number[]): Evidence {
   const measured = { answers: times.length, medianMs: median(times), mostMs: times.at(-1) ?? null };
   if (times.length === 0) return unmeasurable('no probe over the links got a reply', measured);
   const what = `round trips of ${times[0]} to ${times.at(-1)} ms over the healed links`;

@@ -220,6 +220,21 @@ describe('evidence', () => {
     expect(await time.run(link().inject(stage, target))).toMatchObject(expected);
   });
 
+  test.each([
+    [1, true],
+    [Number.POSITIVE_INFINITY, false],
+  ])('of a healed link whose next %d probes are slow', async (slowProbes, isProven) => {
+    const time = new VirtualTime();
+    const cluster = new FakeCluster(time, 3);
+    const stage = { cluster, time, signal: new AbortController().signal };
+    const { probe } = cluster.linkQualities;
+    let probes = 0;
+    cluster.linkQualities.probe = async (links) =>
+      (await probe(links)).map((one) => (probes++ < slowProbes ? { ...one, roundTripMs: 300 } : one));
+    const target = { trouble: 'delay', delayMs: 250, links: [['n1', 'n2']] } as const;
+    expect(await time.run(link().heal(stage, target))).toMatchObject({ proven: isProven });
+  });
+
   test('of a partition: silence proves nothing if no other link replies and none did before', async () => {
     const { inject } = await injectAndHeal(
       partition('isolate-one'),
