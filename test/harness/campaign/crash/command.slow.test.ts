@@ -103,11 +103,21 @@ describe.runIf(canTrace)('crash points', { timeout: 300_000 }, () => {
     expect(result).toMatchObject({ exitCode: 2, why: expect.stringContaining('outside the data directory') });
   });
 
+  const raftAt = (role: string, ...more: string[]) => {
+    const at = `--at=load on ${role}: before the sync of log.log (after its write) #2`;
+    return json('run', '--system=raft-kv', '--nodes=3', '--workload=set', '--rate=100', at, ...more);
+  };
+
   test('a crash of all nodes shows what replication hides', async () => {
-    const at = '--at=load on follower: before the sync of log.log (after its write) #2';
-    const args = ['run', '--system=raft-kv', '--nodes=3', '--workload=set', '--rate=100', '--nemesis=power:all', at];
-    const { diagnosis, crash: record, why } = await json(...args, '--bug=ack-before-fsync');
+    // The leader flushes first. When a follower does, another node may have the writes on its disk, and keep them.
+    const { diagnosis, crash: record, why } = await raftAt('leader', '--nemesis=power:all', '--bug=ack-before-fsync');
     expect(diagnosis?.kind, why).toBe('lost write');
     expect(record.crashes[0].nodes).toHaveLength(3);
+  });
+
+  test('a correct cluster survives the crash of a follower', async () => {
+    const { verdict, crash: record, why } = await raftAt('follower', '--nemesis=power');
+    expect(verdict, why).toBe('pass');
+    expect(record.crashes[0].nodes).toHaveLength(1);
   });
 });
