@@ -1,4 +1,4 @@
-/** Bugs that need large values, a graceful stop or a shard that is down, on real processes. */
+/** Bugs that need large values or a graceful stop, which are not simulated. */
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
@@ -36,18 +36,6 @@ describe('graceful-restart', () => {
     expect(verdict).toBe('undecided');
     expect(why).toContain('only ended a wrapper');
   });
-});
-
-test('the first walk with power catches a store that never syncs', async () => {
-  const flags = '--nodes 1 --workload register --nemesis random-walk,pause,power --rate 100 --time-limit 4s';
-  expect(await run(`${flags} --option behavior=never-syncs`)).toMatchObject({ verdict: 'violation' });
-});
-
-test('keys that stay unavailable beyond the bound do not pass, and are named', async () => {
-  const flags = '--nodes 3 --workload register --nemesis kill:n1=5s --rate 60 --time-limit 7s --progress-within 2s';
-  const { verdict, why } = await run(flags);
-  expect(verdict).toBe('undecided');
-  expect(why).toMatch(/^no operation on the keys? "r\w+".* although 2 of 3 nodes were healthy/);
 });
 
 describe('the search sends values as large as the server accepts', () => {

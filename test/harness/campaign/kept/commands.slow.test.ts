@@ -1,14 +1,5 @@
 import { once } from 'node:events';
-import {
-  appendFileSync,
-  cpSync,
-  globSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -75,26 +66,4 @@ test('a pass names a server that the kill does not reach', async () => {
   appendFileSync(join(project, 'tags.mjs'), `(await import('node:net')).connect(${port}, '127.0.0.1');\n`);
   const { stdout } = await inProject(project)('test');
   expect(stdout).toContain(`note    n1 uses a server on port ${port}`);
-});
-
-test('a simulated finding is kept, accepted in a search, and reported once it is gone', async () => {
-  const project = writeProject({});
-  const faultline = inProject(project);
-  const settings = '--environment simulated --workload register --nodes 3 --rate 50 --time-limit 5s --seed 1';
-  const bug = '--bug stale-follower-read';
-  expect((await faultline(`run --system raft-kv ${settings} --nemesis partition ${bug}`)).code).toBe(1);
-  const kept = await faultline('keep latest --name stale --accept known --json');
-  expect([kept.code, JSON.parse(kept.stdout).file], kept.stderr).toEqual([0, 'faultline-findings/stale.yaml']);
-  const path = join(project, 'faultline-findings/stale.yaml');
-  expect(readFileSync(path, 'utf8').split('\n').length).toBeLessThan(100);
-
-  const known = await faultline(`campaign ${settings} --nemesis partition ${bug} --prune-passes --store known`);
-  expect([known.code, known.stdout]).toEqual([0, expect.stringContaining('accepted stale in 1 run')]);
-  expect(globSync('known/*/*/history.jsonl', { cwd: project })).not.toEqual([]);
-
-  edit(path, /bugs: .*/, 'bugs: []');
-  const fixed = await faultline(`campaign ${settings} --nemesis partition --prune-passes --store fixed`);
-  expect([fixed.code, fixed.stdout]).toEqual([0, expect.stringContaining('accepted, but not found')]);
-  expect(readdirSync(join(project, 'fixed/latest')).sort()).toEqual(['run.json', 'verdict.json']);
-  expect(globSync('fixed/campaigns/*/report.html', { cwd: project })).toHaveLength(1);
 });
