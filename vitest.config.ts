@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { FileDurations } from './test/support/file-durations.ts';
 import { LongestFirst } from './test/support/longest-first.ts';
 import { StuckFiles } from './test/support/stuck-files.ts';
 
@@ -9,7 +10,6 @@ const isolated = 'test/**/*.isolated.test.ts';
 const vite = 'test/**/*.vite.test.ts';
 const slow = 'test/**/*.slow.test.ts';
 const isolatedSlow = 'test/**/*.isolated.slow.test.ts';
-const waiting = 'test/**/*.waiting.slow.test.ts';
 
 const seeded = 'test/support/seed-properties.ts';
 const globalSetup = 'test/support/slow-setup.ts';
@@ -43,11 +43,10 @@ export default defineConfig({
       project({
         name: 'slow',
         include: [slow],
-        exclude: [isolatedSlow, waiting],
+        exclude: [isolatedSlow],
         maxConcurrency: 2,
         ...sharedSlowProcess,
       }),
-      project({ name: 'waiting', include: [waiting], maxConcurrency: 2, ...sharedSlowProcess }),
       project({ name: 'isolated-slow', include: [isolatedSlow], maxConcurrency: 2, ...ownProcess }),
     ],
     exclude: ['**/node_modules/**'],
@@ -56,7 +55,7 @@ export default defineConfig({
     hookTimeout: 300_000,
     maxWorkers: availableParallelism(),
     sequence: { sequencer: LongestFirst },
-    reporters: ['minimal', 'json', new StuckFiles()],
+    reporters: ['minimal', 'json', new StuckFiles(), new FileDurations()],
     outputFile: 'node_modules/.cache/test-results/quick.json',
     coverage: {
       include: ['{checkers,harness,nemesis,system-under-test}/**/*.{ts,tsx}'],

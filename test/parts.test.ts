@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { filesOf, partNames, parts, slowFiles } from './support/parts.ts';
+import { filesOf, partNames, parts, samples, slowFiles } from './support/parts.ts';
 
 const files = slowFiles().sort();
 
-test('every slow test is in exactly one part, and CI omits only third-party and arm64', () => {
-  expect(partNames.flatMap(filesOf).sort()).toEqual(files);
+test('every slow test is in one part, the samples are also in core, and CI omits only third-party and arm64', () => {
+  expect(partNames.flatMap(filesOf).sort()).toEqual([...files, ...samples].sort());
   expect(['ci', 'third-party', 'arm64'].flatMap(filesOf).sort()).toEqual(files);
 });
 

@@ -6,7 +6,7 @@ on:
       part:
         description: The slow tests to run; see CONTRIBUTING.md.
         type: string
-        default: ci
+        default: changed
       sanitize:
         description: Builds the C code with sanitizers.
         type: boolean
@@ -33,6 +33,9 @@ jobs:
       options: --privileged --init --volume /var/lib/docker
     steps:
       - uses: actions/checkout@v5
+        with:
+          # A pull request is compared with origin/main. A push to main has no base, and runs every part of CI.
+          fetch-depth: 0
       # .ci/prepare needs it for MySQL, MongoDB, Valkey, Consul, a current Compose, ruff, mypy and the other versions of Node.
       - uses: mamba-org/setup-micromamba@v2
         with:

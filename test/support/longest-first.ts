@@ -1,21 +1,32 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Files in real time that take minutes. */
+/** Files in real time that take a minute or more, by the durations that `.ci/run` prints. */
 const longest = [
   'package/applications',
+  'tests/own-tests',
   'docs/tutorial',
+  'jobs/suite',
   'race/suite',
+  'attribution/late-work',
+  'docker/images',
   'hits/hits',
-  'package/package',
   'derive/command',
+  'replay/command',
+  'package/package',
   'plug-in/etcd',
+  'run/speed',
+  'tracer/servers',
+  'environments/docker',
+  'kept/commands',
+  'designs/designs',
+  'compose/project',
+  'ssh/restore',
   'crash/command',
   'plug-in/databases',
+  'race/command',
+  'tracking/sql',
   'race/reduction',
-  'tracer/servers',
   'runtime/contract-versions',
-  'docs/pictures',
-  'cli/exit-and-heal',
 ];
 
 /** A clean clone has no recorded durations, and Vitest then starts the largest files first, which are not the longest. */

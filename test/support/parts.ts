@@ -1,11 +1,11 @@
-/** The named parts of the slow tests. CONTRIBUTING.md says which sources each one covers. */
+/** The named parts of the slow tests. `affected-parts.ts` has the sources that each one covers. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Path prefixes. A file belongs to the part with its longest prefix. */
 export const parts: Readonly<Record<string, readonly string[]>> = {
   core: ['test/'],
-  checkers: ['test/checkers/', 'test/harness/cli/check/', 'test/harness/in-process/'],
+  checkers: ['examples/in-process/', 'test/checkers/', 'test/harness/cli/check/', 'test/harness/in-process/'],
   simulator: ['test/harness/simulator/'],
   'plug-ins': [
     'test/harness/cli/init/',
@@ -40,7 +40,8 @@ export const parts: Readonly<Record<string, readonly string[]>> = {
     'test/harness/environments/external.',
     'test/harness/environments/ssh/',
   ],
-  package: ['examples/', 'test/docs/', 'test/harness/package/'],
+  package: ['examples/', 'test/harness/package/'],
+  docs: ['test/docs/'],
   arm64: ['test/harness/tracer/arm64/'],
   'third-party': [
     'test/harness/package/applications.',
@@ -58,10 +59,23 @@ export const parts: Readonly<Record<string, readonly string[]>> = {
 
 export const partNames = Object.keys(parts);
 
-const partSets: Readonly<Record<string, readonly string[]>> = {
-  all: partNames,
-  ci: partNames.filter((name) => name !== 'third-party' && name !== 'arm64'),
-};
+/** The others run at night, or by name. */
+export const ciParts = partNames.filter((name) => name !== 'third-party' && name !== 'arm64');
+
+const partSets: Readonly<Record<string, readonly string[]>> = { all: partNames, ci: ciParts };
+
+/** Every part depends on the sources of `core`, so it also takes a short real run from each of these. */
+export const samples: readonly string[] = [
+  'test/harness/campaign/crash/restarts.slow.test.ts',
+  'test/harness/campaign/work/other-code.slow.test.ts',
+  'test/harness/config/own-workload.slow.test.ts',
+  'test/harness/environments/docker/raft-kv.slow.test.ts',
+  'test/harness/environments/external.slow.test.ts',
+  'test/harness/race/scope.slow.test.ts',
+  'test/harness/run/applications.slow.test.ts',
+];
+
+export const isRealTime = (file: string): boolean => file.endsWith('.slow.test.ts');
 
 export const slowFiles = (): string[] =>
   globSync(['test/**/*.{long,isolated,vite,slow}.test.ts', 'examples/**/*.test.ts'], {
@@ -76,13 +90,16 @@ const longestFirst = Object.entries(parts)
 export const partOf = (file: string): string | undefined =>
   longestFirst.find(({ prefix }) => file.startsWith(prefix))?.name;
 
+export const isInPart = (file: string, part: string): boolean =>
+  partOf(file) === part || (part === 'core' && samples.includes(file));
+
 /** `word` names a part or a set of parts, or is a piece of a path with a slash. Throws if it selects nothing. */
 export function filesOf(word: string): string[] {
   const names = partSets[word] ?? [word];
   const isSelected = (file: string): boolean =>
-    word.includes('/') ? file.includes(word) : names.some((name) => name === partOf(file));
+    word.includes('/') ? file.includes(word) : names.some((name) => isInPart(file, name));
   const files = slowFiles().filter(isSelected);
   if (files.length > 0) return files;
-  const known = [...partNames, ...Object.keys(partSets)].join(', ');
+  const known = [...partNames, ...Object.keys(partSets), 'changed'].join(', ');
   throw new Error(`expected the path of slow tests, or one of ${known}; found '${word}'`);
 }

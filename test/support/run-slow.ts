@@ -1,30 +1,32 @@
 /**
- * `npm run test:slow -- [PART OR PATH...] [OPTIONS OF VITEST]`. Tests in real time fail if they are starved, so each has
- * a core. They wait for part of their time, which the tests that only compute use at a lower priority.
+ * `npm run test:slow -- [changed | PART | PATH...] [OPTIONS OF VITEST]`. Tests in real time fail if they are starved, but
+ * wait for over half of their time, so three of them share two cores. Tests that only compute use the rest at a lower
+ * priority.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { execa } from 'execa';
-import { filesOf, partNames, partOf } from './parts.ts';
+import { describeSelection, selectionOf } from './selection.ts';
 
 const niceness = '8';
 
 const given = process.argv.slice(2);
 const firstOption = given.findIndex((word) => word.startsWith('-'));
-const selection = firstOption === -1 ? given : given.slice(0, firstOption);
-const files = new Set((selection.length === 0 ? ['all'] : selection).flatMap(filesOf));
+const words = firstOption === -1 ? given : given.slice(0, firstOption);
+const selection = selectionOf(words.length === 0 ? ['all'] : words);
+console.log(describeSelection(selection));
 
 function vitest(name: string, projects: readonly string[], workers: number): string[] {
   return [
     'vitest',
     'run',
-    ...files,
+    ...selection.files,
     // A part or a shard may have no file for these projects.
     '--passWithNoTests',
     ...projects.map((project) => `--project=${project}`),
     `--maxWorkers=${workers}`,
     `--outputFile=node_modules/.cache/test-results/${name}.json`,
-    ...given.slice(selection.length),
+    ...given.slice(words.length),
   ];
 }
 
@@ -34,9 +36,7 @@ await import('../../harness/package/build.ts');
 const cores = availableParallelism();
 const run = execa({ stdio: 'inherit', preferLocal: true, reject: false });
 // `vite` has the examples of `checkObject`, whose shrinking ends after a time limit.
-const realTime = run`${vitest('real-time', ['slow', 'isolated-slow', 'vite'], cores)}`;
-// These need less than half a core.
-const waiting = run`${vitest('waiting', ['waiting'], Math.ceil(cores / 2))}`;
+const realTime = run`${vitest('real-time', ['slow', 'isolated-slow', 'vite'], Math.floor(1.5 * cores))}`;
 
 // Linux divides the CPU among sessions first (see "autogroup" in sched(7)), and nodes have their own. So a low priority
 // must be that of a whole session, which the terminal's signals do not reach.
@@ -47,12 +47,8 @@ if (existsSync(autogroup)) writeFileSync(autogroup, niceness);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => {
     realTime.kill(signal);
-    waiting.kill(signal);
     if (computing.exitCode === null) process.kill(-computing.pid!, signal);
   });
 
-const results = await Promise.all([realTime, waiting, computing]);
-const started = new Set([...files].map(partOf));
-const omitted = partNames.filter((name) => !started.has(name));
-if (omitted.length > 0) console.log(`parts that were not run: ${omitted.join(', ')}`);
+const results = await Promise.all([realTime, computing]);
 if (results.some(({ failed }) => failed)) process.exitCode = 1;

@@ -1,20 +1,29 @@
 /** `node totals.ts FAILED_STEPS`: the last lines of `.ci/run`, from the results that Vitest has written. */
-import { globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { JsonTestResults } from 'vitest/node';
+import { durationsPath } from './file-durations.ts';
 
 const reports: JsonTestResults[] = globSync('node_modules/.cache/test-results/*.json').map((path) =>
   JSON.parse(readFileSync(path, 'utf8')),
 );
 const files = reports
   .flatMap(({ testResults }) => testResults)
-  .map((file) => ({ ...file, name: relative('.', file.name), seconds: (file.endTime - file.startTime) / 1000 }));
+  .map((file) => ({ ...file, name: relative('.', file.name) }));
 const tests = files.flatMap(({ assertionResults }) => assertionResults);
 const count = (status: string): number => tests.filter((test) => test.status === status).length;
 
-console.log('the slowest files:');
-for (const { name, seconds } of files.toSorted((a, b) => b.seconds - a.seconds).slice(0, 10))
-  console.log(`${seconds.toFixed(0).padStart(5)} s  ${name}`);
+if (existsSync(durationsPath)) {
+  // The numbers are padded, so the lines sort by them.
+  const slowest = readFileSync(durationsPath, 'utf8').trimEnd().split('\n').sort().reverse().slice(0, 20);
+  console.log(`the slowest files; ${durationsPath} has all:\n${slowest.join('\n')}`);
+}
+
+// A program that `.ci/prepare` has not installed shows here.
+for (const { name, assertionResults } of files) {
+  const skipped = assertionResults.filter(({ status }) => status === 'skipped');
+  if (skipped.length > 0) console.log(`skipped: ${skipped.length} in ${name}`);
+}
 
 for (const { name, message, assertionResults } of files.filter(({ status }) => status === 'failed')) {
   const failed = assertionResults.filter(({ status }) => status === 'failed').map(({ fullName }) => fullName);
