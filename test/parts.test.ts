@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { filesOf, partNames, parts, samples, slowFiles } from './support/parts.ts';
 
-const files = slowFiles().sort();
+const files = slowFiles.toSorted();
 
 test('every slow test is in one part, the samples are also in core, and CI omits only third-party and arm64', () => {
   expect(partNames.flatMap(filesOf).sort()).toEqual([...files, ...samples].sort());

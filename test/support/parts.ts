@@ -77,11 +77,13 @@ export const samples: readonly string[] = [
 
 export const isRealTime = (file: string): boolean => file.endsWith('.slow.test.ts');
 
-export const slowFiles = (): string[] =>
-  globSync(['test/**/*.{long,isolated,vite,slow}.test.ts', 'examples/**/*.test.ts'], {
+export const slowFiles: readonly string[] = globSync(
+  ['test/**/*.{long,isolated,vite,slow}.test.ts', 'examples/**/*.test.ts'],
+  {
     cwd: join(import.meta.dirname, '../..'),
     exclude: ['**/node_modules'],
-  });
+  },
+);
 
 const longestFirst = Object.entries(parts)
   .flatMap(([name, prefixes]) => prefixes.map((prefix) => ({ name, prefix })))
@@ -98,7 +100,7 @@ export function filesOf(word: string): string[] {
   const names = partSets[word] ?? [word];
   const isSelected = (file: string): boolean =>
     word.includes('/') ? file.includes(word) : names.some((name) => isInPart(file, name));
-  const files = slowFiles().filter(isSelected);
+  const files = slowFiles.filter(isSelected);
   if (files.length > 0) return files;
   const known = [...partNames, ...Object.keys(partSets), 'changed'].join(', ');
   throw new Error(`expected the path of slow tests, or one of ${known}; found '${word}'`);

@@ -28,20 +28,19 @@ export const referencesOfClone = (): References =>
 
 /** `changes` is a string if they are unknown, and then says why. */
 export function selectChanged(changes: Changes | string, references?: References): Selection {
-  const all = slowFiles();
-  const ofCi = all.filter((file) => ciParts.some((part) => isInPart(file, part)));
+  const ofCi = slowFiles.filter((file) => ciParts.some((part) => isInPart(file, part)));
   const whyOmitted = 'no changed file affects them';
   if (typeof changes === 'string')
     return { files: new Set(ofCi), reasons: [`everything, because ${changes}`], whyOmitted };
 
   const { base, paths, commits } = changes;
-  const files = new Set(all.filter((file) => paths.includes(file)));
+  const files = new Set(slowFiles.filter((file) => paths.includes(file)));
   const reasons = [`${counted(paths.length, 'file')} changed since ${base}`];
   const add = (more: readonly string[], reason: string): void => {
     for (const file of more) files.add(file);
     reasons.push(reason);
   };
-  const filesOfPart = (part: string): string[] => all.filter((file) => isInPart(file, part));
+  const filesOfPart = (part: string): string[] => slowFiles.filter((file) => isInPart(file, part));
 
   const unnamed = paths.filter((path) => partsAffectedBy(path) === undefined);
   if (unnamed.length > 0) add(ofCi, `everything, because no rule limits the effect of ${listed(unnamed)}`);
@@ -71,15 +70,14 @@ const usersOf = (paths: readonly string[], tests: readonly string[], references:
   });
 
 export function describeSelection({ files, reasons, whyOmitted }: Selection): string {
-  const all = slowFiles();
   const omissions = partNames.flatMap((part) => {
-    const own = all.filter((file) => partOf(file) === part);
+    const own = slowFiles.filter((file) => partOf(file) === part);
     const omitted = own.filter((file) => !files.has(file));
     const why = ciParts.includes(part) ? whyOmitted : 'they run at night, or by name';
     return omitted.length === 0 ? [] : [`${part}, ${omitted.length} of ${counted(own.length, 'file')}: ${why}`];
   });
   return [
-    `slow tests: ${files.size} of ${all.length} files`,
+    `slow tests: ${files.size} of ${slowFiles.length} files`,
     ...reasons.map((reason) => `  ${reason}`),
     ...(omissions.length > 0 ? ['left out:'] : []),
     ...omissions.map((omission) => `  ${omission}`),
