@@ -34,11 +34,12 @@ async function execute(child: RunProcess, call: RunCall, signal: AbortSignal, ki
   const summary = await child.receive();
   if (summary !== undefined && 'trial' in summary) return child.exited.then(() => ({ kind: 'trial', ...summary }));
   if (summary !== undefined && call.isShared) return { kind: 'summary', summary };
-  const { stderr, exitCode } = await child.exited;
+  const { stderr, exitCode, signal: killedBy } = await child.exited;
   const why = causeIn(stderr ?? '');
-  const exit = `the run exited with code ${exitCode}`;
+  const exit = killedBy === undefined ? `the run exited with code ${exitCode}` : `the run ended with ${killedBy}`;
   if (summary === undefined) {
-    const isInterrupted = signal.aborted && (call.isShared || exitCode === undefined);
+    // Ctrl-C kills a run that has no handler yet, and this process may see that before its own signal.
+    const isInterrupted = killedBy === 'SIGINT' || (signal.aborted && (call.isShared || exitCode === undefined));
     return isInterrupted ? { kind: 'interrupted' } : { kind: 'error', why: why ?? `${exit} and no message` };
   }
   if (exitCode !== exitCodes.error || summary.infrastructureError !== undefined) return { kind: 'summary', summary };
