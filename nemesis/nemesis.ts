@@ -472,7 +472,7 @@ async function hold(fault: Fault, target: Json, passed: Promise<unknown>, stage:
 }
 
 /** Retries until the heal is verified or unmeasurable. Anything left over is handled by `healAll`. */
-async function healUntilProven(fault: Fault, target: Json, stage: Stage): Promise<Evidence> {
+export async function healUntilProven(fault: Fault, target: Json, stage: Stage): Promise<Evidence> {
   const deadlineMs = stage.time.nowMs() + healTimeoutMs;
   for (;;) {
     const evidence = await evidenceOf(() => fault.heal(stage, target));

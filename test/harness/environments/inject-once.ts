@@ -5,6 +5,7 @@ import { sleep } from '../../../harness/support/time.ts';
 import type { Cluster } from '../../../nemesis/cluster.ts';
 import type { Evidence, Json } from '../../../nemesis/fault.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
+import { healUntilProven } from '../../../nemesis/nemesis.ts';
 import { parseNemesis } from '../../../nemesis/parse-nemesis.ts';
 import { stream } from '../../../nemesis/random.ts';
 import { targetingContext } from '../../nemesis/targeting-context.ts';
@@ -32,7 +33,7 @@ function clearTargets({ nodes }: Cluster): Readonly<Record<string, object>> {
   };
 }
 
-/** Injects and heals one fault in real time, and returns the evidence of both. */
+/** Injects one fault in real time, heals it as a run does, and returns the evidence of both. */
 export async function injectOnce(
   name: string,
   cluster: Cluster,
@@ -49,7 +50,7 @@ export async function injectOnce(
   const drawn = fault.aim(targetingContext(cluster, stream(11, fault.name))) as object;
   const target = { ...drawn, ...clearTargets(cluster)[name] } as Json;
   const evidence = await fault.inject(stage, target);
-  return { evidence, healed: await fault.heal(stage, target) };
+  return { evidence, healed: await healUntilProven(fault, target, stage) };
 }
 
 /** Disk faults are visible only while there are writes. */
