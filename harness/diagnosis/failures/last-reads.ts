@@ -93,6 +93,8 @@ export function firstDisappearance(history: History, adds: readonly number[]): D
   return found.sort((a, b) => rank(a) - rank(b) || b.seen - a.seen)[0];
 }
 
+export const isRead = ({ f, names }: History, op: number): boolean => f[op] === names.find('read');
+
 const nameOf = (value: Value): unknown => (typeof value === 'object' ? canonical(value) : value);
 
 export function elementsOf(history: History, op: number): readonly Value[] {

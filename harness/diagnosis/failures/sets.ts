@@ -17,8 +17,8 @@ import {
 import type { Evidence } from './evidence.ts';
 import { fieldsOf } from './fields.ts';
 import { firstFailure } from './first-failure.ts';
-import { elementsOf, firstDisappearance, LastReads } from './last-reads.ts';
-import { undelivered } from './undelivered.ts';
+import { elementsOf, firstDisappearance, isRead, LastReads } from './last-reads.ts';
+import { lostAdditions, undelivered } from './undelivered.ts';
 
 /** Explains a finding of `set-full`. */
 export const setFailure = (evidence: Evidence): Failure | undefined =>
@@ -30,7 +30,7 @@ export const gossipFailure = (evidence: Evidence): Failure | undefined =>
 
 function lost(evidence: Evidence): Failure | undefined {
   const { history } = evidence;
-  const missed = evidence.affected('lost');
+  const missed = lostAdditions(evidence);
   if (missed.length === 0) return undefined;
   const last = new LastReads(history, missed);
   const lostAdds = missed.filter((add) => last.isLost(add));
@@ -141,24 +141,27 @@ function phantom(evidence: Evidence): Failure | undefined {
   const affected = failed.length > 0 ? failed : evidence.affected('unexpected');
   if (affected.length === 0) return undefined;
   const [example] = evidence.examples(failed.length > 0 ? 'phantom' : 'unexpected');
-  const [first, read = first] = example?.operations ?? affected;
+  // An example is in history order, and the read may have started before the addition.
+  const cited = example?.operations ?? affected.slice(0, 1);
+  const read = cited.find((op) => isRead(history, op));
+  const add = cited.find((op) => !isRead(history, op));
   const element = example?.fields.element;
-  if (failed.length === 0 || first === undefined || read === undefined) {
+  if (failed.length === 0 || add === undefined) {
     return buildFailure(history, {
       kind: 'phantom value',
       headline: phantomHeadline(affected.length),
       what: 'reads of unwritten values',
       affected,
       culprit: read === undefined || element === undefined ? read : { op: read, answer: `contains ${element}` },
-      witnesses: [first],
+      witnesses: [add],
     });
   }
-  const answer = `contains ${formatValue(history.values.get(history.input[first]!))}`;
+  const answer = `contains ${formatValue(history.values.get(history.input[add]!))}`;
   return buildFailure(history, {
     ...failedWritesTookEffect(affected.length),
     affected,
-    culprit: { op: read, answer },
-    causes: [first],
+    culprit: read === undefined ? add : { op: read, answer },
+    causes: [add],
   });
 }
 

@@ -1,4 +1,4 @@
-import { type History, OK } from '../../../checkers/history/history.ts';
+import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import { isFinal } from '../../../checkers/properties/common/final-reads.ts';
@@ -7,15 +7,24 @@ import type { Failure } from '../failure.ts';
 import { formatList } from '../grammar.ts';
 import { buildFailure, counted } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
-import { elementsOf } from './last-reads.ts';
+import { elementsOf, isRead } from './last-reads.ts';
 
 const maxNamedNodes = 3;
 const maxListedElements = 5;
 
+/**
+ * The checker also counts an element as lost if it should never have appeared. It then names the read that saw the
+ * element, or its failed addition.
+ */
+export function lostAdditions(evidence: Evidence): number[] {
+  const { history } = evidence;
+  return evidence.affected('lost').filter((op) => !isRead(history, op) && history.outcome[op] !== FAILED);
+}
+
 /** Explains elements that did not reach every node, by the nodes whose last reads miss them. */
 export function undelivered(evidence: Evidence): Failure | undefined {
   const { history, cited } = evidence;
-  const adds = evidence.affected('lost').filter((op) => history.names.get(history.f[op]!) !== 'read');
+  const adds = lostAdditions(evidence);
   if (adds.length === 0) return undefined;
   const gaps = gapsOf(history, adds);
   const add = cited.find((op) => adds.includes(op)) ?? adds[0]!;
@@ -40,7 +49,7 @@ export function undelivered(evidence: Evidence): Failure | undefined {
 const addedBy = (history: History, add: number): string => canonical(history.values.get(history.input[add]!));
 
 const readsOf = (history: History): number[] =>
-  [...history.f.keys()].filter((op) => history.names.get(history.f[op]!) === 'read' && history.outcome[op] === OK);
+  [...history.f.keys()].filter((op) => isRead(history, op) && history.outcome[op] === OK);
 
 /** The final reads, or else the last read, that miss the elements of some of these adds. */
 function gapsOf(history: History, adds: readonly number[]): { read: number; adds: number[] }[] {
