@@ -2,12 +2,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { writeReport } from '../report/write-report.ts';
+import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
+import { verdictLine } from '../store/run-summary.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { UsageError } from '../support/errors.ts';
-import { exitCodes } from '../support/exit-codes.ts';
+import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
-import { type Command, flag, requiredText } from './command.ts';
+import { type Command, flag, logToStderr, requiredText } from './command.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline report RUN`: regenerates a run's HTML report from its files. */
@@ -17,12 +19,25 @@ export const report: Command = {
       .positional('run', { type: 'string', describe: "the directory of a run or of races, or 'latest'" })
       .option('open', { type: 'boolean', describe: 'open the report in the browser' }),
   async run(args) {
-    const path = await writeReport(reportDirectory(requiredText(args, 'run'), requiredText(args, 'store')));
+    const directory = reportDirectory(requiredText(args, 'run'), requiredText(args, 'store'));
+    let failure: string | undefined;
+    const path = await writeReport(directory, (message) => {
+      failure = message;
+    });
+    if (failure !== undefined) return printVerdictInstead(directory, failure);
     process.stdout.write(`${oneLine(path)}\n`);
     if (flag(args, 'open')) await open(path);
     return exitCodes.pass;
   },
 };
+
+async function printVerdictInstead(directory: string, failure: string): Promise<number> {
+  logToStderr(`faultline: ${failure}`);
+  const read = await readVerdictRecord(directory);
+  if (!read.ok) return exitCodes.error;
+  process.stdout.write(`${verdictLine(read.record)}\n`);
+  return exitCodes[mostSevere([read.record.verdict, 'error'])];
+}
 
 /** A run from a worker may have a report but no history to rebuild it from. */
 function reportDirectory(given: string, store: string): string {

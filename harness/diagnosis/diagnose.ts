@@ -5,6 +5,7 @@ import type { Finding } from '../store/run-record.ts';
 import { afterCrashPoint } from './crash-point.ts';
 import { describeDifferingReplica } from './differing-replica.ts';
 import type { Failure, Proof } from './failure.ts';
+import { fallbackDiagnosis } from './fallback.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { faultEpisodesOf, hasEffect } from './fault-episodes.ts';
 import { type FoundFailure, firstFailureOf } from './found-failures.ts';
@@ -25,7 +26,15 @@ export interface FailedRun {
 }
 
 /** Diagnoses a run's first failure (see `firstFailure`). Undefined if there is no violation. */
-export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | undefined {
+export function diagnose(failed: FailedRun): Diagnosis | undefined {
+  try {
+    return diagnoseOrThrow(failed);
+  } catch (error) {
+    return fallbackDiagnosis(failed.findings, failed.facts.endNs, error);
+  }
+}
+
+export function diagnoseOrThrow({ history, findings, facts }: FailedRun): Diagnosis | undefined {
   const first = firstFailureOf(findings, history);
   if (first === undefined) return undefined;
   const { failure, finding, others } = first;
@@ -105,10 +114,10 @@ function associationOf({ proof, affected }: Failure, episodes: readonly FaultEpi
   };
 }
 
-/** Returns the stored diagnosis, unless it is missing or outdated and can be derived again from the history. */
+/** Returns the stored diagnosis, unless it is missing, outdated or a fallback, and can be derived again from the history. */
 export function currentDiagnosis(stored: Diagnosis | undefined, failed: FailedRun): Diagnosis | undefined {
   if (stored === undefined) return diagnose(failed);
-  if ((stored.revision ?? 1) >= diagnosisRevision) return stored;
+  if ((stored.revision ?? 1) >= diagnosisRevision && !stored.isFallback) return stored;
   const isComplete = stored.operations.every(({ operation }) => opAt(failed.history, operation) >= 0);
   const derived = isComplete ? diagnose(failed) : undefined;
   return derived === undefined

@@ -80,7 +80,7 @@ function nodesOf(history: History): string[] {
   return [...names].sort();
 }
 
-function lastNs({ length, invokedNs, completedNs, named }: History): number {
+export function lastNs({ length, invokedNs, completedNs, named }: History): number {
   let last = named.at(-1)?.time ?? 0;
   for (let op = 0; op < length; op++) {
     const ended = completedNs[op]!;

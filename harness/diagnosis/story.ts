@@ -5,6 +5,7 @@ import { describeFault, describeFaultEnd } from './describe-fault.ts';
 import { describeOperation } from './describe-operation.ts';
 import { triggerSuffix } from './describe-trigger.ts';
 import type { Failure } from './failure.ts';
+import { describeCaughtError } from './fallback.ts';
 import { type FaultEpisode, faultEpisodesOf, hasEffect } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
 import { leaderLines } from './leader-lines.ts';
@@ -71,6 +72,14 @@ export function storyOf({ failure, episodes, all }: StoryInput, history: History
 
 /** The story with every fault of the run, for a run that has only those that matter. */
 export function withAllFaults(story: readonly StoryLine[], facts: RunFacts): StoryLine[] {
+  try {
+    return replaceFaults(story, facts);
+  } catch (error) {
+    return [...story, { atNs: facts.endNs, text: describeCaughtError('the other faults could not be shown', error) }];
+  }
+}
+
+function replaceFaults(story: readonly StoryLine[], facts: RunFacts): StoryLine[] {
   const all = faultEpisodesOf(facts).filter(hasEffect);
   const isOfFault = ({ atNs, operation, role }: StoryLine): boolean =>
     (operation ?? role) === undefined && all.some(({ fromNs, lastNs }) => fromNs === atNs || lastNs === atNs);

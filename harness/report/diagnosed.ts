@@ -20,7 +20,7 @@ export function withDiagnosis(
   const diagnosis = currentDiagnosis(verdict.diagnosis, { history, findings: verdict.findings, facts });
   if (diagnosis === undefined) return { verdict, spans };
   const updated = { ...verdict, diagnosis };
-  const isolation = isolationIn(history, updated);
+  const isolation = diagnosis.isFallback ? undefined : isolationIn(history, updated);
   const issue = { ...faultFactsOf(facts), versionLines: [] };
   return { verdict: updated, spans, issue, ...(isolation && { isolation }) };
 }

@@ -78,7 +78,7 @@ const unescaped = (code: string) => ({ dangerouslySetInnerHTML: { __html: code }
 /** Favours speed, because the data is already packed tightly. */
 const compressionLevel = 4;
 
-function dataElement(id: string, data: Uint8Array): Content {
+export function dataElement(id: string, data: Uint8Array): Content {
   const base64 = deflateRawSync(data, { level: compressionLevel }).toString('base64');
   return h('script', { type: 'application/octet-stream', id, ...unescaped(base64) });
 }

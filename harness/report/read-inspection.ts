@@ -58,7 +58,7 @@ export const inspectionOfHistory = (history: History, verdict: Report['verdict']
 
 /** A verdict stores only their number. */
 function affectedIn(history: History, verdict: Report['verdict']): readonly Affected[] {
-  if (verdict?.diagnosis === undefined) return [];
+  if (verdict?.diagnosis === undefined || verdict.diagnosis.isFallback) return [];
   const failure = firstFailureOf(verdict.findings, history)?.failure;
   return failure?.headline === verdict.diagnosis.headline ? failure.affected : [];
 }

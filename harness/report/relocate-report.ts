@@ -3,6 +3,7 @@ import type { RunRecord } from '../store/run-record.ts';
 import { unpackInspection } from './data/inspection.ts';
 import { unpackOperations, unpackReport } from './data/report.ts';
 import { html } from './html.ts';
+import { plainPage, plainPageId, plainPageSchema } from './plain-page.ts';
 import { shippedBundle } from './shipped-bundle.ts';
 import { similarFailures } from './similar-failures.ts';
 
@@ -21,6 +22,8 @@ export interface Relocation {
  * data of `page` is used, so none of its markup or script survives. @throws if `page` is not a report
  */
 export async function relocatedReport(page: string, { directory, run, replay, problems }: Relocation): Promise<string> {
+  if (page.includes(tagOf(plainPageId)))
+    return plainPage(plainPageSchema.parse(JSON.parse(Buffer.from(dataIn(page, plainPageId)).toString())));
   const { replay: _, ...report } = unpackReport(dataIn(page, 'data'));
   const kind = report.verdict?.diagnosis?.kind;
   const relocated = {
@@ -35,8 +38,10 @@ export async function relocatedReport(page: string, { directory, run, replay, pr
   return html(relocated, await shippedBundle('report'));
 }
 
+const tagOf = (id: string): string => `<script type="application/octet-stream" id="${id}">`;
+
 function dataIn(page: string, id: string): Uint8Array {
-  const tag = `<script type="application/octet-stream" id="${id}">`;
+  const tag = tagOf(id);
   const at = page.indexOf(tag);
   if (at === -1) throw new Error(`expected an element with the id '${id}'`);
   const base64 = page.slice(at + tag.length, page.indexOf('<', at + tag.length));

@@ -1,5 +1,6 @@
 /** The story of a violation and the results of invariants as text, for the terminal and for CI. */
 import type { InvariantSummary } from '../../checkers/properties/applications/invariants.ts';
+import { describeCaughtError } from '../diagnosis/fallback.ts';
 import type { Diagnosis, ViolatedInvariant } from '../store/diagnosis.ts';
 import { seconds } from '../support/format.ts';
 import { oneLine, type Paint, painter, printable, table, verdictStyle } from '../support/terminal.ts';
@@ -10,8 +11,20 @@ const width = 80;
 const maxRows = 10;
 const plain = painter(false);
 
+/** Replaces a part of the output that throws with the error, so that the verdict around it is still printed. */
+export function linesOrError(part: string, lines: () => string[]): string[] {
+  try {
+    return lines();
+  } catch (error) {
+    return [describeCaughtError(`${part} could not be shown`, error)];
+  }
+}
+
 /** Highlights the culprit. For an invariant, its source and the offending rows come first. */
-export function storyLines(diagnosis: Diagnosis, paint: Paint = plain): string[] {
+export const storyLines = (diagnosis: Diagnosis, paint: Paint = plain): string[] =>
+  linesOrError('The story', () => formatStoryLines(diagnosis, paint));
+
+function formatStoryLines(diagnosis: Diagnosis, paint: Paint): string[] {
   const { story, invariant } = diagnosis;
   const times = story.map(({ atNs }) => seconds(atNs));
   const longest = Math.max(...times.map(({ length }) => length));

@@ -1,22 +1,45 @@
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
+import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
+import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { readRaceRecord } from '../store/race-record.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
+import { verdictLine } from '../store/run-summary.ts';
 import { kindOf } from '../store/stored-directory.ts';
+import { describeDiskError } from '../support/disk-errors.ts';
+import { UsageError } from '../support/errors.ts';
 import { html } from './html.ts';
 import { citedOperations } from './messages/focus.ts';
 import { readMessages } from './messages/read-messages.ts';
+import { plainPage } from './plain-page.ts';
 import { racePage } from './race/page.ts';
 import { readRunFiles, reportOfHistory } from './run-files.ts';
 import { shippedBundle } from './shipped-bundle.ts';
 
-/** Writes `report.html` from the other files of the directory, and returns its path. */
-export async function writeReport(directory: string): Promise<string> {
+const logFailure = (message: string): void => void process.stderr.write(`faultline: ${message}\n`);
+
+/**
+ * Writes `report.html` from the other files of the directory, and returns its path. If the page cannot be built, an
+ * earlier report stays, or else a plain page has the verdict and the error. @throws a disk error, or UsageError
+ */
+export async function writeReport(directory: string, onFailure = logFailure): Promise<string> {
   const path = join(directory, files.report);
-  await writeFileAtomic(path, await reportPage(directory));
+  const page = await reportPage(directory).catch((error: unknown) => {
+    if (error instanceof UsageError || describeDiskError(error) !== undefined) throw error;
+    const message = describeCaughtError('the report could not be built', error);
+    onFailure(message);
+    return existsSync(path) ? undefined : plainPageOf(directory, message);
+  });
+  if (page !== undefined) await writeFileAtomic(path, page);
   return path;
+}
+
+async function plainPageOf(directory: string, message: string): Promise<string> {
+  const read = await readVerdictRecord(directory);
+  return plainPage({ title: read.ok ? verdictLine(read.record) : basename(directory), message });
 }
 
 /** @throws UsageError for races without a readable record. An interrupted run has a page. */

@@ -2,6 +2,7 @@
 import { judge } from '../../checkers/checker.ts';
 import { readHistory } from '../../checkers/history/format.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
+import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import { injectionsOf } from '../schedule/notes.ts';
@@ -40,34 +41,45 @@ export function checkRun(
       ),
     );
   const checkMs = Math.round((nowMs() - startMs) * 1000) / 1000;
-  const { version, verdict, why, ...rest } = verdictOf(recordedRun, findings);
-  const analysis = verdictOnly ? {} : analysisOf(state, recordedRun, rest.findings, statements);
+  const record = verdictOf(recordedRun, findings);
+  const { version, verdict, why, ...rest } = record;
+  const { notes, ...analysis } = verdictOnly ? {} : analysisOf(state, recordedRun, record, statements);
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
-  return { version, verdict, why, ...analysis, ...rest, checkMs };
+  return { version, verdict, why, ...analysis, ...rest, ...(notes && { notes }), checkMs };
 }
 
-/** The diagnosis of a failure, the responses that may have been misinterpreted, and the latencies. */
+/**
+ * The diagnosis of a failure, the responses that may have been misinterpreted, and the latencies. After an error, only
+ * the diagnosis, and the verdict's notes with one about the error.
+ */
 function analysisOf(
   state: RunState,
   recordedRun: RecordedRun,
-  findings: Finding[],
+  { findings, notes = [] }: VerdictRecord,
   all: readonly RecordedStatement[] | undefined,
-): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers'> {
+): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers' | 'notes'> {
   const { history } = recordedRun;
   const facts = factsOf(history, recordedRun);
   const redactor = state.options.plan.system.application?.redactor;
   const statements = redactor && all && { all, redactor };
   const found = diagnose({ history, findings, facts: { ...facts, statements } });
-  const expected = expectation(state, findings);
-  const diagnosis = found && { ...found, ...(expected && { expected }) };
-  const violated = findings.filter(({ verdict }) => verdict === 'violation').flatMap(({ operations }) => operations);
-  const unusualAnswers = state.clients?.understood.unusualAmong(new Set(violated)) ?? [];
-  const disturbed = injectionsOf(facts.notes).map(({ fromNs, toNs }) => ({ fromNs, toNs: toNs ?? facts.endNs }));
-  return {
-    ...(diagnosis && { diagnosis }),
-    ...(unusualAnswers.length > 0 && { unusualAnswers }),
-    latencies: latenciesOf(history, disturbed),
-  };
+  try {
+    const expected = expectation(state, findings);
+    const diagnosis = found && { ...found, ...(expected && { expected }) };
+    const violated = findings.filter(({ verdict }) => verdict === 'violation').flatMap(({ operations }) => operations);
+    const unusualAnswers = state.clients?.understood.unusualAmong(new Set(violated)) ?? [];
+    const disturbed = injectionsOf(facts.notes).map(({ fromNs, toNs }) => ({ fromNs, toNs: toNs ?? facts.endNs }));
+    return {
+      ...(diagnosis && { diagnosis }),
+      ...(unusualAnswers.length > 0 && { unusualAnswers }),
+      latencies: latenciesOf(history, disturbed),
+    };
+  } catch (error) {
+    return {
+      ...(found && { diagnosis: found }),
+      notes: [...notes, describeCaughtError('the analysis of the run failed', error)],
+    };
+  }
 }
 
 /**

@@ -1,13 +1,16 @@
 import { dirname } from 'node:path';
+import type { History } from '../../../checkers/history/history.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
+import { fallbackDiagnosis } from '../../diagnosis/fallback.ts';
 import { diagnoseInvariant } from '../../diagnosis/invariant.ts';
-import { factsOf } from '../../diagnosis/run-facts.ts';
+import { factsOf, lastNs } from '../../diagnosis/run-facts.ts';
 import { withStoredStatements } from '../../diagnosis/statements.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
 import { observationsIn } from '../../store/observations.ts';
 import { readActions } from '../../store/read-actions.ts';
+import { findingRecord } from '../../store/run-record.ts';
 import type { CheckedFile } from './check-file.ts';
 import { findingsOf } from './findings.ts';
 
@@ -17,6 +20,19 @@ export async function diagnosisOf(
   path: string,
 ): Promise<Diagnosis | undefined> {
   if (verdict.kind !== 'violation' || history === undefined) return undefined;
+  try {
+    return await diagnoseFile(results, history, path);
+  } catch (error) {
+    const findings = results.map(({ checker, verdict }) => findingRecord({ checker, verdict }));
+    return fallbackDiagnosis(findings, lastNs(history), error);
+  }
+}
+
+async function diagnoseFile(
+  results: CheckedFile['results'],
+  history: History,
+  path: string,
+): Promise<Diagnosis | undefined> {
   const directory = dirname(path);
   const run = await readRunRecord(directory);
   if (!run.ok)

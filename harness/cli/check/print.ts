@@ -15,7 +15,7 @@ import { anomalyAsData } from '../../../checkers/transactions/findings.ts';
 import type { TransactionResult } from '../../../checkers/transactions/transactions.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
-import { invariantLines, storyLines } from '../../report/story-text.ts';
+import { invariantLines, linesOrError, storyLines } from '../../report/story-text.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
 import { oneLine, printable } from '../../support/terminal.ts';
@@ -133,7 +133,8 @@ function textOf(
     lines.push('', ...indented(storyLines(diagnosis)));
     for (const { checker, verdict } of results.filter(isViolated))
       if (checker !== 'invariants') lines.push('', ...wrapped(`Also, ${checker}: ${verdict.why}`));
-  } else if (verdict.kind === 'violation') lines.push('', ...violationLines(verdict, results, history!));
+  } else if (verdict.kind === 'violation')
+    lines.push('', ...linesOrError('  The explanation', () => violationLines(verdict, results, history!)));
   if (invariants.length > 0) lines.push('', ...indented(invariantLines(invariants)));
   for (const { isolation } of results)
     if (isolation !== undefined) lines.push(...wrapped(describeLevels({ ...isolation })!));

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { describeCaughtError } from '../../diagnosis/fallback.ts';
 import { writeHistoryReport } from '../../report/write-report.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
@@ -6,7 +7,7 @@ import type { CheckedFile } from './check-file.ts';
 import { findingsOf } from './findings.ts';
 
 /**
- * Writes the HTML report of a checked file, unless the file could not be read. A disk error is returned instead of
+ * Writes the HTML report of a checked file, unless the file could not be read. An error is returned instead of
  * thrown, because it does not affect the verdict.
  */
 export async function writeCheckReport(
@@ -15,15 +16,13 @@ export async function writeCheckReport(
   write = writeHistoryReport,
 ): Promise<string | undefined> {
   if (history === undefined) return undefined;
-  const findings = findingsOf(results, history);
   const why = verdict.kind === 'pass' ? '' : verdict.why;
-  const record: VerdictRecord = { version: 1, verdict: verdict.kind, why, findings, vacuity: [], checkMs };
   try {
+    const findings = findingsOf(results, history);
+    const record: VerdictRecord = { version: 1, verdict: verdict.kind, why, findings, vacuity: [], checkMs };
     await write({ history, title: basename(file), verdict: record, to });
     return undefined;
   } catch (error) {
-    const diskError = describeDiskError(error);
-    if (diskError === undefined) throw error;
-    return diskError;
+    return describeDiskError(error) ?? describeCaughtError('the report could not be written', error);
   }
 }

@@ -70,5 +70,5 @@ test('reports a full disk when writing the report of a file, whatever the verdic
   } as unknown as CheckedFile;
   const failing = (error: Error) => writeCheckReport(checked, 'a.html', () => Promise.reject(error));
   expect(await failing(full())).toBe('no space left on the disk');
-  await expect(failing(new TypeError('a mistake of ours'))).rejects.toThrow('a mistake of ours');
+  expect(await failing(new TypeError('a mistake of ours'))).toBe('the report could not be written: a mistake of ours');
 });
