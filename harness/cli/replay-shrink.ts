@@ -18,7 +18,7 @@ import { environmentNamed } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { describeCause } from '../report/data/cause.ts';
 import type { ShrunkFinding } from '../report/overview/overview.ts';
-import { readRunFiles } from '../report/run-files.ts';
+import { readDiagnosedRun } from '../report/run-files.ts';
 import { wrapWithPrefix } from '../report/wrap.ts';
 import { plan } from '../run/plan.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -155,11 +155,11 @@ async function failedRunOf({ schedule, directory }: ShrinkRequest, args: Args): 
 
 /** Undefined if the run has no violation. */
 async function soughtOf(directory: string, args: Args): Promise<(Sought & Omit<FailedRun, 'schedule'>) | undefined> {
-  const { run, verdict } = await readRunFiles(directory);
-  if (verdict?.diagnosis === undefined) return undefined;
+  const { run, diagnosis } = await readDiagnosedRun(directory);
+  if (diagnosis === undefined) return undefined;
   const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === run?.system);
   const loadNs = run?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
-  return { ...soughtIn(verdict.diagnosis, accepted, text(args, 'kind')), loadNs };
+  return { ...soughtIn(diagnosis, accepted, text(args, 'kind')), loadNs };
 }
 
 function formatOutcome(outcome: ShrinkOutcome): string {

@@ -1,9 +1,12 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
+import { currentDiagnosis } from '../diagnosis/diagnose.ts';
+import { factsOf } from '../diagnosis/run-facts.ts';
+import type { Diagnosis } from '../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
-import { readObservations } from '../store/observations.ts';
+import { observationsIn, readObservations } from '../store/observations.ts';
 import { readActions } from '../store/read-actions.ts';
 import type { ReadResult, RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { readRequests } from '../store/violation-record.ts';
@@ -52,6 +55,19 @@ export async function readRunFiles(directory: string): Promise<Report> {
     collected,
     ...(await readInspection(directory, { run, verdict, history: read.history, observations, requests })),
   });
+}
+
+/** The run and its current diagnosis, without the rest of the report, in which an error must not stop the caller. */
+export async function readDiagnosedRun(
+  directory: string,
+): Promise<{ readonly run: RunRecord | undefined; readonly diagnosis: Diagnosis | undefined }> {
+  const run = recordOf(files.run, await readRunRecord(directory), []);
+  const verdict = recordOf(files.verdict, await readVerdictRecord(directory), []);
+  if (verdict?.verdict !== 'violation') return { run, diagnosis: undefined };
+  const { history } = await readRunHistory(join(directory, files.history));
+  const stored = { run, schedule: await readActions(directory), observations: await observationsIn(directory) };
+  const failed = { history, findings: verdict.findings, facts: factsOf(history, stored) };
+  return { run, diagnosis: currentDiagnosis(verdict.diagnosis, failed) };
 }
 
 /** Builds the report of an imported history, for `faultline check`. */

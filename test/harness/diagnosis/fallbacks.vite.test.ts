@@ -8,6 +8,7 @@ import { replay } from '../../../harness/cli/replay.ts';
 import { report } from '../../../harness/cli/report.ts';
 import { run } from '../../../harness/cli/run.ts';
 import { relocatedReport } from '../../../harness/report/relocate-report.ts';
+import { readDiagnosedRun } from '../../../harness/report/run-files.ts';
 import { files } from '../../../harness/store/names.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { temporaryStore } from '../../support/command-line.ts';
@@ -133,6 +134,8 @@ test('if the report cannot be built, a plain page has the verdict and the error'
     stdout: expect.stringMatching(/^violation /),
     stderr: expect.stringContaining('broken page'),
   });
+
+  expect((await readDiagnosedRun(dir)).diagnosis).toEqual(diagnosis);
 
   writeFileSync(path, 'an earlier report');
   expect(await execute(report, [], { run: dir })).toEqual({
