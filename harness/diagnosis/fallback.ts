@@ -26,7 +26,9 @@ export function fallbackDiagnosis(
   return {
     revision: diagnosisRevision,
     ...first,
-    sentence: describeCaughtError('The violation is proven, but its explanation failed', error),
+    // Summaries of campaigns and kept findings show only the headline.
+    headline: `${first.headline}; ${describeCaughtError('the explanation failed', error)}`,
+    sentence: 'The checker proved the violation, so the verdict does not depend on the explanation.',
     isFallback: true,
     ...(otherFailures.length > 0 && { otherFailures }),
     story: [],

@@ -91,7 +91,7 @@ export const diagnosisSchema = z.object({
   headline: z.string(),
   /** When and on which node it showed, and which faults were active. */
   sentence: z.string(),
-  /** An explainer threw, so this only repeats the findings. `sentence` has the error. */
+  /** An explainer threw, so this only repeats the findings. `headline` has the error. */
   isFallback: z.literal(true).exactOptional(),
   /** What the nodes said in each crash, logged error or failed assertion. Absent if one of them said nothing. */
   messages: z.array(z.string()).exactOptional(),

@@ -23,7 +23,7 @@ test('a fallback has a failure for each violated checker, and there is none with
   const passed = { checker: 'a', verdict: 'pass', why: '' } as const;
   const violated = ['b', 'c'].map((checker) => ({ checker, verdict: 'violation', why: `${checker} fails` }) as const);
   expect(failuresIn(fallbackDiagnosis([passed, ...violated], 1e9, new Error('broken')))).toMatchObject([
-    { kind: "violation of 'b'", headline: 'b fails' },
+    { kind: "violation of 'b'", headline: 'b fails; the explanation failed: broken' },
     { kind: "violation of 'c'", headline: 'c fails' },
   ]);
   expect(fallbackDiagnosis([passed], 1e9, new Error('broken'))).toBeUndefined();
@@ -33,7 +33,7 @@ test('the summary of a run has the verdict if its story throws', () => {
   const finding = { checker: 'mine', verdict: 'violation', why: 'it is wrong' } as const;
   const diagnosis = { ...defined(fallbackDiagnosis([finding], 1e9, ''), 'a violation'), story: [broken(line, 'text')] };
   const summary = runSummary({ run: sampleRun(), verdict: sampleVerdict({ verdict: 'violation', diagnosis }) });
-  expect(summary).toMatch(/^violation: it is wrong\n.*\nThe story could not be shown: broken text\n.*\nrepeat /s);
+  expect(summary).toMatch(/^violation: it is wrong.*\nThe story could not be shown: broken text\n.*\nrepeat /s);
 });
 
 test('check prints the verdict if its table of operations throws', () => {

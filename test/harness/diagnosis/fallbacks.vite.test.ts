@@ -74,15 +74,14 @@ async function storedRun() {
   return { ...summary, stderr };
 }
 
-const explanationFailed = 'The violation is proven, but its explanation failed: broken explainer';
+const explanationFailed = 'the explanation failed: broken explainer';
 
 test('if an explainer throws, the violation has a generic diagnosis in every command', async () => {
   breakPart('explainer');
   const { diagnosis, why, report: page, dir, stderr } = await storedRun();
   expect(diagnosis).toMatchObject({
     kind: "violation of 'set-full'",
-    headline: why,
-    sentence: explanationFailed,
+    headline: `${why}; ${explanationFailed}`,
   });
   expect(embedded(readFileSync(page, 'utf8')).verdict?.diagnosis).toEqual(diagnosis);
   expect(stderr).toBe('');
@@ -100,7 +99,7 @@ test('if an explainer throws, the violation has a generic diagnosis in every com
 test('a simulation has the generic diagnosis too', async () => {
   breakPart('explainer');
   const request = { workload: 'set', nemesis: 'partition', bugs: ['stale-follower-read'], rate: 50, timeLimit: '5s' };
-  expect((await simulate(request)).verdict.diagnosis?.sentence).toBe(explanationFailed);
+  expect((await simulate(request)).verdict.diagnosis?.headline).toContain(explanationFailed);
 });
 
 test('an error in the rest of the analysis is a note, and leaves the diagnosis', async () => {
@@ -115,7 +114,7 @@ test('check prints the verdict if the findings cannot be converted', async () =>
   breakPart('details');
   const { code, stdout } = await execute(check, [], { file: [dir] });
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^violation .* its explanation failed: broken details/);
+  expect(stdout).toMatch(/^violation .* the explanation failed: broken details/);
 });
 
 test('if the report cannot be built, a plain page has the verdict and the error', async () => {
