@@ -102,8 +102,8 @@ export interface NemesisReport {
   /** In the nemesis's time: when all faults had ended and the final heal started. */
   readonly endedAtMs: number;
   readonly healing: HealResult;
-  /** For a replay, which has no `faults`: why one of its actions did not hit the system. */
-  readonly miss?: Miss | undefined;
+  /** For a replay, which has no `faults`: the kinds of action that did not hit the system. */
+  readonly misses?: ReadonlyMap<string, Miss>;
 }
 
 /** The fraction of a turn for which the fault is held after its injection has been verified. */

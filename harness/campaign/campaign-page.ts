@@ -10,11 +10,11 @@ import { files } from '../store/names.ts';
 import { coverageOf } from './coverage.ts';
 import { resultOfSearch } from './crash/result.ts';
 import { gapsOf } from './gaps.ts';
+import { judgeCampaign } from './judge.ts';
 import { describeKept, labelOfKept } from './kept/output.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';
-import { toleranceOf } from './tolerance.ts';
 import { checkedIn, faultsIn } from './totals.ts';
 import { describeUntested, untestedIn } from './untested.ts';
 
@@ -53,7 +53,7 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
     const { verdict, id = '' } = result;
     return { verdict, id, label: labelOfKept(result), text: describeKept(result) };
   });
-  const tolerance = toleranceOf(campaign).lines;
+  const tolerance = judgeCampaign(campaign).lines;
   const measured = campaign.runs.flatMap(({ availability }) => availability ?? []);
   return {
     id,

@@ -36,7 +36,7 @@ export interface FinishedRun extends Omit<RunResult, 'startedAt'> {
   readonly startedAt: Date;
   /** Set if this is the repetition of an overloaded run. */
   readonly firstAttempt?: FirstAttempt;
-  /** Only for a violation in a system that has accepted findings. */
+  /** Only for a run that shows an accepted finding, or a violation in a system that has some. */
   readonly triage?: Triage;
 }
 
@@ -167,7 +167,7 @@ const unitOf = (
         ...(stopOnViolation && !isSimulated(plan.environment) && { stopOnViolation }),
       };
 
-const finishedRun = (plan: JobPlan, { startedAt, ...result }: RunResult): FinishedRun => ({
+export const finishedRun = (plan: JobPlan, { startedAt, ...result }: RunResult): FinishedRun => ({
   plan,
   startedAt: new Date(startedAt),
   ...result,

@@ -6,6 +6,7 @@ import { detailLines } from '../report/race/text.ts';
 import { invariantDetails } from '../report/story-text.ts';
 import { situationNotes } from '../run/verdict/situations.ts';
 import type { OtherFailure } from '../store/diagnosis.ts';
+import { worstClassOf } from '../store/doubts.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { prunePass } from '../store/prune-pass.ts';
 import { endOf } from '../store/run-summary.ts';
@@ -13,30 +14,35 @@ import { storedRuns, totalOf } from '../store/stored-runs.ts';
 import { defined } from '../support/defined.ts';
 import type { FinishedRun } from './campaign.ts';
 import { guaranteesIn } from './guarantees.ts';
-import { verdictOf } from './progress.ts';
+import { doubtsOfFinished, verdictOf } from './progress.ts';
 import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRun } from './record.ts';
 import { shortStory } from './short-story.ts';
-import { isTolerable } from './tolerance.ts';
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
-  const entry = withTriage(store, await entryOf(store, campaign, run), run);
+  const entry = withDoubts(withTriage(store, await entryOf(store, campaign, run), run), run);
   if (run.firstAttempt === undefined) return entry;
   const { dir, why, overload } = run.firstAttempt;
   return { ...entry, firstAttempt: { id: idIn(store, dir), why, overload } };
 }
 
+function withDoubts(entry: CampaignRun, run: FinishedRun): CampaignRun {
+  const doubts = doubtsOfFinished(run);
+  if (entry.verdict !== 'undecided' || doubts.length === 0) return entry;
+  return { ...entry, doubts: [...doubts], ...(worstClassOf(doubts) === 'thin' && { isTolerable: true }) };
+}
+
 /** A run whose violations are all accepted passes. Otherwise, its entry is about those that are new. */
 function withTriage(store: string, entry: CampaignRun, run: FinishedRun): CampaignRun {
   if (run.triage === undefined) return entry;
-  const { accepted, newFinding, undecided = '' } = run.triage;
+  const { accepted, newFinding, doubts } = run.triage;
   const { otherFailures: _, story: __, explanation, fault, ...rest } = entry;
   const head = { ...rest, ...(accepted.length > 0 && { accepted: [...accepted] }) };
   if (newFinding === undefined) {
     const verdict = verdictOf(run);
     const error = run.result.kind === 'summary' ? run.result.summary.infrastructureError : undefined;
-    return { ...head, verdict, kind: verdict === 'error' ? 'error' : '', headline: error ?? undecided };
+    return { ...head, verdict, kind: verdict === 'error' ? 'error' : '', headline: error ?? doubts[0]?.what ?? '' };
   }
   const [first, ...others] = newFinding.failures.map(briefFailure);
   const { isRestatement: ___, ...failure } = defined(first, 'a new finding has a failure');
@@ -118,7 +124,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...(explanation.length > 0 && { explanation }),
     ...(diagnosis !== undefined && diagnosis.story.length > 0 && { story: shortStory(diagnosis.story) }),
     ...(diagnosis?.otherFailures && { otherFailures: diagnosis.otherFailures.map(briefFailure) }),
-    ...(verdict.ok && verdictOf(run) === 'undecided' && isTolerable(verdict.record) && { isTolerable: true }),
+    ...(summary.trial && { isTrial: true }),
     ...(notes.length > 0 && { notes }),
     ...(summary.verdict === 'pass' && summary.weakEvidence && { weakEvidence: [...summary.weakEvidence] }),
     ...(verdict.ok && {

@@ -8,6 +8,7 @@ import {
   type RunDot,
 } from '../report/overview/overview.ts';
 import { describeRestated, seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
+import { acceptCommand } from '../report/suspect-text.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
 import { defined } from '../support/defined.ts';
 import { counted, describeNemesis, shellCommand } from '../support/format.ts';
@@ -129,23 +130,50 @@ export function wrappedStoryLine(line: string): string[] {
 export const formatFailureGroup = ({ kind, fault, runs, system, smallest, isSecondary }: FailureGroup): string =>
   `${smallest.whyNew === undefined ? '' : 'new: '}${isSecondary ? 'also ' : ''}${kind}${fault === undefined ? '' : `, with ${fault}`}: ${counted(runs.length, 'run')} of ${system}`;
 
-/** Lists the reasons of the undecided and interrupted runs, the most frequent first, each with one run. */
-export function undecidedLines(runs: readonly RunDot[], reportOf: ReportOf, maxReasons: number): string[] {
-  const open = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
-  const byReason = Map.groupBy(open, ({ verdict, headline }) => verdict + headline.replaceAll(/\d[\d,.]*/g, '0'));
-  const groups = [...byReason.values()].sort((a, b) => b.length - a.length);
+/** The runs with the same reason, the most frequent first. `linesOf` describes the first run of each group. */
+function byReason(
+  runs: readonly RunDot[],
+  maxReasons: number,
+  linesOf: (run: RunDot, count: number) => string[],
+): string[] {
+  const same = Map.groupBy(runs, ({ verdict, headline }) => verdict + headline.replaceAll(/\d[\d,.]*/g, '0'));
+  const groups = [...same.values()].sort((a, b) => b.length - a.length);
   const left = groups.slice(maxReasons).flat().length;
-  const lines = groups.slice(0, maxReasons).flatMap((same) => {
-    const run = defined(same[0], 'no group is empty');
+  const lines = groups.slice(0, maxReasons).flatMap((own) => linesOf(defined(own[0], 'no group is empty'), own.length));
+  return left === 0 ? lines : [...lines, `and ${counted(left, 'undecided run')} with other reasons, on the page`];
+}
+
+function exampleLines(run: RunDot, count: number, report: string | undefined): string[] {
+  return [
+    ...(run.headline === '' ? [] : wrapWithPrefix('  ', oneLine(run.headline), width)),
+    ...(run.doubts?.[0]?.story ?? []).flatMap(wrappedStoryLine),
+    ...wrapWithPrefix(count === 1 ? '  run       ' : '  example   ', oneLine(nameOf(run)), width),
+    ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
+  ];
+}
+
+/** Lists the runs in which the system looked wrong, like findings. */
+export const suspectLines = (runs: readonly RunDot[], reportOf: ReportOf, maxReasons: number): string[] =>
+  byReason(runs, maxReasons, (run, count) => {
     const report = reportOf(run.id);
     return [
-      `${run.verdict}: ${counted(same.length, 'run')}`,
-      ...(run.headline === '' ? [] : wrapWithPrefix('  ', oneLine(run.headline), width)),
-      ...wrapWithPrefix(same.length === 1 ? '  run       ' : '  example   ', oneLine(nameOf(run)), width),
-      ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
+      `suspect (${run.doubts?.[0]?.kind}): ${counted(count, 'run')} of ${oneLine(run.system)}`,
+      ...exampleLines(run, count, report),
+      ...wrappedCommand(run.command, '  repeat    '),
+      ...(report === undefined ? [] : wrappedCommand(acceptCommand(relative('', dirname(report))), '  if known  ')),
     ];
   });
-  return left === 0 ? lines : [...lines, `and ${counted(left, 'undecided run')} with other reasons, on the page`];
+
+/** Lists the other undecided runs, and the interrupted ones. */
+export function undecidedLines(runs: readonly RunDot[], reportOf: ReportOf, maxReasons: number): string[] {
+  const open = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
+  return byReason(open, maxReasons, (run, count) => {
+    const [first] = run.doubts ?? [];
+    return [
+      `${run.verdict}: ${counted(count, 'run')}${first === undefined ? '' : `, ${first.class} (${first.kind})`}`,
+      ...exampleLines(run, count, reportOf(run.id)),
+    ];
+  });
 }
 
 /** Lists the runs that were repeated because of an overload. */

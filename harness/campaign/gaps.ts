@@ -4,7 +4,7 @@ import type { CampaignRecord } from './record.ts';
 
 /** The number of planned runs that never finished. A run that was executed twice counts once. */
 export const missingRuns = ({ planned, runs }: CampaignRecord): number =>
-  planned - new Set(runs.map(({ place }, i) => place ?? i)).size;
+  planned - new Set(runs.flatMap(({ place, isTrial }, i) => (isTrial ? [] : (place ?? i)))).size;
 
 /** Describes the shards and runs that an incomplete campaign is missing, one line each. */
 export function gapsOf(record: CampaignRecord): string[] {

@@ -5,6 +5,7 @@ import { campaignDirectory } from './record.ts';
 import { readSeedsRecords, type SeedsRecord, writeSeedsRecord } from './seeds-record.ts';
 import type { SeedReport } from './simulate/one-run.ts';
 import { type SeedsSummary, summarise } from './simulate/summary.ts';
+import { isUndecided } from './simulate/totals.ts';
 
 export interface MergedSeeds {
   readonly record: SeedsRecord;
@@ -36,11 +37,11 @@ function mergeShards(shards: readonly SeedsRecord[]): MergedSeeds {
   const different = new Set<number>();
   for (const report of shards.flatMap((shard) => shard.reports)) {
     if ((reports.get(report.seed) ?? report).hash !== report.hash) different.add(report.seed);
-    // If shards ran different versions of the code, keep the failure.
+    // If shards ran different versions of the code, keep the failure or the doubt.
     const known = reports.get(report.seed) ?? report;
     const divergence = known.divergence ?? report.divergence;
     reports.set(report.seed, {
-      ...(report.verdict === 'violation' ? report : known),
+      ...(report.verdict === 'violation' || (known.verdict !== 'violation' && isUndecided(report)) ? report : known),
       ...(divergence && { divergence }),
     });
   }
@@ -67,4 +68,6 @@ function mergeShards(shards: readonly SeedsRecord[]): MergedSeeds {
   };
 }
 
-const requestIn = ({ requests }: SeedsRecord, seed: number): RunRequest => requests.find((one) => one.seed === seed)!;
+/** Earlier releases did not store the request of a seed that only missed a condition. */
+const requestIn = ({ requests }: SeedsRecord, seed: number): RunRequest | undefined =>
+  requests.find((one) => one.seed === seed);

@@ -1,4 +1,5 @@
 import { listsPoints } from '../config/crash-point.ts';
+import type { Doubt } from '../store/doubts.ts';
 import { endOf } from '../store/run-summary.ts';
 import { defined } from '../support/defined.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
@@ -118,17 +119,20 @@ export const roughly = (ms: number): string =>
 
 export const verdictOf = ({ result, triage }: FinishedRun): ExitOutcome => {
   if (result.kind === 'summary' && triage !== undefined && triage.newFinding === undefined)
-    return endOf({ ...result.summary, verdict: triage.undecided === undefined ? 'pass' : 'undecided' });
+    return endOf({ ...result.summary, verdict: triage.doubts.length === 0 ? 'pass' : 'undecided' });
   if (result.kind === 'summary') return endOf(result.summary);
   if (result.kind === 'races') return defined(result.record.results[0], 'a race of a campaign has one result').verdict;
   return result.kind === 'error' ? 'error' : 'undecided';
 };
 
+export const doubtsOfFinished = ({ result, triage }: FinishedRun): readonly Doubt[] =>
+  triage?.doubts ?? (result.kind === 'summary' ? result.summary.doubts : undefined) ?? [];
+
 /** The run's headline, or the reason it has no verdict. Empty for a pass. */
 export function reasonOf({ result, triage }: FinishedRun): string {
   if (triage?.newFinding !== undefined) return `new: ${triage.newFinding.failures[0]?.headline}`;
   if (triage !== undefined)
-    return [`accepted: ${triage.accepted.join(', ')}`, triage.undecided ?? []].flat().join('; ');
+    return [`accepted: ${triage.accepted.join(', ')}`, triage.doubts[0]?.what ?? []].flat().join('; ');
   if (result.kind === 'error') return result.why;
   if (result.kind === 'races') return result.record.results.find(({ verdict }) => verdict !== 'pass')?.why ?? '';
   if (result.kind !== 'summary') return 'interrupted';

@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { availabilitySchema } from '../store/availability.ts';
+import { doubtSchema } from '../store/doubts.ts';
 import { reachedSchema } from '../store/reached.ts';
 import { skippedFaultSchema } from '../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from './crash/record.ts';
@@ -61,7 +62,11 @@ const campaignRun = z.object({
       }),
     )
     .exactOptional(),
-  /** Of an undecided run: nothing suggests that the system failed. See `toleranceOf`. */
+  /** Of an undecided run, after accepted findings were applied. Read them with `doubtsOfRun`. */
+  doubts: z.array(doubtSchema).exactOptional(),
+  /** A trial that measured the system, and found something. It was not planned. */
+  isTrial: z.literal(true).exactOptional(),
+  /** The run is thin. */
   isTolerable: z.literal(true).exactOptional(),
   /** See `RunDot`. */
   missing: z.literal(true).exactOptional(),

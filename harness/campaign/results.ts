@@ -2,6 +2,7 @@ import { join, relative } from 'node:path';
 import { walkIn } from '../../nemesis/fault-list.ts';
 import { isReplayable, nextCommand, type Overview, type RunDot } from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeAccepted, summarizeCell } from '../report/overview/summaries.ts';
+import { isSuspect } from '../store/doubts.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from './ci/results.ts';
@@ -10,11 +11,11 @@ import { resultOfSearch } from './crash/result.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { formatFailureGroup } from './format.ts';
 import { gapsOf, missingRuns } from './gaps.ts';
+import { doubtsOfRun, endedAs, judgeCampaign } from './judge.ts';
 import { resultsOfKept } from './kept/output.ts';
 import type { PlannedRun } from './planning.ts';
 import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRecord, CampaignRun } from './record.ts';
-import { toleranceOf } from './tolerance.ts';
 
 /**
  * Converts a campaign to CI results: each run is a case, each kind of failure a problem. Runs that were not executed
@@ -25,8 +26,11 @@ export function resultsOf({ store, record, overview }: FinishedCampaign, planned
   const { runs, command, startedAt } = record;
   const gaps = gapsOf(record);
   const pathOf = (id: string): string => relative('', join(store, id));
-  const { tolerated, lines } = toleranceOf(record);
+  const { tolerated, lines } = judgeCampaign(record);
   const undecided = runs.filter((run) => endedAs(run.verdict) === 'undecided' && !tolerated.has(run));
+  const { suspects = [], others = [] } = Object.groupBy(undecided, (run) =>
+    doubtsOfRun(run).some(isSuspect) ? 'suspects' : 'others',
+  );
   const kept = resultsOfKept(record.kept ?? [], store, new Date(startedAt));
   const cases = runs.map((run) => ({ ...caseOf(run, pathOf), ...(tolerated.has(run) && { isTolerated: true }) }));
   return {
@@ -45,16 +49,19 @@ export function resultsOf({ store, record, overview }: FinishedCampaign, planned
         const repeat = [command, ...(next === undefined ? [] : [next])].map(shellCommand).join('\n');
         return { verdict: kind, title: formatFailureGroup(group), text, repeat };
       }),
+      ...suspects.map(problemOfUndecided),
       ...(gaps.length === 0 ? [] : [missing(gaps.join('\n'), command)]),
-      ...undecided.map((run): CiProblem => {
-        const { system, workload, nemesis, headline, command } = run;
-        const title = `undecided: ${system} ${workload} ${nemesis}`;
-        return { verdict: 'undecided', title, text: headline, repeat: shellCommand(command) };
-      }),
+      ...others.map(problemOfUndecided),
     ],
     notes: [...(kept.notes ?? []), ...summarizeAccepted(runs).map((line) => `accepted: ${line}`), ...lines],
     table: tableOf(overview),
   };
+}
+
+function problemOfUndecided({ system, workload, nemesis, headline, command, doubts = [] }: CampaignRun): CiProblem {
+  const title = `${doubts.some(isSuspect) ? 'suspect' : 'undecided'}: ${system} ${workload} ${nemesis}`;
+  const text = [headline, ...(doubts[0]?.story ?? [])].join('\n');
+  return { verdict: 'undecided', title, text, repeat: shellCommand(command) };
 }
 
 const missing = (text: string, command: readonly string[]): CiProblem => ({
@@ -97,8 +104,9 @@ function caseOf(run: CampaignRun, pathOf: (id: string) => string): CiCase {
   const explanation = [...(run.explanation ?? []), ...(run.accepted ?? []).map((name) => `accepted: ${name}`)];
   return {
     group: `${system}.${workload}`,
-    name: `${run.races ? `${seedOrRaces(run)} ` : ''}${walkIn(nemesis) ?? nemesis} ${repetition}`,
+    name: `${run.races ? `${seedOrRaces(run)} ` : ''}${run.isTrial ? 'trial' : (walkIn(nemesis) ?? nemesis)} ${repetition}`,
     verdict: endedAs(verdict),
+    doubts: doubtsOfRun(run),
     seconds: wallMs / 1000,
     headline,
     ...(explanation.length > 0 && { explanation }),
@@ -113,17 +121,9 @@ function caseOf(run: CampaignRun, pathOf: (id: string) => string): CiCase {
   };
 }
 
-export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
-  verdict === 'interrupted' ? 'undecided' : verdict;
-
-/** The outcomes that decide the exit code of a finished or merged campaign. */
-export function outcomesOf(record: CampaignRecord): ExitOutcome[] {
-  if (record.crash !== undefined) return [resultOfSearch(record).verdict];
-  const { tolerated } = toleranceOf(record);
-  const judged = [...(record.kept ?? []), ...record.runs.filter((run) => !tolerated.has(run))];
-  const ended = judged.map(({ verdict }) => endedAs(verdict));
-  return missingRuns(record) > 0 ? [...ended, 'undecided'] : ended;
-}
+/** The verdict of a finished or merged campaign. */
+export const verdictOfCampaign = (record: CampaignRecord): ExitOutcome =>
+  record.crash === undefined ? judgeCampaign(record).verdict : resultOfSearch(record).verdict;
 
 /** One row per system and workload, one column per nemesis. */
 function tableOf({ cells }: Overview): string[][] {

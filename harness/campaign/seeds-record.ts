@@ -45,8 +45,6 @@ interface SimulatedShard extends Pick<SeedsRecord, 'system' | 'question' | 'titl
 
 export async function writeShardRecord(store: string, simulated: SimulatedShard): Promise<void> {
   const { startedAt, summary, shard, requestOf, reports, system, question, title, from, to } = simulated;
-  const { violations, livenessFailures, undecided, wallSeconds } = summary;
-  const reportedSeeds = new Set([...violations, ...livenessFailures, ...undecided].map(({ seed }) => seed));
   await writeSeedsRecord(store, {
     version: 1,
     id: `${compactTime(startedAt)}-shard${shard.index}`,
@@ -55,11 +53,11 @@ export async function writeShardRecord(store: string, simulated: SimulatedShard)
     title,
     from,
     to,
-    wallSeconds,
+    wallSeconds: summary.wallSeconds,
     of: shard.of,
     here: [shard.index],
     reports: [...reports],
-    requests: [...reportedSeeds].map(requestOf),
+    requests: reports.filter(({ verdict }) => verdict !== 'pass').map(({ seed }) => requestOf(seed)),
   });
 }
 

@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { summarizeAccepted } from '../report/overview/summaries.ts';
 import { wrapText } from '../report/wrap.ts';
+import { isSuspect } from '../store/doubts.ts';
 import { files } from '../store/names.ts';
-import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
+import type { ExitOutcome } from '../support/exit-codes.ts';
 import { counted, duration } from '../support/format.ts';
 import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '../support/terminal.ts';
 import { nsPerSecond } from '../support/time.ts';
@@ -13,14 +14,13 @@ import { tally } from './ci/results.ts';
 import { searchSections } from './crash/output.ts';
 import { resultOfSearch } from './crash/result.ts';
 import type { FinishedCampaign } from './finish.ts';
-import { failureLines, matrixLines, repeatedLines, undecidedLines, width } from './format.ts';
+import { failureLines, matrixLines, repeatedLines, suspectLines, undecidedLines, width } from './format.ts';
 import { gapsOf } from './gaps.ts';
+import { endedAs, judgeCampaign } from './judge.ts';
 import { keptLines } from './kept/output.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import type { CampaignRecord } from './record.ts';
-import { endedAs, outcomesOf } from './results.ts';
-import { toleranceOf } from './tolerance.ts';
 import { checkedIn, faultsIn } from './totals.ts';
 import { describeUntested, untestedIn } from './untested.ts';
 
@@ -41,7 +41,7 @@ export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptio
   const pageLines = page === undefined ? [] : [`campaign  ${shownPath(page)}`];
   if (record.crash !== undefined)
     return joined([...searchSections(resultOfSearch(record), paint, (id) => reportOf(store, id)), pageLines]);
-  const verdict = options.verdict ?? mostSevere(outcomesOf(record));
+  const verdict = options.verdict ?? judgeCampaign(record).verdict;
   const end = [
     ...(options.next === undefined ? [] : [`try       ${options.next}`]),
     ...pageLines,
@@ -78,15 +78,22 @@ const maxUndecidedShown = 5;
 
 /** Empty for a pass, unless `isWhole`. */
 function problemSections({ store, record, overview }: FinishedCampaign, paint: Paint, isWhole: boolean): string[][] {
-  const { tolerated, lines } = toleranceOf(record);
+  const { tolerated, lines } = judgeCampaign(record);
   const kept = (record.kept ?? []).filter(({ verdict }) => isWhole || verdict !== 'pass');
   const runs = record.runs.filter((run) => isWhole || !tolerated.has(run));
-  const undecided = undecidedLines(runs, (id) => reportOf(store, id), isWhole ? Infinity : maxUndecidedShown);
+  const { suspects = [], others = [] } = Object.groupBy(runs, ({ doubts = [] }) =>
+    doubts.some(isSuspect) ? 'suspects' : 'others',
+  );
+  const maxShown = isWhole ? Infinity : maxUndecidedShown;
+  const undecided = undecidedLines(others, (id) => reportOf(store, id), maxShown);
   return [
     kept.flatMap((result) => keptLines(result, store, paint)),
     failureLines(overview, (id) => reportOf(store, id)),
     record.runs.some(({ whyNew }) => whyNew !== undefined) ? sameAsAdvice : [],
-    undecided.length === 0 ? [] : [...undecided, ...lines.flatMap((line) => wrapText(oneLine(line), width))],
+    suspectLines(suspects, (id) => reportOf(store, id), maxShown),
+    undecided.length + suspects.length === 0
+      ? []
+      : [...undecided, ...lines.flatMap((line) => wrapText(oneLine(line), width))],
     isWhole ? repeatedLines(record.runs) : [],
     gapsOf(record),
   ];
@@ -124,7 +131,7 @@ function notesOf(record: CampaignRecord): string[] {
 }
 
 function factsOfPass(record: CampaignRecord, maxLines: number): string[] {
-  const notes = [...toleranceOf(record).lines, ...notesOf(record)];
+  const notes = [...judgeCampaign(record).lines, ...notesOf(record)];
   const totals = totalLines(record, record.kept === undefined ? 3 : 2);
   const noteRoom = Math.min(notes.length, 2);
   const untested = untestedLines(untestedIn(record), maxLines - totals.length - noteRoom);

@@ -73,11 +73,14 @@ export class KeptInCampaign implements AsyncDisposable {
   async triage(run: FinishedRun, signal: AbortSignal): Promise<FinishedRun> {
     const { plan, result } = run;
     const accepted = this.#accepted.filter((finding) => isAbout(finding, plan));
-    if (accepted.length === 0 || result.kind !== 'summary' || result.summary.diagnosis === undefined) return run;
+    if (accepted.length === 0 || result.kind !== 'summary') return run;
+    const { diagnosis, verdict } = result.summary;
+    if (diagnosis === undefined && verdict !== 'undecided') return run;
     const directory = result.summary.dir;
     const read = await readVerdictRecord(directory);
     if (!read.ok) return run;
     const triaged = await triage({ directory, verdict: read.record }, accepted, { replayer: this.#replayer, signal });
+    if (diagnosis === undefined && triaged.accepted.length === 0) return run;
     const shown = triaged.newFinding?.directory ?? directory;
     if (shown !== directory) await writeReport(shown);
     return { ...run, triage: triaged };

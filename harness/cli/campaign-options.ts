@@ -1,7 +1,7 @@
 import type { Argv } from 'yargs';
 import type { RunSettings } from '../campaign/campaign-file.ts';
 import type { CampaignRecord } from '../campaign/record.ts';
-import { shareOf } from '../campaign/tolerance.ts';
+import { shareOf } from '../support/units.ts';
 import { ciOptions } from './ci-reporter.ts';
 import { type Args, number, text, texts } from './command.ts';
 import { executionOptions } from './execution.ts';
@@ -25,7 +25,7 @@ export const detailsOption = {
 
 export const toleranceOption = {
   type: 'string',
-  describe: 'pass with up to this share of undecided runs, such as 5%, if passing runs tested the same',
+  describe: 'pass with up to this share of runs that tested too little, such as 5%, if passing runs tested the same',
 } as const;
 
 /** @throws UsageError */

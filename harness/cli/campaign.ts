@@ -8,20 +8,21 @@ import { measurePace, needsTrial } from '../campaign/pace/measure-pace.ts';
 import { maxRunsAt } from '../campaign/pace/pace.ts';
 import { maxPacedRuns, Pacer } from '../campaign/pacing.ts';
 import { type PlannedCampaign, type PlannedRun, planAtPace, planCampaign } from '../campaign/planning.ts';
-import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
+import { doubtsOfFinished, progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
 import { writeCampaignRecord } from '../campaign/record.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
-import { outcomesOf, resultsOf } from '../campaign/results.ts';
+import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { TimedRuns } from '../campaign/timed-runs.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
+import { isSuspect } from '../store/doubts.ts';
 import { defined } from '../support/defined.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
-import { printable, wantsColour } from '../support/terminal.ts';
+import { oneLine, printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
 import { KeptInCampaign } from './campaign-kept.ts';
 import { campaignOptions, runSettings, toleratedShareIn } from './campaign-options.ts';
@@ -113,7 +114,20 @@ export const campaign: Command = {
 
     const isMeasured = scope !== undefined && needsTrial(request) && !found.signal.aborted;
     if (isMeasured && !json) logToStderr('measuring the system; a slow start or failover can take minutes');
-    const pace = isMeasured ? await measurePace(request, executor, signal) : undefined;
+    // Trials come before the planned runs.
+    let trialPlace = 0;
+    const onFinding = async (trial: FinishedRun): Promise<void> => {
+      const run = await kept.triage(trial, signal);
+      // A trial need not have the coverage of a run.
+      if (verdictOf(run) === 'violation' || doubtsOfFinished(run).some(isSuspect))
+        writer.add({ ...(await campaignRun(store, writer.id, run)), place: --trialPlace });
+      if (json) process.stdout.write(`${printable(JSON.stringify(jsonOf(run)))}\n`);
+      else logToStderr(oneLine(`[trial] ${verdictOf(run)}  ${reasonOf(run)}`));
+      if (stopsEarly && verdictOf(run) === 'violation') found.abort();
+    };
+    const pace = isMeasured
+      ? await measurePace(request, { executor, signal, campaign: writer.id, onFinding })
+      : undefined;
     const whole = pace === undefined ? unfitted : planAtPace(chosen, pace);
     const { runs } = whole;
     const timed = timedRunsOf(whole);
@@ -163,7 +177,7 @@ export const campaign: Command = {
         doubt = why;
       },
       onEnd: (run, replaces) => {
-        if (found.signal.aborted && verdictOf(run) !== 'violation') {
+        if (found.signal.aborted && verdictOf(run) !== 'violation' && !doubtsOfFinished(run).some(isSuspect)) {
           cutShort.add(run);
           return progress.drop(run);
         }
@@ -200,7 +214,7 @@ export const campaign: Command = {
     const missing: ExitOutcome[] = ended.length < expected.length ? ['undecided'] : [];
     const results = resultsOf(done, expected);
     await markFirstFinding(done);
-    const outcomes = [...outcomesOf(record), ...missing];
+    const outcomes = [verdictOfCampaign(record), ...missing];
     // Any other outcome already shows that the campaign did not pass.
     const unproven = outcomes.every((one) => one === 'pass') ? doubt : undefined;
     if (unproven !== undefined) logToStderr(`faultline: ${unproven}`);

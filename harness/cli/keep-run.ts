@@ -2,6 +2,8 @@
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { readAcceptance, soughtIn, unexplainedBy } from '../campaign/kept/accepted.ts';
+import { doubtsAfterAccepting } from '../campaign/kept/accepted-doubts.ts';
+import { faultsIn } from '../campaign/kept/fault-subsets.ts';
 import { extended, identityOf, measureFurther, needsOf } from '../campaign/kept/keep.ts';
 import {
   type KeptContent,
@@ -13,17 +15,21 @@ import {
   writeIdentity,
 } from '../campaign/kept/kept-file.ts';
 import { portable } from '../campaign/kept/project-paths.ts';
-import { maxReplays, replaysNeeded } from '../campaign/kept/replay-count.ts';
+import { maxReplays, replaysNeeded, replaysOfRare } from '../campaign/kept/replay-count.ts';
 import { baselineOf, type RunRecords, readRunRecords } from '../campaign/replay/baseline.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
 import { recurrenceIn } from '../campaign/replay/same-violation.ts';
+import { faultOfAction } from '../diagnosis/fault-episodes.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { formatStory } from '../diagnosis/story.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { failuresIn, type OtherFailure } from '../store/diagnosis.ts';
+import { isSuspect } from '../store/doubts.ts';
+import { readActions } from '../store/read-actions.ts';
 import { readReproduction } from '../store/reproduction.ts';
+import { doubtsOf } from '../store/run-doubts.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
@@ -53,6 +59,8 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
   const limitMs = shrinkTimeOf(args);
   requireFreeName(text(args, 'name'));
   requireWritable(store);
+  const suspect = await keepSuspect(directoryOf(given, store), args);
+  if (suspect !== undefined) return suspect;
   const original = await failedRunIn(directoryOf(given, store), args);
   const { record, verdict } = original.records;
   const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === record.system);
@@ -92,10 +100,11 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
   const { rate } = measured;
   const failure = defined(recurrenceIn(shrunk.records.verdict.diagnosis, sought), 'the shrunk run shows the violation');
   if (rate.failed === 0) return keepWithoutReplay(record.system, failure, args);
-  const needed = replaysNeeded({ rate, schedule: shrunk.schedule });
+  const test = { rate, schedule: shrunk.schedule };
+  const needed = replaysNeeded(test);
   const frequency = `It failed in ${rate.failed} of ${counted(rate.replays, 'replay')}`;
-  if (needed === undefined && args.accept === undefined)
-    return { lines: [`${frequency}, so a test would take more than ${maxReplays}.`, tooRareAdvice] };
+  if (needed === undefined && replaysOfRare(test) === 0 && args.accept === undefined)
+    return { lines: [`${frequency}, so a test would take more than ${maxReplays(test)}.`, tooRareAdvice] };
 
   const seen = [...failuresIn(shrunk.records.verdict.diagnosis), ...measured.seen].filter(
     (other) => !sought.ignores?.({ headline: '', ...other }),
@@ -110,14 +119,14 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
     checked: baselineOf(shrunk.records),
     schedule,
   };
-  const path = await write({ version: 1, system: record.system, ...identity, needs, replay }, failure, args);
+  const path = await write({ version: 1, system: record.system, ...identity, needs, replay }, commentOn(failure), args);
   const leftOut = [...new Set(seen.map(({ kind }) => kind))].filter((kind) => !identity.kinds.includes(kind));
   return {
     path,
     lines: [
       `${failure.headline}.`,
       `It shows as ${formatList(identity.kinds)}, and needs ${needs.length === 0 ? 'no fault' : formatList(needs)}.`,
-      `${frequency}, so ${needed === undefined ? 'it is too rare for a test' : `a test replays it up to ${counted(needed, 'time')}`}.`,
+      `${frequency}, so ${needed === undefined ? 'it is too rare for a test to confirm a fix' : `a test replays it up to ${counted(needed, 'time')}`}.`,
       ...leftOut.map(
         (kind) =>
           `Its replays also show '${kind}', which may be another bug. Keep that with --kind, or add it with --same-as.`,
@@ -161,8 +170,39 @@ async function keepWithoutReplay(system: string, failure: OtherFailure, args: Ar
   const problem = 'No replay showed the violation, so it cannot be a test.';
   if (failure.messages === undefined) return { lines: [problem, tooRareAdvice] };
   if (args.accept === undefined) return { lines: [problem, 'With --accept REASON, it is accepted by its message.'] };
-  const path = await write({ version: 1, system, ...identityOf(failure, [], []), needs: [] }, failure, args);
+  const path = await write({ version: 1, system, ...identityOf(failure, [], []), needs: [] }, commentOn(failure), args);
   return { path, lines: [problem, 'It is accepted by its message.'] };
+}
+
+/** Undefined unless a suspect is all that is left to keep of the run, or `--kind` names one. */
+async function keepSuspect(directory: string, args: Args): Promise<Kept | undefined> {
+  const records = await readRunRecords(directory);
+  if (records === undefined) return undefined;
+  const { record, verdict } = records;
+  const kind = text(args, 'kind');
+  const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === record.system);
+  if (kind === undefined && unexplainedBy(accepted, verdict.diagnosis).length > 0) return undefined;
+  const actions = (await readActions(directory))?.actions ?? [];
+  const open =
+    verdict.diagnosis === undefined || kind !== undefined
+      ? doubtsOf(verdict)
+      : doubtsAfterAccepting(verdict, accepted, faultsIn({ actions })).doubts;
+  const suspects = open.filter((one) => isSuspect(one) && (kind === undefined || one.kind === kind));
+  const [first] = suspects;
+  if (first === undefined) return undefined;
+  const problem = `The run is suspect (${first.kind}), but has no proof, so it cannot be a test.`;
+  if (args.accept === undefined) return { lines: [problem, 'With --accept REASON, it is accepted by its message.'] };
+  // Among several faults, none is known to be the cause.
+  const faults = [...new Set(actions.map(faultOfAction))];
+  const needs = faults.length === 1 ? faults : [];
+  const identity = extended(
+    { kinds: [first.kind] },
+    suspects.map((one) => ({ kind: one.kind, messages: [one.what] })),
+  );
+  const comment = [first.what, ...(first.story ?? []).map((line) => `  ${line}`)];
+  const path = await write({ version: 1, system: record.system, ...identity, needs }, comment, args);
+  const scope = needs.length === 0 ? 'in any run' : `in runs with ${formatList(needs)}`;
+  return { path, lines: [problem, `It is accepted by its message, ${scope}: ${first.what}`] };
 }
 
 function directoryOf(given: string, store: string): string {
@@ -199,7 +239,13 @@ function requireFreeName(name: string | undefined): void {
     throw new UsageError(`--name: ${pathOf(name)} exists; delete it, or choose another name`);
 }
 
-async function write(content: KeptContent, { headline, story = [] }: OtherFailure, args: Args): Promise<string> {
+const commentOn = ({ headline, story = [] }: OtherFailure): string[] => [
+  headline,
+  ...formatStory(story).map((line) => `  ${line}`),
+  'To test it: npx faultline test',
+];
+
+async function write(content: KeptContent, comment: readonly string[], args: Args): Promise<string> {
   const words = [content.kinds[0], ...content.needs]
     .join(' ')
     .toLowerCase()
@@ -207,7 +253,6 @@ async function write(content: KeptContent, { headline, story = [] }: OtherFailur
   const base = text(args, 'name') ?? words.join('-').slice(0, 80);
   let path = pathOf(base);
   for (let number = 2; existsSync(path); number++) path = pathOf(`${base}-${number}`);
-  const comment = [headline, ...formatStory(story).map((line) => `  ${line}`), 'To test it: npx faultline test'];
   mkdirSync(keptDirectory, { recursive: true });
   await writeFileAtomic(path, serialiseKept(content, comment.map(withoutDirectories)));
   return path;

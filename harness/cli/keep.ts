@@ -20,14 +20,17 @@ export const keep: Command = {
   simulates: true,
   options: (argv: Argv) =>
     storeOption(argv)
-      .positional('run', { type: 'string', describe: 'a run with a violation; with --accept, also a kept finding' })
+      .positional('run', {
+        type: 'string',
+        describe: 'a run with a violation; with --accept, also a suspect run or a kept finding',
+      })
       .options({
         name: {
           type: 'string',
           defaultDescription: 'its kind and faults',
           describe: 'name of the finding and its file',
         },
-        accept: { type: 'string', describe: 'mark the finding as known, for this reason; it then fails no command' },
+        accept: { type: 'string', describe: 'mark the finding as known, for this reason; test and campaigns then pass with it' },
         'accept-file': acceptFileOption,
         'same-as': {
           type: 'string',

@@ -8,7 +8,7 @@ import { finishCampaign } from '../campaign/finish.ts';
 import { mergeStores } from '../campaign/merge.ts';
 import { mergeSeeds } from '../campaign/merge-seeds.ts';
 import { mergeRaces } from '../campaign/races/merge-races.ts';
-import { outcomesOf, resultsOf } from '../campaign/results.ts';
+import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { UsageError } from '../support/errors.ts';
@@ -87,7 +87,7 @@ export const merge: Command = {
     interrupt.done();
     const unread: ExitOutcome[] = damaged.length > 0 ? ['error'] : [];
     const missing: ExitOutcome[] = isEmpty ? ['undecided'] : [];
-    const ended = campaigns.flatMap(outcomesOf);
+    const ended = campaigns.map(verdictOfCampaign);
     ended.push(...races.flatMap(({ record }) => record.results.map(({ verdict }) => verdict)));
     return exitCodes[
       mostSevere([...ended, ...seeds.map(({ summary }) => summary.verdict), ...missing, ...unread, ciOutcome])

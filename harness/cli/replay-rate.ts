@@ -4,12 +4,14 @@ import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { baselineOf, type RunRecords, readRunRecords } from '../campaign/replay/baseline.ts';
 import { conditionsOf } from '../campaign/replay/conditions.ts';
-import { cleanReplaysNeeded, luckOf, maxLuck, whyNotClean } from '../campaign/replay/luck.ts';
+import { doubtsOfReplay, judgeReplays } from '../campaign/replay/judge-replays.ts';
+import { cleanReplaysNeeded, luckOf } from '../campaign/replay/luck.ts';
 import { recurs } from '../campaign/replay/same-violation.ts';
 import { weakerChecks } from '../campaign/replay/weaker-checks.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { RunRequest } from '../run/plan.ts';
 import { readSchedule } from '../schedule/schedule-file.ts';
+import { doubt, isSuspect, mostSeriousFirst } from '../store/doubts.ts';
 import { files } from '../store/names.ts';
 import { type Reproduction, writeReproduction } from '../store/reproduction.ts';
 import type { RunRecord } from '../store/run-record.ts';
@@ -84,9 +86,12 @@ const describeRate = ({ failed, replays }: Reproduction): string =>
 function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): RateComparison {
   const { directory, request, runs } = replays;
   const baseline = baselineOf(original);
-  const doubts = runs.flatMap(
-    (run) => run.infrastructureError ?? whyNotClean(run, baseline) ?? weakerChecks(run, baseline)[0] ?? [],
+  const all = runs.map((run) =>
+    run.infrastructureError === undefined
+      ? doubtsOfReplay(run, baseline)
+      : [doubt('incomplete', run.infrastructureError)],
   );
+  const doubts = mostSeriousFirst(all.flatMap((own) => own.slice(0, 1)));
   const clean = runs.length - doubts.length;
   const luck = luckOf(rate, clean);
   const needed = defined(cleanReplaysNeeded(rate), 'some replay has failed');
@@ -94,12 +99,13 @@ function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): 
   const isSameSetup = !hasOtherSettings(replays) && conditionsOf(request).definitions === rate.definitions;
   const isSameProgram = runs.some(({ record }) => testsSame(record, original.record));
   const isUnchanged = isSameSetup && isSameProgram;
-  const confirmed = luck < maxLuck && !isUnchanged;
+  const confirmed = judgeReplays(all, needed) === 'pass' && !isUnchanged;
   const lines = [`${describeRate(rate)} The chance of ${counted(clean, 'clean replay')} by luck is ${percent(luck)}.`];
-  if (doubts.length > 0) lines.push(oneLine(`${counted(doubts.length, 'replay')} did not count: ${doubts[0]}`));
+  if (doubts.length > 0) lines.push(oneLine(`${counted(doubts.length, 'replay')} did not count: ${doubts[0]?.what}`));
   if (confirmed && isSameProgram) lines.push('The program is unchanged; only its definition or its settings differ.');
   if (isUnchanged)
     lines.push('No fix is confirmed: the program and its settings are those that failed. Is the build current?');
+  else if (doubts.some(isSuspect)) lines.push('No fix is confirmed: the system looked wrong in a replay.');
   else if (confirmed) lines.push('The fix is confirmed for this run.');
   else
     lines.push(`Confirming a fix takes ${moreNeeded} more: replay ${relative('', directory)} with --times ${needed}.`);

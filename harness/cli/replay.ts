@@ -10,8 +10,10 @@ import { noteLines, outcomeLines } from '../report/run-text.ts';
 import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
+import { isSuspect } from '../store/doubts.ts';
 import { files } from '../store/names.ts';
 import { readReproduction } from '../store/reproduction.ts';
+import { doubtsOf } from '../store/run-doubts.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { defined } from '../support/defined.ts';
@@ -118,7 +120,7 @@ interface Replay {
   readonly schedule: Schedule;
   /** One per attempt. `error` if the attempt could not be stored. */
   readonly verdicts: readonly ExitOutcome[];
-  /** The first attempt with a violation, or else the first attempt. */
+  /** The first attempt with the most serious result. */
   readonly shown: StoredRun;
   /** In simulation, true if every attempt produced a byte-identical history. */
   readonly identical: boolean | undefined;
@@ -148,7 +150,7 @@ async function replaySchedule(
       const next = await one();
       if (counts(next)) runs.push(outcomeOf(next));
       verdicts.push(endOf(summarise(next)));
-      if (next.verdict.verdict === 'violation' && shown.verdict.verdict !== 'violation') shown = next;
+      if (counts(next) && gravityOf(next) > gravityOf(shown)) shown = next;
     }
     const rate = directory !== undefined && { rate: await compareWithRate({ directory, stored, request, runs }) };
     return { schedule, verdicts, shown, identical: undefined, ...rate };
@@ -164,6 +166,12 @@ async function replaySchedule(
   }
   const rate = directory !== undefined && { rate: await compareChecks(directory, first) };
   return { schedule, verdicts, shown: first, identical, digest: historyDigest(history), ...rate };
+}
+
+/** A violation, then a suspect, then any other doubt. */
+function gravityOf({ verdict }: StoredRun): number {
+  if (verdict.verdict === 'violation') return 3;
+  return doubtsOf(verdict).some(isSuspect) ? 2 : Number(verdict.verdict === 'undecided');
 }
 
 /** Without the history, which may be large. */

@@ -18,7 +18,7 @@ export function resultsOfRun(plan: RunPlan, summary: RunSummary, startedAt: Date
   return {
     title: 'faultline run',
     startedAt,
-    cases: [{ group, name: nemesis, verdict, seconds, headline, explanation, details }],
+    cases: [{ group, name: nemesis, verdict, doubts: summary.doubts, seconds, headline, explanation, details }],
     problems: verdict === 'pass' ? [] : [{ verdict, title: `${group} ${nemesis}`, text: headline, repeat }],
   };
 }

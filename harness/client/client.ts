@@ -3,7 +3,7 @@ import type { ObjectKind, Operation } from '../../system-under-test/contract/ope
 import type { ClientOperation } from '../workloads/generator/generator.ts';
 import { scaleDurations, scaleResult } from '../workloads/scale-durations.ts';
 import type { Exchange } from './exchange.ts';
-import { unpadded, withPaddedValues } from './padded-values.ts';
+import { sizeOfKey, unpadded, withPaddedValues } from './padded-values.ts';
 import type { Attempt, Outcome, Performer } from './performer.ts';
 import type { ResponseShape } from './response-shapes.ts';
 
@@ -77,7 +77,8 @@ export class Client {
   /** Adds the HTTP requests of all attempts to `exchanges`. */
   async perform(operation: ClientOperation, exchanges?: Exchange[]): Promise<ClientResult> {
     this.#exchanges = exchanges;
-    const { nodes, attempts, object, speed = 1, valueBytes, seeksServer = false } = this.#options;
+    const { nodes, attempts, object, speed = 1, seeksServer = false } = this.#options;
+    const valueBytes = sizeOfKey(operation.key) ?? this.#options.valueBytes;
     const first = operation.node === undefined ? 0 : Math.max(0, nodes.indexOf(operation.node));
     if (this.#options.sessions && this.#client === undefined) {
       const refusal = await this.#openSession(first);

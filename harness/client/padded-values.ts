@@ -29,7 +29,16 @@ export function paddedTo(bytes: number, key: Value | undefined, number: number):
   );
 }
 
+/** The values of this key all have this size, in any run, so that a replay of a trial sends them too. */
+export const keyOfSize = (bytes: number): string => `probe${bytes}bytes`;
+
+export function sizeOfKey(key: Value | undefined): number | undefined {
+  const digits = typeof key === 'string' ? /^probe(\d{1,6})bytes$/.exec(key)?.[1] : undefined;
+  return digits === undefined ? undefined : Number(digits);
+}
+
 export function padded(maxBytes: number, key: Value | undefined, number: number): string {
+  if (sizeOfKey(key) !== undefined) return paddedTo(maxBytes, key, number);
   const draws = digestOf(`size of ${key} ${number}`, 4);
   const roll = draws.readUInt16BE(0) / 2 ** 16;
   const position = draws.readUInt16BE(2) / 2 ** 16;

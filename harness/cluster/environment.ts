@@ -169,12 +169,14 @@ export interface RunningCluster {
   tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** How the nodes were started, if not by the system's commands. Not redacted. */
   starts?(): readonly NodeStart[] | undefined;
-  /** Doubts about what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
+  /** Remarks on what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
   /** What the harness did to a node that no real machine would, and so could explain a violation. Read after `stop`. */
   distortion?(): string | undefined;
   /** The servers outside the run to which nodes have connected, such as "127.0.0.1:9200 (java)". Also after `stop`. */
   outsideServers?(): readonly string[];
+  /** Describes a server on this machine that a faulted node uses, and that belongs to no node. Read after `stop`. */
+  unreachedServer?(): string | undefined;
   /** The latest statements that an application sent to its services and mocks, not redacted. Read after `stop`. */
   statements?(): readonly RecordedStatement[];
   /** Present if the environment searches the nodes' output itself, as it is written. Read after `stop`. */

@@ -25,6 +25,7 @@ import { describeIsolationLevels } from './levels.ts';
 import { availabilityLines, latencyTable, operationsTable } from './run-tables.ts';
 import { skippedFaultLines, skippedLine } from './skipped-text.ts';
 import { invariantLines, storyLines } from './story-text.ts';
+import { acceptLines, doubtLines } from './suspect-text.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
 
 /** The wrap width for prose. */
@@ -74,6 +75,7 @@ export function runSummary(
     [
       ...(reportPath === undefined ? [] : [`report  ${oneLine(reportPath)}`]),
       `repeat  ${oneLine(shellCommand(run.command))}`,
+      ...acceptLines(verdict, reportPath),
       ...(shrink === undefined ? [] : [`shrink  ${oneLine(shellCommand(shrink))}`]),
     ],
   ];
@@ -92,7 +94,7 @@ export function outcomeLines({ run, verdict, reportPath }: SummaryParts, paint: 
   if (verdict?.verdict === 'pass') return [...lines, ...wrapText(oneLine(describePass(run, verdict)), width)];
   const { diagnosis } = verdict ?? {};
   return diagnosis === undefined
-    ? [...lines, ...checkerExplanationLines(verdict)]
+    ? [...lines, ...doubtLines(verdict), ...checkerExplanationLines(verdict)]
     : [...lines, '', ...storyLines(diagnosis, paint)];
 }
 

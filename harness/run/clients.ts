@@ -148,7 +148,7 @@ export class Clients {
     await Promise.race([working, aborted(signal).then(() => sleep(time, interruptGraceMs))]);
   }
 
-  /** Only for reads before the load, and in a trial, whose history is not checked. */
+  /** Only for reads before the load, and for finding out which values a system can store. */
   async performUnrecorded(operation: ClientOperation & { readonly node: string }): Promise<ClientResult> {
     const result = await this.#clientOf(0, 0).perform(operation);
     // Its connection may still get the response.

@@ -61,6 +61,7 @@ export class HistoryFile implements HistorySink {
 
   /** The file's contents plus any unwritten events. This is the only input of the checkers. */
   readBack(): Uint8Array {
+    this.flush();
     return this.#unwritten.length === 0
       ? readFileSync(this.#path)
       : Buffer.concat([readFileSync(this.#path), ...this.#unwritten]);

@@ -61,14 +61,15 @@ export function injectFaults(
     const health = { status: system.health.status };
     const { missing } = await untilReady({ ...wait, health, nodes: [node], limitMs: rejoinMs, stopsAtCrash: false });
     if (missing === undefined || stop.aborted) return false;
-    state.observer.note([
-      `a node was restarted, because it was not ready ${Math.round(rejoinMs / 1000)} s after a full disk`,
-    ]);
+    const what = `${node} was restarted, because it was not ready ${Math.round(rejoinMs / 1000)} s after a full disk`;
+    if (!state.observer.has('needs-restart')) state.observer.report('needs-restart', what);
     return true;
   }
   // With a bound, a system promises to recover by itself.
   const mayRestart =
-    !environment.isVirtualTime && state.progressBound === undefined && excludedFrom(plan, 'kill') === undefined;
+    (!environment.isVirtualTime || system.allowDoubts?.includes('needs-restart')) &&
+    state.progressBound === undefined &&
+    excludedFrom(plan, 'kill') === undefined;
   return runFaults({
     ...stage,
     ...overtime,

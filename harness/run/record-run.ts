@@ -88,7 +88,7 @@ const faultRecord = ({ name, injections, proven, unmeasurable, evidence }: Fault
     what: inject.what,
     proven: inject.proven,
     ...(inject.unmeasurable && { unmeasurable: true as const }),
-    ...(inject.miss && { remedy: inject.miss.remedy }),
+    ...(inject.miss && { remedy: inject.miss.remedy, miss: inject.miss.kind }),
     measured: JSON.stringify(inject.measured),
   })),
 });

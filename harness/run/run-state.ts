@@ -27,7 +27,7 @@ export interface RunOptions {
   readonly plan: RunPlan;
   /** Replaces the load and faults that the plan and seed would generate. */
   readonly schedule?: Schedule;
-  /** Replaces everything from the load to the final operations. */
+  /** Replaces the load and the faults. */
   readonly trial?: (state: RunState, started: StartedSystem) => Promise<void>;
   /** The command that repeats this run. By default, it is derived from the plan. */
   readonly command?: readonly string[];

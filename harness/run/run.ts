@@ -32,7 +32,7 @@ import { separateFromHost } from './on-virtual-time.ts';
 import { disrupted, type ProgressTestResult } from './progress-test.ts';
 import { leaderIn, serverIn } from './readiness.ts';
 import { recordOf } from './record-run.ts';
-import { recover } from './recover.ts';
+import { recover, watchCpuWaits } from './recover.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
@@ -186,9 +186,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   if (leader === undefined || !served.includes(leader)) rejectNeedOfLeader(plan.system);
   const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
   state.skippedFaults = skipped;
-  // This scans all processes, and only a bound needs it.
-  if (state.progressBound !== undefined)
-    for (const node of plan.nodes) observer.host?.watchNode(node, () => running.pidsOf?.(node) ?? []);
+  if (state.progressBound !== undefined) watchCpuWaits(state, running);
   if (running.beginLoad !== undefined) await running.beginLoad(signal);
   const clients = startClients(state, running);
   if (!state.isVirtualTime) observer.report('old-data', await findOldData(plan, clients, server));
@@ -202,10 +200,10 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
 
   state.phase('load');
   state.recording = recordingOf(state, running, leader);
-  if (state.options.trial !== undefined) return state.options.trial(state, started).finally(() => clients.close());
   let progressTest: ProgressTestResult | undefined;
   try {
-    progressTest = await loadWithFaults(state, running, faults, script);
+    if (state.options.trial === undefined) progressTest = await loadWithFaults(state, running, faults, script);
+    else await state.options.trial(state, started);
   } finally {
     await healRemaining(state, running);
   }

@@ -30,6 +30,7 @@ import { hostGauges } from './observe/host-gauges.ts';
 import { plan as planOf, type RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
+import type { RunOptions } from './run-state.ts';
 import { type Confirmation, confirmationOf } from './speed/confirmation.ts';
 import { repeatSlower } from './speed/slower-start.ts';
 import { TestedPrograms } from './tested-programs.ts';
@@ -50,6 +51,7 @@ interface StoredRunOptions {
   /** Leaves `publish` to the caller. */
   readonly isProvisional?: true;
   readonly notes?: readonly string[];
+  readonly trial?: RunOptions['trial'];
 }
 
 interface Attempt extends StoredRunOptions {
@@ -94,7 +96,8 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   return finish(work, first.directory, work.signal.aborted ? first : noted);
 }
 
-async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
+/** `runAndStore` without the replay at normal speed. */
+export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   const { system, workload, at } = work.plan.request;
   // The process of a campaign's run is started as `faultline run`.
   const parent = work.campaign !== undefined && { command: at === undefined ? 'campaign' : 'crash' };
@@ -123,8 +126,8 @@ function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Ou
         repeatUntraced((tracerObstacle) => inDirectory(directory, { ...options, earlierLoop, tracerObstacle }), signal),
       signal,
     );
-  // A single run and a replay keep the speed that they were asked for.
-  if (work.campaign === undefined || work.schedule !== undefined) return attempt(work);
+  // A single run, a replay and a trial keep the speed that they were asked for.
+  if (work.campaign === undefined || (work.schedule ?? work.trial) !== undefined) return attempt(work);
   return repeatSlower(work.plan, (plan, notes) => attempt({ ...work, plan, notes }), signal);
 }
 
@@ -195,7 +198,7 @@ async function runWithWatch(directory: string, work: Attempt, history: HistoryFi
 
 async function execute(
   directory: string,
-  { plan, schedule, store, basePort, campaign, signal, earlierLoop, tracerObstacle, notes: given = [] }: Attempt,
+  { plan, schedule, store, basePort, campaign, signal, earlierLoop, tracerObstacle, trial, notes: given = [] }: Attempt,
   history: HistoryFile,
   progress: RunProgress | undefined,
   stopEarly: AbortSignal | undefined,
@@ -214,6 +217,7 @@ async function execute(
     violationRecorder,
     redactor: violationRecorder.redactor,
     ...(schedule === undefined ? {} : { schedule, command: replayCommand(directory) }),
+    ...(trial === undefined ? {} : { trial, command: replayCommand(directory) }),
     environment,
     runDirectory: directory,
     storeDirectory: store,

@@ -1,8 +1,7 @@
 import type { Action } from '../../nemesis/actions/action.ts';
 import { isPossible, type ReplayOptions, replayActions } from '../../nemesis/actions/replay.ts';
-import type { Cluster, HitCheck } from '../../nemesis/cluster.ts';
-import { startObserving } from '../../nemesis/confirm-hit.ts';
-import { type Json, observeAll, type Time } from '../../nemesis/fault.ts';
+import type { Cluster } from '../../nemesis/cluster.ts';
+import type { Json, Time } from '../../nemesis/fault.ts';
 import { healAll } from '../../nemesis/heal-all.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import { type Firing, missedTriggerNote, notedTrigger } from '../../nemesis/trigger.ts';
@@ -10,6 +9,7 @@ import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { Completed, Generator, Next } from '../workloads/generator/generator.ts';
 import type { Adapt } from '../workloads/workload.ts';
+import { ReplayHits } from './replay-hits.ts';
 import { replayedEvidence } from './replayed-faults.ts';
 import type { RoleTracker } from './role-tracker.ts';
 import type { Schedule, ScheduledOperation } from './schedule.ts';
@@ -73,7 +73,7 @@ interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'trig
   readonly signal: AbortSignal;
 }
 
-/** Plays the actions of a schedule in place of a nemesis. It proves no fault, but notices if nodes bypass their links. */
+/** Plays the actions of a schedule in place of a nemesis. It reports the actions that miss the system. */
 export async function playActions(
   { request, actions, endedMs }: Schedule,
   stage: PlaybackContext,
@@ -81,11 +81,11 @@ export async function playActions(
 ): Promise<NemesisReport> {
   const { cluster, signal } = stage;
   const time = roles?.clock ?? stage.time;
-  const observation = observeLinks(cluster, actions, roles);
-  const observing = observation && startObserving(observation);
+  const hits = new ReplayHits(cluster);
+  const observing = hits.observeLinks(actions, roles);
   // Otherwise the operations would be ahead of the actions by the time since the load started.
   if (roles !== undefined) await roles.clock.startAfter(observing, signal);
-  const check = observing && (await observing);
+  if (observing !== undefined) await observing;
   const beganAtMs = time.nowMs();
   const note = (action: Action, end: 'start' | 'stop', firing?: Firing): void => {
     const { kind, atMs: _, untilMs: __, leader: _leader, trigger: _trigger, step: _step, ...target } = action;
@@ -107,6 +107,7 @@ export async function playActions(
       beforeWait: roles && ((untilMs, active) => roles.followElections(untilMs, active, signal)),
       retargetTriggered: roles && ((injection) => roles.retargetTriggered(injection, signal)),
       onMissedTrigger: (missed) => stage.note(missedTriggerNote, missed),
+      observe: hits.observe,
       note,
     });
   } finally {
@@ -114,21 +115,8 @@ export async function playActions(
   }
   await time.sleep(Math.max(0, beganAtMs + endedMs - time.nowMs()), signal);
   const endedAtMs = stage.time.nowMs();
-  const miss = check && (await check());
+  // Any further wait would reorder the events of a simulation.
+  const misses = hits.isEmpty ? undefined : await hits.misses();
   const healing = request.nemesis === 'none' ? { healed: true, troubles: [] } : await healAll(cluster);
-  return { faults: [], faultProven: true, endedAtMs, healing, miss: miss?.kind === 'inapplicable' ? undefined : miss };
-}
-
-function observeLinks(
-  { hits }: Cluster,
-  actions: readonly Action[],
-  roles?: RoleTracker,
-): Promise<HitCheck> | undefined {
-  return observeAll(
-    (['cut', 'shape'] as const).map((effect) => {
-      const recorded = actions.flatMap((action) => (action.kind === effect ? action.links : []));
-      const links = (roles?.possibleLinks(recorded) ?? recorded).map(([from, to]) => ({ from, to }));
-      return links.length === 0 ? undefined : hits?.links?.(links, effect);
-    }),
-  );
+  return { faults: [], faultProven: true, endedAtMs, healing, ...(misses && { misses }) };
 }

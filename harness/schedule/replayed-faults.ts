@@ -6,7 +6,7 @@ import { hasQuorum, type Loss } from '../../nemesis/quorum.ts';
 import type { FaultWindow } from './fault-windows.ts';
 import { type NoteValue, noteOf } from './notes.ts';
 
-/** The evidence that a replay records for each action, since it measures nothing. Stored in histories. */
+/** The evidence that a replay records for each action. Misses are stored as incidents. Stored in histories. */
 export const replayedEvidence = 'played, not measured';
 
 interface ReplayedAction {

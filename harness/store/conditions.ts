@@ -1,5 +1,6 @@
 /** The conditions for a pass, as stored under `vacuity` in `verdict.json`. Code reads `kind`; `name` is for display. */
 import { z } from 'zod';
+import { doubtKindSchema } from './doubts.ts';
 
 /** The released name of each kind. The star stands for its subject: an operation, a fault or an invariant. */
 const namePatterns = {
@@ -14,7 +15,6 @@ const namePatterns = {
   'known-outcomes': 'answers',
   'final-requests': 'answered',
   'answered-requests': 'most requests',
-  'replayed-faults': 'replayed faults',
   'skipped-faults': 'skipped faults',
   situation: 'situation: *',
   'enough-successes': 'enough *',
@@ -56,6 +56,10 @@ const check = z.object({
       'failing request',
     ])
     .exactOptional(),
+  /** What it means that it is unmet, where `kind` and `cause` do not say so. See `deriveDoubts`. */
+  doubt: doubtKindSchema.exactOptional(),
+  /** When the outage began that leaves it unmet. */
+  atNs: z.number().exactOptional(),
   /** Requests that timed out explain it. */
   timedOut: z.literal(true).exactOptional(),
 });
@@ -71,8 +75,12 @@ export function condition(kind: ConditionKind, subject?: string): Condition {
 
 /** Records without `kind` have only text, from which their other fields are restored. */
 export const coverageCheckSchema = check
-  .partial({ kind: true })
-  .transform(({ kind, ...stored }): CoverageCheck => (kind === undefined ? migrate(stored) : { ...stored, kind }));
+  .extend({ kind: z.enum([...kinds, 'replayed-faults']).optional() })
+  .transform(({ kind, ...stored }): CoverageCheck => {
+    // Replays once had one condition for all their faults.
+    if (kind === 'replayed-faults' || stored.name === 'replayed faults') return { ...stored, kind: 'fault-effect' };
+    return kind === undefined ? migrate(stored) : { ...stored, kind };
+  });
 
 function migrate(stored: Omit<CoverageCheck, 'kind'>): CoverageCheck {
   const { name, what } = stored;

@@ -30,6 +30,8 @@ export const guaranteesSchema = z.object({
   /** `hasShortTimeout`: clients gave up sooner than the workload allows, so a timeout proves nothing. */
   progress: z.object({ withinMs: z.number(), isDeclared: flag, hasShortTimeout: flag }).optional(),
   logErrors: names.optional(),
+  /** The kinds of doubt that the system declares as its normal behavior. */
+  allowDoubts: names.optional(),
   invariants: names.optional(),
   /** Only for Maelstrom nodes. */
   limits: z
@@ -77,6 +79,8 @@ const exitFault = z.discriminatedUnion('kind', [
       'join',
       // It was restarted after a crash point, while a minority was kept down.
       'missing-peers',
+      // It had got SIGTERM. Derived from the schedule, and never stored.
+      'shutdown',
     ]),
   }),
   z.object({ kind: z.literal('healed-disk'), agoMs: z.number() }),
@@ -162,8 +166,11 @@ const incident = z.discriminatedUnion('kind', [
       'final-timeout',
       // See `RunningCluster.distortion`.
       'distortion',
+      // A node stayed unready after a full disk, until the harness restarted it.
+      'needs-restart',
+      // See `RunningCluster.unreachedServer`.
+      'outside-server',
       // Only in a replay.
-      'missed-fault',
       'missed-roles',
       // Only on virtual time.
       'not-converged',
@@ -172,6 +179,8 @@ const incident = z.discriminatedUnion('kind', [
     ]),
     what,
   }),
+  /** Only in a replay. `subject` is the kind of action that did not hit the system. */
+  z.object({ kind: z.literal('missed-fault'), what, subject: z.string().optional() }),
   z.object({ kind: z.literal('stopped-early'), what, cause: z.enum(['unused service', 'failing request']).optional() }),
   /** The nodes had not recovered at the end of the interval. `stopped` are the replicas that stayed behind. */
   z.object({ kind: z.literal('slow-recovery'), what, ...interval, stopped: list(z.object(nodeAt)) }),
@@ -206,6 +215,8 @@ const operationsByNode = z.record(z.string(), list(z.number()));
 const schema = z.object({
   version: z.literal(1),
   isVirtualTime: flag,
+  /** The load repeated a schedule. */
+  isReplay: flag,
   guarantees: guaranteesSchema,
   incidents: list(incident),
   /** `showWith` limits a note to the verdicts that it may explain. */

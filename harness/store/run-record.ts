@@ -4,6 +4,7 @@ import { availabilitySchema } from './availability.ts';
 import { coverageCheckSchema } from './conditions.ts';
 import { crashRecordSchema } from './crash-record.ts';
 import { diagnosisSchema } from './diagnosis.ts';
+import { doubtSchema } from './doubts.ts';
 import { reachedSchema } from './reached.ts';
 
 /**
@@ -35,6 +36,8 @@ const faultEvidence = z.object({
   unmeasurable: z.literal(true).exactOptional(),
   /** Present if the injection did not hit the system. */
   remedy: z.string().exactOptional(),
+  /** See `Miss`. Absent in the runs of earlier releases. */
+  miss: z.enum(['bypassed', 'unconfirmed', 'inapplicable']).exactOptional(),
   /** The raw measurement: a JSON object, or text with a unit. */
   measured: z.string(),
 });
@@ -217,7 +220,9 @@ export const verdictRecordSchema = z.object({
   figures: figures.exactOptional(),
   /** Unusual responses among those that a violation depends on. */
   unusualAnswers: z.array(unusualResponse).exactOptional(),
-  /** Doubts about what the run tested. They do not change the verdict. */
+  /** Read them with `doubtsOf`, since the runs of earlier releases lack them. */
+  doubts: z.array(doubtSchema).exactOptional(),
+  /** Remarks on what the run tested. No verdict depends on them. */
   notes: z.array(z.string()).exactOptional(),
   /** Most frequent first. Absent if every operation succeeded. */
   errors: z.array(frequentError).exactOptional(),

@@ -1,9 +1,11 @@
 import type { InvariantSummary } from '../../checkers/properties/applications/invariants.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
-import type { CoverageCheck } from './conditions.ts';
+import { type Doubt, doubtRules } from './doubts.ts';
 import { invariantsIn } from './invariants.ts';
+import { doubtsOf } from './run-doubts.ts';
 import type { FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
+import type { TrialResult } from './trial-result.ts';
 
 /** The output of `run --json`, and of `campaign --json` for each run. */
 export interface RunSummary {
@@ -17,12 +19,16 @@ export interface RunSummary {
   readonly isolation?: { readonly checked: string; readonly strongest: readonly string[] };
   /** For the workload `requests`: the result of each invariant, and how often it was checked. */
   readonly invariants?: readonly InvariantSummary[];
-  /** Doubts about what the run tested, such as keys that were not read back. */
+  /** The reasons not to pass, other than a violation; the most serious first. */
+  readonly doubts?: readonly Doubt[];
+  /** Remarks on what the run tested, such as keys that were not read back. */
   readonly notes?: readonly string[];
   /** The checks that the run met only weakly. */
   readonly weakEvidence?: readonly string[];
   /** How the machine was overloaded. Only for an undecided run, and only if that can explain all that it lacks. */
   readonly overload?: string;
+  /** Only from a campaign, for a trial that measured the system and found something. */
+  readonly trial?: TrialResult;
   /** Only from a campaign, for a run that it repeated. */
   readonly firstAttempt?: FirstAttempt;
   readonly system: string;
@@ -78,16 +84,11 @@ function weakEvidenceIn({ vacuity }: VerdictRecord): Pick<RunSummary, 'weakEvide
   return weakEvidence.length === 0 ? {} : { weakEvidence };
 }
 
-/** An idle machine would not change these: an interrupt, unknown responses, or a fault that misses the system. */
-const isUnrelatedToLoad = ({ kind, cause }: CoverageCheck): boolean =>
-  kind === 'completed' || kind === 'understood' || cause === 'missed' || cause === 'never invoked';
-
-function overloadIn({ verdict, vacuity, findings }: VerdictRecord): Pick<RunSummary, 'overload'> {
-  const overload = vacuity.find(({ cause }) => cause === 'overload');
-  // A repetition that passes must not replace a rare crash on fast clocks.
-  const hasOtherCause =
-    vacuity.some((check) => !check.ok && isUnrelatedToLoad(check)) || findings.some((one) => one.needsNormalSpeed);
-  return overload === undefined || verdict !== 'undecided' || hasOtherCause ? {} : { overload: overload.what };
+/** A repetition that passes must not replace a suspect. */
+function overloadIn(record: VerdictRecord): Pick<RunSummary, 'overload'> {
+  const overload = record.vacuity.find(({ cause }) => cause === 'overload');
+  const explainsAll = doubtsOf(record).every((one) => one.class === 'thin' || doubtRules[one.kind].followsOverload);
+  return overload !== undefined && record.verdict === 'undecided' && explainsAll ? { overload: overload.what } : {};
 }
 
 export const summarise = ({
@@ -104,6 +105,7 @@ export const summarise = ({
   ...(verdict.diagnosis && { diagnosis: verdict.diagnosis }),
   ...isolationIn(verdict),
   ...(invariantsIn(verdict.findings).length > 0 && { invariants: invariantsIn(verdict.findings) }),
+  ...(doubtsOf(verdict).length > 0 && { doubts: doubtsOf(verdict) }),
   ...(verdict.notes && { notes: verdict.notes }),
   ...weakEvidenceIn(verdict),
   ...(infrastructureError === undefined && overloadIn(verdict)),

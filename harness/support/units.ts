@@ -74,3 +74,11 @@ function positive(value: number, text: string, what: string): number {
   if (value > 0 && Number.isFinite(value)) return value;
   throw new UsageError(`${what}: '${text}' must be greater than 0`);
 }
+
+/** Parses `5%` or `0.05`. @throws UsageError */
+export function shareOf(text: string, option: string): number {
+  const [, number, percent] = /^(\d*\.?\d+) ?(%?)$/.exec(text.trim()) ?? [];
+  const share = Number(number) / (percent ? 100 : 1);
+  if (share < 1) return share;
+  throw new UsageError(`${option}: expected a share below 100%, such as 5% or 0.05, found '${text}'`);
+}

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Cluster, NodeName } from '../cluster.ts';
+import type { Cluster, HitCheck, HitObserver, NodeName } from '../cluster.ts';
 import type { ActionWording } from './wording.ts';
 
 export type Capabilities = Required<
@@ -45,6 +45,8 @@ export interface ActionDefinition<Fields, Capability extends CapabilityName, Rec
    * - `until ready`: also afterwards, until the target reports that it is ready, since undoing the action may fail.
    */
   readonly impairs?: 'targets' | 'nothing' | 'all nodes' | 'permanently' | 'until restarted' | 'until ready';
+  /** Confirms that the action hits the system, as its fault's `observe` does. Links are observed for the whole replay. */
+  observe?(hits: HitObserver, action: Fields): Promise<HitCheck> | undefined;
   begin(capability: Capabilities[Capability], action: Fields, now: ReplayState<Fields>): Promise<unknown> | undefined;
   /** Absent for instantaneous actions. */
   end?(capability: Capabilities[Capability], action: Fields, now: ReplayState<Fields>): Promise<unknown> | undefined;

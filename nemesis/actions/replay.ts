@@ -1,4 +1,4 @@
-/** Replays recorded actions on a cluster at their original times or log lines, without checking their effects. */
+/** Replays recorded actions on a cluster at their original times or log lines. */
 
 import type { Cluster, NodeName } from '../cluster.ts';
 import { defined } from '../defined.ts';
@@ -27,6 +27,8 @@ export interface ReplayOptions extends TriggerOptions {
   triggeredBy?(firing: Firing): Cluster;
   /** Called when an action starts and when it ends. `firing` is the line that it has waited for. */
   note(action: Action, end: 'start' | 'stop', firing?: Firing): void;
+  /** Called just before an action begins. The function that it returns is called once the action has, or has failed. */
+  observe?(action: Action): ((error: Error | undefined) => void) | undefined;
   /** Aborts the replay: no further action starts or ends. */
   readonly signal: AbortSignal;
 }
@@ -46,7 +48,7 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
     const apply = (action: Action, end: 'begin' | 'end'): void => {
       note(action, end === 'begin' ? 'start' : 'stop', firing);
       if (end === 'end' && isKilled(victimOf(action), active)) return;
-      work.push(attempt(action, end, cluster, active));
+      work.push(attempt(action, end, cluster, active, end === 'begin' ? options.observe?.(action) : undefined));
     };
     return async (actions: readonly Action[], untilMs: number): Promise<void> => {
       for (const transition of transitions(actions)) {
@@ -111,12 +113,13 @@ function transitions(actions: readonly Action[]): Transition[] {
 const isKilled = (node: NodeName | undefined, active: readonly Action[]): boolean =>
   active.some((action) => action.kind === 'kill' && action.node === node);
 
-/** Ignores errors: another action may have taken the node down in the meantime, just as in the original run. */
+/** Only reports an error: another action may have taken the node down in the meantime, just as in the original run. */
 async function attempt(
   action: Action,
   end: 'begin' | 'end',
   cluster: Cluster,
   active: readonly Action[],
+  onResult: ((error: Error | undefined) => void) | undefined,
 ): Promise<void> {
   const definition = definitionOf(action.kind);
   const capability = cluster[definition.capability];
@@ -136,7 +139,8 @@ async function attempt(
   });
   try {
     await (end === 'begin' ? begin(action) : definition.end?.(capability as never, action, now(action)));
-  } catch {
-    // See above.
+    onResult?.(undefined);
+  } catch (error) {
+    onResult?.(error instanceof Error ? error : new Error(String(error)));
   }
 }

@@ -65,7 +65,7 @@ export function assemble(
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
   const silenceMs = parseDurationMs(definition.silence);
   const leases = withUnknowns(definition.leases, definition.operations);
-  const { reads, logErrors, logEvents, excludeFaults = [], ownOperations = {} } = definition;
+  const { reads, logErrors, logEvents, allowDoubts, excludeFaults = [], ownOperations = {} } = definition;
   const knownLimits = excludeFaults.map((fault) => ({
     faults: [fault],
     why: `The system does not claim to survive '${fault}'.`,
@@ -111,6 +111,7 @@ export function assemble(
       ...(reads && { reads }),
       ...(logErrors && { logErrors }),
       ...(logEvents && { logEvents }),
+      ...(allowDoubts && { allowDoubts }),
       ...(knownLimits.length > 0 && { knownLimits }),
       ...(definition.includeFaults && { includedFaults: definition.includeFaults }),
       ...(definition.guard && { isGuarded: true }),

@@ -252,6 +252,12 @@ export const commonFields = {
     .record(z.string(), regularExpression)
     .optional()
     .describe('regular expressions by name, such as installed snapshots; a campaign counts the matching log lines'),
+  allowDoubts: z
+    .array(z.enum(['needs-restart', 'outside-server'], 'expected needs-restart or outside-server'))
+    .optional()
+    .describe(
+      'doubts that are normal for this system, and cause only a note: needs-restart (after a full disk) or outside-server (a dependency that faults need not reach)',
+    ),
   excludeFaults: z
     .array(z.string())
     .optional()

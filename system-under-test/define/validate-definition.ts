@@ -113,6 +113,7 @@ const optionalFields = {
   progress: true,
   logErrors: true,
   logEvents: true,
+  allowDoubts: true,
   excludeFaults: true,
   includeFaults: true,
   guard: true,

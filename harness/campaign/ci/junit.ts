@@ -1,3 +1,4 @@
+import { describeDoubt } from '../../store/doubts.ts';
 import { printable } from '../../support/printable.ts';
 import type { CiCase, CiResults } from './results.ts';
 
@@ -55,15 +56,25 @@ const timestampOf = (time: Date): string => time.toISOString().slice(0, 19);
 
 function testcase(one: CiCase): string {
   const { group, name, verdict, seconds, headline, explanation = [], details } = one;
+  const doubts = (verdict === 'undecided' && one.doubts) || [];
+  // Jenkins' schema allows no properties in a test case.
+  const message = doubts[0] === undefined ? headline : `${doubts[0].class}: ${headline}`;
   const head = attributes({ classname: group, name, time: seconds.toFixed(3) });
-  if (one.isTolerated) return `    <testcase${head}><skipped${attributes({ message: headline })}/></testcase>`;
+  if (one.isTolerated) return `    <testcase${head}><skipped${attributes({ message })}/></testcase>`;
   if (verdict === 'pass')
     return explanation.length === 0
       ? `    <testcase${head}/>`
       : `    <testcase${head}><system-out>${escapeXml(explanation.join('\n'))}</system-out></testcase>`;
   const element = verdict === 'violation' ? 'failure' : 'error';
-  const content = escapeXml([headline, ...explanation, ...details].join('\n'));
-  return `    <testcase${head}><${element}${attributes({ type: verdict, message: headline })}>${content}</${element}></testcase>`;
+  const content = escapeXml(
+    [
+      headline,
+      ...doubts.flatMap((doubt) => [describeDoubt(doubt), ...(doubt.story ?? [])]),
+      ...explanation,
+      ...details,
+    ].join('\n'),
+  );
+  return `    <testcase${head}><${element}${attributes({ type: verdict, message })}>${content}</${element}></testcase>`;
 }
 
 const attributes = (values: Readonly<Record<string, string>>): string =>

@@ -1,3 +1,4 @@
+import type { Doubt } from '../../store/doubts.ts';
 import type { ExitOutcome } from '../../support/exit-codes.ts';
 import { counted } from '../../support/format.ts';
 
@@ -24,6 +25,8 @@ export interface CiCase {
   /** Stable across builds, so that CI can track when the case started failing. */
   readonly name: string;
   readonly verdict: ExitOutcome;
+  /** Why it is undecided, the most serious first. */
+  readonly doubts?: readonly Doubt[] | undefined;
   /** The case is undecided, but does not fail the job. */
   readonly isTolerated?: boolean;
   readonly seconds: number;

@@ -1,5 +1,5 @@
 import { formatDivergence } from '../simulate/divergence.ts';
-import type { SeedFailure, SeedsSummary } from '../simulate/summary.ts';
+import { isSuspectSeed, type SeedFailure, type SeedsSummary } from '../simulate/summary.ts';
 import type { CiProblem, CiResults } from './results.ts';
 
 export interface SimulatedSeeds {
@@ -35,14 +35,14 @@ export function resultsOfSeeds({ system, title, startedAt, summary }: SimulatedS
   const problems = [
     ...violations.map(problem('violation', 'violation')),
     ...livenessFailures.map(problem('violation', 'no progress')),
-    ...undecided.map(problem('undecided', 'undecided')),
+    ...undecided.map((one) => problem('undecided', isSuspectSeed(one) ? 'suspect' : 'undecided')(one)),
     ...nondeterministic.map((one) =>
       problem('undecided', 'not deterministic')({ seed: one.seed, why: formatDivergence(one).join('\n') }),
     ),
   ];
   const open = notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`];
   const differing = nondeterministic.length === 0 ? '' : `, ${nondeterministic.length} not deterministic`;
-  const headline = `${violations.length + livenessFailures.length} of ${seeds} seeds failed${differing}`;
+  const headline = `${violations.length + livenessFailures.length} of ${seeds} seeds failed${undecided.length === 0 ? '' : `, ${undecided.length} undecided`}${differing}`;
   return {
     title: 'faultline simulate',
     startedAt,
@@ -51,6 +51,7 @@ export function resultsOfSeeds({ system, title, startedAt, summary }: SimulatedS
         group: `${system}.simulate`,
         name: title,
         verdict,
+        doubts: (undecided[0] ?? summary.notShownExample)?.doubts,
         seconds: wallSeconds,
         headline: verdict === 'pass' ? '' : headline,
         details: [

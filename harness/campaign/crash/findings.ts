@@ -2,6 +2,7 @@
 import { type CrashTarget, formatPoint, lateMinority, listsPoints, parseCrashPlan } from '../../config/crash-point.ts';
 import { failedFirstStart, failedRestart, faultNameOf } from '../../diagnosis/crash-point.ts';
 import { rankOf } from '../../diagnosis/failures/rank.ts';
+import { isSuspect } from '../../store/doubts.ts';
 import type { CampaignRun } from '../record.ts';
 import { crashOf, type SearchRecord } from './record.ts';
 
@@ -11,7 +12,7 @@ export interface CrashTest {
   readonly target: CrashTarget;
   readonly point: string;
   readonly runs: readonly CampaignRun[];
-  /** The first violation, or else the last attempt that reached the point, or else the last. */
+  /** The first violation or suspect, or else the last attempt that reached the point, or else the last. */
   readonly outcome: CampaignRun;
 }
 
@@ -30,7 +31,11 @@ export const isViolation = ({ verdict }: CampaignRun): boolean => verdict === 'v
 export function testsIn(all: readonly CampaignRun[]): CrashTest[] {
   const ofPoints = all.filter((run) => !listsPoints(crashOf(run).at) && run.verdict !== 'interrupted');
   return Array.from(Map.groupBy(ofPoints, (run) => crashOf(run).test).values(), (runs) => {
-    const outcome = runs.find(isViolation) ?? runs.findLast((run) => !crashOf(run).isMissed) ?? runs.at(-1)!;
+    const outcome =
+      runs.find(isViolation) ??
+      runs.find(({ doubts }) => doubts?.some(isSuspect)) ??
+      runs.findLast((run) => !crashOf(run).isMissed) ??
+      runs.at(-1)!;
     const target = parseCrashPlan(outcome.nemesis, crashOf(outcome).at).targets.at(-1)!;
     return { target, point: formatPoint(target), runs, outcome };
   });

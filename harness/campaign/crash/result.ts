@@ -2,6 +2,7 @@
 import { listsPoints } from '../../config/crash-point.ts';
 import { withPlainStars } from '../../config/file-names.ts';
 import type { CrashFinding, CrashSearchResult, PointResult } from '../../report/overview/crash-search.ts';
+import { isSuspect } from '../../store/doubts.ts';
 import { count, counted } from '../../support/format.ts';
 import { missingShards } from '../gaps.ts';
 import type { CampaignRecord, CampaignRun } from '../record.ts';
@@ -9,7 +10,8 @@ import { type Cause, type CrashTest, causesOf, isViolation, repeatsOf, testsIn }
 import { crashOf, searchOf } from './record.ts';
 import { shardOf } from './tests.ts';
 
-const isMissed = ({ outcome }: CrashTest): boolean => crashOf(outcome).isMissed === true && !isViolation(outcome);
+const isMissed = ({ outcome }: CrashTest): boolean =>
+  crashOf(outcome).isMissed === true && !isViolation(outcome) && !outcome.doubts?.some(isSuspect);
 const isOpen = (test: CrashTest): boolean => !isMissed(test) && !['pass', 'violation'].includes(test.outcome.verdict);
 const isTested = ({ status }: PointResult): boolean => status === 'pass' || status === 'violation';
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { rankOf, violatesSafety } from '../../diagnosis/failures/rank.ts';
 import { defaultAcceptedFile, readAccepted } from '../../store/accepted-file.ts';
 import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import { doubtRules } from '../../store/doubts.ts';
 import { unknownName } from '../../support/errors.ts';
 import { patternOf, type Sought } from '../replay/same-violation.ts';
 import { type KeptFinding, keptDirectory, keptFiles, nameOfKept, readKept } from './kept-file.ts';
@@ -33,9 +34,12 @@ export function readAcceptance(acceptFile?: string, paths: readonly string[] = k
   return { accepted, warnings };
 }
 
-/** The finding's main kind is a crash, a logged error or a failed assertion, and nothing else identifies it. */
+/** The finding's main kind is a crash, a logged error, a failed assertion or a suspect, and nothing else identifies it. */
 export const isKnownByMessage = ({ kinds, messages }: Pick<KeptFinding, 'kinds' | 'messages'>): boolean =>
-  messages !== undefined && ['node crashed', 'error in log', 'assertion failed'].includes(kinds[0]);
+  messages !== undefined &&
+  (['node crashed', 'error in log', 'assertion failed'].includes(kinds[0]) || isKeptSuspect({ kinds }));
+
+export const isKeptSuspect = ({ kinds }: Pick<KeptFinding, 'kinds'>): boolean => Object.hasOwn(doubtRules, kinds[0]);
 
 /** The failure is of a kind that the finding shows, and has one of its messages, if it has any. */
 export function resembles({ kind, messages = [] }: OtherFailure, finding: KeptFinding): boolean {
@@ -62,13 +66,16 @@ export function unexplainedBy(findings: readonly KeptFinding[], diagnosis: Diagn
 }
 
 /**
- * Lost writes also show as stale reads, and a crash as an outage, but not the other way round. Replays without the
- * finding's faults distinguish such a consequence from another bug. Without a needed fault, none is assumed.
+ * Lost writes also show as stale reads, but not the other way round. Only replays without the finding's faults distinguish
+ * such a consequence from another bug, and a finding with a message gets none. A node that has crashed cannot recover.
  */
 const mayFollow = ({ kind }: OtherFailure, cause: OtherFailure, finding: KeptFinding): boolean =>
-  (finding.needs.length > 0 || cause.messages !== undefined) &&
-  rankOf(kind) >= rankOf(cause.kind) &&
-  violatesSafety(kind) === violatesSafety(cause.kind);
+  cause.kind === 'node crashed'
+    ? kind === 'no recovery'
+    : cause.messages === undefined &&
+      finding.needs.length > 0 &&
+      rankOf(kind) >= rankOf(cause.kind) &&
+      violatesSafety(kind) === violatesSafety(cause.kind);
 
 /**
  * What to shrink or keep of a run: the given kind, or else the first that is not accepted. Replays then ignore the

@@ -1,11 +1,13 @@
-/** A replay does not measure its faults. So a kept finding counts as fixed only if an ordinary run can still prove them. */
+/** A replay does not wait to probe its faults. So a kept finding is fixed only if an ordinary run can still prove them. */
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
 import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import { plan, type RunRequest } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
+import { type Doubt, doubt } from '../../store/doubts.ts';
 import { unknownName } from '../../support/errors.ts';
-import type { RunRecords } from '../replay/baseline.ts';
+import type { Baseline, RunRecords } from '../replay/baseline.ts';
+import { beyond } from '../replay/judge-replays.ts';
 
 const baseSeconds = 8;
 const secondsPerFault = 4;
@@ -29,15 +31,20 @@ export function proofRequestOf(schedule: Schedule): RunRequest | undefined {
   return plan({ ...request, nemesis: faults.join(','), timeLimit: `${Math.ceil(seconds)}s` }).request;
 }
 
-/** Why that run does not prove the faults of the schedule; undefined if it does. */
-export function whyUnproven({ record, verdict }: RunRecords, schedule: Schedule): string | undefined {
-  const [skipped] = record.skippedFaults ?? [];
-  if (skipped !== undefined) return `fault '${skipped.name}' was skipped: ${skipped.reason}`;
-  const actions = ordersIn(schedule).map((order) => `admin action ${order}`);
-  const unmet = verdict.vacuity.find(
-    ({ ok, kind, subject = '' }) =>
-      !ok && (kind === 'fault-effect' || (kind === 'fault-action' && actions.includes(subject))),
+/** The doubts that keep that run from proving the faults of the schedule. `own` are those that accepted findings left. */
+export function doubtsOfProof(
+  { record }: RunRecords,
+  own: readonly Doubt[],
+  schedule: Schedule,
+  failed: Baseline,
+): Doubt[] {
+  const skipped = (record.skippedFaults ?? []).map(({ name, reason }) =>
+    doubt('missed-fault', `fault '${name}' was skipped: ${reason}`),
   );
-  const isMeasured = verdict.vacuity.some(({ kind }) => kind === 'fault-effect');
-  return unmet?.what ?? (isMeasured ? undefined : verdict.why);
+  const needed = ordersIn(schedule).map((order) => `admin action ${order}`);
+  const isOtherAction = ({ subject = '' }: Doubt): boolean =>
+    subject.startsWith('admin action ') && !needed.includes(subject);
+  // Unlike the run that failed, this one has each of its faults.
+  const open = beyond({ ...failed, absentFaults: [] }, own).filter((one) => !isOtherAction(one));
+  return [...open, ...skipped];
 }

@@ -4,7 +4,7 @@ import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { weakened } from '../replay/parts.ts';
 
-export const faultsIn = ({ actions }: Schedule): string[] => [
+export const faultsIn = ({ actions }: Pick<Schedule, 'actions'>): string[] => [
   ...new Set(actions.flatMap((action) => [faultOfAction(action), ...(action.kind === 'kill' ? ['kill'] : [])])),
 ];
 

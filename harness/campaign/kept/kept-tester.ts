@@ -5,6 +5,7 @@ import type { RunRequest } from '../../run/plan.ts';
 import { publish } from '../../run/stored-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import { type Doubt, doubt, isSuspect, mostSeriousFirst } from '../../store/doubts.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { counted } from '../../support/format.ts';
@@ -12,14 +13,13 @@ import { monotonicMs } from '../../support/host.ts';
 import { idIn } from '../finished-run.ts';
 import { type Attempt, type CheckedRun, type ExecutorReplayer, variantOf } from '../replay/attempts.ts';
 import { type RunRecords, readRunRecords } from '../replay/baseline.ts';
-import { whyNotClean } from '../replay/luck.ts';
-import { weakerChecks } from '../replay/weaker-checks.ts';
+import { doubtsOfReplay, judgeReplays } from '../replay/judge-replays.ts';
 import { shortStory } from '../short-story.ts';
-import { type AcceptedFinding, resembles } from './accepted.ts';
-import { proofRequestOf, whyUnproven } from './fault-proof.ts';
+import { type AcceptedFinding, isKeptSuspect, resembles } from './accepted.ts';
+import { doubtsOfProof, proofRequestOf } from './fault-proof.ts';
 import { withOnly } from './fault-subsets.ts';
 import type { KeptFinding, KeptReplay } from './kept-file.ts';
-import { replaysNeeded } from './replay-count.ts';
+import { replaysNeeded, replaysOfRare } from './replay-count.ts';
 import type { KeptResult } from './result.ts';
 import { triage } from './triage.ts';
 
@@ -32,8 +32,12 @@ export interface KeptTesterOptions {
   readonly withSettings: (request: RunRequest, name: string) => RunRequest;
 }
 
-interface Outcome extends Pick<KeptResult, 'state' | 'why' | 'story' | 'notes'> {
+interface Outcome extends Pick<KeptResult, 'state' | 'why' | 'story' | 'notes' | 'doubts'> {
   readonly directory?: string;
+}
+
+interface Examined extends CheckedRun, RunRecords {
+  readonly doubts: readonly Doubt[];
 }
 
 const verdicts: Readonly<Record<KeptResult['state'], KeptResult['verdict']>> = {
@@ -48,6 +52,7 @@ const verdicts: Readonly<Record<KeptResult['state'], KeptResult['verdict']>> = {
 
 /** A busy machine may spoil a few replays, which are then repeated. */
 const minSpoiledReplays = 3;
+const maxSpoiledReplays = 50;
 
 export class KeptTester {
   readonly #options: KeptTesterOptions;
@@ -89,35 +94,34 @@ export class KeptTester {
     const isAccepted = this.#reasonFor(finding) !== undefined;
     const { replay } = finding;
     const needed = replay && replaysNeeded(replay);
-    if (replay === undefined || needed === undefined)
-      return {
-        state: isAccepted ? 'accepted' : 'undecided',
-        why: 'it is too rare to tell by replays whether it is fixed',
-      };
+    const wanted = needed ?? (replay && replaysOfRare(replay));
+    if (replay === undefined || !wanted) return withoutTest(finding, isAccepted);
     const schedule = this.#scheduleOf(finding, replay);
     const neededFaults = withOnly(finding.needs, schedule);
     const proof = proofRequestOf(neededFaults);
-    for (let clean = 0; clean < needed; ) {
+    const replays: Doubt[][] = [];
+    while (judgeReplays(replays, wanted) !== 'pass') {
       const run = await this.#examine(finding, await replayer.replay(variantOf(schedule, tally.replays++), signal));
       if ('state' in run) return run;
-      const doubt = whyNotClean(run, replay.checked) ?? weakerChecks(run, replay.checked)[0];
-      if (doubt === undefined) clean++;
-      else if (tally.replays - clean >= Math.max(minSpoiledReplays, needed / 2))
-        return { state: 'undecided', why: `its replays prove nothing: ${doubt}`, directory: run.directory };
+      const doubts = doubtsOfReplay(run, replay.checked, run.doubts);
+      replays.push(doubts);
+      const spoiled = replays.filter(({ length }) => length > 0).length;
+      if (doubts.some(isSuspect) || spoiled >= Math.min(maxSpoiledReplays, Math.max(minSpoiledReplays, wanted / 2)))
+        return undecided('its replays prove nothing', doubts, run.directory);
       await replayer.discard(run);
     }
+    if (needed === undefined) return withoutTest(finding, isAccepted);
     const notes: string[] = [];
     if (proof !== undefined) {
       const run = await this.#examine(finding, await replayer.run({ request: proof }, signal));
       if ('state' in run) return run;
-      const why = whyUnproven(run, neededFaults);
-      if (why !== undefined)
-        return { state: 'undecided', why: `its faults can no longer be injected: ${why}`, directory: run.directory };
+      const doubts = doubtsOfProof(run, run.doubts, neededFaults, replay.checked);
+      if (judgeReplays([doubts], 1) !== 'pass')
+        return undecided('its faults can no longer be injected', doubts, run.directory);
       notes.push(...(run.verdict.notes ?? []));
       await replayer.discard(run);
     }
-    const { failed, replays } = replay.rate;
-    const why = `${counted(needed, 'clean replay')}; with the bug, ${failed} of ${replays} failed`;
+    const why = `${counted(needed, 'clean replay')}; with the bug, ${replay.rate.failed} of ${replay.rate.replays} failed`;
     return { state: isAccepted ? 'accepted, but not found' : 'fixed', why, ...(notes.length > 0 && { notes }) };
   }
 
@@ -131,17 +135,11 @@ export class KeptTester {
     return { ...schedule, request };
   }
 
-  /** Resolves to the run, unless it decides the test. */
-  async #examine(finding: KeptFinding, attempt: Attempt): Promise<Outcome | (CheckedRun & RunRecords)> {
+  /** Resolves to the run, with the doubts that the accepted findings leave, unless it decides the test. */
+  async #examine(finding: KeptFinding, attempt: Attempt): Promise<Outcome | Examined> {
     if (attempt.outcome === 'interrupted') return { state: 'undecided', why: 'interrupted' };
     if (attempt.outcome === 'error') return { state: 'error', why: attempt.why };
     const { run } = attempt;
-    const outcome = run.verdict.verdict === 'violation' ? await this.#judgeViolation(finding, run) : undefined;
-    return outcome ?? { ...run, ...defined(await readRunRecords(run.directory), 'a checked run has its records') };
-  }
-
-  /** Undefined if the run shows only other findings, which are accepted. */
-  async #judgeViolation(finding: KeptFinding, run: CheckedRun): Promise<Outcome | undefined> {
     const { replayer, signal } = this.#options;
     const accepted = this.#options.accepted.filter(({ system }) => system === finding.system);
     const own = failuresIn(run.verdict.diagnosis).find((failure) => resembles(failure, finding));
@@ -151,9 +149,24 @@ export class KeptTester {
       directory,
     });
     if (own !== undefined && this.#reasonFor(finding) === undefined) return { state: 'recurred', ...told(own) };
-    const { newFinding } = await triage(run, accepted, { replayer, signal, own: finding });
+    const { newFinding, doubts } = await triage(run, accepted, { replayer, signal, own: finding });
     const [failure] = newFinding?.failures ?? [];
     if (failure !== undefined) return { state: 'new', ...told(failure, newFinding?.directory) };
-    return own && { state: 'accepted', ...told(own) };
+    if (own !== undefined && !doubts.some(isSuspect)) return { state: 'accepted', ...told(own) };
+    return { ...run, ...defined(await readRunRecords(run.directory), 'a checked run has its records'), doubts };
   }
+}
+
+function undecided(consequence: string, given: readonly Doubt[], directory: string): Outcome {
+  const doubts = mostSeriousFirst(given);
+  const first = defined(doubts[0], 'an undecided run has a doubt');
+  const why = `${isSuspect(first) ? 'the system looked wrong in its test' : consequence}: ${first.what}`;
+  return { state: 'undecided', why, doubts, ...(first.story && { story: first.story }), directory };
+}
+
+function withoutTest(finding: KeptFinding, isAccepted: boolean): Outcome {
+  const why = isKeptSuspect(finding)
+    ? 'it is a suspect, which no replay can prove'
+    : 'it is too rare to tell by replays whether it is fixed';
+  return isAccepted ? { state: 'accepted', why } : { state: 'undecided', why, doubts: [doubt('few-replays', why)] };
 }

@@ -1,6 +1,7 @@
 /** The results of kept findings, for the terminal and for CI. */
 import { join, relative } from 'node:path';
 import { wrapWithPrefix } from '../../report/wrap.ts';
+import { isSuspect } from '../../store/doubts.ts';
 import { files } from '../../store/names.ts';
 import { shellCommand } from '../../support/format.ts';
 import { oneLine, type Paint, verdictStyle } from '../../support/terminal.ts';
@@ -26,7 +27,10 @@ export function describeKept({ name, state, why, reason }: KeptResult): string {
   }
 }
 
-export const labelOfKept = ({ state, verdict }: KeptResult): string => (state === 'accepted' ? state : verdict);
+export const labelOfKept = ({ state, verdict, doubts }: KeptResult): string => {
+  if (doubts?.some(isSuspect)) return 'suspect';
+  return state === 'accepted' ? state : verdict;
+};
 
 export function keptLines(result: KeptResult, store: string, paint: Paint): string[] {
   const { verdict, id, story = [], notes = [] } = result;
@@ -47,6 +51,7 @@ export function resultsOfKept(results: readonly KeptResult[], store: string, sta
       group: `${result.system}.kept`,
       name: result.name,
       verdict: result.verdict,
+      doubts: result.doubts,
       seconds: result.wallMs / 1000,
       headline: describeKept(result),
       ...(result.verdict === 'pass' && { explanation: [describeKept(result), ...(result.notes ?? [])] }),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { doubtSchema } from '../../store/doubts.ts';
 
 /** The result of testing a kept finding, as in `faultline test --json` and in a campaign's record. */
 export const keptResultSchema = z.object({
@@ -10,12 +11,14 @@ export const keptResultSchema = z.object({
   why: z.string(),
   /** Only for an accepted finding. */
   reason: z.string().exactOptional(),
+  /** Why it is undecided, the most serious first. */
+  doubts: z.array(doubtSchema).exactOptional(),
   replays: z.number(),
   wallMs: z.number(),
   /** The run that shows the result, relative to the store. */
   id: z.string().exactOptional(),
   story: z.array(z.string()).exactOptional(),
-  /** Those of the run that proved the faults, such as a server that no fault reached. */
+  /** Those of the run that proved the faults. */
   notes: z.array(z.string()).exactOptional(),
 });
 

@@ -9,16 +9,19 @@ import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import type { Doubt } from '../../store/doubts.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
+import { readActions } from '../../store/read-actions.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type CheckedRun, type Replayer, variantOf } from '../replay/attempts.ts';
-import { isEvidenceOfAbsence } from '../replay/measure.ts';
+import { isEvidenceOfAbsence } from '../replay/judge-replays.ts';
 import { momentsOf } from '../replay/moments.ts';
 import { RunParts } from '../replay/parts.ts';
 import { windowsOf } from '../replay/removals.ts';
 import { isKnownByMessage, resembles, unexplainedBy, unknownMessage } from './accepted.ts';
+import { doubtsAfterAccepting } from './accepted-doubts.ts';
 import { faultsIn, withOnly, without } from './fault-subsets.ts';
 import type { KeptFinding } from './kept-file.ts';
 
@@ -34,8 +37,8 @@ export interface Triage {
   /** The names of the accepted findings that the run shows. */
   readonly accepted: readonly string[];
   readonly newFinding?: NewFinding;
-  /** Set if the run would be undecided without its accepted violations. */
-  readonly undecided?: string;
+  /** Those that the accepted findings leave. Empty if there is a new finding. */
+  readonly doubts: readonly Doubt[];
 }
 
 export interface TriageOptions {
@@ -58,12 +61,13 @@ export async function triage(
   const shown = accepted.filter((finding) =>
     failures.some((failure) => (failure.messages !== undefined || isOwnAlone(finding)) && resembles(failure, finding)),
   );
-  const result = (rest: Omit<Triage, 'accepted'>): Triage => ({ accepted: shown.map(({ name }) => name), ...rest });
+  const names = (): string[] => shown.map(({ name }) => name);
+  const result = (newFinding: NewFinding): Triage => ({ accepted: names(), newFinding, doubts: [] });
   const [unknown, ...more] = unexplainedBy(accepted, verdict.diagnosis);
   if (unknown !== undefined) {
     const what = unknownMessage(unknown, accepted) === undefined ? 'kind of violation' : 'message';
     const why = `no accepted finding has this ${what}`;
-    return result({ newFinding: { directory, failures: [unknown, ...more], why } });
+    return result({ directory, failures: [unknown, ...more], why });
   }
   for (;;) {
     const open = unexplainedBy(shown, verdict.diagnosis);
@@ -73,21 +77,15 @@ export async function triage(
     const others = open.filter((one) => one !== failure);
     const found = await new Attribution(directory, failure, accepted, options).find();
     if ('name' in found) shown.push(found);
-    else return result({ newFinding: { directory, failures: [failure, ...others], ...found } });
+    else return result({ directory, failures: [failure, ...others], ...found });
   }
-  const undecided = whyUndecided(verdict);
-  return result(undecided === undefined ? {} : { undecided });
+  const rest = doubtsAfterAccepting(verdict, accepted, await faultsOfRun(directory));
+  return { accepted: [...names(), ...rest.accepted], doubts: rest.doubts };
 }
 
-/** These end a run or its service, so its coverage is incomplete by their nature. */
-const endingKinds = ['node crashed', 'no progress', 'no recovery'];
-
-function whyUndecided({ diagnosis, findings, vacuity, why }: VerdictRecord): string | undefined {
-  if (diagnosis === undefined) return why;
-  const hasEnded =
-    diagnosis.invariant !== undefined || failuresIn(diagnosis).some(({ kind }) => endingKinds.includes(kind));
-  const unmet = vacuity.find(({ ok, cause }) => !ok && (!hasEnded || cause === 'missed'));
-  return unmet?.what ?? (hasEnded ? undefined : findings.find(({ verdict }) => verdict === 'undecided')?.why);
+async function faultsOfRun(directory: string): Promise<string[]> {
+  const schedule = await readActions(directory);
+  return schedule === undefined ? [] : faultsIn(schedule);
 }
 
 type Mismatch = Pick<NewFinding, 'why'> & Partial<NewFinding>;

@@ -1,5 +1,5 @@
 /** Finds the highest useful speed at which a cluster is stable without faults, and leaves room on its machine. */
-import type { TrialResult } from '../../run/trial/result.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import type { Pace } from './pace.ts';
 
 /** A shorter failover gains little, because requests, restarts and the scheduler take as long as before. */

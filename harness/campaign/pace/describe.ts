@@ -1,4 +1,4 @@
-import type { TrialResult } from '../../run/trial/result.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
 import type { PlannedRun } from '../planning.ts';

@@ -3,17 +3,18 @@
 import { maxFailoverMs } from '../../../nemesis/faults/succession.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { mayFailOver } from '../../run/availability/needs.ts';
-import { defaults, type RunRequest } from '../../run/plan.ts';
-import type { TrialResult } from '../../run/trial/result.ts';
+import { defaults, plan, type RunRequest } from '../../run/plan.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { defined } from '../../support/defined.ts';
 import { durationMs } from '../../support/units.ts';
 import { allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
+import { type FinishedRun, finishedRun } from '../campaign.ts';
 import { type CampaignOverrides, plansOf } from '../campaign-file.ts';
 import { matrixOf, setupOf } from '../default-matrix.ts';
 import { contextOf, type RunSetup } from '../drawn-run.ts';
 import { searchedWorkloads } from '../search.ts';
-import type { Executor } from '../work/unit.ts';
+import type { Executor, RunUnit } from '../work/unit.ts';
 import { chooseSpeed } from './choose-speed.ts';
 import type { Pace } from './pace.ts';
 
@@ -33,15 +34,28 @@ export function needsTrial(overrides: CampaignOverrides): boolean {
   return !isSimulated(environment) && (system.simulation === undefined || Object.keys(options).length > 0);
 }
 
+interface PaceOptions {
+  readonly executor: Pick<Executor, 'run'>;
+  readonly signal: AbortSignal;
+  /** See `RunRecord.campaign`. */
+  readonly campaign: string;
+  /** Receives each trial that has a violation or a suspect. */
+  onFinding(trial: FinishedRun): Promise<void>;
+}
+
 /** Trials are units of work, so a queue runs them on a worker, and a resumed campaign gets the same results. */
 export async function measurePace(
   overrides: CampaignOverrides,
-  executor: Pick<Executor, 'run'>,
-  signal: AbortSignal,
+  { executor, signal, campaign, onFinding }: PaceOptions,
 ): Promise<Pace> {
-  async function execute(request: RunRequest): Promise<TrialResult> {
-    const { result } = await executor.run({ kind: 'run', request, place: 0, isTrial: true }, signal);
+  async function execute(request: RunRequest, purpose?: Pick<RunUnit, 'triesSpeed'>): Promise<TrialResult> {
+    const done = await executor.run({ kind: 'run', request, campaign, place: 0, isTrial: true, ...purpose }, signal);
+    const { result } = done;
     if (result.kind === 'trial') return result.trial;
+    if (result.kind === 'summary' && result.summary.trial !== undefined) {
+      await onFinding(finishedRun(plan(request), done));
+      return result.summary.trial;
+    }
     return {
       speed: request.speed ?? 1,
       cores: 1,
@@ -60,7 +74,7 @@ export async function measurePace(
   // A cluster that needs longer than at normal speed gains nothing.
   const { failover: _, ...common } = request;
   const limits = { timeLimit: inMs(base.failoverMs ?? 0), readyWithin: inMs(2 * (base.startMs ?? 0) + 5000) };
-  return chooseSpeed(base, boundMs, (speed) => execute({ ...common, ...limits, speed }));
+  return chooseSpeed(base, boundMs, (speed) => execute({ ...common, ...limits, speed }, { triesSpeed: true }));
 }
 
 const inMs = (ms: number): string => `${Math.ceil(ms)}ms`;

@@ -1,4 +1,4 @@
-import type { TrialResult } from '../../run/trial/result.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 
 /** What a search knows about the timing of its system. */
 export interface Pace {

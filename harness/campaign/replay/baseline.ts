@@ -1,9 +1,12 @@
 /** How much a run has tested and checked. A replay says something about a fix only if it does about as much. */
 import { z } from 'zod';
+import { everyReplayedFault } from '../../run/verdict/incident-checks.ts';
 import { progressChecker } from '../../run/verdict/witnesses.ts';
 import { missedRolesNote } from '../../schedule/role-tracker.ts';
+import { type Doubt, doubtKindSchema, doubtRules } from '../../store/doubts.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
-import { guaranteesSchema, incidentIn, type Observations, readObservations } from '../../store/observations.ts';
+import { guaranteesSchema, type Observations, readObservations } from '../../store/observations.ts';
+import { doubtsOf } from '../../store/run-doubts.ts';
 import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 
 export interface RunRecords {
@@ -25,6 +28,8 @@ export const baselineSchema = z.strictObject({
   absentFaults: z.array(z.string()),
   /** The run could not give the nodes their recorded roles. */
   missedRoles: z.literal(true).exactOptional(),
+  /** Its other doubts that a replay may share. */
+  doubts: z.array(z.strictObject({ kind: doubtKindSchema, subject: z.string().exactOptional() })).exactOptional(),
   isolation: z.string().exactOptional(),
   reads: z.enum(['linearizable', 'sequential', 'eventual']).exactOptional(),
   progressWithinMs: z.number().exactOptional(),
@@ -38,8 +43,14 @@ export const baselineSchema = z.strictObject({
 
 export type Baseline = z.infer<typeof baselineSchema>;
 
-export function baselineOf(run: RunRecords): Baseline {
-  const { record, verdict, observations } = run;
+/** The doubts of the run that failed, from the fields that store them. */
+export const doubtsIn = ({ doubts = [], absentFaults, missedRoles }: Baseline): Pick<Doubt, 'kind' | 'subject'>[] => [
+  ...doubts,
+  ...absentFaults.map((subject) => ({ kind: 'untested-fault', subject }) as const),
+  ...(missedRoles ? [{ kind: 'missed-role', subject: everyReplayedFault } as const] : []),
+];
+
+export function baselineOf({ record, verdict, observations }: RunRecords): Baseline {
   const { isolation, reads } = record;
   const progressWithinMs = verdict.availability?.withinMs;
   const successes = Object.entries(record.operations).map(([phase, counts]) => [
@@ -48,13 +59,20 @@ export function baselineOf(run: RunRecords): Baseline {
   ]);
   // Without a bound, the checker of progress appears only when it fails.
   const violated = verdict.findings.filter((one) => one.verdict === 'violation' && one.checker !== progressChecker);
+  const shareable = doubtsOf(verdict).filter(({ kind }) => doubtRules[kind].isShareable);
+  // Earlier releases had only a note.
+  const hasMissedRoles = [...shareable.map(({ what }) => what), ...(verdict.notes ?? [])].some((text) =>
+    text.startsWith(missedRolesNote),
+  );
+  const doubts = shareable
+    .filter(({ kind }) => kind !== 'untested-fault' && kind !== 'missed-role')
+    .map(({ kind, subject }) => ({ kind, ...(subject !== undefined && { subject }) }));
   return {
     successes: Object.fromEntries(successes),
     checkers: [...new Set(violated.map(({ checker }) => checker))],
-    absentFaults: verdict.vacuity.flatMap(({ kind, ok, subject = '' }) =>
-      kind === 'fault-effect' && !ok ? subject : [],
-    ),
-    ...(missedRolesIn(run) !== undefined && { missedRoles: true }),
+    absentFaults: shareable.flatMap(({ kind, subject = '' }) => (kind === 'untested-fault' ? subject : [])),
+    ...(hasMissedRoles && { missedRoles: true }),
+    ...(doubts.length > 0 && { doubts }),
     ...(isolation !== undefined && { isolation }),
     ...(reads !== undefined && { reads }),
     ...(progressWithinMs !== undefined && { progressWithinMs }),
@@ -77,12 +95,6 @@ export const statusIn = ({ statuses }: Observations): NonNullable<Baseline['stat
   fields: statusFields.filter((field) => statuses.some((sample) => sample[field] !== undefined)),
   groups: new Set(statuses.flatMap(({ group }) => group ?? [])).size,
 });
-
-/** A run of an earlier release has only the note. */
-export const missedRolesIn = ({ observations, verdict }: Omit<RunRecords, 'record'>): string | undefined =>
-  observations === undefined
-    ? verdict.notes?.find((note) => note.startsWith(missedRolesNote))
-    : incidentIn(observations, 'missed-roles')?.what;
 
 /** Undefined if the run has no record or no verdict. */
 export async function readRunRecords(directory: string): Promise<RunRecords | undefined> {

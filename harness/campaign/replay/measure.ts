@@ -5,6 +5,7 @@ import type { Cause } from '../../store/reproduction.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { Replayer } from './attempts.ts';
+import { isEvidenceOfAbsence } from './judge-replays.ts';
 import type { Rate } from './luck.ts';
 import { absentFaults, excludableFaults, needOf, probesOf, replaysPerProbe } from './needs.ts';
 import { recurrenceIn, recurs, type Sought } from './same-violation.ts';
@@ -89,11 +90,3 @@ export async function measure(
   const excludable = excludableFaults(original, needs);
   return { rate, cause: { needs, absent, excludable, kind, otherKinds, seen: [...seen.values()] } };
 }
-
-/**
- * False if a replay could not have shown the violation: its cluster did not start, it ended early, a fault missed the
- * system, or a checker could not decide.
- */
-export const isEvidenceOfAbsence = ({ vacuity, findings }: VerdictRecord): boolean =>
-  vacuity.every(({ kind, ok, cause }) => ok || (kind !== 'ready' && kind !== 'completed' && cause !== 'missed')) &&
-  findings.every(({ verdict }) => verdict !== 'undecided');

@@ -11,6 +11,8 @@ import { progressChecker } from '../../run/verdict/witnesses.ts';
 import { StartLog } from '../../run/violation/start-log.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
+import type { Doubt } from '../../store/doubts.ts';
+import { doubtsOf } from '../../store/run-doubts.ts';
 import type { Finding, SkippedFault, VerdictKind } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
@@ -44,6 +46,8 @@ export interface SeedReport {
    * healing.
    */
   readonly liveness: VerdictKind;
+  /** Of an undecided seed. Read them with `doubtsOfSeed`, since the reports of earlier releases lack them. */
+  readonly doubts?: readonly Doubt[];
   /** The coverage requirements for a pass, and whether the run met each one (`coverage.ts`). */
   readonly shown: Readonly<Record<string, boolean>>;
   readonly events: number;
@@ -176,7 +180,6 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
   );
   // A run that ended at its violation had no chance to meet the requirements.
   const hasEndedEarly = verdict.vacuity.some(({ kind, ok }) => kind === 'completed' && !ok);
-  // Unlike missing coverage, other seeds cannot make up for this.
   const hasMissedBound = verdict.vacuity.some(({ kind, ok }) => kind === 'progress' && !ok);
   const coverage = hasEndedEarly && verdict.verdict === 'violation' ? [] : verdict.vacuity;
   return {
@@ -186,6 +189,7 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
     safety: worstVerdict(safety),
     liveness: hasMissedBound ? 'undecided' : worstVerdict(progress),
+    ...(verdict.verdict === 'undecided' && { doubts: doubtsOf(verdict) }),
     shown: Object.fromEntries(coverage.map(({ name, ok }) => [name, ok])),
     events,
     virtualSeconds,

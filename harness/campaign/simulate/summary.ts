@@ -1,4 +1,5 @@
 import { commandOf, plan, type RunRequest } from '../../run/plan.ts';
+import { type Doubt, isSuspect } from '../../store/doubts.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import { type Divergence, formatDivergence } from './divergence.ts';
@@ -6,13 +7,13 @@ import type { SeedReport } from './one-run.ts';
 import { digestOf } from './seeds.ts';
 import {
   addReport,
+  doubtsOfSeed,
   isUndecided,
+  judgeSeeds,
   noTotals,
   noteLines,
   reachedBy,
   type Totals,
-  unmetRequirements,
-  verdictOf,
 } from './totals.ts';
 
 export interface SeedFailure {
@@ -21,6 +22,8 @@ export interface SeedFailure {
   /** See `Diagnosis`. */
   readonly headline?: string;
   readonly sentence?: string;
+  /** Of an undecided seed, the most serious first. */
+  readonly doubts?: readonly Doubt[];
   /** The command that reproduces the failure. Absent if two runs of the seed differ. */
   readonly replay?: string;
 }
@@ -31,7 +34,7 @@ export interface SeedsSummary extends Pick<Totals, 'notes' | 'skippedFaults'> {
   readonly seeds: number;
   readonly violations: readonly SeedFailure[];
   readonly livenessFailures: readonly SeedFailure[];
-  /** Seeds for which a checker returned undecided. */
+  /** The suspect seeds, and then the blind ones. */
   readonly undecided: readonly SeedFailure[];
   /** Seeds whose two runs differ. Absent if there are none. */
   readonly nondeterministic?: readonly (Divergence & { readonly seed: number })[];
@@ -49,7 +52,7 @@ export interface SeedsSummary extends Pick<Totals, 'notes' | 'skippedFaults'> {
 
 export interface SeedResults {
   readonly system: string;
-  readonly requestOf: (seed: number) => RunRequest;
+  readonly requestOf: (seed: number) => RunRequest | undefined;
   readonly reports: readonly SeedReport[];
   /** The number of seeds requested. */
   readonly asked: number;
@@ -62,17 +65,20 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
       seed: report.seed,
       why: whyOf(report),
       ...report.told,
-      ...(report.divergence === undefined && { replay: shellCommand(commandOf(plan(requestOf(report.seed)))) }),
+      ...(report.verdict === 'undecided' && { doubts: doubtsOfSeed(report) }),
+      ...(report.divergence === undefined && replayOf(requestOf(report.seed))),
     }));
-  const undecided = failuresOf(reports.filter(isUndecided));
+  const undecided = failuresOf(reports.filter(isUndecided)).sort(
+    (a, b) => Number(isSuspectSeed(b)) - Number(isSuspectSeed(a)),
+  );
   const totals = noTotals();
   for (const report of reports) addReport(totals, report);
-  const notShown = unmetRequirements(totals);
+  const { verdict, unmet: notShown } = judgeSeeds(totals, reports.length === requested);
   const missing = reports.find(({ shown }) => notShown.some((name) => shown[name] === false));
   const [notShownExample] = failuresOf(missing === undefined ? [] : [missing]);
   const nondeterministic = reports.flatMap(({ seed, divergence }) => (divergence ? [{ seed, ...divergence }] : []));
   return {
-    verdict: verdictOf(totals, reports.length === requested),
+    verdict,
     seeds: reports.length,
     violations: failuresOf(reports.filter(({ safety }) => safety === 'violation')),
     livenessFailures: failuresOf(
@@ -93,11 +99,18 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
   };
 }
 
+const replayOf = (request: RunRequest | undefined): Pick<SeedFailure, 'replay'> =>
+  request === undefined ? {} : { replay: shellCommand(commandOf(plan(request))) };
+
+export const isSuspectSeed = ({ doubts = [] }: { readonly doubts?: readonly Doubt[] | undefined }): boolean =>
+  doubts.some(isSuspect);
+
 const round = (value: number): number => Math.round(value * 1000) / 1000;
 
 /** The end of the verdict's line. Its counts alone do not explain every verdict of undecided. */
 function doubtsOf({ verdict, undecided, nondeterministic, notShown }: SeedsSummary): string {
-  const count = `${undecided.length} undecided`;
+  const suspects = undecided.filter(isSuspectSeed).length;
+  const count = `${undecided.length} undecided${suspects === 0 ? '' : ` (${suspects} suspect)`}`;
   if (nondeterministic !== undefined) return `${count}, ${nondeterministic.length} not deterministic`;
   if (verdict !== 'undecided' || undecided.length > 0) return count;
   if (notShown.length === 0) return 'but not all requested seeds were simulated';
@@ -110,17 +123,19 @@ export function formatSeedsSummary(summary: SeedsSummary): string {
   const failures = [
     ...violations.map((one) => ({ kind: 'violation', ...one })),
     ...livenessFailures.map((one) => ({ kind: 'no progress', ...one })),
-    ...undecided.map((one) => ({ kind: 'undecided', ...one })),
+    ...undecided.map((one) => ({ kind: isSuspectSeed(one) ? 'suspect' : 'undecided', ...one })),
   ];
   const speed = virtualSeconds / wallSeconds;
   const never = Object.keys(reached).filter((name) => reached[name] === 0);
   return [
-    ...failures.map(({ kind, seed, why, headline, sentence, replay }) =>
-      [`${kind}  seed ${seed}: ${headline ?? why}`, sentence, replay].filter((line) => line !== undefined).join('\n  '),
+    ...failures.map(({ kind, seed, why, headline, sentence, doubts, replay }) =>
+      [`${kind}  seed ${seed}: ${headline ?? why}`, sentence, ...(doubts?.[0]?.story ?? []), replay]
+        .filter((line) => line !== undefined)
+        .join('\n  '),
     ),
     ...nondeterministic.map((one) => `not deterministic  seed ${one.seed}: ${formatDivergence(one).join('\n  ')}`),
     ...(notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`]),
-    ...(example === undefined ? [] : [`  seed ${example.seed}: ${example.why}`, `  ${example.replay}`]),
+    ...(example === undefined ? [] : [`  seed ${example.seed}: ${example.why}`, `  ${example.replay ?? ''}`]),
     ...noteLines(summary),
     ...(never.length === 0 ? [] : [`never reached: ${never.join(', ')}`]),
     `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${doubtsOf(summary)}`,

@@ -1,20 +1,19 @@
-/** Counts over any number of seeds, in constant space, and the rules that derive a verdict from them. */
+/** Counts over any number of seeds, in constant space. */
 import { z } from 'zod';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { skippedFaultLines } from '../../report/skipped-text.ts';
+import { coverageCheckSchema } from '../../store/conditions.ts';
+import { type Doubt, doubt, mostSeriousFirst } from '../../store/doubts.ts';
+import { deriveDoubts } from '../../store/run-doubts.ts';
 import { skippedFaultSchema, type VerdictKind } from '../../store/run-record.ts';
+import { addRun, classOf, combine, emptyTally, type JudgedRun, tallySchema } from '../combine.ts';
 import type { SeedReport } from './one-run.ts';
 
-export const totalsSchema = z.object({
+export const totalsSchema = tallySchema.extend({
   seeds: z.number(),
-  /** Seeds with a safety or a progress violation. */
-  failed: z.number(),
-  undecided: z.number(),
   nondeterministic: z.number(),
   events: z.number(),
   virtualSeconds: z.number(),
-  /** For each coverage requirement, the seeds that met it minus those that missed it. */
-  coverage: z.record(z.string(), z.number()),
   /** The number of seeds that reached each milestone. */
   reached: z.record(z.string(), z.number()),
   /** The first few distinct notes, each with a seed that has it. */
@@ -27,28 +26,36 @@ export const totalsSchema = z.object({
 export type Totals = z.infer<typeof totalsSchema>;
 
 export const noTotals = (): Totals => ({
+  ...emptyTally(),
   seeds: 0,
-  failed: 0,
-  undecided: 0,
   nondeterministic: 0,
   events: 0,
   virtualSeconds: 0,
-  coverage: {},
   reached: {},
 });
 
-/** True if a checker returned undecided. A missed coverage requirement does not count. */
-export const isUndecided = ({ safety, liveness }: SeedReport): boolean => [safety, liveness].includes('undecided');
+/** For a report of an earlier release, they are derived from its conditions and the verdicts of its checkers. */
+export function doubtsOfSeed({ verdict, doubts, shown, safety, why }: SeedReport): readonly Doubt[] {
+  if (doubts !== undefined || verdict !== 'undecided') return doubts ?? [];
+  const vacuity = Object.entries(shown).map(([name, ok]) => coverageCheckSchema.parse({ name, ok, what: why }));
+  return mostSeriousFirst([
+    ...deriveDoubts({ vacuity, findings: [] }),
+    ...(safety === 'undecided' ? [doubt('unchecked', why)] : []),
+  ]);
+}
+
+const judged = (report: SeedReport): JudgedRun => ({ ...report, doubts: doubtsOfSeed(report) });
+
+/** True for a suspect or a blind seed, which no other seed makes up for. */
+export const isUndecided = (report: SeedReport): boolean => (classOf(judged(report)) ?? 'thin') !== 'thin';
 
 export function addReport(totals: Totals, report: SeedReport): void {
-  const { coverage, reached } = totals;
+  const { reached } = totals;
+  addRun(totals, judged(report));
   totals.seeds++;
-  if (report.verdict === 'violation') totals.failed++;
-  if (isUndecided(report)) totals.undecided++;
   if (report.divergence !== undefined) totals.nondeterministic++;
   totals.events += report.events;
   totals.virtualSeconds += report.virtualSeconds;
-  for (const [name, ok] of Object.entries(report.shown)) coverage[name] = (coverage[name] ?? 0) + (ok ? 1 : -1);
   for (const [name, times] of Object.entries(report.reached)) if (times > 0) reached[name] = (reached[name] ?? 0) + 1;
   if (report.faults !== undefined) addFaults(totals, report.faults);
   for (const text of report.notes ?? []) {
@@ -73,19 +80,13 @@ export const noteLines = ({ notes = [], skippedFaults }: Pick<Totals, 'notes' | 
   ...skippedFaultLines(skippedFaults),
 ];
 
-/**
- * A single run is undecided if it misses a coverage requirement (a fault took effect, operations ran during it). Across
- * many seeds, one can cover what another misses, so a requirement is unmet only if more than half of the seeds it
- * applied to missed it.
- */
-export const unmetRequirements = ({ coverage }: Totals): string[] =>
-  Object.keys(coverage).filter((name) => coverage[name]! < 0);
-
-/** `isComplete` is false if any requested work has no result. */
-export function verdictOf(totals: Totals, isComplete: boolean): VerdictKind {
-  if (totals.failed > 0) return 'violation';
-  const doubts = totals.undecided + totals.nondeterministic + unmetRequirements(totals).length;
-  return isComplete && doubts === 0 ? 'pass' : 'undecided';
+/** Seeds are many, so any number may be thin, unless most of them miss the same requirement. */
+export function judgeSeeds(totals: Totals, isComplete: boolean): { verdict: VerdictKind; unmet: string[] } {
+  const { verdict, unmet } = combine(totals, {
+    isComplete: isComplete && totals.nondeterministic === 0,
+    maxThin: Infinity,
+  });
+  return { verdict: verdict === 'error' ? 'undecided' : verdict, unmet };
 }
 
 /** The number of seeds that reached each milestone of the system, rarest first. */

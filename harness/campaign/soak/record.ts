@@ -2,6 +2,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { doubtSchema } from '../../store/doubts.ts';
 import { readRecord, writeRecord } from '../record-file.ts';
 import { noTotals, totalsSchema } from '../simulate/totals.ts';
 
@@ -10,7 +11,12 @@ export const soaksDirectoryName = 'soaks';
 
 const command = z.array(z.string());
 const size = z.object({ deeds: z.number(), operations: z.number() });
-const listedSeed = z.object({ seed: z.number(), why: z.string(), command: command.exactOptional() });
+const listedSeed = z.object({
+  seed: z.number(),
+  why: z.string(),
+  doubts: z.array(doubtSchema).exactOptional(),
+  command: command.exactOptional(),
+});
 
 const example = z.object({
   seed: z.number(),

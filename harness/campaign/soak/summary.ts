@@ -5,11 +5,12 @@ import type { VerdictKind } from '../../store/run-record.ts';
 import { count, counted, shellCommand } from '../../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from '../ci/results.ts';
 import { formatSize, shrunkHeading } from '../simulate/shrink-seed.ts';
-import { noteLines, reachedBy, unmetRequirements, verdictOf } from '../simulate/totals.ts';
+import { isSuspectSeed } from '../simulate/summary.ts';
+import { judgeSeeds, noteLines, reachedBy } from '../simulate/totals.ts';
 import type { ListedSeed, SoakGroup, SoakRecord } from './record.ts';
 
 export const soakVerdict = ({ totals, state, givenUp, errors }: SoakRecord): VerdictKind =>
-  verdictOf(totals, state === 'ended' && totals.seeds > 0 && givenUp + errors.count === 0);
+  judgeSeeds(totals, state === 'ended' && totals.seeds > 0 && givenUp + errors.count === 0).verdict;
 
 export const mostFrequentFirst = (groups: readonly SoakGroup[]): SoakGroup[] =>
   groups.toSorted((a, b) => b.count - a.count);
@@ -43,7 +44,7 @@ export function soakJson(record: SoakRecord): object {
     ...(totals.skippedFaults?.length ? { skippedFaults: totals.skippedFaults } : {}),
     givenUp,
     machineFailures,
-    notShown: unmetRequirements(totals),
+    notShown: judgeSeeds(totals, true).unmet,
     reached: reachedBy(totals, record.system),
     virtualSeconds: Math.round(totals.virtualSeconds),
     wallSeconds: record.elapsedMs / 1000,
@@ -78,10 +79,14 @@ function problemOfGroup(group: SoakGroup): CiProblem {
 /** Everything apart from violations that prevents a pass. */
 export function doubtsOf(record: SoakRecord): CiProblem[] {
   const { totals, errors, givenUp, firstMisses } = record;
-  const ofSeed = (title: string, { seed, why, command }: ListedSeed, verdict: CiProblem['verdict']): CiProblem => ({
+  const ofSeed = (
+    title: string,
+    { seed, why, command, doubts }: ListedSeed,
+    verdict: CiProblem['verdict'],
+  ): CiProblem => ({
     verdict,
-    title,
-    text: `seed ${seed}: ${why}`,
+    title: isSuspectSeed({ doubts }) ? 'suspect seed' : title,
+    text: [`seed ${seed}: ${why}`, ...(doubts?.[0]?.story ?? [])].join('\n'),
     ...(command && { repeat: shellCommand(command) }),
   });
   const note = (title: string, text: string): CiProblem => ({ verdict: 'undecided', title, text });
@@ -91,9 +96,9 @@ export function doubtsOf(record: SoakRecord): CiProblem[] {
   ];
   return [
     ...listed('simulation error', errors.count, errors.first, 'error'),
-    ...listed('checker undecided', totals.undecided, record.undecided),
+    ...listed('undecided seed', totals.undecided, record.undecided),
     ...listed('not deterministic', totals.nondeterministic, record.nondeterministic),
-    ...unmetRequirements(totals).map((name) => {
+    ...judgeSeeds(totals, true).unmet.map((name) => {
       const title = `coverage missing in most seeds: ${name}`;
       const miss = firstMisses[name];
       return miss === undefined ? note(title, '') : ofSeed(title, miss, 'undecided');
@@ -142,6 +147,7 @@ export function resultsOfSoak(record: SoakRecord): CiResults {
     name: title,
     seconds: record.elapsedMs / 1000,
     verdict: verdict !== 'violation' && record.errors.count > 0 ? 'error' : verdict,
+    doubts: record.undecided[0]?.doubts,
     headline: verdict === 'pass' ? '' : tallyOf(record),
     details: doubts.flatMap((doubt) => [doubt.title, ...linesOf(doubt)]),
   };

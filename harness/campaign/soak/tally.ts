@@ -4,7 +4,8 @@ import { primaryChecker } from '../simulate/catches.ts';
 import { formatDivergence } from '../simulate/divergence.ts';
 import type { SeedReport } from '../simulate/one-run.ts';
 import { isShrinkable, isViolation } from '../simulate/seeds.ts';
-import { addReport, isUndecided } from '../simulate/totals.ts';
+import { isSuspectSeed } from '../simulate/summary.ts';
+import { addReport, doubtsOfSeed, isUndecided } from '../simulate/totals.ts';
 import type { ListedSeed, SoakExample, SoakGroup, SoakRecord } from './record.ts';
 
 export const maxListed = 20;
@@ -17,7 +18,11 @@ const overflow = { workload: 'any workload', checker: 'any checker', kind: 'othe
 export function tallyReport(record: SoakRecord, report: SeedReport, request: RunRequest): SoakGroup | undefined {
   const { seed, why, divergence } = report;
   addReport(record.totals, report);
-  if (isUndecided(report)) list(record.undecided, () => ({ seed, why, ...replayOf(report, request) }));
+  if (isUndecided(report)) {
+    // Suspects come first, so that blind seeds do not crowd them out of the list.
+    const all = [...record.undecided, { seed, why, doubts: [...doubtsOfSeed(report)], ...replayOf(report, request) }];
+    record.undecided = all.sort((a, b) => Number(isSuspectSeed(b)) - Number(isSuspectSeed(a))).slice(0, maxListed);
+  }
   if (divergence) list(record.nondeterministic, () => ({ seed, why: formatDivergence(divergence).join('\n') }));
   for (const [name, ok] of Object.entries(report.shown))
     if (!ok) record.firstMisses[name] ??= { seed, why, ...replayOf(report, request) };

@@ -117,6 +117,7 @@ const workUnit = z.discriminatedUnion('kind', [
       .optional(),
     place: z.int().nonnegative(),
     isTrial: z.literal(true).optional(),
+    triesSpeed: z.literal(true).optional(),
     stopOnViolation: z.literal(true).optional(),
     programs,
   }),

@@ -32,7 +32,7 @@ async function execute(child: RunProcess, call: RunCall, signal: AbortSignal, ki
   using _ = addAbortListener(signal, () => child.abort(abortReason, { SIGINT: sigintDelayMs, SIGKILL: killAfterMs }));
   child.send({ call });
   const summary = await child.receive();
-  if (summary !== undefined && 'trial' in summary) return child.exited.then(() => ({ kind: 'trial', ...summary }));
+  if (summary !== undefined && !('verdict' in summary)) return child.exited.then(() => ({ kind: 'trial', ...summary }));
   if (summary !== undefined && call.isShared) return { kind: 'summary', summary };
   const { stderr, exitCode, signal: killedBy } = await child.exited;
   const why = causeIn(stderr ?? '');

@@ -8,13 +8,14 @@ import { configArguments } from '../../config/in-use.ts';
 import { createRaceDirectory, storeRaces } from '../../race/run-races.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
 import { replayCommand } from '../../run/stored-run.ts';
-import { trialResultSchema } from '../../run/trial/result.ts';
 import { parseSchedule } from '../../schedule/schedule.ts';
+import { doubtSchema } from '../../store/doubts.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';
 import { parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
 import { endOf } from '../../store/run-summary.ts';
+import { trialResultSchema } from '../../store/trial-result.ts';
 import { defined } from '../../support/defined.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { EnvironmentError } from '../../support/errors.ts';
@@ -50,6 +51,8 @@ const resultSchema = z.object({
         verdict: z.enum(['pass', 'violation', 'undecided']),
         why: z.string(),
         infrastructureError: z.string().optional(),
+        doubts: z.array(doubtSchema).optional(),
+        trial: trialResultSchema.optional(),
       }),
     }),
     z.object({ kind: z.literal('races'), record: raceRecordSchema }),

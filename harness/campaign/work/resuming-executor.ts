@@ -1,3 +1,4 @@
+import { isSuspect } from '../../store/doubts.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { forwarding } from './forwarding.ts';
@@ -25,10 +26,11 @@ export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Execu
   });
 }
 
-/** A violation stands even if its run was cut short. Other such runs, and those that their machine failed, are repeated. */
+/** A violation or a suspect stands even if its run was cut short. Other such runs, and those that their machine failed, are repeated. */
 function isFinished({ result }: RunResult, signal: AbortSignal): boolean {
   if (result.kind === 'races' || result.kind === 'trial') return !signal.aborted;
   if (result.kind !== 'summary') return false;
-  const { verdict, infrastructureError } = result.summary;
-  return verdict === 'violation' || (infrastructureError === undefined && (verdict === 'pass' || !signal.aborted));
+  const { verdict, doubts, infrastructureError } = result.summary;
+  if (verdict === 'violation' || doubts?.some(isSuspect)) return true;
+  return infrastructureError === undefined && (verdict === 'pass' || !signal.aborted);
 }

@@ -2,10 +2,10 @@ import module from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { plan } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
-import type { TrialResult } from '../../run/trial/result.ts';
 import { runTrial } from '../../run/trial/trial.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
 import { endOf, type RunSummary, summarise } from '../../store/run-summary.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { requireWritable } from '../../support/host.ts';
 import { uncaughtErrorReason } from '../../support/interrupt.ts';
@@ -33,7 +33,9 @@ export async function serveRuns(): Promise<number> {
     if (isShared) setFlagsFromString('--heap-growing-percent=200');
     else requireWritable(store);
     if (unit.isTrial) {
-      await parent.send({ trial: await runTrial(plan(unit.request), store, signal) });
+      const options = { store, signal, campaign: unit.campaign, triesSpeed: unit.triesSpeed === true };
+      const { result: trial, finding } = await runTrial(plan(unit.request), options);
+      await parent.send({ ...(finding && summarise(finding)), trial });
       return exitCodes.pass;
     }
     const summary = summarise(await runUnit(unit, store, signal));

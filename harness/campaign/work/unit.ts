@@ -5,9 +5,9 @@ import type { RecordingRequest } from '../../race/derive/record/source.ts';
 import type { RaceRequest } from '../../race/plan.ts';
 import type { Selection } from '../../race/session.ts';
 import type { RunRequest } from '../../run/plan.ts';
-import type { TrialResult } from '../../run/trial/result.ts';
 import type { RaceRecord } from '../../store/race-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { SeedJob, SeedResult } from '../simulate/one-run.ts';
 import type { Setup } from './planned-programs.ts';
@@ -29,8 +29,9 @@ export interface RunUnit {
   readonly isRepetition?: true;
   /** The history is checked during the run, which ends at its first violation. */
   readonly stopOnViolation?: true;
-  /** Only measures the system; see `runTrial`. */
+  /** Measures the system; see `runTrial`. Its result is a summary only if it has found something. */
   readonly isTrial?: true;
+  readonly triesSpeed?: true;
   /** Makes the run a replay. Not for a queue. */
   readonly scheduleFile?: string;
   /** The run will probably be deleted, so it gets no report and does not become `latest`. */

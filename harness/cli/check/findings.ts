@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Finding as CheckerFinding } from '../../../checkers/checker.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { keyDetails } from '../../../checkers/linearizability/checker.ts';
@@ -35,7 +36,10 @@ export function concludeRun(
   // The run's circumstances may have excused a violation.
   const judged = findings
     .filter((finding) => !isOfNodes(finding))
-    .map((finding, at) => (ofWorkload[at]?.verdict.kind === finding.verdict ? ofWorkload[at] : resultOf(finding)));
+    .map((finding, at) => {
+      const own = ofWorkload[at];
+      return own !== undefined && isDeepStrictEqual(own.verdict, verdictIn(finding)) ? own : resultOf(finding);
+    });
   const ofNodes = findings
     .filter(isOfNodes)
     .filter((one) => one.verdict !== 'pass' || one.checker === assertionsChecker || 'notes' in fieldsOf(one.details));

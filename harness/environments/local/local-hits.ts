@@ -55,7 +55,8 @@ export class LocalHits {
   #scan: { readonly atMs: number; readonly done: Promise<void> } | undefined;
   #hasReportedBypass = false;
   #hasShaped = false;
-  #outsideServer: string | undefined;
+  /** The nodes that were stopped, or whose links had a fault. */
+  readonly #targets = new Set<NodeName>();
 
   constructor(options: LocalHitsOptions) {
     const { plan, supervisor, processesOf } = options;
@@ -85,7 +86,15 @@ export class LocalHits {
       ...this.#bypasses.slice(0, 1).map(({ what }) => `${what}, which no network fault affects`),
       ...doubts.map(([, doubt]) => `${doubt}; if other nodes send to it, network faults missed that traffic`),
     ];
-    return [...(this.#hasReportedBypass ? [] : routeNotes), ...(this.#outsideServer ? [this.#outsideServer] : [])];
+    return this.#hasReportedBypass ? [] : routeNotes;
+  }
+
+  /** It may be a dependency that is meant to stay up, or the real server behind a wrapper. */
+  get unreachedServer(): string | undefined {
+    for (const { node, endpoint } of this.#options.outside.connections)
+      if (endpoint !== undefined && isLoopback(endpoint.host) && this.#targets.has(node))
+        return `${node} uses a server on port ${endpoint.port} that belongs to no node, so no fault reached that server`;
+    return undefined;
   }
 
   readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
@@ -116,7 +125,7 @@ export class LocalHits {
     const controls = [this.#options.supervisor.control];
     this.#hasShaped ||= effect === 'shape';
     this.#sourcePorts ??= new SourcePorts();
-    this.#findOutsideServer(links.map(({ from }) => from));
+    for (const { from } of links) this.#targets.add(from);
     const before = await usedLinksOf(controls);
     const droppedBefore = network?.dropped ?? [];
     return async () => {
@@ -142,7 +151,7 @@ export class LocalHits {
 
   async #observeStop(nodes: readonly NodeName[]): Promise<HitCheck> {
     const processes = nodes.filter(this.#options.isProcess);
-    this.#findOutsideServer(processes);
+    for (const node of processes) this.#targets.add(node);
     // Asked twice, because another fault may start or kill a node during one reading.
     return async () => (await this.#survivor(processes)) && this.#survivor(processes);
   }
@@ -217,16 +226,7 @@ export class LocalHits {
   }
 
   #scanForOutsideServer(): void {
-    if (this.#outsideServer === undefined) this.#options.outside.scan();
-  }
-
-  /** It may be a dependency that is meant to stay up, or the real server behind a wrapper. */
-  #findOutsideServer(nodes: readonly NodeName[]): void {
-    const { outside } = this.#options;
-    if (this.#outsideServer !== undefined) return;
-    for (const { node, endpoint } of outside.connections)
-      if (endpoint !== undefined && isLoopback(endpoint.host) && nodes.includes(node))
-        this.#outsideServer = `${node} uses a server on port ${endpoint.port} that belongs to no node, so no fault reached that server`;
+    if (this.unreachedServer === undefined) this.#options.outside.scan();
   }
 }
 

@@ -279,6 +279,10 @@ export class LocalCluster implements RunningCluster {
     return this.#parts.outside.descriptions;
   }
 
+  unreachedServer(): string | undefined {
+    return this.#parts.hits.unreachedServer;
+  }
+
   statements(): readonly RecordedStatement[] {
     return this.#parts.supervisor.statements;
   }

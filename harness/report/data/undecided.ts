@@ -54,7 +54,14 @@ export function failoverAdvice(runs: readonly Availability[]): string {
 const outageAdvice = (availability: Availability | undefined): string =>
   `${failoverAdvice(availability ? [availability] : [])} With a bound such as ${setting('progress-within', '10s')}, a longer outage is a violation.`;
 
-function adviceFor({ kind, cause, timedOut }: CoverageCheck, availability: Availability | undefined): string {
+function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability: Availability | undefined): string {
+  if (doubt === 'needs-restart')
+    return "See the node's log. If it is meant to wait for an operator, add 'allowDoubts: [needs-restart]' to the system.";
+  if (doubt === 'outside-server')
+    return "Start that server as a node or a role. If faults need not reach it, add 'allowDoubts: [outside-server]' to the system.";
+  if (doubt === 'missed-role') return 'Replay it again, since another node may win the election then.';
+  if (kind === 'available')
+    return `See the node logs. With a bound such as ${setting('progress-within', '2s')}, the outage is a violation.`;
   if (cause === 'outage') return outageAdvice(availability);
   if (cause === 'no effect')
     return 'This fault did not reach the nodes. See the notes and its measurement; faultline doctor shows which faults work on this host.';

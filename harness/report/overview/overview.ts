@@ -1,4 +1,5 @@
 import { rankOf } from '../../diagnosis/failures/rank.ts';
+import type { Doubt } from '../../store/doubts.ts';
 import type { RaceHead } from '../../store/head.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { normalizeNemesis } from '../../support/format.ts';
@@ -43,6 +44,8 @@ export interface RunDot {
   readonly accepted?: string[];
   /** In a campaign that has accepted findings: why the violation is none of them. */
   readonly whyNew?: string;
+  /** In a campaign, for an undecided run. */
+  readonly doubts?: Doubt[];
 }
 
 /** See `Diagnosis.otherFailures`. */

@@ -37,12 +37,13 @@ const weightOf = (outage: NamedOutage): number => lengthOf(outage) - (outage.kin
 export const openOutageIn = (availability: Availability | undefined, name: string): NamedOutage | undefined =>
   availability && outagesIn(availability).find(({ fault, isOpen }) => fault === name && isOpen);
 
+/** For an outage that lasted until its fault or the load ended. */
+export const isNotablyLong = (open: Outage): boolean => lengthOf(open) >= notableOpenNs;
+
 /** The outage that the headline of a pass must state. */
 export const notableOutageIn = (availability: Availability): NamedOutage | undefined =>
   outagesIn(availability).find((outage) =>
-    outage.isOpen
-      ? lengthOf(outage) >= notableOpenNs
-      : lengthOf(outage) >= notableNs && availability.withinMs === undefined,
+    outage.isOpen ? isNotablyLong(outage) : lengthOf(outage) >= notableNs && availability.withinMs === undefined,
   );
 
 /** `no write succeeded for 15.0 s during 'kill', although 2 of 3 nodes were healthy`. */

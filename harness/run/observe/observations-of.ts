@@ -18,6 +18,7 @@ export function observationsOf(
   return {
     version: 1,
     isVirtualTime: state.isVirtualTime || undefined,
+    isReplay: state.options.schedule && true,
     guarantees: guaranteesOf(state),
     incidents: observer.incidents,
     notes: observer.notes,
@@ -47,7 +48,9 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
     observer.report('infrastructure-error', running.infrastructureError());
   observer.report('distortion', running?.distortion?.());
   observer.report('unrecognised-responses', clients?.unrecognisedResponses);
-  observer.report('missed-fault', nemesis?.miss && describeMiss('a replayed fault', nemesis.miss));
+  for (const [subject, miss] of nemesis?.misses ?? [])
+    observer.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });
+  observer.report('outside-server', running?.unreachedServer?.());
   observer.report('missed-roles', roles?.notes[0]);
   observer.note(clockSkewNotes(state), ['violation']);
   observer.note([...shortTimeoutNotes(state), ...tracingNotes(state, running), ...changedServers(state)]);
@@ -79,6 +82,7 @@ function guaranteesOf({ options, progressBound }: RunState): Guarantees {
     needs: requirementOf(system, nodes),
     progress: progressBound,
     logErrors: system.logErrors,
+    allowDoubts: system.allowDoubts,
     invariants: system.application?.invariants.map(({ name }) => name),
     limits: system.maelstrom?.settings.limits,
   };

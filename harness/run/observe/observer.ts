@@ -25,7 +25,7 @@ export class Observer {
   recoveredNs: number | undefined;
 
   /** Does nothing if `what` is undefined. */
-  report(kind: Exclude<Incident['kind'], 'slow-recovery'>, what: string | undefined): void {
+  report(kind: Exclude<Incident['kind'], 'slow-recovery' | 'missed-fault'>, what: string | undefined): void {
     if (what !== undefined) this.incidents.push({ kind, what });
   }
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert';
 import { readHistory } from '../../../checkers/history/format.ts';
 import { OK } from '../../../checkers/history/history.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { type Interval, lengthOf } from '../availability/periods.ts';
-import type { TrialResult } from './result.ts';
 
 /** If clients wait for this share of their time, the cluster limits the rate, and not the workload. */
 const saturatedShare = 0.7;

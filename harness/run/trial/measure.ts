@@ -5,6 +5,7 @@ import { measureFailover } from '../../../nemesis/walk/failover.ts';
 import { electingGroups } from '../../../nemesis/walk/focus.ts';
 import { Walker } from '../../../nemesis/walk/walker.ts';
 import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { randomFrom } from '../../support/random.ts';
 import { nowMs, nsPerMs, sleep } from '../../support/time.ts';
 import { stagger, until } from '../../workloads/generator/combinators.ts';
@@ -16,7 +17,6 @@ import { selectFaults } from '../select-faults.ts';
 import type { StartedSystem } from '../started-system.ts';
 import { cpuMsOf } from './cpu-time.ts';
 import { loadFigures } from './load-figures.ts';
-import type { TrialResult } from './result.ts';
 
 const warmUpMs = 1000;
 const loadMs = 1500;
@@ -65,7 +65,7 @@ async function idleCoresOf({ options }: RunState, { running }: StartedSystem): P
 
 async function measureFaults(state: RunState, started: StartedSystem, result: TrialResult): Promise<void> {
   const { plan, environment, signal } = state.options;
-  const { cluster } = started.running;
+  const { cluster } = state.activeRecording;
   const time = faultTime(environment.time);
   const faults = selectFaults(plan, cluster, started.running).faults.map(({ name }) => name);
   const withoutPower = faults.filter((name) => name !== 'power');

@@ -1,71 +1,64 @@
-/** Measures the pace of a system for a search. It starts the cluster as a run does, but checks and stores nothing. */
-import { mkdtempSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
-import { join, sep } from 'node:path';
-import { TracedStartError } from '../../cluster/tracing.ts';
-import { createEnvironment } from '../../environments/catalogue.ts';
+/** Measures the pace of a system for a search. It is checked like any run, and kept if the system looked wrong. */
+import { rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import { sep } from 'node:path';
+import { isSuspect } from '../../store/doubts.ts';
 import { incidentIn } from '../../store/observations.ts';
+import { doubtsOf } from '../../store/run-doubts.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
-import { monotonicMs, now } from '../../support/host.ts';
-import { removeTree } from '../../support/locked-files.ts';
-import { faultlineVersion } from '../../support/version.ts';
-import { HistoryBuffer } from '../history-buffer.ts';
+import { nowMs } from '../../support/time.ts';
 import type { RunPlan } from '../plan.ts';
-import { runUnchecked } from '../run.ts';
+import type { RunState } from '../run-state.ts';
+import type { StartedSystem } from '../started-system.ts';
+import { publish, runOnce, type StoredRun } from '../stored-run.ts';
 import { measure } from './measure.ts';
-import type { TrialResult } from './result.ts';
 import { probeValueSizes } from './value-sizes.ts';
+
+interface TrialOptions {
+  readonly store: string;
+  readonly signal: AbortSignal;
+  readonly campaign: string | undefined;
+  /** The search is trying whether the system can keep this speed, so a suspect only means that it cannot. */
+  readonly triesSpeed: boolean;
+}
 
 /** The plan's faults are those that the trial may use, and its time limit is the wait for a failover. */
 export async function runTrial(
   plan: RunPlan,
-  store: string,
-  signal: AbortSignal,
-  tracerObstacle?: string,
-): Promise<TrialResult> {
-  const result: TrialResult = { speed: plan.system.speed ?? 1, cores: availableParallelism() };
-  const runDirectory = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
-  const withoutDirectory = (text: string | undefined): string | undefined => text?.replaceAll(runDirectory + sep, '');
-  let probeNs = Number.POSITIVE_INFINITY;
-  try {
-    const { observations, state } = await runUnchecked({
-      plan,
-      async trial(state, started) {
-        await measure(state, started, result);
-        if (result.problem !== undefined) return;
-        probeNs = state.nowNs;
-        Object.assign(result, await probeValueSizes(state));
-      },
-      environment: await createEnvironment(plan.environment),
-      runDirectory,
-      storeDirectory: store,
-      history: new HistoryBuffer(),
-      startedAt: now(),
-      faultline: faultlineVersion(),
-      signal,
-      tracerObstacle,
-      nowMs: monotonicMs,
-      loopLag: () => undefined,
-      onPhase: () => undefined,
-      persist: async () => undefined,
-    });
-    const [crash] = observations.crashes.filter(({ atNs }) => atNs < probeNs);
-    const [late] = observations.crashes.filter(({ atNs }) => atNs >= probeNs);
-    // A replica may fail on a value after the probe has gone on to the next size.
-    if (late !== undefined)
-      Object.assign(result, {
-        valueBytes: 0,
-        valueLimit: `${late.node} terminated with ${late.how} when it got strings`,
-      });
-    const incident = incidentIn(observations, 'infrastructure-error', 'failed-start', 'not-ready', 'distortion');
-    const problem = crash ? `${crash.node} terminated with ${crash.how}` : (incident?.what ?? result.problem);
-    return state.redactor.record({ ...result, problem: withoutDirectory(problem) });
-  } catch (error) {
-    if (error instanceof TracedStartError) return runTrial(plan, store, signal, error.obstacle);
-    if (error instanceof EnvironmentError || error instanceof UsageError)
-      return { ...result, problem: withoutDirectory(error.message) };
-    throw error;
-  } finally {
-    removeTree(runDirectory);
+  options: TrialOptions,
+): Promise<{ result: TrialResult; finding?: StoredRun }> {
+  const { store, triesSpeed } = options;
+  const machine = { speed: plan.system.speed ?? 1, cores: availableParallelism() };
+  let result: TrialResult = { ...machine };
+  async function trial(state: RunState, started: StartedSystem): Promise<void> {
+    // A run may start over, as it does without its tracer.
+    result = { ...machine };
+    await measure(state, started, result);
+    if (result.problem === undefined) Object.assign(result, await probeValueSizes(state));
+    else if (triesSpeed) state.observer.report('stopped-early', result.problem);
+    result = state.redactor.record(result);
+    state.activeRecording.faultsEnded(nowMs(state.options.environment.time));
+    state.activeRecording.loadEnded();
+    state.activeRecording.end();
   }
+  let run: StoredRun;
+  try {
+    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true });
+  } catch (error) {
+    if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
+    return { result: { ...result, problem: error.message } };
+  }
+  const { directory, verdict, observations } = run;
+  const [crash] = observations.crashes;
+  const suspect = doubtsOf(verdict).find(isSuspect);
+  const incident = incidentIn(observations, 'infrastructure-error', 'failed-start', 'not-ready', 'distortion');
+  const problem = crash
+    ? `${crash.node} terminated with ${crash.how}`
+    : (incident?.what ?? result.problem ?? suspect?.what);
+  result.problem = problem?.replaceAll(directory + sep, '');
+  if (verdict.verdict === 'violation' || (suspect !== undefined && !triesSpeed))
+    return { result, finding: { ...run, reportPath: await publish(store, directory) } };
+  await rm(directory, { recursive: true });
+  return { result };
 }

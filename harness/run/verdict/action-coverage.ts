@@ -21,10 +21,10 @@ export function actionCoverage(notes: readonly Note[]): CoverageCheck[] {
       const failure = attempts.map(evidenceOf).findLast((evidence) => evidence !== undefined);
       const what = `${fault} action '${action}' is unproven: ${failure?.what ?? `it never ran; raise ${setting('time-limit')}`}`;
       // Unlike `admin`, `membership` is part of `all`, where the only attempt at a change may find no majority.
-      const isExcused = fault === 'membership' && attempts.every((attempt) => overlapsOther(attempt, all));
-      return isExcused
+      const hasFailedAlone = attempts.some((attempt) => !overlapsOther(attempt, all));
+      return fault === 'membership' && !hasFailedAlone
         ? { ...about, ok: true, weak: true, what: `${what} (tried only during other faults)` }
-        : { ...about, ok: false, what };
+        : { ...about, ok: false, what, ...(hasFailedAlone && { doubt: 'missed-fault' }) };
     });
   });
 }

@@ -9,7 +9,7 @@ import type { FaultRecord, SkippedFault } from '../../store/run-record.ts';
 /** A requested fault, with how often it was injected and proven to take effect. */
 export interface ClaimedFault extends Pick<FaultRecord, 'name' | 'injections' | 'proven' | 'unmeasurable'> {
   readonly evidence?: FaultRecord['evidence'];
-  /** Set in a replay, which repeats faults without measuring them. */
+  /** Set in a replay, whose misses are incidents. */
   readonly played?: true;
 }
 

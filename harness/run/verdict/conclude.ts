@@ -1,7 +1,9 @@
 /** The last step of a verdict. A violation needs no coverage; a pass needs all of it. */
 
 import type { History } from '../../../checkers/history/history.ts';
-import { type ConditionKind, type CoverageCheck, condition } from '../../store/conditions.ts';
+import { type CoverageCheck, condition } from '../../store/conditions.ts';
+import type { Doubt } from '../../store/doubts.ts';
+import { deriveDoubts, excusePhrase } from '../../store/run-doubts.ts';
 import type { Finding, RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { count } from '../../support/format.ts';
 import { failedFinalOperations, finalChecker } from './final-operations.ts';
@@ -9,16 +11,14 @@ import { isWitness } from './finding-kinds.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
 export function conclude(findings: readonly Finding[], coverage: readonly CoverageCheck[]): VerdictRecord {
-  const whyFirst = (kind: Finding['verdict']): string | undefined =>
-    findings.find(({ verdict }) => verdict === kind)?.why;
-  const violation = whyFirst('violation');
-  // Missing coverage comes first: it usually explains why a checker could not decide.
-  const unconfirmed = findings.find(({ needsNormalSpeed }) => needsNormalSpeed)?.why;
-  const doubt = unconfirmed ?? missingCoverage(coverage) ?? whyFirst('undecided');
+  const violation = findings.find(({ verdict }) => verdict === 'violation')?.why;
+  const doubts = deriveDoubts({ findings: [...findings], vacuity: [...coverage] });
+  const why = doubts.length > 0 ? whyUndecided(doubts, coverage) : undefined;
   return {
     version: 1,
-    verdict: violation !== undefined ? 'violation' : doubt !== undefined ? 'undecided' : 'pass',
-    why: violation ?? doubt ?? whyPassed(coverage),
+    verdict: violation !== undefined ? 'violation' : why !== undefined ? 'undecided' : 'pass',
+    why: violation ?? why ?? whyPassed(coverage),
+    doubts,
     findings: [...findings],
     vacuity: [...coverage],
     checkMs: 0,
@@ -58,7 +58,7 @@ export const excusing = (cause: string | undefined, findings: readonly Finding[]
   findings.map((finding) => {
     if (cause === undefined || finding.verdict !== 'violation') return finding;
     const { details: _, why, ...rest } = finding;
-    return { ...rest, verdict: 'undecided', why: `${cause}, which may explain: ${why}`, operations: [] };
+    return { ...rest, verdict: 'undecided', why: cause + excusePhrase + why, operations: [] };
   });
 
 function whyPassed(coverage: readonly CoverageCheck[]): string {
@@ -71,23 +71,22 @@ function whyPassed(coverage: readonly CoverageCheck[]): string {
     : 'no violation, and enough operations succeeded';
 }
 
-const explaining: readonly ConditionKind[] = ['completed', 'understood', 'progress', 'recovered'];
-
-/** Describes the coverage that is missing for a pass. Undefined if none is. */
-function missingCoverage(coverage: readonly CoverageCheck[]): string | undefined {
-  // A failed recovery usually explains why too few operations succeeded, so it is listed before those.
-  const rank = ({ kind }: CoverageCheck): number => Number(!explaining.includes(kind));
-  const missing = coverage.filter(({ ok }) => !ok).sort((a, b) => rank(a) - rank(b));
-  // A missed bound already states the outage or the failed recovery.
-  const isRepetition = ({ kind, cause }: CoverageCheck): boolean => kind === 'recovered' || cause === 'outage';
-  const hasMissedBound = missing.some(({ kind }) => kind === 'progress');
-  return missing.length === 0
-    ? undefined
-    : reasons(missing.filter((check) => !(hasMissedBound && isRepetition(check))));
+/** The most serious doubts, without those that only repeat another. */
+function whyUndecided(doubts: readonly Doubt[], coverage: readonly CoverageCheck[]): string {
+  const unmet = coverage.filter(({ ok }) => !ok);
+  const hasMissedBound = unmet.some(({ kind }) => kind === 'progress');
+  const isRepetition = ({ what, class: doubtClass }: Doubt): boolean => {
+    const check = unmet.find((one) => one.what === what);
+    // Missing coverage usually explains why a checker could not decide.
+    if (check === undefined) return unmet.length > 0 && doubtClass !== 'suspect';
+    // A missed bound already states the outage or the failed recovery.
+    return hasMissedBound && (check.kind === 'recovered' || check.cause === 'outage');
+  };
+  return reasons(doubts.filter((one) => !isRepetition(one)));
 }
 
 /** Lists only the first two reasons. The coverage table shows all of them. */
-function reasons(missing: readonly CoverageCheck[]): string {
+function reasons(missing: readonly { readonly what: string }[]): string {
   const all = [...new Set(missing.map(({ what }) => what))];
   const text = all.slice(0, 2).join('; ');
   return all.length > 2 ? `${text}; and ${all.length - 2} more reason${all.length === 3 ? '' : 's'}` : text;

@@ -11,7 +11,7 @@ import { condition } from '../../store/conditions.ts';
 import type { FrequentError, MinCounts, RunRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { describeOutage, notableOutageIn, openOutageIn } from '../availability/outages.ts';
+import { describeOutage, isNotablyLong, notableOutageIn, openOutageIn } from '../availability/outages.ts';
 import { actionCoverage } from './action-coverage.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
 import type { FailedFinal } from './final-operations.ts';
@@ -41,8 +41,11 @@ export interface CoverageInput extends FaultClaims {
   readonly notRecovered: string | undefined;
   /** Set if too many responses were unrecognised. */
   readonly unrecognisedResponses?: string | undefined;
-  /** In a replay: why a fault did not hit the system. */
-  readonly missedReplay?: string | undefined;
+  /** The host delayed the recovery by enough to explain `notRecovered`. */
+  readonly isRecoveryDelayed?: boolean;
+  readonly isVirtualTime?: true | undefined;
+  /** A shrunk schedule may send all its operations into a fault. */
+  readonly isReplay?: true | undefined;
   /** Why the run ended early. Undefined if it did not. */
   readonly earlyEnd?: Pick<CoverageCheck, 'what' | 'cause'> | undefined;
   readonly failedFinal?: FailedFinal | undefined;
@@ -68,7 +71,7 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   for (const fault of input.faults) {
     if (fault.injections === 0 && missed.some((one) => one.fault === fault.name)) continue;
     const windows = input.windows.filter((window) => window.fault === fault.name);
-    const effect = missedSystem(fault) ?? tookEffect(fault, input.history);
+    const effect = missedSystem(fault, input) ?? tookEffect(fault, input.history);
     checks.push(effect);
     if (effect.cause === 'missed' || input.minCounts?.duringFault === 0) continue;
     // Operations have succeeded during each of its faults alone.
@@ -77,20 +80,19 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
     if (fault.played === undefined || windows.length > 0) checks.push(exercised(input, fault.name, windows));
   }
   checks.push(...notableOutage(input, checks), ...actionCoverage(input.history.named));
-  if (input.missedReplay !== undefined)
-    checks.push({ ...condition('replayed-faults'), ok: false, what: input.missedReplay, cause: 'missed' });
   const skipped = input.skippedFaults?.length ?? 0;
   if (skipped > 0)
     checks.push({ ...condition('skipped-faults'), ok: true, what: `${counted(skipped, 'fault')} skipped` });
   return [...checks, recovered(input)];
 }
 
-function recovered({ notRecovered, failedFinal }: CoverageInput): CoverageCheck {
+function recovered({ notRecovered, failedFinal, isRecoveryDelayed }: CoverageInput): CoverageCheck {
   const about = condition('recovered');
   if (notRecovered === undefined) return { ...about, ok: true, what: 'after healing, every node served again' };
   return {
     ...about,
     ...failedFinal,
+    ...(isRecoveryDelayed && { doubt: 'overload' }),
     ok: false,
     what: failedFinal ? `${notRecovered}; ${failedFinal.what}` : notRecovered,
   };
@@ -102,17 +104,23 @@ export const vulnerablePartOf = (
 ): string | undefined => run.servedBy ?? run.clientsUse ?? (run.mayNeedAnyNode && 'system');
 
 /** States a long outage, unless an unmet check does. A system with `minCounts` need not be available. */
-function notableOutage({ availability, minCounts }: CoverageInput, checks: readonly CoverageCheck[]): CoverageCheck[] {
+function notableOutage(input: CoverageInput, checks: readonly CoverageCheck[]): CoverageCheck[] {
+  const { availability, minCounts, faults } = input;
   const outage = availability && minCounts === undefined ? notableOutageIn(availability) : undefined;
   if (outage === undefined) return [];
   if (outage.isOpen && checks.some(({ cause, subject }) => cause === 'outage' && subject === outage.fault)) return [];
-  const what = describeOutage(outage);
-  return [{ ...condition('available'), ok: true, weak: true, what, cause: 'outage' }];
+  const about = { ...condition('available'), what: describeOutage(outage), cause: 'outage' } as const;
+  // With faults, the system may only have been slow to fail over or to recover.
+  const hasNoCause = outage.isOpen && faults.length === 0 && availability?.withinMs === undefined;
+  return [
+    hasNoCause ? { ...about, ok: false, doubt: 'outage', atNs: outage.fromNs } : { ...about, ok: true, weak: true },
+  ];
 }
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
 
-function enoughOk({ history, minCounts }: CoverageInput, f: string, all: readonly FrequentError[]): CoverageCheck {
+function enoughOk(input: CoverageInput, f: string, all: readonly FrequentError[]): CoverageCheck {
+  const { history, minCounts, isReplay } = input;
   const min = minCounts?.ok ?? minOkOverall;
   const count = countOk(history, f, [always]);
   const what = `${counted(count, `${f} operation`)} succeeded (at least ${min} needed)`;
@@ -120,7 +128,14 @@ function enoughOk({ history, minCounts }: CoverageInput, f: string, all: readonl
   if (check.ok) return check;
   const errors = all.filter((error) => error.f === f);
   const failures = errors.reduce((sum, error) => sum + error.count, 0);
-  if (failures > count) return { ...check, what: `${what}; ${describeErrors(errors[0]!)}`, cause: 'errors' };
+  const neverServed = count === 0 && failures >= minOkOverall && minCounts === undefined && !isReplay;
+  if (failures > count)
+    return {
+      ...check,
+      what: `${what}; ${describeErrors(errors[0]!)}`,
+      cause: 'errors',
+      ...(neverServed && { doubt: 'outage' }),
+    };
   // In a shorter history, a kind of operation may be absent by chance.
   return count === 0 && history.length >= 10 * minOkOverall ? { ...check, cause: 'never invoked' } : check;
 }
@@ -171,15 +186,21 @@ function whyUnmeasured(fault: string, { named }: History): string {
   return what === undefined ? '' : ` (${what})`;
 }
 
-function missedSystem({ name, proven, evidence = [] }: ClaimedFault): CoverageCheck | undefined {
+function missedSystem(
+  { name, proven, evidence = [] }: ClaimedFault,
+  { isVirtualTime }: CoverageInput,
+): CoverageCheck | undefined {
   const misses = evidence.filter(({ remedy }) => remedy !== undefined);
   const miss = misses.find(({ unmeasurable }) => !unmeasurable) ?? misses.at(-1);
   if (miss === undefined || proven > 0) return undefined;
+  // A simulated system has no way around a fault, so it was only idle.
+  const wasIdle = miss.miss === 'inapplicable' || (miss.miss === 'unconfirmed' && isVirtualTime);
   return {
     ...condition('fault-effect', name),
     ok: false,
     what: describeMiss(`fault '${name}'`, miss),
     cause: 'missed',
+    ...(wasIdle && { doubt: 'untested-fault' }),
   };
 }
 
@@ -198,7 +219,7 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
     return {
       ...condition('fault-effect', name),
       ok: true,
-      what: `fault '${name}' was repeated as recorded, not measured again`,
+      what: `fault '${name}' was repeated as recorded`,
     };
   // Single measurements fail on a busy machine, so most of them must show the fault, not all.
   const measured = injections - unmeasurable;
@@ -249,7 +270,9 @@ function exercised(
           : `${counted(uncounted + during.total, 'operation')} succeeded around '${fault}', but too few of them started and completed ` +
             `while it was proven active: ${during.description} (at least ${minOkDuringFault} of each needed)`;
     if (ok || unserved === undefined || windows.length === 0) return { ...about, ok, what };
-    return { ...about, ok, what: `${describeOutage(unserved)}; ${what}`, cause: 'outage' };
+    // During a short fault, a slow failover looks the same as none.
+    const suspect = isNotablyLong(unserved) && ({ doubt: 'outage', atNs: unserved.fromNs } as const);
+    return { ...about, ok, what: `${describeOutage(unserved)}; ${what}`, cause: 'outage', ...suspect };
   }
   const tried = countTried(history, windows);
   const firstEndNs = Math.min(...windows.map(({ toNs }) => toNs));

@@ -8,6 +8,7 @@ import type { Interval } from '../availability/periods.ts';
 import { isOutOfMemory } from './crashes.ts';
 import { actionsOn, logDelayNs, type RecordedRun } from './recorded-run.ts';
 import { firstServiceNs, firstWriteNs, hasFailedRequest } from './service.ts';
+import { failedShutdowns } from './shutdowns.ts';
 
 interface Ruling {
   readonly outcome: 'excused' | 'doubtful' | 'crash';
@@ -32,6 +33,7 @@ const shutdownSeconds = 5;
  * SIGTRAP, and get SIGBUS if a mapped file lacks space or was truncated.
  */
 const programError = /^(SIGSEGV|SIGFPE|exit code (139|136))$/;
+const abort = /^(SIG(ILL|TRAP|ABRT|BUS)|exit code 13[2-5])$/;
 const anySignal = /^(SIG\w+|exit code (129|1[345]\d))$/;
 const announcesStop = /\b(fatal|panic|shutting down|exiting)|^F\d{4}/i;
 const namesDamage = /corrupt|checksum|crc|truncat|damage|malformed/i;
@@ -40,7 +42,7 @@ const namesDamage = /corrupt|checksum|crc|truncat|damage|malformed/i;
 export function judgeExits(run: RecordedRun): JudgedExit[] {
   const { observations } = run;
   const exits = (observations.exitsUnderFaults ?? []).filter((exit) => !isOutOfMemory(exit, observations));
-  return exits.map((exit) => {
+  return [...exits, ...failedShutdowns(run)].map((exit) => {
     const rulings = programError.test(exit.how) ? [] : exit.faults.map((fault) => rulingOn(exit, fault, run));
     const { outcome, why } =
       rulings.find((one) => one.outcome === 'excused') ??
@@ -67,6 +69,9 @@ function rulingOn(exit: ExitUnderFault, fault: ExitFault, run: RecordedRun): Rul
         : untilServed('while it joined the cluster', exit, run);
     case 'missing-peers':
       return untilServed('while some of its peers were kept down', exit, run);
+    case 'shutdown':
+      // Many correct programs report a failure when they are stopped, but none has a reason to abort.
+      return abort.test(exit.how) ? doubtful('after SIGTERM') : excused('after SIGTERM');
     default:
       return fault satisfies never;
   }

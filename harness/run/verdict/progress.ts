@@ -33,6 +33,8 @@ export interface ProgressResult {
   readonly checkers: readonly Checker[];
   /** Unmet if the bound was missed, but the system may not be to blame. */
   readonly checks: readonly CoverageCheck[];
+  /** The host took enough time from the nodes to explain their slow recovery. */
+  readonly isRecoveryDelayed?: boolean;
   /** What the failure assumes, or without one, what a pass did not test. */
   readonly notes: readonly string[];
 }
@@ -64,7 +66,8 @@ export function checkProgress(
       checks: [],
       notes: assumptionsOf(failure, observations),
     };
-  const [first] = suspicions;
+  // An overload that explains one outage must not hide another.
+  const first = suspicions.find(({ doubt }) => doubt?.cause !== 'busy') ?? suspicions[0];
   if (first?.doubt === undefined)
     return {
       availability,
@@ -74,7 +77,13 @@ export function checkProgress(
     };
   const { cause, what } = first.doubt;
   const checks: CoverageCheck[] = [
-    { ...condition('progress'), ok: false, what: `${first.failure.why}, but ${what}`, cause },
+    {
+      ...condition('progress'),
+      ok: false,
+      what: `${first.failure.why}, but ${what}`,
+      cause,
+      ...(first.failure.missed && { atNs: first.failure.missed.fromNs }),
+    },
   ];
   if (cause === 'busy')
     checks.push({
@@ -84,7 +93,9 @@ export function checkProgress(
       what: 'the machine was overloaded during an outage',
       cause: 'overload',
     });
-  return { availability, checkers: [], checks, notes: [] };
+  const isRecoveryDelayed =
+    slowRecovery(recordedRun)?.doubt?.cause === 'busy' && !incidentIn(observations, 'stayed-down', 'final-timeout');
+  return { availability, checkers: [], checks, isRecoveryDelayed, notes: [] };
 }
 
 /** Nodes that hardly run miss their heartbeats and start over, so their work does not add up. */

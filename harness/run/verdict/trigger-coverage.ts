@@ -19,6 +19,7 @@ export function triggerCoverage(missed: readonly MissedTrigger[]): CoverageCheck
         '(remedy: replay again; if the program no longer logs this line, start a new run with another pattern)'
       : `fault '${fault}' was never injected: no node logged a line that matches ${pattern} while the fault waited ` +
         `(remedy: compare the pattern with the .log files of the run; if it is correct, add a fault that causes the line, or raise ${setting('time-limit')})`;
-    return { ...condition('fault-trigger', fault), ok: false, what, cause: 'missed' };
+    const doubt = replayed ? 'missed-fault' : 'untested-fault';
+    return { ...condition('fault-trigger', fault), ok: false, what, cause: 'missed', doubt };
   });
 }

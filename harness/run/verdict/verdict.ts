@@ -17,6 +17,7 @@ import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
+import { checkIncidents } from './incident-checks.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { judgeLongLeases } from './long-leases.ts';
@@ -25,7 +26,6 @@ import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
-import { shutdownNotes } from './shutdowns.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { unlessUnconverged } from './unconverged.ts';
@@ -57,6 +57,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const finalTargets = nodeByOperation(observations.finalTargets);
   const failedFinal = earlyEnd ? undefined : failedFinalOperations(history, workload, finalTargets);
 
+  const incidents = checkIncidents(observations);
   const checks = [
     ...progress.checks,
     ...coverageChecks({
@@ -68,13 +69,16 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       mayFail: mayFailIn(workload),
       servedBy: vulnerablePartOf(run),
       minCounts: run.minCounts,
-      missedReplay: incidentIn(observations, 'missed-fault')?.what,
+      isVirtualTime: observations.isVirtualTime,
+      isReplay: observations.isReplay,
+      isRecoveryDelayed: progress.isRecoveryDelayed ?? false,
       notReady: incidentIn(observations, 'not-ready')?.what,
       notRecovered,
       failedFinal,
       unrecognisedResponses: incidentIn(observations, 'unrecognised-responses')?.what,
       earlyEnd,
     }),
+    ...incidents.checks,
     ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
     ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
     ...(earlyEnd === undefined ? situationChecks(recordedRun) : []),
@@ -98,9 +102,8 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...speedNotes(recordedRun),
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
-    ...(verdict.verdict === 'pass'
-      ? [...situationNotes(checks), ...walkNotes(history.named), ...shutdownNotes(recordedRun)]
-      : []),
+    ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),
+    ...incidents.notes,
     ...leases.notes,
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
@@ -122,12 +125,14 @@ function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageC
   return stop && { what: `stopped early: ${stop.what}`, ...(stop.cause && { cause: stop.cause }) };
 }
 
-function exitChecker({ observations }: RecordedRun, exits: readonly JudgedExit[]): Checker {
+/** A doubtful exit is reported beside a crash too, since that crash may be accepted. */
+function exitCheckers({ observations }: RecordedRun, exits: readonly JudgedExit[]): Checker[] {
   const crashes = [...crashesIn(observations), ...exits.filter(({ outcome }) => outcome === 'crash')];
   const doubt = exits.find(({ outcome }) => outcome === 'doubtful');
-  return crashes.length === 0 && doubt !== undefined
-    ? mayHaveCrashed(`${doubt.note}; see ${files.nodeLog(doubt.node)}`)
-    : stayedUp(crashes.sort((a, b) => a.atNs - b.atNs));
+  return [
+    ...(crashes.length > 0 || doubt === undefined ? [stayedUp(crashes.sort((a, b) => a.atNs - b.atNs))] : []),
+    ...(doubt === undefined ? [] : [mayHaveCrashed(`${doubt.note}; see ${files.nodeLog(doubt.node)}`)]),
+  ];
 }
 
 function nodeCheckers(
@@ -142,7 +147,7 @@ function nodeCheckers(
     ...replicaCheckers(statuses),
     ...(hasLoadSamples ? leaderCheckers(statuses, history, phaseOf(run, 'load')?.fromNs ?? 0) : []),
     ...ofProgress,
-    exitChecker(recordedRun, exits),
+    ...exitCheckers(recordedRun, exits),
     ...logCheckers(recordedRun, exits),
     wellFormed(protocolErrors, { quotesNode: guarantees.limits !== undefined }),
   ];
@@ -152,7 +157,7 @@ function notesOf({ run, observations, workload }: RecordedRun, { verdict }: Verd
   const { notes, incidents, statuses } = observations;
   return [
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
-    ...incidents.filter(({ kind }) => kind === 'missed-roles' || kind === 'old-data').map(({ what }) => what),
+    ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
     ...oomNotes(observations),
     ...logNotes(observations),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),

@@ -18,6 +18,7 @@ export const stepClock = define({
   fields: { node, byMs: z.number() },
   capability: 'clocks',
   endsWithProcess: true,
+  observe: (hits, { node }) => hits.clock?.([node]),
   begin: (clocks, { node, byMs }) => clocks.jump(node, byMs),
   end: resetClocks,
   // A reset also restores the rate.
@@ -39,6 +40,7 @@ export const driftClocks = define({
   fields: { node, rate: z.number().positive() },
   capability: 'clocks',
   endsWithProcess: true,
+  observe: (hits, { node }) => hits.clock?.([node]),
   begin: (clocks, { node, rate }) => clocks.setRate(node, rate),
   end: resetClocks,
   recorders: {

@@ -7,6 +7,7 @@ export const slowSyncs = define({
   fields: { node, delayMs: ms },
   capability: 'disks',
   endsWithProcess: true,
+  observe: (hits, { node }) => hits.slowDisk?.([node]),
   begin: (disks, { node, delayMs }) => disks.slowSync(node, delayMs),
   end: (disks, { node }) => disks.slowSync(node, 0),
   heal: (disks, { nodes }) => repairEach(nodes, 'remove the sync delay of', (node) => disks.slowSync(node, 0)),
@@ -32,6 +33,7 @@ export const stallSyncs = define({
   capability: 'stalls',
   endsWithProcess: true,
   stopsNode: true,
+  observe: (hits, { node }) => hits.stuckDisk?.([node]),
   begin: (stalls, { node }) => stalls.stall(node),
   end: (stalls, { node }) => stalls.release(node),
   heal: (stalls, { nodes }) => repairEach(nodes, 'release the syncs of', (node) => stalls.release(node)),
@@ -53,6 +55,7 @@ export const fillDisk = define({
   capability: 'space',
   endsWithProcess: true,
   stopsNode: true,
+  observe: (hits, { node }) => hits.fullDisk?.([node]),
   begin: (space, { node }) => space.fill(node),
   async end(space, action, now) {
     // As in `faults/disk.ts`: a real disk must be freed before its node starts.
@@ -84,6 +87,7 @@ export const failDisk = define({
   capability: 'diskErrors',
   endsWithProcess: true,
   stopsNode: true,
+  observe: (hits, { node }) => hits.fullDisk?.([node]),
   begin: (errors, { node, calls }) => errors.fail(node, calls),
   async end(errors, action, now) {
     await errors.repair(action.node);

@@ -37,6 +37,7 @@ export const kill = define<KillFields, 'processes', KillMethod>({
   fields: { node, power: z.literal(true).exactOptional(), graceMs: ms.exactOptional() },
   capability: 'processes',
   stopsNode: true,
+  observe: (hits, { node, power }) => (power ? hits.power : hits.stop)?.([node]),
   begin(processes, { node, power, graceMs }, { cluster }) {
     if (graceMs !== undefined && processes.stop !== undefined) return processes.stop(node, graceMs);
     return (power && cluster.power?.cut(node)) || processes.kill(node);
@@ -84,6 +85,7 @@ export const pause = define({
   capability: 'processes',
   endsWithProcess: true,
   stopsNode: true,
+  observe: (hits, { node }) => hits.stop?.([node]),
   begin: (processes, { node }) => processes.pause(node),
   end: (processes, { node }, { active }) => (active.some(at(node)) ? undefined : processes.resume(node)),
   heal: (processes, { nodes }) => repairEach(nodes, 'resume', (node) => processes.resume(node)),
@@ -119,6 +121,7 @@ export const upgrade = define({
   fields: { node },
   capability: 'upgrades',
   impairs: 'until restarted',
+  observe: (hits, { node }) => hits.upgrade?.([node]),
   begin: (upgrades, { node }) => upgrades.upgrade(node),
   end: (upgrades, { node }) => upgrades.downgrade(node),
   heal: (upgrades, { nodes }) => repairEach(nodes, 'downgrade', (node) => upgrades.downgrade(node)),

@@ -5,7 +5,7 @@ import { maxRunsAt, type Pace } from '../../../harness/campaign/pace/pace.ts';
 import { type CampaignRequest, planAtPace, planCampaign } from '../../../harness/campaign/planning.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { plan, type RunPlan } from '../../../harness/run/plan.ts';
-import type { TrialResult } from '../../../harness/run/trial/result.ts';
+import type { TrialResult } from '../../../harness/store/trial-result.ts';
 import { exclusionOf } from '../../../harness/workloads/exclusions.ts';
 import { scaleDurations } from '../../../harness/workloads/scale-durations.ts';
 

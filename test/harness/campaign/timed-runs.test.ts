@@ -5,12 +5,11 @@ import { runCampaign } from '../../../harness/campaign/campaign.ts';
 import { gapsOf } from '../../../harness/campaign/gaps.ts';
 import { mergeCampaignRecords } from '../../../harness/campaign/merge-records.ts';
 import { type CampaignRequest, planCampaign } from '../../../harness/campaign/planning.ts';
-import type { CampaignRecord, CampaignRun } from '../../../harness/campaign/record.ts';
-import { outcomesOf } from '../../../harness/campaign/results.ts';
+import type { CampaignRun } from '../../../harness/campaign/record.ts';
+import { verdictOfCampaign as verdictOf } from '../../../harness/campaign/results.ts';
 import { TimedRuns } from '../../../harness/campaign/timed-runs.ts';
 import type { RunResult } from '../../../harness/campaign/work/unit.ts';
 import { summarise } from '../../../harness/store/run-summary.ts';
-import { mostSevere } from '../../../harness/support/exit-codes.ts';
 import { writeProject } from '../../support/project.ts';
 import { sampleRun, sampleVerdict } from '../store/sample-run.ts';
 
@@ -42,8 +41,6 @@ async function campaignFor(durationMs: number, request: Partial<CampaignRequest>
   const id = request.shard ?? 'whole';
   return { version: 1 as const, id, startedAt, command: [], runs, ...timed.recordFields(timed.expectedAtEnd()) };
 }
-
-const verdictOf = (record: CampaignRecord) => mostSevere(outcomesOf(record));
 
 function fileWithThreeEntries(): string {
   const entries = `

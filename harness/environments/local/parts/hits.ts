@@ -53,6 +53,10 @@ export class HitObservers {
     return this.#hits?.notes ?? [];
   }
 
+  get unreachedServer(): string | undefined {
+    return this.#hits?.unreachedServer;
+  }
+
   close(): void {
     this.#hits?.close();
   }

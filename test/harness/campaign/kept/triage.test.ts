@@ -88,7 +88,7 @@ const all = Object.keys(actions);
 
 test('a violation is accepted if it has the kind and needs the same faults', async () => {
   const result = await triaged([known(stale)], [stale], all);
-  expect(result).toEqual({ accepted: ['known'], replays: 3 });
+  expect(result).toEqual({ accepted: ['known'], doubts: [], replays: 3 });
 });
 
 test.each([
@@ -139,7 +139,7 @@ test.each([
 test('a crash is matched by its message, without a replay', async () => {
   const accepted = [known(crash('exit code 2: Jan 3 panic: index 17 at /home/a/db/log.go:88 (0xc000123)'))];
   const same = crash('exit code 2: Feb 14 panic: index 204 at /ci/build/db/log.go:91 (0xc0ff4ab)');
-  expect(await triaged(accepted, [same], all)).toEqual({ accepted: ['known'], replays: 0 });
+  expect(await triaged(accepted, [same], all)).toEqual({ accepted: ['known'], doubts: [], replays: 0 });
   expect(accepted[0]!.messages![0]).not.toContain('/home');
   const both = { ...same, messages: [...same.messages, 'exit code 2: panic: nil map'] };
   expect((await triaged(accepted, [both], all)).newFinding?.why).toMatch(/this message/);
@@ -150,10 +150,14 @@ test('a crash is matched by its message, without a replay', async () => {
 
 test('an accepted violation does not hide a cluster that did not recover, or a fault that missed', async () => {
   const unmet = (check: object) => ({ more: { vacuity: [{ ok: false, what: 'unmet', ...check }] } });
-  expect((await triaged([known(stale)], [stale], all, unmet({ kind: 'recovered' }))).undecided).toBe('unmet');
+  expect((await triaged([known(stale)], [stale], all, unmet({ kind: 'recovered' }))).doubts).toMatchObject([
+    { kind: 'no-recovery' },
+  ]);
   const oops = crash('oops');
-  expect((await triaged([known(oops)], [oops], all, unmet({ kind: 'recovered' }))).undecided).toBeUndefined();
-  expect((await triaged([known(oops)], [oops], all, unmet({ cause: 'missed' }))).undecided).toBe('unmet');
+  expect((await triaged([known(oops)], [oops], all, unmet({ kind: 'recovered' }))).doubts).toEqual([]);
+  expect((await triaged([known(oops)], [oops], all, unmet({ cause: 'missed' }))).doubts).toMatchObject([
+    { kind: 'missed-fault' },
+  ]);
 });
 
 test('a finding without faults leaves out a more severe kind', () => {
@@ -171,6 +175,18 @@ test('a lesser kind in the same run is a consequence, unless it needs other faul
   expect(await kindOfNew({ ...lost, needs: [] }, { ...stale, needs: [] })).toEqual(['stale read']);
   expect(await kindOfNew(lost, { kind: 'no progress', needs: ['kill'] })).toEqual(['no progress']);
   expect(await kindOfNew(crash('oops'), { kind: 'no recovery', needs: ['kill'] })).toBeUndefined();
+});
+
+test.each([
+  ['error in log', 'no progress'],
+  ['error in log', 'no recovery'],
+  ['error in log', 'node crashed'],
+  ['node crashed', 'no progress'],
+  ['assertion failed', 'two leaders'],
+])("an accepted '%s' does not explain '%s'", async (accepted, kind) => {
+  const noise = { kind: accepted, messages: ['harmless'], needs: [] };
+  const { newFinding } = await triaged([known(noise)], [noise, { kind, needs: [] }], all);
+  expect(newFinding?.failures.map((one) => one.kind)).toEqual([kind]);
 });
 
 test('shrinking seeks the kind that is not accepted, and ignores the other', () => {

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { baselineOf } from '../../../../harness/campaign/replay/baseline.ts';
-import { cleanReplaysNeeded, luckOf, whyNotClean } from '../../../../harness/campaign/replay/luck.ts';
+import { doubtsOfReplay } from '../../../../harness/campaign/replay/judge-replays.ts';
+import { cleanReplaysNeeded, luckOf } from '../../../../harness/campaign/replay/luck.ts';
 import { missedRolesNote } from '../../../../harness/schedule/role-tracker.ts';
 import { coverageCheckSchema } from '../../../../harness/store/conditions.ts';
 
@@ -41,13 +42,15 @@ const runWith = (unmet: object[], reads = 6, findings: object[] = []) =>
     },
   }) as never;
 
+const whyNotClean = (...parts: Parameters<typeof doubtsOfReplay>) => doubtsOfReplay(...parts)[0]?.what;
+
 test('an undecided replay counts as clean only if it tested about as much as the run that failed', () => {
   const small = [{ name: 'enough read' }, { name: 'pause took hold' }];
   const why = (...parts: Parameters<typeof runWith>) =>
     whyNotClean(runWith(...parts), baselineOf(runWith([...small, { name: 'recovered' }])));
   expect(why(small)).toBeUndefined();
   expect(why(small, 2)).toBe('2 read operations succeeded, but 6 in the run that failed');
-  expect(why(small, 6, [{ verdict: 'undecided', why: 'out of time' }])).toBe('out of time');
+  expect(why([], 6, [{ verdict: 'undecided', why: 'out of time' }])).toBe('out of time');
   for (const check of [
     { name: 'recovered' },
     { name: 'ready' },
@@ -58,12 +61,19 @@ test('an undecided replay counts as clean only if it tested about as much as the
     expect(why([check]), check.name).toBe('unmet');
 });
 
-test('a pass does not count if its faults may have hit other roles than in the run that failed', () => {
-  const note = `${missedRolesNote} kill at 1.0 s`;
-  const missed = {
-    record: { operations: {} },
-    verdict: { verdict: 'pass', notes: [note], findings: [], vacuity: [] },
-  } as never;
-  expect(whyNotClean(missed, baselineOf(runWith([])))).toBe(note);
+test('a checker that lacks operations matters only if it found the violation', () => {
+  const replay = runWith([{ name: 'enough read' }], 6, [{ checker: 'order', verdict: 'undecided', why: 'no reads' }]);
+  const failedIn = (checker: string) => ({ ...baselineOf(runWith([])), checkers: [checker] });
+  expect(doubtsOfReplay(replay, failedIn('order')).map(({ kind }) => kind)).toEqual(['untested-check']);
+  expect(doubtsOfReplay(replay, failedIn('loss')).map(({ kind }) => kind)).toEqual(['weaker-check']);
+});
+
+test.each([
+  { name: 'every replayed fault took hold', doubt: 'missed-role', what: `${missedRolesNote} kill at 1.0 s` },
+  { name: 'every fault took hold', doubt: 'outside-server', what: 'n1 uses a server' },
+  { name: 'replayed admin action compact took hold', cause: 'missed', what: 'status 404' },
+])('a blind replay counts only if the run that failed was blind in the same way: $name', (check) => {
+  const missed = runWith([check]);
+  expect(whyNotClean(missed, baselineOf(runWith([])))).toBe(check.what);
   expect(whyNotClean(missed, baselineOf(missed))).toBeUndefined();
 });

@@ -2,13 +2,13 @@
  * Builds the evidence of a run from a script. A line is `TIME SUBJECT WORDS`, where TIME is a second or a range, such
  * as `2..12`. Words with `=` are fields.
  *
- *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings; also situations=true and lease=
+ *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings; also situations=true, lease= and allow=
  *                                        old=true omits what earlier releases did not record about exits
  *     0..5 write ok                      an operation every 0.1 s; also fail and info; took=, every=, at=, key=, result=
  *                                        from= is the condition of a cas, and owner= asks for a lease of 1 s
  *     2..8 status n1 leads=true term=1   a sample every 0.25 s; took=
  *     2..8 host busy=1 wait=0.5          shares of the time; also throttled= and stalled=; oom= is a count
- *     2..8 fault kill n1                 an action on a node
+ *     2..8 fault kill n1                 an action on a node; grace= makes a kill graceful
  *     6 start n1                         a new process
  *     6 crash n1 free=0 LAST WORDS       with the free MiB of its disk
  *     6 exit n1 under=disk LAST WORDS    how= is a signal or a code; healed= is when its disk fault ended
@@ -138,6 +138,7 @@ export function evidenceOf(script: string): RecordedRun {
     situations,
     lease,
     old,
+    allow,
   } = run[0]?.fields ?? {};
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const events = eventsOf(Object.values(operations).flatMap((same) => same ?? []));
@@ -149,6 +150,7 @@ export function evidenceOf(script: string): RecordedRun {
       operations: Object.keys(operations).slice(0, 1),
       situations: situations && workloadNamed(workload).situations?.map(({ name }) => name),
       ...(log.length > 0 && { logErrors }),
+      allowDoubts: allow && [allow],
       leaseMs: lease && 1000 * lease,
       needs: { serving: nodes, required: [], quorum: 'majority' },
       progress: bound && { withinMs: 1000 * bound, isDeclared: true, hasShortTimeout: timeout < 1.5 || undefined },
@@ -189,7 +191,8 @@ export function evidenceOf(script: string): RecordedRun {
   };
   const phases = [{ name: 'load', startNs: 0, endNs: events.at(-1)!.time }];
   const actions = fault.map(
-    ({ from, to, words: [kind, node] }) => ({ kind, node, atMs: 1000 * from, untilMs: 1000 * to }) as Action,
+    ({ from, to, words: [kind, node], fields: { grace } }) =>
+      ({ kind, node, atMs: 1000 * from, untilMs: 1000 * to, graceMs: grace && 1000 * grace }) as Action,
   );
   return {
     history: historyOf(events),

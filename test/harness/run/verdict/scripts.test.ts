@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { notesOf } from '../../../../harness/report/data/warnings.ts';
 import { verdictOf } from '../../../../harness/run/verdict/verdict.ts';
+import { describeDoubt } from '../../../../harness/store/doubts.ts';
 import { evidenceOf } from './script.ts';
 
 const directory = join(import.meta.dirname, '../../../testdata/verdicts');
@@ -17,7 +18,7 @@ describe.each(globSync('*.txt', { cwd: directory }))('%s', (file) => {
   test.each(cases)('%s', (_, script, expected) => {
     const [kind, ...phrases] = expected.split('\n');
     const verdict = verdictOf(evidenceOf(script), []);
-    const text = [verdict.why, ...notesOf(verdict)].join('\n');
+    const text = [verdict.why, ...notesOf(verdict), ...(verdict.doubts ?? []).map(describeDoubt)].join('\n');
     expect(verdict.verdict, text).toBe(kind);
     for (const phrase of phrases) expect(text).toContain(phrase);
   });

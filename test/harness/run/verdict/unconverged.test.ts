@@ -31,6 +31,8 @@ test.each([
   ['n1 null, n2 1', 'undecided', 'violation'],
   ['n1 null, n2 fail', 'undecided', 'violation'],
   ['n1 null, n1 null y, n2 null y', 'undecided', 'violation'],
+  // A key that has not converged does not excuse another one.
+  ['n1 1 y, n2 null y, n1 null, n2 null', 'violation', 'violation'],
   // Both nodes redirect the reads of a key to its owner.
   ['n1 null, n1 null, n2 null y, n2 null y', 'violation', 'violation'],
 ])('the final reads %s are %s without a bound, and %s with one', (reads, withoutBound, withBound) => {

@@ -1,0 +1,86 @@
+/** Presents the runs and the kept findings of a campaign to `combine`, and explains what it has tolerated. */
+import { faultNameIn, withoutDurations } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
+import { type Doubt, doubt } from '../store/doubts.ts';
+import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
+import { count, counted } from '../support/format.ts';
+import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from './combine.ts';
+import { missingRuns } from './gaps.ts';
+import type { CampaignRecord, CampaignRun } from './record.ts';
+
+export interface Judgement {
+  readonly verdict: ExitOutcome;
+  /** The thin runs that passing runs make up for. */
+  readonly tolerated: ReadonlySet<CampaignRun>;
+  /** Why undecided runs are tolerated or not. Empty if that was not in question. */
+  readonly lines: readonly string[];
+}
+
+export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
+  verdict === 'interrupted' ? 'undecided' : verdict;
+
+/** Earlier releases stored only whether nothing suggested that the system had failed. */
+export const doubtsOfRun = ({ doubts, isTolerable, headline }: CampaignRun): readonly Doubt[] =>
+  doubts ?? (isTolerable ? [doubt('few-operations', headline)] : []);
+
+/** The flags that change the system, or what it is checked for. */
+const setupFlag = /^--(system|option|bug|isolation|progress-within)$/;
+
+/** Describes each thing that the run was to test. They are equal only for the same system, options and workload. */
+function requirementsOf(run: CampaignRun): { readonly key: string; readonly name: string }[] {
+  const { system, environment, workload, nemesis, skippedFaults = [], command } = run;
+  const flags = command.flatMap((word, at) => (setupFlag.test(word) ? `${word} ${command[at + 1]}` : [])).sort();
+  const faults = splitFaults(withoutDurations(nemesis)).filter(
+    (fault) => fault !== 'none' && !skippedFaults.some(({ name }) => name === faultNameIn(fault)),
+  );
+  return [workload, ...faults.map((fault) => `${workload} with ${fault}`)].map((name) => ({
+    key: JSON.stringify([system, environment, flags, name]),
+    name,
+  }));
+}
+
+function judged(run: CampaignRun): JudgedRun {
+  const outcome = { verdict: endedAs(run.verdict), doubts: doubtsOfRun(run) };
+  const isPass = run.verdict === 'pass' && !run.isTrial;
+  const counts = isPass || (classOf(outcome) === 'thin' && !isCutShort(outcome));
+  return { ...outcome, shown: Object.fromEntries(counts ? requirementsOf(run).map(({ key }) => [key, isPass]) : []) };
+}
+
+export function judgeCampaign(record: CampaignRecord): Judgement {
+  const { runs, kept = [], toleratedShare } = record;
+  const byClass = Map.groupBy(runs, (run) => classOf(judged(run)));
+  const { cutShort = [], thin = [] } = Object.groupBy(byClass.get('thin') ?? [], (run) =>
+    isCutShort(judged(run)) ? 'cutShort' : 'thin',
+  );
+  const maxThin = Math.floor((toleratedShare ?? 0) * runs.length + Number.EPSILON * runs.length);
+  const { verdict, unmet } = combine(tallyOf(runs.map(judged)), {
+    isComplete: missingRuns(record) <= 0,
+    maxThin,
+    required: Object.fromEntries(cutShort.flatMap(requirementsOf).map(({ key }) => [key, 1])),
+  });
+  const candidates = [...cutShort, ...(thin.length <= maxThin ? thin : [])];
+  const byGap = Map.groupBy(candidates, (run) => requirementsOf(run).find(({ key }) => unmet.includes(key))?.name);
+  const tolerated = byGap.get(undefined) ?? [];
+  const share = `${Number((100 * (toleratedShare ?? 0)).toPrecision(6))}%`;
+  const ofAll = ({ length }: readonly CampaignRun[]): string => `${count(length)} of ${counted(runs.length, 'run')}`;
+  const refuse = (some: readonly CampaignRun[] | undefined, why: string): string[] =>
+    some?.length ? [`not tolerated: ${counted(some.length, 'undecided run')}, since ${why}`] : [];
+  const lines = [
+    ...(tolerated.length > 0 ? [`tolerated: ${ofAll(tolerated)} undecided; passing runs tested the same`] : []),
+    ...[...byGap].flatMap(([gap, same]) =>
+      gap ? refuse(same, `too few runs of ${gap} passed with the same options`) : [],
+    ),
+    ...(toleratedShare === undefined
+      ? []
+      : [
+          ...(thin.length > maxThin ? [`not tolerated: ${ofAll(thin)} undecided, more than ${share}`] : []),
+          ...refuse(byClass.get('suspect'), 'the system looked wrong'),
+          ...refuse(byClass.get('blind'), 'a blind run is no evidence'),
+        ]),
+  ];
+  return {
+    verdict: mostSevere([verdict, ...kept.map((result) => result.verdict)]),
+    tolerated: new Set(tolerated),
+    lines,
+  };
+}

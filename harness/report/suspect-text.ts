@@ -1,0 +1,29 @@
+/** The lines of a run's summary about its doubts. */
+import { dirname, relative } from 'node:path';
+import { isSuspect } from '../store/doubts.ts';
+import { doubtsOf } from '../store/run-doubts.ts';
+import type { VerdictRecord } from '../store/run-record.ts';
+import { shellCommand } from '../support/format.ts';
+import { oneLine } from '../support/terminal.ts';
+
+const meanings = {
+  suspect: 'the system looked wrong, but the run has no proof',
+  blind: 'a fault or a check missed the system',
+  thin: 'the run tested too little',
+} as const;
+
+/** The class of an undecided run, and the story of a suspect. */
+export function doubtLines(verdict: VerdictRecord | undefined): string[] {
+  const [first] = verdict?.verdict === 'undecided' ? doubtsOf(verdict) : [];
+  if (first === undefined) return [];
+  const story = (first.story ?? []).map((line) => `  ${oneLine(line)}`);
+  return [`${first.class} (${first.kind}): ${meanings[first.class]}`, ...(story.length > 0 ? ['', ...story] : [])];
+}
+
+export const acceptCommand = (run: string): string[] => ['npx', 'faultline', 'keep', run, '--accept', 'REASON'];
+
+/** Empty unless the run is suspect. */
+export function acceptLines(verdict: VerdictRecord | undefined, reportPath: string | undefined): string[] {
+  if (verdict?.verdict !== 'undecided' || reportPath === undefined || !doubtsOf(verdict).some(isSuspect)) return [];
+  return [`accept  ${oneLine(shellCommand(acceptCommand(relative('', dirname(reportPath)))))}`];
+}

@@ -1,0 +1,75 @@
+/** Turns the unmet conditions and the undecided findings of a run into doubts, for new runs and for old ones alike. */
+import type { ConditionKind, CoverageCheck } from './conditions.ts';
+import { type Doubt, type DoubtKind, doubt, mostSeriousFirst } from './doubts.ts';
+import type { Finding, VerdictRecord } from './run-record.ts';
+
+/** What an unmet condition means, unless it names its own `doubt`. Undefined for those that can only be weak. */
+const ofConditions: Readonly<Record<ConditionKind, DoubtKind | undefined>> = {
+  completed: 'incomplete',
+  ready: 'not-ready',
+  understood: 'misread',
+  recovered: 'no-recovery',
+  'final-requests': 'no-recovery',
+  progress: 'outage',
+  situation: 'few-operations',
+  'enough-successes': 'few-operations',
+  'load-during-fault': 'few-operations',
+  'fault-effect': 'untested-fault',
+  'fault-trigger': 'untested-fault',
+  'fault-action': 'untested-fault',
+  available: undefined,
+  rate: undefined,
+  'response-size': undefined,
+  'known-outcomes': undefined,
+  'answered-requests': undefined,
+  'skipped-faults': undefined,
+  'success-share': undefined,
+  'invariant-checks': undefined,
+};
+
+const ofCauses: Readonly<Partial<Record<NonNullable<CoverageCheck['cause']>, DoubtKind>>> = {
+  missed: 'missed-fault',
+  'no effect': 'ineffective-fault',
+  busy: 'overload',
+};
+
+/** By the released names of the run's own checks. */
+const ofCheckers = new Map<string, DoubtKind>([
+  ['nodes stayed up', 'unexplained-exit'],
+  ['one leader per term', 'unproven-violation'],
+  ['final operations', 'no-recovery'],
+]);
+
+/** Joins the excuse of a violation to its description. Stored in findings. */
+export const excusePhrase = ', which may explain: ';
+
+type Evidence = Pick<VerdictRecord, 'vacuity' | 'findings'>;
+
+/** The most serious first. A run with a violation can have doubts too, which matter once that is accepted. */
+export const doubtsOf = (verdict: Evidence & Pick<VerdictRecord, 'doubts'>): Doubt[] =>
+  verdict.doubts ?? deriveDoubts(verdict);
+
+export function deriveDoubts({ vacuity, findings }: Evidence): Doubt[] {
+  const unmet = vacuity.filter(({ ok }) => !ok);
+  const lacks = (kind: ConditionKind): boolean => unmet.some((check) => check.kind === kind);
+  const all = [
+    ...unmet.map((check) => doubt(kindOfCheck(check), check.what, check)),
+    ...findings
+      .filter(({ verdict }) => verdict === 'undecided')
+      .map((one) => doubt(kindOfFinding(one, lacks('enough-successes')), one.why, { subject: one.checker })),
+  ];
+  // A system cannot be seen to serve if its responses are misread, nor to recover if the run ends first.
+  const rootOf = ({ kind }: Doubt): DoubtKind => {
+    if (lacks('understood') && (kind === 'no-recovery' || kind === 'outage')) return 'misread';
+    return lacks('completed') && (kind === 'no-recovery' || kind === 'not-ready') ? 'incomplete' : kind;
+  };
+  return mostSeriousFirst(all.map((one) => doubt(rootOf(one), one.what, one)));
+}
+
+const kindOfCheck = ({ doubt: own, cause, kind }: CoverageCheck): DoubtKind =>
+  own ?? (cause && ofCauses[cause]) ?? ofConditions[kind] ?? 'incomplete';
+
+function kindOfFinding({ checker, own, why }: Finding, lacksOperations: boolean): DoubtKind {
+  if (why.includes(excusePhrase)) return 'unproven-violation';
+  return (own ? undefined : ofCheckers.get(checker)) ?? (lacksOperations ? 'untested-check' : 'unchecked');
+}

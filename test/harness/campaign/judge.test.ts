@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest';
+import { junitOf } from '../../../harness/campaign/ci/junit.ts';
+import { judgeCampaign } from '../../../harness/campaign/judge.ts';
+import type { CampaignRecord } from '../../../harness/campaign/record.ts';
+import { resultsOf } from '../../../harness/campaign/results.ts';
+import { overviewOf } from '../../../harness/report/overview/overview.ts';
+import { type DoubtKind, doubt } from '../../../harness/store/doubts.ts';
+import { shareOf } from '../../../harness/support/units.ts';
+
+const pass = {
+  id: 'a/b',
+  system: 'db',
+  workload: 'set',
+  nemesis: 'kill,pause',
+  environment: 'local',
+  bugs: [],
+  seed: 1,
+  startedAt: '2027-01-01T00:00:00.000Z',
+  verdict: 'pass',
+  headline: '',
+  kind: '',
+  operations: 1,
+  command: [],
+};
+const withDoubt = (kind: DoubtKind) => ({
+  ...pass,
+  verdict: 'undecided',
+  headline: 'too few writes',
+  doubts: [doubt(kind, 'why')],
+});
+const undecided = withDoubt('few-operations');
+
+function campaign(others: object[], toleratedShare: number | undefined, passing: object = pass) {
+  const runs = [...Array.from({ length: 9 }, () => passing), ...others].map((run, place) => ({ ...run, place }));
+  const head = { version: 1, id: 'c', startedAt: pass.startedAt, command: [] };
+  return { ...head, planned: runs.length, runs, toleratedShare } as never as CampaignRecord;
+}
+
+test.each([
+  ['within the share', campaign([undecided], 0.1), 'pass', /^tolerated: 1 of 10 runs/],
+  ['above the share', campaign([undecided], 0.09), 'undecided', /more than 9%/],
+  ['of another workload', campaign([{ ...undecided, workload: 'lock' }], 0.5), 'undecided', /runs of lock passed/],
+  ['with another fault', campaign([{ ...undecided, nemesis: 'kill,clock' }], 0.5), 'undecided', /with clock passed/],
+  [
+    'whose fault the passes skipped',
+    campaign([undecided], 0.5, { ...pass, skippedFaults: [{ name: 'pause' }] }),
+    'undecided',
+    /with pause passed/,
+  ],
+  ['that did not recover', campaign([withDoubt('no-recovery')], 0.5), 'undecided', /looked wrong/],
+  ['whose fault missed', campaign([withDoubt('missed-fault')], 0.5), 'undecided', /no evidence/],
+  [
+    'with another option',
+    campaign([{ ...undecided, command: ['--option', 'mode=b'] }], 0.5),
+    'undecided',
+    /same options/,
+  ],
+  ['of another file', campaign([{ ...undecided, command: ['--system', 'b.yaml'] }], 0.5), 'undecided', /same options/],
+  ['with another variant', campaign([{ ...undecided, nemesis: 'kill:all' }], 0.5), 'undecided', /with kill:all passed/],
+  ['of an earlier release', campaign([{ ...undecided, doubts: undefined, isTolerable: true }], 0.5), 'pass', /^tol/],
+  ['that an accepted crash cut short', campaign([withDoubt('cut-short')], undefined), 'pass', /^tol/],
+  [
+    'that was cut short, and alone has its fault',
+    campaign([{ ...withDoubt('cut-short'), nemesis: 'clock' }], undefined),
+    'undecided',
+    /with clock passed/,
+  ],
+  ['beside an interrupted one', campaign([undecided, { ...pass, verdict: 'interrupted' }], 0.5), 'undecided', /^tol/],
+  ['beside a violation', campaign([undecided, { ...pass, verdict: 'violation' }], 0.5), 'violation', /^tol/],
+])('an undecided run %s', (_, record, verdict, line) => {
+  const judged = judgeCampaign(record);
+  expect([judged.verdict, judged.lines[0]]).toEqual([verdict, expect.stringMatching(line)]);
+});
+
+test('by default, one undecided run decides', () => {
+  expect(judgeCampaign(campaign([undecided], undefined)).verdict).toBe('undecided');
+});
+
+test('a tolerated run is skipped in JUnit, and is no problem', () => {
+  const record = campaign([undecided], 0.1);
+  const results = resultsOf({ store: 'store', record, overview: overviewOf(record.runs) });
+  expect(results.problems).toEqual([]);
+  expect(junitOf(results)).toMatch(/errors="0".*skipped="1"[\s\S]*<skipped message="thin: too few writes"/);
+});
+
+test('a suspect comes first among the problems, and JUnit has its class and kind', () => {
+  const record = campaign([withDoubt('missed-fault'), withDoubt('no-recovery')], undefined);
+  const results = resultsOf({ store: 'store', record, overview: overviewOf(record.runs) });
+  expect(results.problems.map(({ title }) => title.split(':')[0])).toEqual(['suspect', 'undecided']);
+  expect(junitOf(results)).toMatch(/type="undecided" message="suspect: [^>]*>.*\nsuspect \(no-recovery\): why/);
+});
+
+test('a share is a percentage or a fraction', () => {
+  expect(['5%', '0.05', '2.5 %', '0'].map((text) => shareOf(text, '--x'))).toEqual([0.05, 0.05, 0.025, 0]);
+  for (const text of ['5', '100%', '-1%', '', 'some']) expect(() => shareOf(text, '--x'), text).toThrow('such as 5%');
+});
