@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { isReplayable, type Overview, overviewOf } from '../report/overview/overview.ts';
 import { markLatest } from '../store/layout.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
@@ -11,16 +12,18 @@ export interface FinishedCampaign {
   readonly overview: Overview;
   /** Absent if the page could not be written. */
   readonly page?: string | undefined;
+  readonly pageError?: string;
 }
 
 /** Builds the overview and page of a campaign that has finished or been merged. */
 export async function finishCampaign(store: string, record: CampaignRecord): Promise<FinishedCampaign> {
   const overview = inPlanOrder(overviewOf(record.runs), record);
-  const page = await writeCampaignPage(store, record).catch((error: unknown) => {
-    // The results remain valid even if the page cannot be written.
-    if (describeDiskError(error) === undefined) throw error;
-  });
-  return { store, record, overview, page: page?.path };
+  try {
+    return { store, record, overview, page: (await writeCampaignPage(store, record)).path };
+  } catch (error) {
+    // The results remain valid without the page.
+    return { store, record, overview, pageError: describeCaughtError('the page could not be written', error) };
+  }
 }
 
 /** Makes `latest` the run that the user will want to open, shrink or keep. */

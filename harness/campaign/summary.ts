@@ -36,9 +36,10 @@ interface SummaryOptions extends TextOptions {
 const maxPassLines = 15;
 
 export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptions = {}): string {
-  const { store, record, page } = campaign;
+  const { store, record, page, pageError } = campaign;
   const paint = painter(options.colour ?? false);
-  const pageLines = page === undefined ? [] : [`campaign  ${shownPath(page)}`];
+  const place = page === undefined ? pageError : shownPath(page);
+  const pageLines = place === undefined ? [] : [`campaign  ${place}`];
   if (record.crash !== undefined)
     return joined([...searchSections(resultOfSearch(record), paint, (id) => reportOf(store, id)), pageLines]);
   const verdict = options.verdict ?? judgeCampaign(record).verdict;

@@ -30,7 +30,10 @@ export const keep: Command = {
           defaultDescription: 'its kind and faults',
           describe: 'name of the finding and its file',
         },
-        accept: { type: 'string', describe: 'mark the finding as known, for this reason; test and campaigns then pass with it' },
+        accept: {
+          type: 'string',
+          describe: 'mark the finding as known, for this reason; test and campaigns then pass with it',
+        },
         'accept-file': acceptFileOption,
         'same-as': {
           type: 'string',

@@ -1,6 +1,7 @@
 import { formatPoint, listsPoints } from '../config/crash-point.ts';
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import { runCheckExplainers } from '../diagnosis/failures/run-checks.ts';
+import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { invariantsIn } from '../store/invariants.ts';
 import type {
   FaultRecord,
@@ -43,11 +44,15 @@ export interface SummaryParts {
 }
 
 /** The terminal summary of a run: the verdict, the setup, statistics, and the command that repeats it. */
-export function runSummary(
-  { run, verdict, reportPath, shrink, isBrief }: SummaryParts,
-  { colour = false }: TextOptions = {},
-): string {
-  const paint = painter(colour);
+export function runSummary(parts: SummaryParts, { colour = false }: TextOptions = {}): string {
+  try {
+    return fullSummary(parts, painter(colour));
+  } catch (error) {
+    return `${verdictLine(parts.verdict)}\n${describeCaughtError('The summary could not be shown', error)}\n`;
+  }
+}
+
+function fullSummary({ run, verdict, reportPath, shrink, isBrief }: SummaryParts, paint: Paint): string {
   const place = placeOf(reportPath);
   const fitsScreen = isBrief && verdict?.diagnosis !== undefined && reportPath !== undefined;
   const tables = [

@@ -5,8 +5,10 @@ import { diagnose } from '../diagnosis/diagnose.ts';
 import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
+import { suspectStory } from '../diagnosis/suspect-story.ts';
 import { injectionsOf } from '../schedule/notes.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
+import { isSuspect } from '../store/doubts.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../store/run-record.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
@@ -43,21 +45,24 @@ export function checkRun(
   const checkMs = Math.round((nowMs() - startMs) * 1000) / 1000;
   const record = verdictOf(recordedRun, findings);
   const { version, verdict, why, ...rest } = record;
-  const { notes, ...analysis } = verdictOnly ? {} : analysisOf(state, recordedRun, record, statements);
+  const { notes, doubts, ...analysis } = verdictOnly
+    ? {}
+    : analysisOf(state, recordedRun, record, findings, statements);
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
-  return { version, verdict, why, ...analysis, ...rest, ...(notes && { notes }), checkMs };
+  return { version, verdict, why, ...analysis, ...rest, ...(notes && { notes }), ...(doubts && { doubts }), checkMs };
 }
 
 /**
- * The diagnosis of a failure, the responses that may have been misinterpreted, and the latencies. After an error, only
- * the diagnosis, and the verdict's notes with one about the error.
+ * The diagnosis of a failure or the story of a suspect, the responses that may have been misinterpreted, and the
+ * latencies. After an error, only the diagnosis, and the verdict's notes with one about the error.
  */
 function analysisOf(
   state: RunState,
   recordedRun: RecordedRun,
-  { findings, notes = [] }: VerdictRecord,
+  { verdict, findings, notes = [], doubts: [first, ...others] = [] }: VerdictRecord,
+  unexcused: readonly Finding[],
   all: readonly RecordedStatement[] | undefined,
-): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers' | 'notes'> {
+): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers' | 'notes' | 'doubts'> {
   const { history } = recordedRun;
   const facts = factsOf(history, recordedRun);
   const redactor = state.options.plan.system.application?.redactor;
@@ -69,7 +74,10 @@ function analysisOf(
     const violated = findings.filter(({ verdict }) => verdict === 'violation').flatMap(({ operations }) => operations);
     const unusualAnswers = state.clients?.understood.unusualAmong(new Set(violated)) ?? [];
     const disturbed = injectionsOf(facts.notes).map(({ fromNs, toNs }) => ({ fromNs, toNs: toNs ?? facts.endNs }));
+    const isSuspectRun = verdict === 'undecided' && first !== undefined && isSuspect(first);
+    const story = isSuspectRun ? suspectStory(first, unexcused, history, facts) : [];
     return {
+      ...(first && story.length > 0 && { doubts: [{ ...first, story }, ...others] }),
       ...(diagnosis && { diagnosis }),
       ...(unusualAnswers.length > 0 && { unusualAnswers }),
       latencies: latenciesOf(history, disturbed),

@@ -1,5 +1,7 @@
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
+import { isSuspect } from '../../store/doubts.ts';
+import { doubtsOf } from '../../store/run-doubts.ts';
 import type { UnusualResponse, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import { recordOf } from '../data/fields.ts';
@@ -100,7 +102,9 @@ function headlineOf({ verdict }: Report): string {
     case 'pass':
       return 'No violation found';
     case 'undecided':
-      return 'Neither a violation nor a pass is proven';
+      return doubtsOf(verdict).some(isSuspect)
+        ? 'The system looked wrong, but the run has no proof'
+        : 'Neither a violation nor a pass is proven';
     case 'violation':
       return 'A violation was found';
   }
@@ -124,14 +128,16 @@ function describeFeed({ findings }: VerdictRecord): string {
 
 function UndecidedDetails({ report }: { readonly report: Report }) {
   const { missing, advice } = undecidedReasonsOf(report, report.run?.crash);
+  const [first] = report.verdict === undefined ? [] : doubtsOf(report.verdict);
   return (
     <div class="open-questions">
-      <p>Missing evidence:</p>
+      <p>{first === undefined || first.class === 'thin' ? 'Missing evidence:' : `Doubts (${first.class}):`}</p>
       <ul>
         {missing.map((what) => (
           <li key={what}>{what}</li>
         ))}
       </ul>
+      {first?.story !== undefined && <pre>{first.story.join('\n')}</pre>}
       {advice.map((line) => (
         <p key={line}>{line}</p>
       ))}

@@ -37,7 +37,8 @@ async function campaignFor(durationMs: number, request: Partial<CampaignRequest>
     onStart: () => undefined,
     onEnd: () => undefined,
   });
-  const runs = ended.map(({ plan }) => ({ place: plan.seed - 1, verdict: 'pass' }) as CampaignRun);
+  const passed = { verdict: 'pass', workload: 'register', nemesis: 'none', command: [] };
+  const runs = ended.map(({ plan }) => ({ ...passed, place: plan.seed - 1 }) as unknown as CampaignRun);
   const id = request.shard ?? 'whole';
   return { version: 1 as const, id, startedAt, command: [], runs, ...timed.recordFields(timed.expectedAtEnd()) };
 }

@@ -12,6 +12,7 @@ import {
   type SeedUnit,
 } from '../../../../harness/campaign/work/unit.ts';
 import { seedRequests } from '../../../../harness/cli/simulate.ts';
+import { type DoubtKind, doubt } from '../../../../harness/store/doubts.ts';
 import { aborted, nsPerSecond, sleep } from '../../../../harness/support/time.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { storedSoak } from './stored-record.ts';
@@ -40,6 +41,8 @@ const failure = (failureKind: string, seed: number): Partial<SeedReport> => ({
   told: { headline: `${seed} lost`, sentence: '' },
   catches: [{ checker: 'set-full', evidence: 'history', why: '', atSeconds: 1, completed: 1, size: 1 }],
 });
+
+const undecidedBy = (kind: DoubtKind): Partial<SeedReport> => ({ verdict: 'undecided', doubts: [doubt(kind, kind)] });
 
 /** An executor whose seeds take 70 to 130 ms of virtual time, once it has a worker. */
 class Fleet {
@@ -149,10 +152,10 @@ test('groups failures by kind, not by headline, and stops only if asked to', asy
 });
 
 test('the record stops growing, even if every seed has a new kind of failure', async () => {
-  const fleet = new Fleet((seed) => ({ ...failure(`key ${seed}`, seed), liveness: 'undecided' }));
-  const { groups, undecided, totals } = await fleet.soak(8);
+  const fleet = new Fleet((seed) => (seed % 5 === 0 ? undecidedBy('unchecked') : failure(`key ${seed}`, seed)));
+  const { groups, undecided, totals } = await fleet.soak(12);
   expect([groups.length, undecided.length]).toEqual([101, 20]);
-  expect(groups.at(-1)).toMatchObject({ kind: 'other failures', count: totals.seeds - 100 });
+  expect(groups.at(-1)).toMatchObject({ kind: 'other failures', count: totals.failed - 100 });
 });
 
 const divergence = { event: 1, first: 'a', second: 'b' };
@@ -161,7 +164,8 @@ const raise = (error: Error): never => {
 };
 
 test.each<[string, (seed: number) => Partial<SeedReport>, string]>([
-  ['checker undecided', (seed) => (seed === 3 ? { safety: 'undecided' } : {}), 'undecided'],
+  ['undecided seed', (seed) => (seed === 3 ? undecidedBy('unchecked') : {}), 'undecided'],
+  ['suspect seed', (seed) => (seed === 3 ? undecidedBy('no-recovery') : {}), 'undecided'],
   ['not deterministic', (seed) => (seed === 3 ? { divergence } : {}), 'undecided'],
   ['coverage missing in most seeds: kill', (seed) => ({ shown: { kill: seed % 3 === 0 } }), 'undecided'],
   ['no result', (seed) => (seed === 3 ? raise(new NoResult('lost')) : {}), 'undecided'],
