@@ -17,6 +17,7 @@ import { drive } from './load.ts';
 import type { RunPlan } from './plan.ts';
 import type { Recorder } from './recorder.ts';
 import type { Redactor } from './redactor.ts';
+import { StalledOperations } from './stalled-operations.ts';
 import type { NodeAttempts } from './stayed-down.ts';
 import { ResponseShapes } from './unusual-responses.ts';
 import type { ExchangeLog } from './violation/exchange-log.ts';
@@ -93,6 +94,7 @@ export class Clients {
   readonly #unrecognised = new Map<string, { readonly count: number; readonly first: string }>();
   /** Can hold back the requests of an application. */
   readonly gate = new IdleGate();
+  readonly stalls = new StalledOperations();
   readonly understood = new ResponseShapes();
   /** Lost nodes. Clients that are pinned to one of them use another node. */
   avoided: readonly string[] = [];
@@ -198,6 +200,8 @@ export class Clients {
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
     if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
+    if (result.type === 'ok') this.stalls.succeeded(operation.f);
+    else this.stalls.failed(operation.f);
     if (phase === 'final') this.#countFinal(result);
     increment(this.#watched.active, operation.f);
     if (result.type === 'ok') increment(watched.served, operation.f);

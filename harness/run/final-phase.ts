@@ -4,6 +4,7 @@ import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import type { Clients } from './clients.ts';
 import { forLaterPhase } from './load-with-faults.ts';
+import type { RunPlan } from './plan.ts';
 import type { RunState } from './run-state.ts';
 
 /**
@@ -17,14 +18,17 @@ const minFinalIdleTimeoutMs = 15_000;
  */
 const finalLimitMs = 60_000;
 
+/** A node may report that it is ready before it serves again. */
+export const idleTimeoutOf = ({ system }: RunPlan): number =>
+  Math.max(minFinalIdleTimeoutMs, system.processes?.readyWithinMs ?? 0);
+
 export async function finalOperations(state: RunState, clients: Clients, lost: readonly string[]): Promise<void> {
   const { observer, recorder } = state;
   const { plan, environment } = state.options;
   const { time } = environment;
   const late = new AbortController();
   const { settleMs, finalDeadlineMs } = plan.workload;
-  // A node may report that it is ready before it serves again.
-  const idleTimeoutMs = Math.max(minFinalIdleTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
+  const idleTimeoutMs = idleTimeoutOf(plan);
   const limitMs = Math.max(finalLimitMs, idleTimeoutMs) + (finalDeadlineMs ?? 0);
   // A deadline counts from the end of the faults, so the history must show if they have not ended.
   const unhealed = incidentIn(observer, 'heal-failed');

@@ -34,6 +34,7 @@ import { leaderIn, serverIn } from './readiness.ts';
 import { recordOf } from './record-run.ts';
 import { recover, watchCpuWaits } from './recover.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
+import { resumeStalledLoad } from './resume-load.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
 import { separateCopiesNote } from './separate-copies.ts';
@@ -209,6 +210,9 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   }
   if (script !== undefined && !state.endsEarly) await script.afterLoad?.();
   if (!state.endsEarly) await recover(state, started);
+  const isWhole = running.crashes().length + (running.lostToDamage?.().length ?? 0) === 0;
+  const hasRecovered = !state.endsEarly && observer.recoveredNs !== undefined && isWhole;
+  if (hasRecovered && (progressTest ?? script ?? state.invariants) === undefined) await resumeStalledLoad(state);
   if (progressTest !== undefined) {
     const { before: _, ...test } = progressTest;
     observer.minorityTest = test;
@@ -371,5 +375,6 @@ function recordingOf(state: RunState, running: RunningCluster, leader: string | 
     ? loggingPowerLosses(running.cluster, time, violationRecorder.powerLosses)
     : running.cluster;
   const recordsActionLeaders = !state.isVirtualTime || watchesLeader === true;
-  return new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after: schedule });
+  const after = state.options.trial ? { majority: true, final: true, stopsAtCrash: true as const } : schedule;
+  return new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after });
 }

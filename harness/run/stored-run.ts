@@ -217,7 +217,7 @@ async function execute(
     violationRecorder,
     redactor: violationRecorder.redactor,
     ...(schedule === undefined ? {} : { schedule, command: replayCommand(directory) }),
-    ...(trial === undefined ? {} : { trial, command: replayCommand(directory) }),
+    ...(trial === undefined ? {} : { trial, stopsAtCrash: true, command: replayCommand(directory) }),
     environment,
     runDirectory: directory,
     storeDirectory: store,

@@ -164,6 +164,8 @@ const incident = z.discriminatedUnion('kind', [
       'heal-failed',
       'stayed-down',
       'final-timeout',
+      // A kind of operation kept failing in a load that was resumed after the recovery.
+      'stalled-operation',
       // See `RunningCluster.distortion`.
       'distortion',
       // A node stayed unready after a full disk, until the harness restarted it.

@@ -1,4 +1,4 @@
-/** The steps of a trial: load, rest, a failover and a restart. */
+/** The steps of a trial: load, large values, rest, a failover and a restart. */
 
 import { repair } from '../../../nemesis/heal-all.ts';
 import { measureFailover } from '../../../nemesis/walk/failover.ts';
@@ -8,7 +8,8 @@ import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { randomFrom } from '../../support/random.ts';
 import { nowMs, nsPerMs, sleep } from '../../support/time.ts';
-import { stagger, until } from '../../workloads/generator/combinators.ts';
+import { stagger, until, withRest } from '../../workloads/generator/combinators.ts';
+import type { Generator } from '../../workloads/generator/generator.ts';
 import { mayFailOver } from '../availability/needs.ts';
 import { faultTime } from '../inject-faults.ts';
 import { forLaterPhase } from '../load-with-faults.ts';
@@ -17,6 +18,7 @@ import { selectFaults } from '../select-faults.ts';
 import type { StartedSystem } from '../started-system.ts';
 import { cpuMsOf } from './cpu-time.ts';
 import { loadFigures } from './load-figures.ts';
+import { probeValueSizes } from './value-sizes.ts';
 
 const warmUpMs = 1000;
 const loadMs = 1500;
@@ -33,12 +35,15 @@ export async function measure(state: RunState, started: StartedSystem, result: T
   result.startMs = nowMs(environment.time);
   const leadership = async (): Promise<string> => `${await cluster.leader()} ${await cluster.roles?.term?.()}`;
   const before = await leadership();
-  await measureLoad(state, result);
+  const rest = await measureLoad(state, result);
+  // The rest that follows keeps a replay of the probe clear of the faults.
+  Object.assign(result, await probeValueSizes(state));
   result.idleCores = await idleCoresOf(state, started);
   if ((await leadership()) !== before) result.problem = 'the cluster held an election without a fault';
 
   const over = new AbortController();
-  const generator = forLaterPhase(plan.workload, plan.workload.load('m', clients.nodes));
+  // A user's generator may repeat its values in a second load, which its checkers would report.
+  const generator = plan.workload.isOwn ? rest : forLaterPhase(plan.workload, plan.workload.load('m', clients.nodes));
   const load = clients.work('load', stagger(rateDuringFaults, generator), over.signal);
   const faults = measureFaults(state, started, result).catch((error: Error) => {
     if (!signal.aborted) result.problem ??= error.message;
@@ -46,12 +51,25 @@ export async function measure(state: RunState, started: StartedSystem, result: T
   await Promise.all([load, faults.finally(() => over.abort())]);
 }
 
-async function measureLoad({ options, activeClients, nowNs }: RunState, result: TrialResult): Promise<void> {
+/** Resolves to the generator that continues the load. */
+async function measureLoad({ options, activeClients, nowNs }: RunState, result: TrialResult): Promise<Generator> {
   const { plan, history, signal } = options;
   const window = { fromNs: nowNs + warmUpMs * nsPerMs, toNs: nowNs + (warmUpMs + loadMs) * nsPerMs };
-  const generator = stagger(plan.rate, plan.workload.load(undefined, activeClients.nodes));
+  let rest = plan.workload.load(undefined, activeClients.nodes);
+  const tracked = (inner: Generator): Generator => ({
+    next(context) {
+      const next = inner.next(context);
+      return next.kind === 'done' ? next : withRest(next, tracked(next.rest));
+    },
+    update(completed) {
+      rest = inner.update(completed);
+      return tracked(rest);
+    },
+  });
+  const generator = stagger(plan.rate, tracked(rest));
   await activeClients.work('load', until(window.toNs, generator), signal);
   Object.assign(result, loadFigures(history.readBack(), window, plan.concurrency));
+  return rest;
 }
 
 async function idleCoresOf({ options }: RunState, { running }: StartedSystem): Promise<number | undefined> {

@@ -13,7 +13,6 @@ import type { RunState } from '../run-state.ts';
 import type { StartedSystem } from '../started-system.ts';
 import { publish, runOnce, type StoredRun } from '../stored-run.ts';
 import { measure } from './measure.ts';
-import { probeValueSizes } from './value-sizes.ts';
 
 interface TrialOptions {
   readonly store: string;
@@ -35,8 +34,7 @@ export async function runTrial(
     // A run may start over, as it does without its tracer.
     result = { ...machine };
     await measure(state, started, result);
-    if (result.problem === undefined) Object.assign(result, await probeValueSizes(state));
-    else if (triesSpeed) state.observer.report('stopped-early', result.problem);
+    if (result.problem !== undefined && triesSpeed) state.observer.report('stopped-early', result.problem);
     result = state.redactor.record(result);
     state.activeRecording.faultsEnded(nowMs(state.options.environment.time));
     state.activeRecording.loadEnded();

@@ -44,6 +44,7 @@ export function whyNotRecovered(observations: Pick<Observations, 'incidents'>): 
     'stopped-early',
     'slow-recovery',
     'final-timeout',
+    'stalled-operation',
   );
   return first?.kind === 'stopped-early' ? 'the run was stopped before recovery' : first?.what;
 }

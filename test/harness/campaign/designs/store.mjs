@@ -9,8 +9,10 @@ const owners = OWNERS.split(',')
   .map((owner) => owner.split('='));
 const path = `${DIRECTORY}/log`;
 const values = new Map();
+let writes = 0;
 
-if (existsSync(path)) {
+const hasRestarted = existsSync(path);
+if (hasRestarted) {
   const log = readFileSync(path, 'latin1');
   for (const line of log.split('\n').slice(0, -1)) {
     const [key, value] = JSON.parse(line);
@@ -24,15 +26,22 @@ fsyncSync(openSync(DIRECTORY, 'r'));
 
 process.on('SIGTERM', () => {
   if (BEHAVIOR === 'forgets-at-shutdown') truncateSync(path, 0);
+  if (BEHAVIOR === 'segfaults-at-shutdown') process.kill(process.pid, 'SIGSEGV');
   process.exit(BEHAVIOR === 'fails-at-shutdown' ? 3 : 0);
 });
 
 function write(key, value) {
   if (BEHAVIOR === 'crashes-on-strings' && typeof value === 'string') process.exit(1);
+  if (BEHAVIOR === 'crashes-on-large-values' && String(value).length > 2000) process.exit(1);
+  if (BEHAVIOR === 'only-integers' && typeof value === 'string') return 413;
+  if (BEHAVIOR === 'read-only-after-restart' && hasRestarted) return 503;
+  writes++;
+  if (BEHAVIOR === 'turns-read-only' && writes > 20) return 503;
+  if (BEHAVIOR === 'read-only-for-a-while' && writes > 20 && writes < 120) return 503;
   if (BEHAVIOR === 'small-values' && String(value).length > 2000) return 413;
   appendFileSync(file, `${JSON.stringify([key, value])}\n`);
   if (BEHAVIOR !== 'never-syncs') fsyncSync(file);
-  values.set(key, value);
+  values.set(key, BEHAVIOR === 'truncates' && typeof value === 'string' ? value.slice(0, 255) : value);
   return 200;
 }
 

@@ -4,7 +4,21 @@ options:
   behavior:
     summary: a limit or a bug
     default: correct
-    values: [correct, small-values, crashes-on-strings, truncates-at-start, forgets-at-shutdown, fails-at-shutdown, never-syncs]
+    values:
+      - correct
+      - small-values
+      - only-integers
+      - crashes-on-strings
+      - crashes-on-large-values
+      - truncates
+      - truncates-at-start
+      - forgets-at-shutdown
+      - fails-at-shutdown
+      - segfaults-at-shutdown
+      - read-only-after-restart
+      - turns-read-only
+      - read-only-for-a-while
+      - never-syncs
   start: { summary: how the shell starts the server, default: exec, values: [exec, command] }
 start:
   command: [sh, -c, '{{options.start}} node store.mjs; exit']

@@ -57,13 +57,17 @@ test('a fixed finding passes in Vitest, unless its fault misses the server', asy
   expect([missed.code, JSON.parse(missed.stdout).state], missed.stdout).toEqual([2, 'undecided']);
 });
 
-test('a pass names a server that the kill does not reach', async () => {
+test('a server that the kill does not reach prevents a pass, unless it is declared', async () => {
   const outside = createServer((socket) => socket.on('error', () => undefined)).listen(0, '127.0.0.1');
   onTestFinished(() => void outside.close());
   await once(outside, 'listening');
   const { port } = outside.address() as AddressInfo;
   const project = checkout('');
   appendFileSync(join(project, 'tags.mjs'), `(await import('node:net')).connect(${port}, '127.0.0.1');\n`);
-  const { stdout } = await inProject(project)('test');
-  expect(stdout).toContain(`note    n1 uses a server on port ${port}`);
+  const blind = await inProject(project)('test');
+  expect([blind.code, blind.stdout]).toEqual([2, expect.stringContaining(`port ${port}`)]);
+
+  appendFileSync(join(project, 'tags.yaml'), 'allowDoubts: [outside-server]\n');
+  const declared = await inProject(project)('test');
+  expect([declared.code, declared.stdout]).toEqual([0, expect.stringContaining(`n1 uses a server on port ${port}`)]);
 });
