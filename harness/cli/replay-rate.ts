@@ -100,13 +100,16 @@ function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): 
   const isSameProgram = runs.some(({ record }) => testsSame(record, original.record));
   const isUnchanged = isSameSetup && isSameProgram;
   const confirmed = judgeReplays(all, needed) === 'pass' && !isUnchanged;
-  const lines = [`${describeRate(rate)} The chance of ${counted(clean, 'clean replay')} by luck is ${percent(luck)}.`];
+  const chance = clean === 0 ? '' : ` The chance of ${counted(clean, 'clean replay')} by luck is ${percent(luck)}.`;
+  const lines = [describeRate(rate) + chance];
   if (doubts.length > 0) lines.push(oneLine(`${counted(doubts.length, 'replay')} did not count: ${doubts[0]?.what}`));
   if (confirmed && isSameProgram) lines.push('The program is unchanged; only its definition or its settings differ.');
   if (isUnchanged)
     lines.push('No fix is confirmed: the program and its settings are those that failed. Is the build current?');
   else if (doubts.some(isSuspect)) lines.push('No fix is confirmed: the system looked wrong in a replay.');
   else if (confirmed) lines.push('The fix is confirmed for this run.');
+  else if (clean === 0 && doubts.some((one) => one.class === 'blind'))
+    lines.push('No fix is confirmed: remove that cause, and replay again.');
   else
     lines.push(`Confirming a fix takes ${moreNeeded} more: replay ${relative('', directory)} with --times ${needed}.`);
   const before = { failed: rate.failed, replays: rate.replays };

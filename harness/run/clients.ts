@@ -200,8 +200,8 @@ export class Clients {
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
     if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
-    if (result.type === 'ok') this.stalls.succeeded(operation.f);
-    else this.stalls.failed(operation.f);
+    const isPinned = watcher === undefined && this.#options.plan.system.health.servedBy === undefined;
+    this.stalls.record(operation.f, isPinned ? directed.node : undefined, result.type === 'ok');
     if (phase === 'final') this.#countFinal(result);
     increment(this.#watched.active, operation.f);
     if (result.type === 'ok') increment(watched.served, operation.f);

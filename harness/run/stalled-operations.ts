@@ -1,30 +1,51 @@
 /** Finds the kinds of operation that keep failing while others succeed, as writes do on a read-only server. */
 
-/** Both the failures of one kind and the successes of others, since that kind last succeeded. */
+/** Both the failures and the successes of other operations, since the last success of the failing ones. */
 const minCount = 10;
 
+/** A kind of operation, at one node or at all. */
+interface Streak {
+  readonly f: string;
+  readonly node?: string;
+  /** Since the last success. */
+  failures: number;
+  /** All successes of the run before the first of these failures. */
+  successesBefore: number;
+}
+
 export class StalledOperations {
-  readonly #streaks = new Map<string, { failures: number; readonly successesBefore: number }>();
+  readonly #streaks = new Map<string, Streak>();
+  /** The kinds that some node rejected from the start. A node need not serve those, as a follower need not write. */
+  readonly #notServedEverywhere = new Set<string>();
   #successes = 0;
 
-  succeeded(f: string): void {
-    this.#streaks.delete(f);
-    this.#successes++;
+  /** `node` is undefined if clients search for the node that serves them. */
+  record(f: string, node: string | undefined, isOk: boolean): void {
+    this.#extend(f, { f }, isOk);
+    if (node !== undefined) {
+      const key = `${f} ${node}`;
+      if (!isOk && !this.#streaks.has(key)) this.#notServedEverywhere.add(f);
+      this.#extend(key, { f, node }, isOk);
+    }
+    if (isOk) this.#successes++;
   }
 
-  failed(f: string): void {
-    const streak = this.#streaks.get(f) ?? { failures: 0, successesBefore: this.#successes };
-    streak.failures++;
-    this.#streaks.set(f, streak);
+  #extend(key: string, subject: Pick<Streak, 'f' | 'node'>, isOk: boolean): void {
+    let streak = this.#streaks.get(key);
+    if (streak === undefined) {
+      streak = { ...subject, failures: 0, successesBefore: 0 };
+      this.#streaks.set(key, streak);
+    }
+    if (streak.failures === 0) streak.successesBefore = this.#successes;
+    streak.failures = isOk ? 0 : streak.failures + 1;
   }
 
-  /** Since the last success. */
-  failuresOf(f: string): number {
-    return this.#streaks.get(f)?.failures ?? 0;
-  }
-
-  isStalled(f: string): boolean {
-    const streak = this.#streaks.get(f);
-    return streak !== undefined && Math.min(streak.failures, this.#successes - streak.successesBefore) >= minCount;
+  /** The streaks go on counting. */
+  get stalled(): readonly Readonly<Streak>[] {
+    return [...this.#streaks.values()].filter(
+      ({ f, node, failures, successesBefore }) =>
+        Math.min(failures, this.#successes - successesBefore) >= minCount &&
+        (node === undefined || !this.#notServedEverywhere.has(f)),
+    );
   }
 }

@@ -44,7 +44,7 @@ export interface Triage {
 export interface TriageOptions {
   readonly replayer: Replayer;
   readonly signal: AbortSignal;
-  /** The run is a replay of this finding, so its kinds need no further evidence. */
+  /** The run is a replay of this finding, so only a violation without its faults shows another bug. */
   readonly own?: KeptFinding | undefined;
 }
 
@@ -55,11 +55,8 @@ export async function triage(
 ): Promise<Triage> {
   const { directory, verdict } = run;
   const failures = failuresIn(verdict.diagnosis);
-  // A further kind counts as a consequence only after replays without the finding's faults.
-  const isOwnAlone = ({ name, kinds }: KeptFinding): boolean =>
-    name === options.own?.name && failures.every(({ kind, isRestatement }) => isRestatement || kinds.includes(kind));
   const shown = accepted.filter((finding) =>
-    failures.some((failure) => (failure.messages !== undefined || isOwnAlone(finding)) && resembles(failure, finding)),
+    failures.some((failure) => failure.messages !== undefined && resembles(failure, finding)),
   );
   const names = (): string[] => shown.map(({ name }) => name);
   const result = (newFinding: NewFinding): Triage => ({ accepted: names(), newFinding, doubts: [] });
@@ -75,7 +72,7 @@ export async function triage(
     const failure = open.find((one) => accepted.some((finding) => resembles(one, finding))) ?? open[0];
     if (failure === undefined) break;
     const others = open.filter((one) => one !== failure);
-    const found = await new Attribution(directory, failure, accepted, options).find();
+    const found = await new Attribution(run, failure, accepted, options).find();
     if ('name' in found) shown.push(found);
     else return result({ directory, failures: [failure, ...others], ...found });
   }
@@ -97,13 +94,13 @@ const replaysWithoutFault = 2;
 
 /** Finds the accepted finding behind one failure, by replaying its run with fewer faults. */
 class Attribution {
-  readonly #directory: string;
+  readonly #run: CheckedRun;
   readonly #failure: OtherFailure;
   readonly #accepted: readonly KeptFinding[];
   readonly #options: TriageOptions;
 
-  constructor(directory: string, failure: OtherFailure, accepted: readonly KeptFinding[], options: TriageOptions) {
-    this.#directory = directory;
+  constructor(run: CheckedRun, failure: OtherFailure, accepted: readonly KeptFinding[], options: TriageOptions) {
+    this.#run = run;
     this.#failure = failure;
     this.#accepted = accepted;
     this.#options = options;
@@ -112,7 +109,7 @@ class Attribution {
   async find(): Promise<KeptFinding | Mismatch> {
     let schedule: Schedule;
     try {
-      schedule = readSchedule(join(this.#directory, files.schedule));
+      schedule = readSchedule(join(this.#run.directory, files.schedule));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       return { why: `it cannot be replayed: ${error.message}` };
@@ -128,6 +125,12 @@ class Attribution {
   }
 
   async #mismatchWith(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
+    const failures = failuresIn(this.#run.verdict.diagnosis);
+    const hasOnlyItsKinds = failures.every(({ kind, isRestatement }) => isRestatement || finding.kinds.includes(kind));
+    if (finding.name === this.#options.own?.name && hasOnlyItsKinds) {
+      const mismatch = await this.#without(finding, schedule);
+      return mismatch?.directory === undefined ? undefined : mismatch;
+    }
     const lacking = finding.needs.filter((fault) => !faultsIn(schedule).includes(fault));
     if (lacking.length > 0) return { why: `${finding.name} needs ${formatList(lacking)}, which this run lacks` };
     const hasOtherFaults = schedule.actions.some((action) => !finding.needs.includes(faultOfAction(action)));
@@ -163,7 +166,7 @@ class Attribution {
   }
 
   async #windows(schedule: Schedule): Promise<(Schedule | undefined)[]> {
-    const read = await readRunRecord(this.#directory);
+    const read = await readRunRecord(this.#run.directory);
     const loadNs = (read.ok && read.record.phases.find(({ name }) => name === 'load')?.startNs) || 0;
     const run = new RunParts(schedule);
     const rest = { run, removed: new Set([]), momentsMs: momentsOf(this.#failure, schedule, loadNs) };

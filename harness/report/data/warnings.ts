@@ -7,7 +7,7 @@ import { setting } from '../../support/settings.ts';
 
 const consequences = {
   pass: 'The run tested less than was requested.',
-  undecided: 'That may be why the coverage is too low.',
+  undecided: 'That may be why the run is undecided.',
   violation: 'Delays can cause a violation that depends on time, such as a missed deadline or a slow convergence.',
 } as const;
 

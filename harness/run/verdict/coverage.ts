@@ -29,6 +29,8 @@ export interface CoverageInput extends FaultClaims {
   readonly operations: readonly string[];
   /** Whether a kind of operation that is not among `operations` need never succeed. By default, none must. */
   readonly mayFail?: (f: string) => boolean;
+  /** Kinds of operation that may be too rare to succeed in a run, but must not always fail. */
+  readonly rare?: readonly string[] | undefined;
   /** The result of `frequentErrors`, if the caller has it. */
   readonly errors?: readonly FrequentError[];
   /** The part of the system that a fault on a minority may stop. See `vulnerablePartOf`. */
@@ -66,6 +68,8 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   checks.push(...oversized(input.history));
   const { errors = frequentErrors(input.history) } = input;
   checks.push(...input.operations.map((f) => enoughOk(input, f, errors)), ...neverOk(input, errors));
+  const rare = (input.rare ?? []).map((f) => enoughOk(input, f, errors, 1));
+  checks.push(...rare.filter(({ doubt }) => doubt === 'outage'));
   const missed = missedTriggersIn(input.history.named);
   checks.push(...triggerCoverage(missed));
   for (const fault of input.faults) {
@@ -119,9 +123,9 @@ function notableOutage(input: CoverageInput, checks: readonly CoverageCheck[]): 
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
 
-function enoughOk(input: CoverageInput, f: string, all: readonly FrequentError[]): CoverageCheck {
+function enoughOk(input: CoverageInput, f: string, all: readonly FrequentError[], usual = minOkOverall): CoverageCheck {
   const { history, minCounts, isReplay } = input;
-  const min = minCounts?.ok ?? minOkOverall;
+  const min = minCounts?.ok ?? usual;
   const count = countOk(history, f, [always]);
   const what = `${counted(count, `${f} operation`)} succeeded (at least ${min} needed)`;
   const check = { ...condition('enough-successes', f), ok: count >= min, what };

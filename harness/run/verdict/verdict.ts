@@ -67,6 +67,8 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       errors,
       operations,
       mayFail: mayFailIn(workload),
+      // A user's workload may list operations that are meant to fail.
+      rare: workload.isOwn ? undefined : workload.occasional,
       servedBy: vulnerablePartOf(run),
       minCounts: run.minCounts,
       isVirtualTime: observations.isVirtualTime,

@@ -71,12 +71,17 @@ function systemWith(bugs: Bug[]) {
 const { signal } = new AbortController();
 const known = (bug: Bug) => ({ name: 'known', ...identityOf(bug, [], bug.needs), needs: bug.needs }) as KeptFinding;
 
-async function triaged(accepted: KeptFinding[], bugs: Bug[], faults: string[], { more = {}, replayer = {} } = {}) {
+async function triaged(
+  accepted: KeptFinding[],
+  bugs: Bug[],
+  faults: string[],
+  { more = {}, replayer = {}, own = undefined as KeptFinding | undefined } = {},
+) {
   const system = systemWith(bugs);
   const schedule = scheduleWith(faults);
   const directory = writeProject({ 'schedule.json': serialiseSchedule(schedule) });
   const run = { directory, verdict: verdictOf(system.failuresOf(schedule), more) };
-  const result = await triage(run, accepted, { replayer: { ...system.replayer, ...replayer }, signal });
+  const result = await triage(run, accepted, { replayer: { ...system.replayer, ...replayer }, signal, own });
   const kept = result.newFinding?.directory ?? directory;
   expect([...system.stored]).toEqual(kept === directory ? [] : [kept]);
   return { ...result, replays: system.replayer.replays };
@@ -219,4 +224,11 @@ test.each(Object.keys(actionKinds).filter((kind) => !['administer', 'upgrade', '
 test('an admin action that the system no longer has cannot be injected', () => {
   const schedule = { ...scheduleWith([]), actions: [{ kind: 'administer', order: 'rebalance' } as Action] };
   expect(() => proofRequestOf(schedule)).toThrow("unknown admin action 'rebalance'");
+});
+
+test('the replay of an accepted finding is new if it also fails without its fault', async () => {
+  const own = known(stale);
+  expect((await triaged([own], [stale], ['partition', 'kill'], { own })).accepted).toEqual(['known']);
+  const { newFinding } = await triaged([own], [{ ...stale, needs: [] }], ['partition'], { own });
+  expect(newFinding?.why).toContain('without partition');
 });
