@@ -51,7 +51,9 @@ const impureFiles: readonly RegExp[] = [
   // A non-blocking check with resource limits needs the clock, memory gauges and threads. The algorithms in the rest of
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
-  /^harness\/(api|campaign|cli|config|package|report|serve|store)\//,
+  /^harness\/(api|cli|config|package|report|serve)\//,
+  /^harness\/campaign\/(?!(combine|kept\/accepted-doubts)\.ts$)/,
+  /^harness\/store\/(?!(run-)?doubts\.ts$)/,
   // The scheduler and the search receive their time. The order runner needs the wall clock to recognize timestamps in rows.
   /^harness\/race\/(?!\w+\/(background|decide|execution|invariants|oracle|race-attempt|race-time|search|serial-orders|traffic)\.ts$)/,
   /^harness\/(environments|tracer|simulator|processes|databases|network)\//,

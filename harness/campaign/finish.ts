@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { isReplayable, type Overview, overviewOf } from '../report/overview/overview.ts';
 import { markLatest } from '../store/layout.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
+import { describeCaughtError } from '../support/terminal.ts';
 import { writeCampaignPage } from './campaign-page.ts';
 import type { CampaignRecord } from './record.ts';
 

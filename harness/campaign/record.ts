@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { availabilitySchema } from '../store/availability.ts';
-import { doubtSchema } from '../store/doubts.ts';
+import { doubtSchema } from '../store/doubt-schema.ts';
 import { reachedSchema } from '../store/reached.ts';
 import { skippedFaultSchema } from '../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from './crash/record.ts';

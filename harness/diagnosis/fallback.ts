@@ -1,12 +1,8 @@
 import { type Diagnosis, diagnosisRevision } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
-import { oneLine } from '../support/terminal.ts';
+import { describeCaughtError } from '../support/terminal.ts';
 import { genericKind } from './failures/generic.ts';
 import { histogramOf } from './window.ts';
-
-/** For an error that is caught so that it cannot lose a verdict. `what` is a clause: `the explanation failed`. */
-export const describeCaughtError = (what: string, error: unknown): string =>
-  `${what}: ${oneLine(error instanceof Error ? error.message : String(error))}`;
 
 /**
  * Replaces a diagnosis whose explainer threw. It uses neither the history nor the details of a finding, because they may

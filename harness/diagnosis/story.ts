@@ -1,11 +1,11 @@
 import type { History } from '../../checkers/history/history.ts';
 import type { StoryLine } from '../store/diagnosis.ts';
 import { defined } from '../support/defined.ts';
+import { describeCaughtError } from '../support/terminal.ts';
 import { describeFault, describeFaultEnd } from './describe-fault.ts';
 import { describeOperation } from './describe-operation.ts';
 import { triggerSuffix } from './describe-trigger.ts';
 import type { Failure } from './failure.ts';
-import { describeCaughtError } from './fallback.ts';
 import { type FaultEpisode, faultEpisodesOf, hasEffect } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
 import { leaderLines } from './leader-lines.ts';

@@ -1,7 +1,6 @@
 import { formatPoint, listsPoints } from '../config/crash-point.ts';
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import { runCheckExplainers } from '../diagnosis/failures/run-checks.ts';
-import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { invariantsIn } from '../store/invariants.ts';
 import type {
   FaultRecord,
@@ -15,7 +14,15 @@ import type {
 import { verdictLine } from '../store/run-summary.ts';
 import { totalOf } from '../store/stored-runs.ts';
 import { count, counted, seconds, shellCommand } from '../support/format.ts';
-import { oneLine, type Paint, painter, printable, type TextOptions, verdictStyle } from '../support/terminal.ts';
+import {
+  describeCaughtError,
+  oneLine,
+  type Paint,
+  painter,
+  printable,
+  type TextOptions,
+  verdictStyle,
+} from '../support/terminal.ts';
 import { briefLine } from './brief.ts';
 import { paragraphsOf } from './data/explanation.ts';
 import { checkersOf, describeSuccesses, formatOptions } from './data/header.ts';

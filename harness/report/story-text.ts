@@ -1,9 +1,16 @@
 /** The story of a violation and the results of invariants as text, for the terminal and for CI. */
 import type { InvariantSummary } from '../../checkers/properties/applications/invariants.ts';
-import { describeCaughtError } from '../diagnosis/fallback.ts';
 import type { Diagnosis, ViolatedInvariant } from '../store/diagnosis.ts';
 import { seconds } from '../support/format.ts';
-import { oneLine, type Paint, painter, printable, table, verdictStyle } from '../support/terminal.ts';
+import {
+  describeCaughtError,
+  oneLine,
+  type Paint,
+  painter,
+  printable,
+  table,
+  verdictStyle,
+} from '../support/terminal.ts';
 import { describeChoice, describeInvariant, describeRows, numberedRows } from './data/invariants.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
 

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
-import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
@@ -11,6 +10,7 @@ import { verdictLine } from '../store/run-summary.ts';
 import { kindOf } from '../store/stored-directory.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { UsageError } from '../support/errors.ts';
+import { describeCaughtError } from '../support/terminal.ts';
 import { html } from './html.ts';
 import { citedOperations } from './messages/focus.ts';
 import { readMessages } from './messages/read-messages.ts';

@@ -2,7 +2,6 @@
 import { judge } from '../../checkers/checker.ts';
 import { readHistory } from '../../checkers/history/format.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
-import { describeCaughtError } from '../diagnosis/fallback.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import { suspectStory } from '../diagnosis/suspect-story.ts';
@@ -10,6 +9,7 @@ import { injectionsOf } from '../schedule/notes.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
 import { isSuspect } from '../store/doubts.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../store/run-record.ts';
+import { describeCaughtError } from '../support/terminal.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
 import { faultsIn } from './record-run.ts';

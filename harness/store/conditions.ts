@@ -1,6 +1,6 @@
 /** The conditions for a pass, as stored under `vacuity` in `verdict.json`. Code reads `kind`; `name` is for display. */
 import { z } from 'zod';
-import { doubtKindSchema } from './doubts.ts';
+import { doubtKindSchema } from './doubt-schema.ts';
 
 /** The released name of each kind. The star stands for its subject: an operation, a fault or an invariant. */
 const namePatterns = {

@@ -1,5 +1,4 @@
 /** Every reason for a run not to pass, other than a violation. See docs/reference/doubts.md. */
-import { z } from 'zod';
 
 /**
  * The most serious first.
@@ -47,21 +46,19 @@ const table = {
 
 export type DoubtKind = keyof typeof table;
 export const doubtRules: Readonly<Record<DoubtKind, DoubtRule>> = table;
-export const doubtKindSchema = z.enum(Object.keys(table) as DoubtKind[]);
+export const doubtKinds = Object.keys(table) as DoubtKind[];
 
-export const doubtSchema = z.object({
-  class: z.enum(doubtClasses),
-  kind: doubtKindSchema,
+export interface Doubt {
+  class: DoubtClass;
+  kind: DoubtKind;
   /** The operation, fault or checker that it concerns. */
-  subject: z.string().exactOptional(),
-  what: z.string(),
+  subject?: string;
+  what: string;
   /** When it began, if that may be before the end of the load. */
-  atNs: z.number().exactOptional(),
+  atNs?: number;
   /** Of a run's first suspect: the faults that led up to it, line by line. */
-  story: z.array(z.string()).exactOptional(),
-});
-
-export type Doubt = z.infer<typeof doubtSchema>;
+  story?: string[];
+}
 
 export function doubt(kind: DoubtKind, what: string, { subject, atNs }: Pick<Doubt, 'subject' | 'atNs'> = {}): Doubt {
   return {
@@ -82,7 +79,7 @@ export const worstClassOf = (doubts: readonly Pick<Doubt, 'class'>[]): DoubtClas
 /** The table has the causes before their consequences: a failed recovery explains an outage. */
 export const mostSeriousFirst = (doubts: readonly Doubt[]): Doubt[] => doubts.toSorted((a, b) => rankOf(a) - rankOf(b));
 
-const rankOf = ({ kind }: Doubt): number => doubtKindSchema.options.indexOf(kind);
+const rankOf = ({ kind }: Doubt): number => doubtKinds.indexOf(kind);
 
 /** `suspect (no-recovery): n1 did not become ready`. */
 export const describeDoubt = (one: Doubt): string => `${one.class} (${one.kind}): ${one.what}`;

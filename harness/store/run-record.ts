@@ -4,7 +4,7 @@ import { availabilitySchema } from './availability.ts';
 import { coverageCheckSchema } from './conditions.ts';
 import { crashRecordSchema } from './crash-record.ts';
 import { diagnosisSchema } from './diagnosis.ts';
-import { doubtSchema } from './doubts.ts';
+import { doubtSchema } from './doubt-schema.ts';
 import { reachedSchema } from './reached.ts';
 
 /**

@@ -50,6 +50,10 @@ export function table({ header, rows, numeric, styleOf }: Table, paint: Paint): 
 export const oneLine = (text: string): string =>
   printable(text.replace(/\s+/g, (space) => (space.includes('\n') ? ' ' : space.replaceAll('\t', ' '))));
 
+/** For an error that is caught so that it cannot lose a verdict. `what` is a clause: `the explanation failed`. */
+export const describeCaughtError = (what: string, error: unknown): string =>
+  `${what}: ${oneLine(error instanceof Error ? error.message : String(error))}`;
+
 export function verdictStyle(verdict: ExitOutcome | undefined): 'green' | 'red' | 'yellow' | 'magenta' {
   switch (verdict) {
     case 'pass':

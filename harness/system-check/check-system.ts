@@ -137,7 +137,12 @@ export async function checkSystem({
         );
     if (isSetUp)
       await checkRunningCluster({ system, workload, running: started, series, time: environment.time, onFinding });
-    // The checks above only report that such a node did not respond.
+    // The checks above only report that a crashed node did not respond, and its exit may be reported later than that.
+    if (isReady)
+      await new StartedSystem(started, environment, plan, signal).untilRestarted({
+        stopsAtCrash: true,
+        limitMs: exitReportMs,
+      });
     const [crash] = isReady ? started.crashes() : [];
     if (crash !== undefined) onFinding({ shows: 'the nodes stay up', mistake: mistakeOfCrash(system, crash) });
     return [...guaranteeGaps(system), ...gaps];
@@ -145,6 +150,8 @@ export async function checkSystem({
     await running?.stop();
   }
 }
+
+const exitReportMs = 2000;
 
 function mistakeOfCrash(system: System, { node, how, logTail }: Crash): SystemFileError {
   const error = new Error(`${node} crashed with ${how}; ${describeTail(logTail)}`);

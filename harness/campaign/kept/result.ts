@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { doubtSchema } from '../../store/doubts.ts';
+import { doubtSchema } from '../../store/doubt-schema.ts';
 
 /** The result of testing a kept finding, as in `faultline test --json` and in a campaign's record. */
 export const keptResultSchema = z.object({

@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { doubtSchema } from '../../store/doubts.ts';
+import { doubtSchema } from '../../store/doubt-schema.ts';
 import { readRecord, writeRecord } from '../record-file.ts';
 import { noTotals, totalsSchema } from '../simulate/totals.ts';
 

@@ -9,7 +9,7 @@ import { createRaceDirectory, storeRaces } from '../../race/run-races.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
 import { replayCommand } from '../../run/stored-run.ts';
 import { parseSchedule } from '../../schedule/schedule.ts';
-import { doubtSchema } from '../../store/doubts.ts';
+import { doubtSchema } from '../../store/doubt-schema.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
-import { describeCaughtError } from '../../diagnosis/fallback.ts';
 import { writeHistoryReport } from '../../report/write-report.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
+import { describeCaughtError } from '../../support/terminal.ts';
 import type { CheckedFile } from './check-file.ts';
 import { findingsOf } from './findings.ts';
 

@@ -6,13 +6,13 @@ import { doubtsAfterAccepting } from '../../../harness/campaign/kept/accepted-do
 import { doubtsOfReplay, judgeReplays } from '../../../harness/campaign/replay/judge-replays.ts';
 import { patternOf } from '../../../harness/campaign/replay/same-violation.ts';
 import { addReport, judgeSeeds, noTotals, totalsSchema } from '../../../harness/campaign/simulate/totals.ts';
-import { type Doubt, type DoubtKind, doubt, doubtKindSchema, doubtRules } from '../../../harness/store/doubts.ts';
+import { type Doubt, type DoubtKind, doubt, doubtKinds, doubtRules } from '../../../harness/store/doubts.ts';
 import { summarise } from '../../../harness/store/run-summary.ts';
 import { sampleRun } from '../store/sample-run.ts';
 
-const kindsOf = (wanted: string) => doubtKindSchema.options.filter((kind) => doubtRules[kind].class === wanted);
+const kindsOf = (wanted: string) => doubtKinds.filter((kind) => doubtRules[kind].class === wanted);
 const doubtAmong = (kinds: DoubtKind[]) => fc.constantFrom(...kinds).map((kind) => doubt(kind, `some ${kind}`));
-const anyDoubts = fc.array(doubtAmong(doubtKindSchema.options), { maxLength: 2 });
+const anyDoubts = fc.array(doubtAmong(doubtKinds), { maxLength: 2 });
 const withOne = (wanted: string) =>
   fc.tuple(doubtAmong(kindsOf(wanted)), anyDoubts).map(([one, others]) => [...others, one]);
 
@@ -66,7 +66,7 @@ const share = fc.double({ min: 0, max: 0.99, noNaN: true });
 const unrelatedFindings = fc.array(
   fc.record({
     name: fc.constant('known'),
-    kinds: fc.tuple(fc.constantFrom('error in log', 'stale read', 'no recovery', ...doubtKindSchema.options)),
+    kinds: fc.tuple(fc.constantFrom('error in log', 'stale read', 'no recovery', ...doubtKinds)),
     messages: fc.constant<string[]>(['another message']),
     needs: fc.constant<string[]>([]),
   }),

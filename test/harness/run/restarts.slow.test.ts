@@ -51,10 +51,15 @@ async function run(cwd: string, nemesis: string, timeLimit: string) {
   return JSON.parse((await start(args.split(' '), { cwd }).ended).stdout);
 }
 
-const restartNote = expect.stringContaining('a node was restarted, because it was not ready 5 s after a full disk');
+const restartNote = expect.stringContaining('n1 was restarted, because it was not ready 5 s after a full disk');
 
-test('a node that stops serving at a full disk is restarted, with a note', async () => {
-  const { verdict, notes } = await run(project('none'), 'disk:full=1s+60s', '10s');
+test('a node that stops serving at a full disk is restarted, and is a suspect', async () => {
+  const { verdict, doubts } = await run(project('none'), 'disk:full=1s+60s', '10s');
+  expect([verdict, doubts]).toMatchObject(['undecided', [{ kind: 'needs-restart', what: restartNote }]]);
+});
+
+test('unless the system declares that it needs the restart', async () => {
+  const { verdict, notes } = await run(project('none', 'allowDoubts: [needs-restart]'), 'disk:full=1s+60s', '10s');
   expect({ verdict, notes }).toEqual({ verdict: 'pass', notes: expect.arrayContaining([restartNote]) });
 });
 

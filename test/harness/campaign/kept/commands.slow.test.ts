@@ -65,7 +65,7 @@ test('a server that the kill does not reach prevents a pass, unless it is declar
   const project = checkout('');
   appendFileSync(join(project, 'tags.mjs'), `(await import('node:net')).connect(${port}, '127.0.0.1');\n`);
   const blind = await inProject(project)('test');
-  expect([blind.code, blind.stdout]).toEqual([2, expect.stringContaining(`port ${port}`)]);
+  expect([blind.code, blind.stdout]).toEqual([2, expect.stringContaining(`${port} that belongs to no node`)]);
 
   appendFileSync(join(project, 'tags.yaml'), 'allowDoubts: [outside-server]\n');
   const declared = await inProject(project)('test');

@@ -29,7 +29,7 @@ const inconclusive: Record<string, object> = {
   'did not start': { vacuity: [{ kind: 'ready', ok: false }] },
   'ended early': { vacuity: [{ kind: 'completed', ok: false }] },
   'missed the system': { vacuity: [{ kind: 'replayed-faults', ok: false, cause: 'missed' }] },
-  'was not decided': { findings: [{ verdict: 'undecided' }] },
+  'was not decided': { findings: [{ verdict: 'undecided', checker: 'set', why: 'out of time' }] },
 };
 
 const withoutViolation: Record<string, object> = {

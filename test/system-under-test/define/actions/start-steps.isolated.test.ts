@@ -47,7 +47,8 @@ test('a node is unsealed after every kill, identically in each run', async () =>
 
 test('a node that is unsealed only once does not pass', async () => {
   const { verdict } = await run({ bootstrap: [init, unseal], afterStart: undefined });
-  expect(verdict).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('afterwards 0 read, 0 write') });
+  expect(verdict).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('sealed') });
+  expect(verdict.doubts?.[0]).toMatchObject({ class: 'suspect', kind: 'no-recovery' });
 });
 
 test('a step that fails after a restart is named', async () => {
