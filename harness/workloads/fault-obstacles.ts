@@ -70,7 +70,11 @@ function whyInapplicable(need: FaultKind['needs'], { system, workload, cluster }
     case 'membership':
       return unless(system.members !== undefined && cluster.size >= 3, 'the members cannot be changed');
     case 'administration':
-      return unless(system.admin !== undefined, 'the system has no admin actions');
+      if (system.admin === undefined) return 'the system has no admin actions';
+      return unless(
+        Object.values(system.admin).some(({ minNodes = 0 }) => cluster.size >= minNodes),
+        'the admin actions need more nodes',
+      );
     case 'dataLoss':
       return unless(
         system.hasRecovered !== undefined || system.includedFaults?.includes('data-loss') === true,

@@ -4,6 +4,8 @@ import type { OperatorContext } from './operator.ts';
 export interface AdminCommand {
   /** One-line description for listings. */
   readonly summary: string;
+  /** A smaller cluster always rejects it. */
+  readonly minNodes?: number;
   /** For an action of a system definition: the nodes that it may run on (by default, all) and its time limit on each. */
   readonly userDefined?: { readonly nodes: readonly string[] | undefined; readonly timeoutMs: number };
   /**
