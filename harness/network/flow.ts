@@ -25,8 +25,6 @@ export class Flow {
   readonly #route: Route;
   #far: net.Socket | undefined;
   #pipes: readonly Pipe[] = [];
-  /** One end has disconnected, and the other must not notice until this link is healed. */
-  #hiddenBy: LinkView | undefined;
   #closed = false;
   /** The near end has sent bytes since the far end last did, so the far end's next bytes start a reply. */
   #isReplyDue = false;
@@ -36,7 +34,7 @@ export class Flow {
     this.#near = near;
     this.#route = route;
     near.pause();
-    this.#watch(near, route.forward);
+    this.#watch(near);
   }
 
   get bytesRead(): number {
@@ -54,12 +52,12 @@ export class Flow {
     if (this.#closed || this.#far !== undefined || forward.isCut()) return;
     const address = target();
     if (address === undefined) {
-      this.end();
+      this.reset();
       return;
     }
     const far = dial(this.#near, { ...address, allowHalfOpen: true });
     this.#far = far;
-    this.#watch(far, reverse);
+    this.#watch(far);
     if (tap !== undefined) {
       this.#near.on('data', (chunk: Buffer) => tap('client', chunk));
       far.on('data', (chunk: Buffer) => tap('server', chunk));
@@ -73,8 +71,7 @@ export class Flow {
   }
 
   cutChanged(): void {
-    if (this.#hiddenBy !== undefined && !this.#hiddenBy.hidesDisconnects()) this.end();
-    else if (this.#far === undefined) this.connect();
+    if (this.#far === undefined) this.connect();
     else for (const pipe of this.#pipes) pipe.cutChanged();
   }
 
@@ -84,10 +81,8 @@ export class Flow {
 
   /** Ends the connection with a TCP reset to both ends. */
   reset(): void {
-    // libuv cannot reset a socket that is still connecting or is shutting down.
     for (const socket of [this.#near, this.#far])
-      if (socket !== undefined && !socket.destroyed && !socket.connecting && !socket.writableEnded)
-        socket.resetAndDestroy();
+      if (socket !== undefined && canReset(socket)) socket.resetAndDestroy();
     this.end();
   }
 
@@ -109,19 +104,19 @@ export class Flow {
     this.#route.ended();
   }
 
-  /**
-   * A socket error closes the other socket as soon as the link lets the reset through. After a clean close, data may
-   * still be in flight, so the pipes finish the connection.
-   */
-  #watch(socket: net.Socket, link: LinkView): void {
-    const gone = (): void => {
-      if (link.hidesDisconnects()) this.#hiddenBy ??= link;
-      else this.end();
-    };
-    socket.on('error', gone);
+  /** After a clean close, data may still be in flight, so the pipes finish the connection. */
+  #watch(socket: net.Socket): void {
+    socket.on('error', () => {
+      const pipe = this.#pipes[socket === this.#near ? 0 : 1];
+      pipe?.fail(() => this.reset());
+    });
     socket.on('close', () => {
       const other = socket === this.#near ? this.#far : this.#near;
-      if (socket.errored !== null || other === undefined || other.destroyed) gone();
+      if (other === undefined || other.destroyed) this.end();
     });
   }
 }
+
+/** libuv cannot reset a socket that is still connecting or is shutting down. */
+const canReset = ({ destroyed, connecting, writableEnded, writableFinished }: net.Socket): boolean =>
+  !destroyed && !connecting && writableEnded === writableFinished;

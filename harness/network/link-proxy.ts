@@ -18,6 +18,7 @@ import type { Address } from '../client/http-transport.ts';
 import { ConnectionDisruptor } from './connection-disruptor.ts';
 import { type Dial, Flow, type Route, type Tap } from './flow.ts';
 import type { LinkView } from './pipe.ts';
+import { SwitchedListener } from './switched-listener.ts';
 
 const maxConsecutiveLosses = 5;
 /** Servers may send preliminary messages. This leaves time for the actual reply before disconnecting. */
@@ -38,7 +39,7 @@ export class LinkProxy {
   createTap: (() => Tap) | undefined;
   /** Likewise. */
   dial = dialPlainly;
-  readonly #server: net.Server;
+  readonly #listener: SwitchedListener;
   readonly #flows = new Set<Flow>();
   readonly #random: () => number;
   readonly #forward: LinkView;
@@ -55,8 +56,8 @@ export class LinkProxy {
   #quality: LinkQuality = {};
   #freeAtMs = 0;
 
-  private constructor(server: net.Server, random: () => number) {
-    this.#server = server;
+  private constructor(listener: SwitchedListener, random: () => number) {
+    this.#listener = listener;
     this.#random = random;
     this.disruptor = new ConnectionDisruptor(random);
     const isCut = (): boolean => this.#cut;
@@ -74,22 +75,19 @@ export class LinkProxy {
       dueMs: (_, nowMs, oppositeMs) => Math.max(nowMs, oppositeMs),
       forwarded: () => undefined,
     };
-    server.on('connection', (socket) => {
+    listener.onConnection = (socket) => {
       if (this.#relayTarget === undefined) this.#carry(socket, this.#replies, [this], () => this.#target);
       else this.admit(socket, this, this.#relayTarget);
-    });
+    };
+    this.#updateListener();
   }
 
-  /** Listens on an ephemeral port, so that runs never clash. */
   static async open(host: string, random: () => number): Promise<LinkProxy> {
-    const server = net.createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true });
-    const proxy = new LinkProxy(server, random);
-    await listenOnFreePort(server, host);
-    return proxy;
+    return new LinkProxy(await SwitchedListener.open(host), random);
   }
 
   get port(): number {
-    return (this.#server.address() as net.AddressInfo).port;
+    return this.#listener.port;
   }
 
   get forwardedBytes(): number {
@@ -109,6 +107,12 @@ export class LinkProxy {
   /** Sets the destination of new connections. Undefined while `to` is down: they are refused, as a dead node would. */
   setTarget(target: Address | undefined): void {
     this.#target = target;
+    this.#updateListener();
+  }
+
+  /** No refusal gets through a cut. */
+  #updateListener(): void {
+    this.#listener.setListening(this.#cut || (this.#target ?? this.#relayTarget) !== undefined);
   }
 
   /**
@@ -122,11 +126,13 @@ export class LinkProxy {
   /** Admits the connections to this proxy's own port, and carries both of their directions. */
   relayTo(target: Route['target']): void {
     this.#relayTarget = target;
+    this.#updateListener();
   }
 
   cut(on: boolean): void {
     if (this.#cut === on) return;
     this.#cut = on;
+    this.#updateListener();
     for (const flow of this.#flows) flow.cutChanged();
   }
 
@@ -143,7 +149,7 @@ export class LinkProxy {
     this.disruptor.dropNextReply(() => {
       if (loss === 'silence') return;
       // The server itself may close the connection before the delay has passed.
-      if (loss === 'die') this.#server.close();
+      if (loss === 'die') this.#listener.close();
       setTimeout(() => {
         for (const flow of this.#flows) if (loss === 'die' || flow.isHanging) flow.end();
       }, disconnectDelayMs);
@@ -153,7 +159,7 @@ export class LinkProxy {
   async close(): Promise<void> {
     this.disruptor.stop('reset');
     for (const flow of this.#flows) flow.end();
-    await new Promise((resolve) => this.#server.close(resolve));
+    this.#listener.close();
   }
 
   #carry(
@@ -198,9 +204,3 @@ export class LinkProxy {
     return dueMs;
   }
 }
-
-export const listenOnFreePort = (server: net.Server, host: string): Promise<void> =>
-  new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(0, host, resolve);
-  });

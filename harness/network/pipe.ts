@@ -1,3 +1,4 @@
+import { readSync } from 'node:fs';
 import type net from 'node:net';
 
 /** Backpressure: reading from a connection pauses while its queue is larger than this. */
@@ -23,6 +24,8 @@ export class Pipe {
   #queuedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
   #fromEnded = false;
+  /** Passes on the reset of `from`, which follows the queued bytes. */
+  #reset: (() => void) | undefined;
   #toBlocked = false;
 
   /** `accepts` is called for each chunk, which is dropped if it returns false. */
@@ -35,9 +38,13 @@ export class Pipe {
       if (accepts()) this.#arrive(bytes as Buffer);
     });
     from.on('end', () => {
+      const error = pendingErrorOf(from);
+      if (error !== undefined) return void from.destroy(error);
       this.#fromEnded = true;
       this.#pump();
     });
+    // The socket first writes what it has buffered.
+    to.once('connect', () => setImmediate(() => this.#pump()));
     to.on('drain', () => {
       this.#toBlocked = false;
       this.#pump();
@@ -55,6 +62,12 @@ export class Pipe {
     } else {
       this.#pump();
     }
+  }
+
+  /** `from` has failed. Calls `reset` once the bytes before that are delivered, and the link lets it through. */
+  fail(reset: () => void): void {
+    this.#reset = reset;
+    this.#pump();
   }
 
   flush(): void {
@@ -78,6 +91,7 @@ export class Pipe {
   /** Forwards what is due, then waits for the next. */
   #pump(): void {
     clearTimeout(this.#timer);
+    if (this.#to.destroyed) this.#reset?.();
     if (this.#to.destroyed || this.link.isCut()) return;
     const nowMs = performance.now();
     for (let head = this.#queue[0]; head !== undefined && !this.#toBlocked; head = this.#queue[0]) {
@@ -90,8 +104,24 @@ export class Pipe {
       this.link.forwarded(head.bytes.length);
       this.#toBlocked = !this.#to.write(head.bytes);
     }
-    if (this.#fromEnded && this.#queue.length === 0 && !this.link.hidesDisconnects()) this.#to.end();
+    // A reset does not wait for a receiver that has stopped reading.
+    const mayReset = !this.#to.connecting && (this.#queue.length === 0 || this.#to.writableLength > 0);
+    if (!this.link.hidesDisconnects()) {
+      if (this.#fromEnded && this.#queue.length === 0) this.#to.end();
+      if (mayReset) this.#reset?.();
+    }
     if (this.#queuedBytes > maxQueueBytes) this.#from.pause();
     else if (!this.#fromEnded) this.#from.resume();
+  }
+}
+
+/** libuv reports a clean end if a reset arrives together with data. The kernel then still has the error. */
+function pendingErrorOf(socket: net.Socket): Error | undefined {
+  const { fd = -1 } = (socket as { _handle?: { fd?: number } | null })._handle ?? {};
+  try {
+    if (fd >= 0) readSync(fd, Buffer.alloc(1));
+    return undefined;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ECONNRESET' ? (error as Error) : undefined;
   }
 }

@@ -5,7 +5,7 @@ import type { Upstream } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { decodableRoutes } from '../../databases/proxy/protocols.ts';
 import { linkName } from '../../network/link-capabilities.ts';
-import { listenOnFreePort } from '../../network/link-proxy.ts';
+import { listenOnFreePort } from '../../network/switched-listener.ts';
 
 export class InterceptedRoutes {
   readonly used = new Set<Link>();

@@ -118,6 +118,7 @@ test.runIf(canIdentifySocketOwners)('data from a process that has since exited d
     return kind === 'gone' ? undefined : null;
   });
   gate.setTarget({ host, port: (node.address() as AddressInfo).port });
+  await new Promise(setImmediate); // it listens from the next tick on
   const leaveWord = (word: string) =>
     execFileSync(process.execPath, [
       '-e',

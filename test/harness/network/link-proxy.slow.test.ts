@@ -95,7 +95,11 @@ describe('a link', () => {
   test('refuses connections while the node is down', async () => {
     const { proxy } = await link();
     proxy.setTarget(undefined);
+    await expect(dial(proxy)).rejects.toThrow('ECONNREFUSED');
+    // No refusal gets through a cut.
+    proxy.cut(true);
     const { seen } = await dial(proxy);
+    proxy.cut(false);
     await until(() => seen.closed, 'closed');
   });
 

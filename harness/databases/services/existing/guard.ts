@@ -4,8 +4,8 @@
  */
 import net from 'node:net';
 import type { GuardedDatabase } from '../../../../system-under-test/contract/service.ts';
-import { listenOnFreePort } from '../../../network/link-proxy.ts';
 import { isLoopback } from '../../../network/socket-table.ts';
+import { listenOnFreePort } from '../../../network/switched-listener.ts';
 import type { Target } from '../../drivers/server.ts';
 import { tlsOf } from '../../drivers/tls.ts';
 import { namedDatabases } from '../../sql/named-databases.ts';
