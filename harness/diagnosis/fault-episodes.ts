@@ -203,7 +203,8 @@ function mergeCrashLoops(
       (other) => other.kind === 'kill' && action.kind === 'kill' && other.node === action.node,
     );
     const previous = merged[before];
-    if (previous !== undefined && action.atMs - previous.untilMs < crashLoopMs && !isIntended(action, previous))
+    const mayLoop = previous !== undefined && !('graceMs' in previous);
+    if (mayLoop && action.atMs - previous.untilMs < crashLoopMs && !isIntended(action, previous))
       merged[before] = { ...previous, untilMs: action.untilMs };
     else merged.push(action);
   }
@@ -219,7 +220,9 @@ function faultOf(action: Action, atNs: number, injections: readonly Injection[])
     .filter(({ fromNs, toNs }) => fromNs <= atNs + noteDelayNs && atNs <= (toNs ?? Number.POSITIVE_INFINITY))
     .map(({ fault }) => fault);
   const known = active.findLast((fault) => performs(fault, action.kind));
-  return known ?? active.findLast(isScenario) ?? usualFaultOf(action.kind);
+  const fault = known ?? active.findLast(isScenario) ?? usualFaultOf(action.kind);
+  // A replay names its notes after the kind of action.
+  return fault === 'kill' && 'graceMs' in action ? faultOfAction(action) : fault;
 }
 
 const victimsOf = (actions: readonly Action[], nodes: readonly string[]): readonly string[] =>

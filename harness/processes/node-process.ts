@@ -13,17 +13,17 @@ import { describeExitLog, logSize, type NodeLog, readLog } from '../cluster/node
 import { allPortsOf, type Ports } from '../cluster/ports.ts';
 import type { ExitFault } from '../store/observations.ts';
 import type { OwnedProcess } from '../support/process-scan.ts';
-import { killOrphans, processState, send, signal } from '../support/process-table.ts';
+import { killOrphans, processState, signal } from '../support/process-table.ts';
 import { readAnnouncement } from './announcement.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
 import { DiskFaultTimer } from './disk-fault-timer.ts';
+import { terminateTree } from './terminate-tree.ts';
 import { type Signal, untilReaped, waitForSignal } from './tree-signals.ts';
 
 /** A process that is not listening by then is assumed to be waiting for something else, such as its peers. */
 const listenTimeoutMs = 3000;
 /** Time to exit after SIGTERM. */
 const upgradeGraceMs = 10_000;
-const exitPollMs = 10;
 const haltGraceMs = 2000;
 
 export interface NodeProcessOptions {
@@ -90,6 +90,10 @@ export class NodeProcess {
   #descendantsKilled: Promise<void> | undefined;
   /** Settles at the end of the latest graceful stop. A kill need not wait for that, but a start must. */
   #stopping: Promise<unknown> | undefined;
+  /** Of the latest graceful stop. Until it is over, the server may outlive its wrapper. */
+  #gracePeriod:
+    | { readonly child: ChildProcess; readonly over: Promise<unknown>; readonly killed: AbortController }
+    | undefined;
   #halted = false;
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -186,24 +190,16 @@ export class NodeProcess {
     await this.kill();
   }
 
-  /**
-   * Sends SIGTERM, and SIGKILL after the grace period or a pause. Resolves to whether the process exited before that. A
-   * wrapper that dies of the signal has not passed it on, so its children are killed, and that does not count.
-   */
+  /** Sends SIGTERM, and SIGKILL after the grace period or a pause. Resolves to whether the node exited before that. */
   async stop(graceMs: number): Promise<boolean> {
     const child = this.#child;
     if (child?.pid === undefined || this.state === 'gone') return true;
     this.#expectedToExit = child;
-    const { pid } = child;
-    const isWrapper = this.#options.descendants?.(pid).some((other) => other.pid !== pid) ?? false;
-    send(pid, 'SIGTERM');
-    const isRunning = (): boolean => !hasExited(child) && processState(pid) === 'running';
-    const stopped = (async (): Promise<boolean> => {
-      for (let waitedMs = 0; waitedMs < graceMs && isRunning(); waitedMs += exitPollMs) await wait(exitPollMs);
-      const hasEnded = hasExited(child) || processState(pid) === 'gone';
-      await this.#killChild(child);
-      return hasEnded && !(isWrapper && child.signalCode === 'SIGTERM');
-    })();
+    const pids = this.#options.descendants?.(child.pid).map(({ pid }) => pid) ?? [];
+    const killed = new AbortController();
+    const over = terminateTree(child.pid, pids, graceMs, killed.signal);
+    this.#gracePeriod = { child, over, killed };
+    const stopped = over.finally(() => this.#killChild(child));
     this.#stopping = stopped.catch(() => undefined);
     return stopped;
   }
@@ -286,8 +282,7 @@ export class NodeProcess {
       this.#spawnError = error.code === 'ENOENT' ? `program '${child.spawnfile}' not found` : error.message;
     });
     child.once('exit', () => {
-      if (child.pid !== undefined) killOrphans(child.pid);
-      this.#descendantsKilled = this.#waitForSignal(child, 'SIGKILL').then(this.#options.afterExit);
+      this.#descendantsKilled = this.#killDescendants(child);
       this.#descendantsKilled.catch(() => undefined); // reported where it is awaited
       onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child, this.#diskFault.faults);
       if (this.#child !== child) return;
@@ -298,7 +293,15 @@ export class NodeProcess {
     return child;
   }
 
+  async #killDescendants(child: ChildProcess): Promise<void> {
+    if (this.#gracePeriod?.child === child) await this.#gracePeriod.over;
+    if (child.pid !== undefined) killOrphans(child.pid);
+    await this.#waitForSignal(child, 'SIGKILL');
+    await this.#options.afterExit?.();
+  }
+
   async #killChild(child: ChildProcess): Promise<void> {
+    this.#gracePeriod?.killed.abort();
     if (child.pid !== undefined && processState(child.pid) !== 'gone') {
       this.#expectedToExit = child;
       signal(child.pid, 'SIGSTOP'); // the scan takes time, in which the node would pass the step that a trigger aims at

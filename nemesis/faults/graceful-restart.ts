@@ -43,6 +43,8 @@ async function roll(stage: Stage, nodes: readonly NodeName[]): Promise<Evidence>
     if ((await processes.state(node)) !== 'running') continue;
     const hasExited = await processes.stop?.(node, usualGraceMs);
     (hasExited ? exited : killed).push(node);
+    // The node is dead already. This puts the kill into the schedule and the story.
+    if (!hasExited) await processes.kill(node);
     if (node === nodes.at(-1)) break;
     await processes.start(node);
     if (!(await untilReady(stage, node, readyTimeoutMs))) break;
@@ -52,10 +54,13 @@ async function roll(stage: Stage, nodes: readonly NodeName[]): Promise<Evidence>
   if (killed.length === 0) return unmeasurable(`not running: ${nodes.join(', ')}`, measured);
   return {
     ...unmeasurable(
-      `${killed.join(', ')} had to be killed: SIGTERM was ignored for ${usualGraceMs / 1000} s, or only ended a wrapper`,
+      `${killed.join(', ')} had to be killed: SIGTERM did not end all its processes within ${usualGraceMs / 1000} s`,
       measured,
     ),
-    miss: { kind: 'inapplicable', remedy: 'make the start command exit on SIGTERM, or pass it on with exec' },
+    miss: {
+      kind: 'inapplicable',
+      remedy: 'make the server exit on SIGTERM; a script that traps the signal must pass it on',
+    },
   };
 }
 

@@ -25,7 +25,8 @@ describe('graceful-restart', () => {
     const { verdict, diagnosis } = await run(`${flags} --option behavior=forgets-at-shutdown`);
     expect(verdict).toBe('violation');
     expect(JSON.stringify(diagnosis.story)).toContain('stopped with SIGTERM');
-    expect(await faultline('replay', 'latest', '--store', store.path)).toMatchObject({ code: 1 });
+    const replay = await faultline('replay', 'latest', '--store', store.path);
+    expect(replay).toMatchObject({ code: 1, stdout: expect.stringContaining('graceful-restart') });
   });
 
   test('names an exit that reports a failure', async () => {
@@ -39,10 +40,15 @@ describe('graceful-restart', () => {
     expect([verdict, why]).toEqual(['violation', expect.stringContaining('SIGSEGV')]);
   });
 
-  test('does not pass if the signal only ends a wrapper', async () => {
-    const { verdict, why } = await run(`${flags} --option behavior=forgets-at-shutdown --option start=command`);
-    expect(verdict).toBe('undecided');
-    expect(why).toContain('only ended a wrapper');
+  test('reaches a server behind a shell, and gives it its time', async () => {
+    const behindShell = (behavior: string) => run(`${flags} --option behavior=${behavior} --option start=command`);
+    expect(await behindShell('saves-at-shutdown')).toMatchObject({ verdict: 'pass' });
+    expect(await behindShell('forgets-at-shutdown')).toMatchObject({ verdict: 'violation' });
+  });
+
+  test('shows the kill of a server that ignores the signal', async () => {
+    const { diagnosis } = await run(`${flags} --option behavior=never-shuts-down`);
+    expect(JSON.stringify(diagnosis.story)).toMatch(/n1 is stopped with SIGTERM.*n1 is killed/);
   });
 });
 

@@ -2,6 +2,7 @@
 import { appendFileSync, existsSync, fsyncSync, openSync, readFileSync, truncateSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const { PORT, DIRECTORY, NODE, BEHAVIOR, OWNERS = '' } = process.env;
 const owners = OWNERS.split(',')
@@ -24,7 +25,15 @@ const file = openSync(path, 'a');
 fsyncSync(file);
 fsyncSync(openSync(DIRECTORY, 'r'));
 
-process.on('SIGTERM', () => {
+const savesLate = ['saves-at-shutdown', 'never-shuts-down'].includes(BEHAVIOR);
+const save = (key, value) => appendFileSync(file, `${JSON.stringify([key, value])}\n`);
+
+process.on('SIGTERM', async () => {
+  if (BEHAVIOR === 'never-shuts-down') return;
+  if (savesLate) {
+    await sleep(200);
+    for (const [key, value] of values) save(key, value);
+  }
   if (BEHAVIOR === 'forgets-at-shutdown') truncateSync(path, 0);
   if (BEHAVIOR === 'segfaults-at-shutdown') process.kill(process.pid, 'SIGSEGV');
   process.exit(BEHAVIOR === 'fails-at-shutdown' ? 3 : 0);
@@ -39,7 +48,7 @@ function write(key, value) {
   if (BEHAVIOR === 'turns-read-only' && writes > 20) return 503;
   if (BEHAVIOR === 'read-only-for-a-while' && writes > 20 && writes < 120) return 503;
   if (BEHAVIOR === 'small-values' && String(value).length > 2000) return 413;
-  appendFileSync(file, `${JSON.stringify([key, value])}\n`);
+  if (!savesLate) save(key, value);
   if (BEHAVIOR !== 'never-syncs') fsyncSync(file);
   values.set(key, BEHAVIOR === 'truncates' && typeof value === 'string' ? value.slice(0, 255) : value);
   return 200;

@@ -13,6 +13,8 @@ options:
       - truncates
       - truncates-at-start
       - forgets-at-shutdown
+      - saves-at-shutdown
+      - never-shuts-down
       - fails-at-shutdown
       - segfaults-at-shutdown
       - read-only-after-restart
