@@ -1,7 +1,8 @@
 /** The system calls that read a clock, or wait for one. */
 
-import type { Condition, Rule } from './protocol.ts';
-import { calls } from './system-calls.ts';
+import { onlyReads } from './new-boot.ts';
+import type { CallFilter, Condition, Rule } from './protocol.ts';
+import { type CallName, calls } from './system-calls.ts';
 
 /** TIMER_ABSTIME and TFD_TIMER_ABSTIME. */
 const isAbsolute = { argument: 1, mask: 1 };
@@ -19,6 +20,9 @@ const ITIMER_REAL = 0;
 
 const isGiven = (argument: number): Condition[] => [{ argument }];
 const isPositive = (argument: number): Condition[] => [{ argument }, { argument, mask: 0x80000000, values: [0] }];
+
+const result = (name: CallName, when: Condition[] = []): Rule => ({ name, call: calls[name], action: 'result', when });
+const filter = (name: CallName, when: Condition[] = []): CallFilter => ({ name, call: calls[name], when });
 
 const readRules: readonly Rule[] = [
   { name: 'clock_gettime', call: calls.clock_gettime, action: 'read-clock', when: [isShiftedClock] },
@@ -51,14 +55,6 @@ function deadlineRules(withDurations: boolean): Rule[] {
   ];
 }
 
-/** A wait for completions (IORING_ENTER_GETEVENTS) with a timeout (IORING_ENTER_EXT_ARG), which is only detected. */
-export const ringWaitRule: Rule = {
-  name: 'io_uring_enter',
-  call: calls.io_uring_enter,
-  action: 'pass',
-  when: [{ argument: 3, mask: 0x9, values: [0x9] }],
-};
-
 /** `native/waits.c` has the formats of the timeouts. */
 const durationRules: readonly Rule[] = [
   { name: 'nanosleep', call: calls.nanosleep, action: 'timeout' },
@@ -83,12 +79,41 @@ const durationRules: readonly Rule[] = [
     when: [{ argument: 0, values: [ITIMER_REAL] }],
   },
   { name: 'setsockopt', call: calls.setsockopt, action: 'timer', operand: 3, when: isSocketTimeout },
-  ringWaitRule,
+  result('getsockopt', isSocketTimeout),
+  result('getitimer', [{ argument: 0, values: [ITIMER_REAL] }]),
+  result('timer_gettime'),
+  result('timerfd_gettime'),
+  result('sysinfo'),
+  result('times'),
 ];
 
-/** Durations matter only under drift, and tracing them stops a program at nearly every wait. */
-export const clockRules = (withDurations: boolean): Rule[] => [
+const fileTimeRules = (['stat', 'lstat', 'fstat', 'newfstatat', 'statx'] as const).map((name) => result(name));
+
+/** `drifting` clocks change their rate during the run, and `fast` ones may. */
+export type ClockTracing = 'jumping' | 'drifting' | 'fast';
+
+/** Tracing durations stops a program at nearly every wait, and tracing file times at every `stat`. */
+export const clockRules = (tracing: ClockTracing): Rule[] => [
   ...readRules,
-  ...deadlineRules(withDurations),
-  ...(withDurations ? durationRules : []),
+  ...deadlineRules(tracing !== 'jumping'),
+  ...(tracing === 'jumping' ? [] : durationRules),
+  ...(tracing === 'fast' ? fileTimeRules : []),
+];
+
+/** A submission, and a wait for completions (IORING_ENTER_GETEVENTS) with a timeout (IORING_ENTER_EXT_ARG). */
+const ringCalls = [
+  filter('io_uring_enter', isGiven(1)),
+  filter('io_uring_enter', [{ argument: 3, mask: 0x9, values: [0x9] }]),
+];
+
+const fileTimeCalls = [
+  filter('open', onlyReads(1)),
+  filter('openat', onlyReads(2)),
+  ...(['openat2', 'utime', 'utimes', 'futimesat', 'utimensat'] as const).map((name) => filter(name)),
+];
+
+/** The calls that `native/readings.c` inspects, whichever rule they have. */
+export const inspectedCalls = (tracing: ClockTracing): CallFilter[] => [
+  ...(tracing === 'jumping' ? [] : ringCalls),
+  ...(tracing === 'fast' ? fileTimeCalls : []),
 ];

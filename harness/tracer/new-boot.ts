@@ -2,11 +2,12 @@
 
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
+import type { Condition } from './protocol.ts';
 import { calls } from './system-calls.ts';
 import type { Interceptor, Tracer } from './tracer.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_DIRECTORY } = constants;
-const onlyReads = (argument: number) => [
+export const onlyReads = (argument: number): Condition[] => [
   { argument, mask: O_WRONLY | O_RDWR | O_CREAT | O_TRUNC | O_DIRECTORY, values: [0] },
 ];
 

@@ -13,6 +13,7 @@ export const actions = [
   'timeout',
   'timer',
   'peer-name',
+  'result',
 ] as const;
 export const eventTypes = [
   'gate',
@@ -24,6 +25,7 @@ export const eventTypes = [
   'clock',
   'problem',
   'stall',
+  'real-time',
 ] as const;
 export const commandTypes = [
   'set-rule',
@@ -58,6 +60,7 @@ export interface Rule {
    * - `change`: the thread waits for a reply at both. After `ignore` at the entry, there is no exit;
    * - `deadline`, `read-clock`: the tracer applies the shift of the clocks;
    * - `timeout`, `timer`: the tracer applies the drift to a duration;
+   * - `result`: the tracer converts the times in the result to the node's clocks;
    * - `peer-name`: the tracer replaces a port of `set-dialed-port` in the result;
    * - `socket`, `datagram`: like `pass`, for TCP, UDP and Unix sockets, or only for UDP. The event's path is the protocol.
    */

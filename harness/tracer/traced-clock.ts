@@ -2,19 +2,19 @@
 
 import type { ClockReading } from '../../nemesis/cluster.ts';
 import type { FastClocks } from '../config/traced-calls.ts';
-import { defined } from '../support/defined.ts';
 import { nowMs, nsPerMs, type Time } from '../support/time.ts';
-import { clockRules, ringWaitRule } from './clock-calls.ts';
-import type { Rule, TraceEvent } from './protocol.ts';
+import { clockRules, inspectedCalls } from './clock-calls.ts';
+import type { CallFilter, Rule } from './protocol.ts';
 import type { Interceptor, Tracer } from './tracer.ts';
 
 export const tracedClockNote = 'clock faults did not change file times';
 
 export const describeDistortion = (node: string, distortion: string): string =>
-  `the tracer cannot model the clock drift of ${node}: ${distortion}`;
+  `the tracer cannot model the clocks of ${node}: ${distortion}`;
 
 export class TracedClock implements Interceptor {
   readonly rules: readonly Rule[];
+  readonly unreportedCalls: readonly CallFilter[];
   /** Why a wait of the program may have ended early on its own clock, which no real machine allows. */
   distortion: string | undefined;
   readonly #slowestRate: number | undefined;
@@ -23,13 +23,16 @@ export class TracedClock implements Interceptor {
   readonly #fast: FastClocks | undefined;
   /** Relative to the speed of the run, like all rates here. */
   #rate = 1;
-  #waitsInRing = false;
+  #realTimeSource: string | undefined;
   /** The version of the clocks from which on they have been wrong. */
   #skewedFrom = Infinity;
 
   /** `slowestRate` is below 1, and given if the clock may drift. Timers are set for that rate. */
   constructor(time: Time, slowestRate?: number, fast?: FastClocks) {
-    this.rules = clockRules((slowestRate ?? fast) !== undefined);
+    const atNormalSpeed = slowestRate === undefined ? 'jumping' : 'drifting';
+    const tracing = fast === undefined ? atNormalSpeed : 'fast';
+    this.rules = clockRules(tracing);
+    this.unreportedCalls = inspectedCalls(tracing);
     this.#fast = fast;
     this.#slowestRate = slowestRate;
     this.#time = time;
@@ -39,19 +42,15 @@ export class TracedClock implements Interceptor {
     this.#tracer = tracer;
     this.#rate = 1;
     this.#skewedFrom = Infinity;
-    this.#waitsInRing = false;
+    this.#realTimeSource = undefined;
     if (this.#fast !== undefined) tracer.send('set-speed', 0, [this.#fast.speed, this.#fast.originMs]);
     else if (this.#slowestRate === undefined) return;
     tracer.send('set-slowest-drift', 0, [this.#driftPpmAt(this.#slowestRate ?? 1)]);
-    tracer.setGated([ringWaitRule], true);
   }
 
-  onEvent({ thread }: TraceEvent): void {
-    this.#waitsInRing = true;
-    this.#checkRing();
-    const tracer = defined(this.#tracer, 'events follow the start of the tracer');
-    tracer.setGated([ringWaitRule], false);
-    tracer.send('proceed', thread);
+  onRealTime(source: string): void {
+    this.#realTimeSource ??= source;
+    this.#checkRealTime();
   }
 
   async jump(byMs: number): Promise<void> {
@@ -64,7 +63,7 @@ export class TracedClock implements Interceptor {
     if (!(rate >= 0.001 && rate <= 1000)) throw new Error(`expected a clock rate from 0.001 to 1000, got ${rate}`);
     this.#rate = rate;
     await this.jump(0);
-    this.#checkRing();
+    this.#checkRealTime();
     if (rate < 1 && this.#slowestRate === undefined)
       this.distortion ??= 'its sleeps can end early on a slow clock, unless the faults include clock:drift';
     if (rate < (this.#slowestRate ?? 0) && (await this.#tracer?.readClocks())?.result)
@@ -102,10 +101,11 @@ export class TracedClock implements Interceptor {
     return (rate * this.#speed - 1) * 1e6;
   }
 
-  #checkRing(): void {
-    if (this.#waitsInRing && this.#speed > 1) this.distortion ??= 'its waits in io_uring do not follow a fast clock';
-    if (this.#waitsInRing && this.#rate < 1)
-      this.distortion ??= 'its io_uring timeouts can expire early on a slow clock';
+  #checkRealTime(): void {
+    const source = this.#realTimeSource;
+    if (source === undefined) return;
+    if (this.#speed > 1) this.distortion ??= `it uses ${source}, which stays on real time`;
+    if (this.#rate < 1) this.distortion ??= `its ${source} timeouts can expire early on a slow clock`;
   }
 
   async #state(): Promise<Record<'version' | 'wallNs' | 'wallRead' | 'monotonicNs' | 'monotonicRead', number>> {

@@ -32,6 +32,8 @@ export interface Interceptor {
   onStart(tracer: Tracer): void;
   /** Receives the events of its rules, in order. An exception ends the node and the run. */
   onEvent?(event: TraceEvent, rule: Rule): void;
+  /** The program uses a source of time that the tracer cannot change. */
+  onRealTime?(source: string): void;
   /** No process of the incarnation is left. */
   onEnd?(): void;
 }
@@ -54,6 +56,7 @@ export class Tracer {
   readonly #input: Writable;
   readonly #ended: Promise<void>;
   readonly #rules = new Map<number, { readonly rule: Rule; readonly owner: Interceptor }>();
+  readonly #interceptors: readonly Interceptor[];
   readonly #screen: Screen | undefined;
   /** The calls that their interceptors have gated. */
   readonly #gated = new Set<number>();
@@ -72,6 +75,7 @@ export class Tracer {
     child.on('error', ({ message }) => errors.push(message));
     this.program = program;
     this.#pid = child.pid;
+    this.#interceptors = interceptors;
     this.#screen = screen;
     this.#filters = [
       ...interceptors.flatMap(({ rules, unreportedCalls = [] }) => [...rules, ...unreportedCalls]),
@@ -171,6 +175,7 @@ export class Tracer {
     if (event.type === 'problem') throw new Error(event.path);
     if (event.type === 'clock') this.#clockReaders.shift()?.(event);
     else if (event.type === 'stall') this.stalledBy = this.#entryOf(event).rule.name;
+    else if (event.type === 'real-time') for (const one of this.#interceptors) one.onRealTime?.(event.path);
     else if (event.type === 'paused') tracedStops.set(event.thread, 'paused');
     else if (event.type === 'resumed') tracedStops.delete(event.thread);
     else if (event.type === 'gate' && this.#isScreened(event.call)) this.#onScreened(event);

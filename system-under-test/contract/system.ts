@@ -62,6 +62,8 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly speed?: number;
   /** Its requests carry a signed time, which the nodes compare with their own. @internal */
   readonly signsRequests?: true;
+  /** Whether its clients read their own clock. Absent if they do not. @internal */
+  readonly clientsReadClock?: 'yes' | 'unknown';
   readonly leases?: Leases;
   /** A key that is deleted and created again may get a version that it had before. */
   readonly reusesVersions?: true;

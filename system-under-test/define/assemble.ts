@@ -30,6 +30,7 @@ export interface Surroundings {
   readonly secrets: Readonly<Record<string, string>>;
   /** Templates of the credentials that sign every request. */
   readonly sign?: Signing | undefined;
+  readonly clientsReadClock?: System['clientsReadClock'] | undefined;
   /** Reads a file by its path relative to the definition's directory. */
   readonly textOf: (path: string) => string;
 }
@@ -38,7 +39,7 @@ export interface Surroundings {
 export function assemble(
   given: Definition,
   source: Source,
-  { secrets: givenSecrets, textOf, sign }: Surroundings,
+  { secrets: givenSecrets, textOf, sign, clientsReadClock }: Surroundings,
   compileClients: (compiler: Compiler) => (setting: Setting, globals: Globals, redact: Redact) => ClientParts,
 ): System {
   const definition = withStartSettings(given);
@@ -125,6 +126,7 @@ export function assemble(
       ...(adminFor && { admin: adminFor({ globals, redact }) }),
       ...((ownOperations.delete ?? ownOperations['compare-and-delete']) !== undefined && { hasOwnDelete: true }),
       ...(sign && { signsRequests: true }),
+      ...(clientsReadClock && { clientsReadClock }),
       ...(leases && { leases }),
       ...(jobs && { jobs }),
       ...(watch && { watch }),

@@ -46,7 +46,7 @@ export function defineSystem<Client, Role extends string = string>(
   return assemble(
     validDefinition(definition, source),
     source,
-    { secrets: {}, textOf },
+    { secrets: {}, textOf, clientsReadClock: 'unknown' },
     clients,
   ) as unknown as DefinedSystem;
 }

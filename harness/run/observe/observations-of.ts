@@ -46,7 +46,10 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   // A cluster that watches its connections scans them once more when it stops.
   if (running?.outsideServers !== undefined && !observer.has('infrastructure-error', 'failed-start'))
     observer.report('infrastructure-error', running.infrastructureError());
-  observer.report('distortion', running?.distortion?.());
+  const { speed, clientsReadClock } = state.options.plan.system;
+  const sendsRealTime = speed !== undefined && clientsReadClock === 'yes';
+  const ofClients = sendsRealTime ? 'the system file uses $millis() or $now(), which stay on real time' : undefined;
+  observer.report('distortion', running?.distortion?.() ?? ofClients);
   observer.report('unrecognised-responses', clients?.unrecognisedResponses);
   for (const [subject, miss] of nemesis?.misses ?? [])
     observer.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });

@@ -40,11 +40,11 @@ export function atSpeed(system: System, speed = 1): System {
   };
 }
 
-/** A history depends on time if its checks have leases or deadlines, or if the system is safe only without delays. */
+/** A history depends on time if its checks have leases or deadlines, if the system is safe only without delays, or if its clients may send the real time. */
 export function timeDependentFindings({ system, workload, options }: RunPlan): Guarantees['timeDependent'] {
   if (system.speed === undefined) return undefined;
   const hasDeadlines =
     workload.leaseMs !== undefined || workload.object === 'feed' || workload.operations.includes('dequeue');
   const assumesTiming = exclusionOf({ kind: 'fast-clocks' }, { system, workload, options }) !== undefined;
-  return hasDeadlines || assumesTiming ? 'nodes and history' : 'nodes';
+  return hasDeadlines || assumesTiming || system.clientsReadClock !== undefined ? 'nodes and history' : 'nodes';
 }

@@ -23,9 +23,10 @@ export function confirmationOf(unchecked: UncheckedRun, outcome: RunOutcome): Co
   const isUnconfirmed = verdict.verdict === 'undecided' && verdict.findings.some((one) => one.needsNormalSpeed);
   if (!isUnconfirmed || schedule === undefined) return undefined;
   const guarantees = { ...unchecked.observations.guarantees, timeDependent: undefined };
+  const incidents = unchecked.observations.incidents.filter(({ kind }) => kind !== 'distortion');
   const { why, diagnosis } = outcomeOf({
     ...unchecked,
-    observations: { ...unchecked.observations, guarantees },
+    observations: { ...unchecked.observations, guarantees, incidents },
   }).verdict;
 
   const { speed = 1 } = record;

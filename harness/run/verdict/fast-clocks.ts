@@ -8,12 +8,14 @@ import { replicasChecker } from './witnesses.ts';
 
 export function unlessTimeDependent({ run, observations }: RecordedRun, findings: readonly Finding[]): Finding[] {
   const { timeDependent } = observations.guarantees;
+  const distortion = incidentIn(observations, 'distortion')?.what;
   const dependsOnTime = ({ checker }: Finding): boolean =>
+    distortion !== undefined ||
     timeDependent === 'nodes and history' ||
     (timeDependent === 'nodes' && isWitness(checker) && checker !== replicasChecker);
   return findings.flatMap((finding) =>
     finding.verdict === 'violation' && dependsOnTime(finding)
-      ? excusing(`the clocks ran at speed ${run.speed}`, [{ ...finding, needsNormalSpeed: true }])
+      ? excusing(distortion ?? `the clocks ran at speed ${run.speed}`, [{ ...finding, needsNormalSpeed: true }])
       : finding,
   );
 }

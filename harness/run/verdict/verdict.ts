@@ -90,7 +90,9 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
   const leases = judgeLongLeases(history, ofWorkload);
-  const findings = excusing(incidentIn(observations, 'distortion')?.what, [
+  // On fast clocks, a replay at normal speed decides.
+  const distortion = run.speed === undefined ? incidentIn(observations, 'distortion') : undefined;
+  const findings = excusing(distortion?.what, [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
     ...excusing(incidentIn(observations, 'old-data')?.what, unlessUnconverged(recordedRun, leases.findings)),

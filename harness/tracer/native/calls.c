@@ -88,9 +88,11 @@ static void advance(struct thread *thread, bool is_past_gate) {
   else if (rule->action == TIMEOUT) scale_timeout(thread);
   else if (rule->action == TIMER) stretch_timer(thread, rule);
   else if (rule->action == READ_CLOCK) answer_clock_call(thread);
+  else if (rule->action == RESULT) read_result(thread);
   else if (rule->action == PEER_NAME) translate_peer_name(thread);
   else if (rule->action == SOCKET || rule->action == DATAGRAM) gate_socket(thread, rule, needs_gate);
-  else if ((rule->action == PASS && !needs_gate) || !is_in_directory(thread, rule, path)) resume(thread, RUNNING, 0);
+  else if ((rule->action == PASS && !needs_gate) || !is_in_directory(thread, rule, path))
+    resume(thread, thread->has_changed_registers ? IN_CALL : RUNNING, 0);
   else if (needs_gate) {
     thread->state = AT_GATE;
     emit_call(thread, rule, GATE, path);
@@ -157,6 +159,9 @@ void on_entry(struct thread *thread) {
   // The harness counts each call at its gate once.
   bool is_restart = thread->has_yielded_lock;
   thread->has_yielded_lock = false;
+  detect_real_time(thread);
+  long file_times = real_file_times(thread);
+  if (file_times) change_register(thread, 2, file_times);
   if (!answer_boot_id_call(thread)) advance(thread, is_restart);
 }
 

@@ -86,9 +86,9 @@ long real_ns(int clock) {
 }
 
 // Unlike the program's own readings, this is no evidence of a fault.
-long node_monotonic_ns(void) {
-  long now_ns = real_ns(CLOCK_MONOTONIC);
-  return now_ns + shift_at(shared, CLOCK_MONOTONIC, now_ns);
+long node_ns(int clock) {
+  long now_ns = real_ns(clock);
+  return now_ns + shift_at(shared, clock, now_ns);
 }
 
 // The correct time of a run: `speed` times as fast as real time since an origin that all of its tracers share.
@@ -97,6 +97,22 @@ static struct { long speed, origins_ns[CLOCKS]; } timeline = {.speed = 1};
 static long correct_shift(int clock, long now_ns) {
   return (timeline.speed - 1) * (now_ns - timeline.origins_ns[clock]);
 }
+
+bool has_fast_clocks(void) { return timeline.speed > 1; }
+
+// Returns false for an earlier time than the origin, and for the special values of utimensat.
+static bool scale_since_origin(struct timespec *time, long factor, long divisor) {
+  __int128 origin_ns = timeline.origins_ns[CLOCK_REALTIME];
+  __int128 elapsed_ns = (__int128)time->tv_sec * NS + time->tv_nsec - origin_ns;
+  if ((unsigned long)time->tv_nsec >= NS || elapsed_ns <= 0) return false;
+  __int128 scaled_ns = origin_ns + (elapsed_ns * factor + divisor - 1) / divisor;
+  *time = (struct timespec){MIN(scaled_ns / NS, LONG_MAX), scaled_ns % NS};
+  return true;
+}
+
+// Files keep real times, so that all nodes and incarnations read the same ones.
+bool to_timeline(struct timespec *time) { return scale_since_origin(time, timeline.speed, 1); }
+bool from_timeline(struct timespec *time) { return scale_since_origin(time, 1, timeline.speed); }
 
 // Must precede the start of the program. The origin is on the wall clock, which containers share with their host.
 void set_speed(long speed, long origin_ms) {
@@ -185,6 +201,7 @@ void answer_clock_call(struct thread *thread) {
 void translate_deadline(struct thread *thread, const struct rule *rule) {
   const struct registers *r = &thread->saved;
   bool is_timer = rule->is_array, is_absolute = r->arguments[1] & TIMER_ABSTIME;
+  if (uses_cpu_timer(thread)) return resume(thread, RUNNING, 0);
   if (is_timer && !is_absolute) return stretch_timer(thread, rule);
   if (r->call == SYS_clock_nanosleep && !is_absolute) return scale_timeout(thread);
   if (r->call == SYS_futex && (r->arguments[1] & 0x7f) == FUTEX_WAIT) return scale_timeout(thread);
@@ -192,8 +209,9 @@ void translate_deadline(struct thread *thread, const struct rule *rule) {
   long from = thread->saved.arguments[rule->operand];
   bool is_read = read_memory(thread->id, from, times, (rule->is_array + 1) * sizeof *time);
   if (!is_read && errno == EPERM) fail("a process hides its deadlines with PR_SET_DUMPABLE");
+  if (is_timer) thread->complete = convert_result;
   if (!is_read || time->tv_sec <= 0 || time->tv_sec > 4L * NS || (unsigned long)time->tv_nsec >= NS)
-    return resume(thread, RUNNING, 0);
+    return resume(thread, is_timer ? IN_CALL : RUNNING, 0);
   int clock = time->tv_sec > NS ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   long now_ns = real_ns(clock);
   __int128 left_ns = time->tv_sec * NS + time->tv_nsec - now_ns - shift_at(shared, clock, now_ns);

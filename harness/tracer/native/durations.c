@@ -5,13 +5,13 @@
 long slowest_drift_ppm;
 bool has_set_timer;
 
-static long to_real_ns(long node_ns, long drift_ppm) {
-  __int128 rate = MILLION + drift_ppm, duration_ns = ((__int128)node_ns * MILLION + rate - 1) / rate;
+static long to_real_ns(long on_node_ns, long drift_ppm) {
+  __int128 rate = MILLION + drift_ppm, duration_ns = ((__int128)on_node_ns * MILLION + rate - 1) / rate;
   return MIN(duration_ns, (__int128)MAX_SECONDS * NS);
 }
 
 static long left_ns(const struct thread *thread) {
-  long now_ns = node_monotonic_ns();
+  long now_ns = node_ns(CLOCK_MONOTONIC);
   return MAX(0, thread->wait.due_ns - now_ns);
 }
 
@@ -63,7 +63,7 @@ void scale_timeout(struct thread *thread) {
     if (duration_ns == UNKNOWN && errno == EPERM) fail("a process hides its timeouts with PR_SET_DUMPABLE");
     if (duration_ns == UNKNOWN || duration_ns == ENDLESS || duration_ns == 0) return resume(thread, RUNNING, 0);
     if (is_negligible_sleep(wait, duration_ns)) return resume(thread, RUNNING, 0);
-    thread->wait.due_ns = node_monotonic_ns() + duration_ns;
+    thread->wait.due_ns = node_ns(CLOCK_MONOTONIC) + duration_ns;
   }
   thread->wait.keeps_due_time = false;
   thread->complete = complete_wait;
@@ -84,9 +84,19 @@ void stretch_duration(long time[2], enum duration_kind kind) {
   encode_duration(time, kind, to_real_ns(duration_ns, timer_drift_ppm()));
 }
 
+// A program that reads a duration and sets it again must get the same timer.
+void unstretch_duration(long time[2], enum duration_kind kind) {
+  long duration_ns = decode_duration(time, kind);
+  if (duration_ns == 0 || duration_ns == ENDLESS) return;
+  __int128 on_node_ns = (__int128)duration_ns * (MILLION + timer_drift_ppm()) / MILLION;
+  encode_duration(time, kind, MAX(1, MIN(on_node_ns, (__int128)MAX_SECONDS * NS)));
+}
+
 static long complete_alarm(struct thread *thread, long result) {
   const struct itimerval *before = (void *)shared->slots[thread - threads];
-  long seconds = before->it_value.tv_sec, microseconds = before->it_value.tv_usec;
+  long left[2] = {before->it_value.tv_sec, before->it_value.tv_usec};
+  unstretch_duration(left, TIMEVAL);
+  long seconds = left[0], microseconds = left[1];
   // Rounded as the kernel does.
   return seconds + (seconds ? microseconds >= MILLION / 2 : microseconds > 0);
 }
@@ -110,5 +120,6 @@ void stretch_timer(struct thread *thread, const struct rule *rule) {
   if (!is_read) return resume(thread, RUNNING, 0);
   stretch_duration(times, kind);
   stretch_duration(times + 2, kind);
+  thread->complete = convert_result;
   replace_argument(thread, rule->operand, times);
 }

@@ -51,6 +51,7 @@ enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
 // Newer architectures lack these calls, so they get numbers that no call has.
 #ifndef SYS_open
 enum { SYS_open = -100, SYS_creat, SYS_poll, SYS_select, SYS_epoll_wait, SYS_alarm, SYS_time };
+enum { SYS_stat = -200, SYS_lstat, SYS_utime, SYS_utimes, SYS_futimesat };
 #endif
 
 // Every traced process maps code, and after it the shared memory. The size is a multiple of every page size.
@@ -81,7 +82,7 @@ struct shared {
   char slots[MAX_THREADS][SLOT_BYTES]; // replaced arguments, since the program's own memory must not change
 };
 
-enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM, TIMEOUT, TIMER, PEER_NAME };
+enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM, TIMEOUT, TIMER, PEER_NAME, RESULT };
 
 // Arguments are numbered from 0, and -1 means none.
 struct rule {
@@ -91,7 +92,7 @@ struct rule {
   long is_array; // WRITE: the data is an array of iovec. DEADLINE, TIMER: the time follows an interval
 };
 
-enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM, STALL };
+enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM, STALL, REAL_TIME };
 
 // Followed by the path and the data.
 struct event {
@@ -310,7 +311,15 @@ void scale_timeout(struct thread *thread);
 long release_held_waits(void);
 long timer_drift_ppm(void);
 void stretch_duration(long time[2], enum duration_kind kind);
+void unstretch_duration(long time[2], enum duration_kind kind);
 void stretch_timer(struct thread *thread, const struct rule *rule);
+
+// readings.c
+long convert_result(struct thread *thread, long result);
+bool uses_cpu_timer(const struct thread *thread);
+void read_result(struct thread *thread);
+void detect_real_time(const struct thread *thread);
+long real_file_times(struct thread *thread);
 
 // boot-id.c
 void set_boot_id(const void *text);
@@ -342,7 +351,10 @@ void continue_mapping(struct thread *thread);
 
 // clock.c
 long real_ns(int clock);
-long node_monotonic_ns(void);
+long node_ns(int clock);
+bool has_fast_clocks(void);
+bool to_timeline(struct timespec *time);
+bool from_timeline(struct timespec *time);
 long stub_offset(const char *symbol);
 void set_speed(long speed, long origin_ms);
 void set_clocks(long jump_ns, long drift_ppm, bool resets);

@@ -66,10 +66,17 @@ export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): 
   );
   if (usesRunSecret(binding)) secrets.run = runSecret;
   const file = { binding, folder, secrets, clientsOf };
-  return assemble(definitionOf(yaml, binding, folder), yaml, { secrets, textOf, sign: binding.sign }, (compiler) => {
+  const surroundings = { secrets, textOf, sign: binding.sign, clientsReadClock: clientsReadClock(binding) };
+  return assemble(definitionOf(yaml, binding, folder), yaml, surroundings, (compiler) => {
     const compiled = compileBinding(yaml, binding, compiler);
     return (setting, globals, redact) => partsOf({ ...file, compiled }, setting, globals, redact);
   });
+}
+
+/** JSONata reads the clock only through these two functions. */
+function clientsReadClock(binding: Binding): System['clientsReadClock'] {
+  if (/\$(millis|now)\b/.test(JSON.stringify(binding))) return 'yes';
+  return binding.clients === undefined ? undefined : 'unknown';
 }
 
 /** Fields with the same name and meaning as in TypeScript pass through. @throws FileError */

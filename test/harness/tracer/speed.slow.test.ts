@@ -49,6 +49,24 @@ describe.runIf(canTrace)('fast clocks', () => {
     expect(orders).toEqual(await expected);
   });
 
+  test.runIf(process.env.CLOCK_PROGRAMS === undefined)('agree with file times, the uptime and timers', async () => {
+    const cwd = scratchDirectory();
+    await execa('cc', ['-o', 'sources', source('sources.c')], { cwd });
+    const clock = new TracedClock(realTime(), undefined, { speed: 50, originMs: Date.now() - 60_000 });
+    const { ask } = await startTraced(['./sources'], cwd, clock);
+    expect([await ask(''), clock.distortion]).toEqual(['done', undefined]);
+  });
+
+  test('name a source that stays on real time, once it is used', async () => {
+    const clock = fastClock(10);
+    const { ask } = await startTraced(python, scratchDirectory(), clock);
+    await ask('result = len(open("/proc/loadavg").read())');
+    expect(clock.distortion).toBeUndefined();
+    await ask('result = len(open("/proc/uptime").read())');
+    await clock.read();
+    expect(clock.distortion).toContain('/proc/uptime');
+  });
+
   test('share one time line, also after a restart and a healed fault', async () => {
     const speed = 50;
     const originMs = Date.now() - 60_000;

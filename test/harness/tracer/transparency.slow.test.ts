@@ -157,9 +157,9 @@ describe.runIf(canTrace)('a duration under drift', () => {
       expect(await ask('result = call(SYS.select, 0, 0, 0, 0, v), round(v[0], -2)')).toBe("('EINTR', 1000)");
   });
 
-  test('an alarm is set for the slowest rate', async () => {
+  test('the rest of an alarm is what was set, at any rate', async () => {
     const { ask } = await startDrifting(0.5);
-    expect(await ask('result = signal.alarm(500), round(signal.alarm(0), -2), signal.alarm(0)')).toBe('(0, 1000, 0)');
+    expect(await ask('result = signal.alarm(500), round(signal.alarm(0), -2), signal.alarm(0)')).toBe('(0, 500, 0)');
   });
 
   test('what cannot be modeled is detected', async () => {
