@@ -58,7 +58,7 @@ const impureFiles: readonly RegExp[] = [
   /^harness\/race\/(?!\w+\/(background|decide|execution|invariants|oracle|race-attempt|race-time|search|serial-orders|traffic)\.ts$)/,
   /^harness\/(environments|tracer|simulator|processes|databases|network)\//,
   /^harness\/cluster\/(?!durability\.ts$)/,
-  /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,
+  /^harness\/client\/(connector|http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow\/|(observe\/host-gauges|trial\/trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$)/,
   /^harness\/run\/violation\/(held-data|start-log|violation-recorder)\.ts$/,
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,

@@ -9,6 +9,7 @@ import type {
 } from '../../system-under-test/contract/http.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { type AddressBook, locate } from './address-book.ts';
+import { connectorWith } from './connector.ts';
 import { OpenConnections, refusalDelay } from './open-connections.ts';
 import { openStream } from './open-stream.ts';
 import { type Content, decodeResponse, maxResponseBytes, tooLarge, UnreadableBody } from './response-body.ts';
@@ -33,6 +34,8 @@ export interface Address {
   /** 0 for none. Default: undici's 10 s. */
   readonly connectTimeoutMs?: number;
 }
+
+export const maxHeaderBytes = 2 ** 20;
 
 export const originOf = ({ host, port, tls }: Address): string =>
   `http${tls === undefined ? '' : 's'}://${host}:${port}`;
@@ -95,12 +98,13 @@ export class HttpTransport implements Transport {
         pipelining: 1,
         bodyTimeout: 0,
         headersTimeout: 0,
-        connect: {
+        maxHeaderSize: maxHeaderBytes,
+        connect: connectorWith({
           ca,
           cert,
           key,
           ...(address.connectTimeoutMs === undefined ? {} : { timeout: address.connectTimeoutMs }),
-        },
+        }),
       });
       this.#clients.set(origin, client);
     }
@@ -207,6 +211,8 @@ function dispatch(
         },
         onResponseError(_controller, error) {
           if (error instanceof UnreadableBody) settle(failedReply(error.code, error.message));
+          else if (error instanceof errors.HeadersOverflowError)
+            settle(failedReply('too-large', 'the headers of the response exceed the limit of 1 MiB'));
           else settle(failedReply(started ? indefinite(error) : definite(error), describe(error)));
         },
       },
@@ -233,7 +239,11 @@ function definite(error: Error): ClientError {
   return ['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'].includes(code) ? 'refused' : 'not-sent';
 }
 
-const indefinite = (error: Error): ClientError => (error instanceof errors.HTTPParserError ? 'bad-response' : 'reset');
+/** Undici also closes the socket itself, at an upgrade or a response that it did not expect. */
+function indefinite(error: Error): ClientError {
+  const isRejected = error instanceof errors.SocketError && /^bad (response|upgrade)/.test(error.message);
+  return isRejected || error instanceof errors.HTTPParserError ? 'bad-response' : 'reset';
+}
 
 const codeOf = (error: Error): string => String((error as NodeJS.ErrnoException).code ?? error.name);
 

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { maxHeaderBytes } from '../../harness/client/http-transport.ts';
 import { logLimit } from '../../harness/cluster/log-limit.ts';
 import { durationMs, sizeBytes } from '../../harness/support/units.ts';
 
@@ -52,6 +53,7 @@ const inSource = (): Record<string, number> => ({
   'files of evidence': constant('harness/campaign/work/evidence-files.ts', 'maxFiles'),
   'files in a project': evaluated('harness/campaign/work/source-digest.ts', /defaultLimits.*entries: (\w+)/),
   'source code in a project': evaluated('harness/campaign/work/source-digest.ts', /defaultLimits.*bytes: ([^}]+)/),
+  'HTTP response headers': maxHeaderBytes,
   'HTTP response size': constant('harness/client/response-body.ts', 'maxResponseBytes'),
   'HTTP response nesting': constant('system-under-test/contract/nesting.ts', 'maxNesting'),
   'client program line': constant('harness/config/client-program.ts', 'maxLineBytes'),

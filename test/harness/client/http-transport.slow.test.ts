@@ -329,3 +329,20 @@ test.each([
   while (!isOver && performance.now() < endMs) await transport.send('n1', { method: 'GET', path }, { timeoutMs: 1000 });
   expect(isOver).toBe(true);
 });
+
+describe('unusual responses', () => {
+  const ok = 'HTTP/1.1 200 OK\r\ncontent-length: 2\r\n';
+  const withHeader = (bytes: number) => `${ok}x-long: ${'a'.repeat(bytes)}\r\n\r\n{}`;
+
+  test.each([
+    ['100 Continue', `HTTP/1.1 100 Continue\r\n\r\n${ok}\r\n{}`, { status: 200, body: {} }],
+    ['103 Early Hints', `HTTP/1.1 103 Early Hints\r\n\r\n${ok}\r\n{}`, { status: 200, body: {} }],
+    ['long headers', withHeader(100_000), { status: 200 }],
+    ['headers beyond the limit', withHeader(2 ** 21), { error: 'too-large' }],
+    ['an upgrade', 'HTTP/1.1 101 Switching\r\nconnection: upgrade\r\nupgrade: x\r\n\r\n', { error: 'bad-response' }],
+  ])('%s, twice', async (_, response, expected) => {
+    const transport = transportTo((await raw((socket) => socket.write(response))).port);
+    const send = () => transport.send('n1', { method: 'GET', path: '/' }, { timeoutMs: 20_000 });
+    expect([await send(), await send()]).toMatchObject([expected, expected]);
+  });
+});
