@@ -4,7 +4,7 @@ import { isList } from '../tables/values.ts';
 import { type EdnExtensions, extensionFields, withoutExtensions } from './edn-extensions.ts';
 import { EdnParser } from './edn-reader.ts';
 import { EdnError } from './edn-text.ts';
-import { type EventReader, type EventSink, reportRecordError, UnknownFields } from './jsonl.ts';
+import { type EventReader, type EventSink, maxEventLength, reportRecordError, UnknownFields } from './jsonl.ts';
 import { isKeyedTransaction, isTransaction, namedTransaction } from './transaction-event.ts';
 
 /**
@@ -63,7 +63,16 @@ export class EdnReader implements EventReader {
         return;
       } else forms.rewind();
     }
-    this.minLength = Math.max(this.minChunkLength, forms.remaining);
+    const roomLeft = maxEventLength - forms.remaining;
+    this.minLength = Math.min(Math.max(this.minChunkLength, forms.remaining), roomLeft + 1);
+    if (roomLeft >= 0) return;
+    this.stopped = true;
+    const what = `the form that starts here has more than ${maxEventLength} characters (the limit on the size of an event)`;
+    this.sink.refuse({
+      line: forms.currentLine,
+      what,
+      right: 'an event is a small map; is a quote or a bracket missing?',
+    });
   }
 
   /** Reads an event or a bracket. Returns false if more input is needed or the input has ended. */

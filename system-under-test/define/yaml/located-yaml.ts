@@ -6,6 +6,7 @@ import {
   isMap,
   isNode,
   isPair,
+  isScalar,
   isSeq,
   LineCounter,
   type Node,
@@ -61,7 +62,7 @@ export class LocatedYaml implements Source {
       );
     const lines = new LineCounter();
     const document = documentOf(source, path, lines);
-    const problem = syntaxProblem(document, source) ?? structureProblem(document, source);
+    const problem = syntaxProblem(document, source) ?? structureProblem(document, source) ?? duplicateKey(document);
     if (problem !== undefined) {
       const { line, col } = lines.linePos(problem.offset);
       throw new FileError(`${path}:${line}:${col}: ${problem.what}`);
@@ -122,7 +123,14 @@ interface Problem {
 function documentOf(source: string, path: string, lineCounter: LineCounter): Document {
   try {
     // At the default log level, the parser emits process warnings that have no location.
-    return parseDocument(source, { lineCounter, merge: true, prettyErrors: false, logLevel: 'error' });
+    // Its own search for duplicate keys takes quadratic time.
+    return parseDocument(source, {
+      lineCounter,
+      merge: true,
+      prettyErrors: false,
+      logLevel: 'error',
+      uniqueKeys: false,
+    });
   } catch (error) {
     // The parser is recursive.
     throw error instanceof RangeError ? new FileError(`${path}: ${tooDeep}`, { cause: error }) : error;
@@ -167,6 +175,20 @@ function structureProblem(document: Document, source: string): Problem | undefin
       if (what === undefined) return undefined;
       problem = { offset: node.range?.[0] ?? 0, what };
       return visit.BREAK;
+    },
+  });
+  return problem;
+}
+
+function duplicateKey(document: Document): Problem | undefined {
+  let problem: Problem | undefined;
+  visit(document, {
+    Map: (_, { items }) => {
+      const seen = new Set<unknown>();
+      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+        if (seen.has(key.value)) problem ??= { offset: key.range?.[0] ?? 0, what: 'not YAML: Map keys must be unique' };
+        seen.add(key.value);
+      }
     },
   });
   return problem;
