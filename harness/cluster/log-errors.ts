@@ -65,6 +65,7 @@ export class LogScanner {
   #lineNumber = 0;
   #lastNs = 0;
   #isCut = false;
+  #hasGap = false;
   readonly #matches: LogMatch[] = [];
   readonly #diskErrorsNs: number[] = [];
 
@@ -93,7 +94,8 @@ export class LogScanner {
   #search(raw: string): void {
     const line = plainLine(raw);
     this.#lineNumber++;
-    if (line === gapLine || raw.length > maxLineLength) this.#isCut = true;
+    this.#hasGap ||= line === gapLine;
+    this.#isCut ||= this.#hasGap || raw.length > maxLineLength;
     for (const event of this.#events) if (event.pattern.test(line)) event.count++;
     if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) this.#record(line);
   }
@@ -135,7 +137,12 @@ export class LogScanner {
 
   get #summary(): LogSearch['nodes'][string] {
     const diskErrorsNs = this.#diskErrorsNs;
-    return { state: this.#state, arrivals: this.#arrivals.points, ...(diskErrorsNs.length > 0 && { diskErrorsNs }) };
+    return {
+      state: this.#state,
+      arrivals: this.#arrivals.points,
+      ...(this.#hasGap && { hasGap: true }),
+      ...(diskErrorsNs.length > 0 && { diskErrorsNs }),
+    };
   }
 
   get #state(): 'cut' | 'empty' | 'read' {

@@ -107,6 +107,8 @@ const logs = z.object({
     z.string(),
     z.object({
       state: z.enum(['read', 'empty', 'cut', 'missing']),
+      /** Whole lines were dropped unsearched, and not only the ends of long ones. */
+      hasGap: z.literal(true).optional(),
       /** Pairs of a line number and the time by which all lines up to it had arrived. */
       arrivals: list(z.tuple([z.number(), z.number()]).readonly()),
       /** When each burst of lines that name a disk error ended. */

@@ -36,6 +36,11 @@ export function logCheckers(run: RecordedRun, exits: readonly JudgedExit[]): Che
       return { verdict: violation(describe(defined(matches[0], 'a line matches')), []), details: { matches, lines } };
     if (unread.length > 0)
       return { verdict: undecided(`the system has 'logErrors', but the run has no log of ${unread.join(', ')}`) };
+    const withGap = Object.keys(logs).filter((node) => logs[node]?.hasGap);
+    if (withGap.length > 0) {
+      const what = `the log of ${withGap.join(', ')} exceeded its size limit, so a part was not searched for 'logErrors'`;
+      return { verdict: undecided(`${what}; lower the log level or the time limit`) };
+    }
     const {
       read = [],
       cut = [],
@@ -49,7 +54,7 @@ export function logCheckers(run: RecordedRun, exits: readonly JudgedExit[]): Che
         ? ['no node wrote to stdout or stderr, and other log files are not searched']
         : []),
       ...(cut.length > 0
-        ? [`the log of ${cut.join(', ')} was searched only in part, because it or one of its lines was too long`]
+        ? [`the log of ${cut.join(', ')} was searched only in part, because a line was too long`]
         : []),
       ...(missing.length > 0 ? [`the run has no log of ${missing.join(', ')}`] : []),
     ];
