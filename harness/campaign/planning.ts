@@ -5,7 +5,7 @@ import { builtInSystems } from '../config/built-in-systems.ts';
 import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
 import { systemNamed } from '../config/systems.ts';
-import { environmentNamed } from '../environments/catalogue.ts';
+import { findEnvironment } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
@@ -133,8 +133,11 @@ export function planCampaign(request: CampaignRequest, pace?: Pace): PlannedCamp
 }
 
 /** The user's own local processes may have a fixed port or file, and only the user knows. */
-const sharesNothing = ({ request }: JobPlan): boolean =>
-  builtInSystems.includes(request.system) || environmentNamed(request.environment).nodes !== 'processes';
+export const sharesNothing = ({
+  request,
+}: {
+  readonly request: Pick<JobPlan['request'], 'system' | 'environment'>;
+}): boolean => builtInSystems.includes(request.system) || findEnvironment(request.environment)?.nodes !== 'processes';
 
 function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOverrides): string[] {
   const open = matrices.filter(({ workloads, races }) => (workloads ?? races) === undefined);

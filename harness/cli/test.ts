@@ -27,7 +27,11 @@ export const test: Command = {
       .options({
         ...settingOptions,
         'accept-file': acceptFileOption,
-        jobs: { type: 'number', defaultDescription: 'one for each CPU, up to 4', describe: 'findings at a time' },
+        jobs: {
+          type: 'number',
+          defaultDescription: '1 for your own local processes, else up to 4',
+          describe: 'findings at a time',
+        },
         json: { type: 'boolean', describe: 'print one JSON object per finding' },
       }),
   async run(args) {

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { outlivesRun } from '../../environments/catalogue.ts';
+import { sharesNothing } from '../planning.ts';
 import { LocalReplayer } from '../replay/local-replayer.ts';
 import type { KeptFinding } from './kept-file.ts';
 import { KeptTester, type KeptTesterOptions } from './kept-tester.ts';
@@ -17,10 +18,13 @@ const maxDefaultJobs = 4;
 
 /** The replays of one finding never overlap, like those that measured its rate. The results are in the given order. */
 export async function testAll(findings: readonly KeptFinding[], options: TestAllOptions): Promise<KeptResult[]> {
-  const { jobs: wanted = Math.min(maxDefaultJobs, availableParallelism()), environment, onResult } = options;
-  const isExclusive = findings.some(
-    ({ replay }) => replay && outlivesRun(environment ?? replay.schedule.request.environment),
+  const { environment, onResult } = options;
+  const requests = findings.flatMap(({ replay }) =>
+    replay === undefined ? [] : { ...replay.schedule.request, ...(environment && { environment }) },
   );
+  const mayOverlap = requests.every((request) => sharesNothing({ request }));
+  const { jobs: wanted = mayOverlap ? Math.min(maxDefaultJobs, availableParallelism()) : 1 } = options;
+  const isExclusive = requests.some((request) => outlivesRun(request.environment));
   const jobs = isExclusive ? 1 : Math.max(1, Math.floor(wanted));
   await using replayer = new LocalReplayer(options.store, jobs);
   const tester = new KeptTester({ ...options, replayer });
