@@ -1,6 +1,8 @@
 import type { CiResults } from '../campaign/ci/results.ts';
+import { shortStory } from '../campaign/short-story.ts';
 import { invariantDetails } from '../report/story-text.ts';
 import { commandOf, type RunPlan } from '../run/plan.ts';
+import { replayCommand } from '../run/stored-run.ts';
 import { endOf, type RunSummary } from '../store/run-summary.ts';
 import { shellCommand } from '../support/format.ts';
 import { now } from '../support/host.ts';
@@ -14,11 +16,17 @@ export function resultsOfRun(plan: RunPlan, summary: RunSummary, startedAt: Date
   const headline = verdict === 'error' ? summary.infrastructureError! : (diagnosis?.headline ?? summary.why);
   const explanation = [...invariantDetails(invariants, diagnosis), ...notes];
   const repeat = shellCommand(commandOf(plan));
-  const details = [`seed ${summary.seed}`, `run ${summary.dir}`, `repeat ${repeat}`];
+  // The explanation of an invariant has its story.
+  const story = diagnosis === undefined || diagnosis.invariant !== undefined ? [] : shortStory(diagnosis.story);
+  const others = (diagnosis?.otherFailures ?? []).map((other) => `also ${other.kind}: ${other.headline}`);
+  const account = [...story, ...others];
+  const replay = verdict === 'violation' ? [`replay ${shellCommand(replayCommand(summary.dir))}`] : [];
+  const details = [...account, `seed ${summary.seed}`, `run ${summary.dir}`, `repeat ${repeat}`, ...replay];
+  const text = [headline, ...account].join('\n');
   return {
     title: 'faultline run',
     startedAt,
     cases: [{ group, name: nemesis, verdict, doubts: summary.doubts, seconds, headline, explanation, details }],
-    problems: verdict === 'pass' ? [] : [{ verdict, title: `${group} ${nemesis}`, text: headline, repeat }],
+    problems: verdict === 'pass' ? [] : [{ verdict, title: `${group} ${nemesis}`, text, repeat }],
   };
 }
