@@ -4,6 +4,7 @@ import type { RunningCluster } from '../cluster/environment.ts';
 import { describeExitLog, describeWaitingLog, hasError } from '../cluster/node-log.ts';
 import { slowStartAdvice } from '../cluster/ready-within.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
+import { tcpListeners } from '../network/socket-table.ts';
 import { acceptsConnections } from '../processes/node-process.ts';
 import type { WaitResult } from './readiness.ts';
 
@@ -25,7 +26,17 @@ export async function explainFailedStart(
   const logs = await Promise.all(suspects.map(async (node) => ({ node, log: await running.logOf?.(node) })));
   const { node, log } = logs.find((one) => one.log !== undefined && hasError(one.log)) ?? logs[0] ?? {};
   const quoted = log === undefined ? '' : `; ${describeWaitingLog(log, `${node}'s log`)}`;
-  return `${missing}${quoted}${slowStartAdvice(system, environment)}`;
+  const misplaced = silent.map((one) => otherAddressOf(one, running, environment)).find((one) => one !== undefined);
+  return `${missing}${misplaced === undefined ? quoted + slowStartAdvice(system, environment) : `; ${misplaced}`}`;
+}
+
+/** Describes a local node whose port is open only at another address, as `localhost` may be `::1`. */
+function otherAddressOf(node: string, { cluster }: RunningCluster, environment: string): string | undefined {
+  const endpoint = findEnvironment(environment)?.nodes === 'processes' ? cluster.addressOf?.(node) : undefined;
+  if (endpoint === undefined) return undefined;
+  const hosts = tcpListeners().flatMap(({ local }) => (local.port === endpoint.port ? local.host : []));
+  if (hosts.length === 0 || hosts.some((host) => [endpoint.host, '0.0.0.0', '::'].includes(host))) return undefined;
+  return `${node} listens on its port at ${hosts.join(' and ')}, but clients connect to ${endpoint.host}: make it listen there`;
 }
 
 /** A client that connects lazily makes a node look ready although it does not listen. */
@@ -41,6 +52,8 @@ export async function notListeningNote(
     const endpoint = cluster.addressOf?.(node);
     if (endpoint === undefined || (await acceptsConnections(endpoint))) continue;
     const log = await running.logOf?.(node);
+    const misplaced = otherAddressOf(node, running, environment);
+    if (misplaced !== undefined) return misplaced;
     if (log !== undefined)
       return `${node} counted as ready, but does not listen on its port ${endpoint.port}; ${describeWaitingLog(log)}`;
   }
