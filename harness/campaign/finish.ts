@@ -28,7 +28,8 @@ export async function finishCampaign(store: string, record: CampaignRecord): Pro
 
 /** Makes `latest` the run that the user will want to open, shrink or keep. */
 export async function markFirstFinding({ store, overview }: FinishedCampaign): Promise<void> {
-  const finding = overview.groups.map(({ smallest }) => smallest).find(isReplayable);
+  const findings = overview.groups.map(({ smallest }) => smallest).filter(isReplayable);
+  const finding = findings.find(({ isTrial }) => !isTrial) ?? findings[0];
   if (finding === undefined) return;
   await markLatest(store, join(store, finding.shrunk?.id ?? finding.id)).catch((error: unknown) => {
     if (describeDiskError(error) === undefined) throw error;

@@ -116,6 +116,7 @@ export const campaign: Command = {
     if (isMeasured && !json) logToStderr('measuring the system; a slow start or failover can take minutes');
     // Trials come before the planned runs.
     let trialPlace = 0;
+    let hasTrialFailed = false;
     const onFinding = async (trial: FinishedRun): Promise<void> => {
       const run = await kept.triage(trial, signal);
       // A trial need not have the coverage of a run.
@@ -123,7 +124,7 @@ export const campaign: Command = {
         writer.add({ ...(await campaignRun(store, writer.id, run)), place: --trialPlace });
       if (json) process.stdout.write(`${printable(JSON.stringify(jsonOf(run)))}\n`);
       else logToStderr(oneLine(`[trial] ${verdictOf(run)}  ${reasonOf(run)}`));
-      if (stopsEarly && verdictOf(run) === 'violation') found.abort();
+      hasTrialFailed ||= verdictOf(run) === 'violation';
     };
     const pace = isMeasured
       ? await measurePace(request, { executor, signal, campaign: writer.id, onFinding })
@@ -152,6 +153,8 @@ export const campaign: Command = {
     // In order, because a run may replace an earlier one.
     let writing = Promise.resolve();
     let doubt: string | undefined;
+    // A trial has one kill, so its finding may rarely recur. The first run gets its chance to show it better.
+    let firstPlan: JobPlan | undefined;
     const all = await runCampaign(timed === undefined ? plans : [], {
       more,
       admit: timed && (() => timed.admit()),
@@ -168,6 +171,7 @@ export const campaign: Command = {
       // A queue takes thousands of jobs, and all of them would have to finish.
       ...(timed && !isLocal && { maxActive: () => executor.slots + 2 }),
       onStart: (plan) => {
+        firstPlan ??= plan;
         if (timed !== undefined) writer.update(timed.recordFields());
         progress.start(plan);
       },
@@ -181,7 +185,7 @@ export const campaign: Command = {
           cutShort.add(run);
           return progress.drop(run);
         }
-        if (verdictOf(run) === 'violation' && stopsEarly) found.abort();
+        if (stopsEarly && (verdictOf(run) === 'violation' || (hasTrialFailed && run.plan === firstPlan))) found.abort();
         progress.end(run, replaces);
         const { place, repetition } = planned(run.plan);
         writing = writing.then(async () => {

@@ -167,6 +167,6 @@ function undecided(consequence: string, given: readonly Doubt[], directory: stri
 function withoutTest(finding: KeptFinding, isAccepted: boolean): Outcome {
   const why = isKeptSuspect(finding)
     ? 'it is a suspect, which no replay can prove'
-    : 'it is too rare to tell by replays whether it is fixed';
+    : 'it is too rare for replays to confirm a fix';
   return isAccepted ? { state: 'accepted', why } : { state: 'undecided', why, doubts: [doubt('few-replays', why)] };
 }

@@ -44,6 +44,8 @@ export interface RunDot {
   readonly accepted?: string[];
   /** In a campaign that has accepted findings: why the violation is none of them. */
   readonly whyNew?: string;
+  /** It measured the system before a search. */
+  readonly isTrial?: true;
   /** In a campaign, for an undecided run. */
   readonly doubts?: Doubt[];
 }
@@ -98,7 +100,7 @@ export interface FailureGroup {
   readonly fault: string | undefined;
   /** Oldest first. */
   readonly runs: readonly RunDot[];
-  /** The run with the fewest operations. */
+  /** The run with the fewest operations. A trial only if there is no other, since it replays less reliably. */
   readonly smallest: RunDot;
   /** Each of these runs has another failure as its headline. */
   readonly isSecondary?: true;
@@ -140,7 +142,8 @@ export function overviewOf(runs: readonly RunDot[]): Overview {
 function failureGroups(failures: readonly RunDot[]): FailureGroup[] {
   const groups = grouped(failures, ({ system, kind, fault }) => [system, kind, fault]).map((own) => {
     const { system, kind, fault } = own[0]!;
-    const smallest = own.reduce((smallestSoFar, run) =>
+    const ofSearch = own.filter(({ isTrial }) => !isTrial);
+    const smallest = (ofSearch.length > 0 ? ofSearch : own).reduce((smallestSoFar, run) =>
       run.operations < smallestSoFar.operations ? run : smallestSoFar,
     );
     return { system, kind, fault, runs: own, smallest };
