@@ -94,6 +94,8 @@ export class Pipe {
     if (this.#to.destroyed) this.#reset?.();
     if (this.#to.destroyed || this.link.isCut()) return;
     const nowMs = performance.now();
+    // Its timer may fire later than this one, although its bytes are due first.
+    if (this.#opposite !== undefined && this.#opposite.#queue.length > 0) this.#opposite.#pump();
     for (let head = this.#queue[0]; head !== undefined && !this.#toBlocked; head = this.#queue[0]) {
       if (head.dueMs > nowMs) {
         this.#timer = setTimeout(() => this.#pump(), Math.ceil(head.dueMs - nowMs));
