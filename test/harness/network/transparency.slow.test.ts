@@ -121,6 +121,7 @@ describe.runIf(process.platform === 'linux')('socket calls see the same as on a 
   test.each(Object.keys(proxies))('%s', async (name) => {
     const { address, play } = await startPlayer();
     const proxy = await proxies[name]!(address);
+    await new Promise(setImmediate); // it listens from the next tick on
     const fill: Step[] = [
       [0, 'fill', 0],
       [1, 'fill', 0],
