@@ -92,12 +92,12 @@ const fileTimeRules = (['stat', 'lstat', 'fstat', 'newfstatat', 'statx'] as cons
 /** `drifting` clocks change their rate during the run, and `fast` ones may. */
 export type ClockTracing = 'jumping' | 'drifting' | 'fast';
 
-/** Tracing durations stops a program at nearly every wait, and tracing file times at every `stat`. */
+/** Tracing durations stops a program at nearly every wait. */
 export const clockRules = (tracing: ClockTracing): Rule[] => [
   ...readRules,
   ...deadlineRules(tracing !== 'jumping'),
   ...(tracing === 'jumping' ? [] : durationRules),
-  ...(tracing === 'fast' ? fileTimeRules : []),
+  ...fileTimeRules,
 ];
 
 /** A submission, and a wait for completions (IORING_ENTER_GETEVENTS) with a timeout (IORING_ENTER_EXT_ARG). */
@@ -106,14 +106,16 @@ const ringCalls = [
   filter('io_uring_enter', [{ argument: 3, mask: 0x9, values: [0x9] }]),
 ];
 
-const fileTimeCalls = [
+/** These may reach a source that stays on real time. */
+const realTimeCalls = [
   filter('open', onlyReads(1)),
   filter('openat', onlyReads(2)),
-  ...(['openat2', 'utime', 'utimes', 'futimesat', 'utimensat'] as const).map((name) => filter(name)),
+  ...(['openat2', 'utime', 'utimes', 'futimesat'] as const).map((name) => filter(name)),
 ];
 
 /** The calls that `native/readings.c` inspects, whichever rule they have. */
 export const inspectedCalls = (tracing: ClockTracing): CallFilter[] => [
   ...(tracing === 'jumping' ? [] : ringCalls),
-  ...(tracing === 'fast' ? fileTimeCalls : []),
+  ...(tracing === 'fast' ? realTimeCalls : []),
+  filter('utimensat'),
 ];

@@ -7,8 +7,6 @@ import { clockRules, inspectedCalls } from './clock-calls.ts';
 import type { CallFilter, Rule } from './protocol.ts';
 import type { Interceptor, Tracer } from './tracer.ts';
 
-export const tracedClockNote = 'clock faults did not change file times';
-
 export const describeDistortion = (node: string, distortion: string): string =>
   `the tracer cannot model the clocks of ${node}: ${distortion}`;
 

@@ -15,7 +15,6 @@ import { UsageError } from '../../support/errors.ts';
 import { givenSetting } from '../../support/settings.ts';
 import { nowMs, type Time } from '../../support/time.ts';
 import { settingObstacle } from '../../tracer/build.ts';
-import { tracedClockNote } from '../../tracer/traced-clock.ts';
 import { mergeDiskNotes } from '../../tracer/traced-disks.ts';
 import type { TracerAction, TracerCalls, TracerReport, TracerSettings } from './tracer-calls.ts';
 
@@ -126,8 +125,7 @@ export class ContainerTracers {
   get notes(): string[] {
     if (this.fallbackNote !== undefined) return [this.fallbackNote];
     const ofDisks = [...this.#reports.values()].flatMap(({ disk }) => disk?.notes ?? []);
-    const ofClocks = this.#traces.clock && this.#options.plan.traced?.fast === undefined ? [tracedClockNote] : [];
-    return [...ofClocks, ...mergeDiskNotes([...this.#earlierNotes, ...ofDisks])];
+    return mergeDiskNotes([...this.#earlierNotes, ...ofDisks]);
   }
 
   get capabilities(): Partial<Cluster> {

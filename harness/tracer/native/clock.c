@@ -100,19 +100,43 @@ static long correct_shift(int clock, long now_ns) {
 
 bool has_fast_clocks(void) { return timeline.speed > 1; }
 
-// Returns false for an earlier time than the origin, and for the special values of utimensat.
-static bool scale_since_origin(struct timespec *time, long factor, long divisor) {
-  __int128 origin_ns = timeline.origins_ns[CLOCK_REALTIME];
-  __int128 elapsed_ns = (__int128)time->tv_sec * NS + time->tv_nsec - origin_ns;
-  if ((unsigned long)time->tv_nsec >= NS || elapsed_ns <= 0) return false;
-  __int128 scaled_ns = origin_ns + (elapsed_ns * factor + divisor - 1) / divisor;
-  *time = (struct timespec){MIN(scaled_ns / NS, LONG_MAX), scaled_ns % NS};
+// How the wall clock has related to real time, oldest first.
+static struct period { long since_ns, shift_ns, drift_ppm; } *periods;
+static int period_count;
+
+static void begin_period(void) {
+  periods = realloc(periods, (period_count + 1) * sizeof *periods);
+  if (!periods) fail("out of memory");
+  periods[period_count++] = (struct period){shared->clocks[CLOCK_REALTIME].since_ns,
+                                            shared->clocks[CLOCK_REALTIME].shift_ns, shared->drift_ppm};
+}
+
+static bool set_time(struct timespec *time, __int128 ns) {
+  if (ns < 0) return false;
+  *time = (struct timespec){MIN(ns / NS, LONG_MAX), ns % NS};
   return true;
 }
 
-// Files keep real times, so that all nodes and incarnations read the same ones.
-bool to_timeline(struct timespec *time) { return scale_since_origin(time, timeline.speed, 1); }
-bool from_timeline(struct timespec *time) { return scale_since_origin(time, 1, timeline.speed); }
+// Files keep real times. A node sees what its clock read then. Returns false if the time needs no change.
+bool to_node_time(struct timespec *time) {
+  __int128 real = (__int128)time->tv_sec * NS + time->tv_nsec;
+  for (int at = period_count - 1; at >= 0; at--) {
+    __int128 elapsed = real - periods[at].since_ns;
+    if (elapsed > 0) return set_time(time, real + periods[at].shift_ns + elapsed * periods[at].drift_ppm / MILLION);
+  }
+  return false;
+}
+
+// Finds the latest moment at which the clock read this time. A time that it skipped becomes the moment of that jump.
+bool from_node_time(struct timespec *time) {
+  if ((unsigned long)time->tv_nsec >= NS) return false; // UTIME_NOW and UTIME_OMIT
+  __int128 read = (__int128)time->tv_sec * NS + time->tv_nsec, end = (__int128)LONG_MAX * NS;
+  for (int at = period_count - 1; at >= 0; end = periods[at--].since_ns) {
+    __int128 elapsed = read - periods[at].since_ns - periods[at].shift_ns, rate = MILLION + periods[at].drift_ppm;
+    if (elapsed > 0) return set_time(time, MIN(periods[at].since_ns + (elapsed * MILLION + rate - 1) / rate, end));
+  }
+  return read > end && set_time(time, end);
+}
 
 // Must precede the start of the program. The origin is on the wall clock, which containers share with their host.
 void set_speed(long speed, long origin_ms) {
@@ -123,6 +147,7 @@ void set_speed(long speed, long origin_ms) {
     long offset_ns = clock == CLOCK_REALTIME ? 0 : real_ns(clock) - real_ns(CLOCK_REALTIME);
     shared->clocks[clock].since_ns = timeline.origins_ns[clock] = origin_ms * MILLION + offset_ns;
   }
+  begin_period();
 }
 
 static long error_ns(int clock) {
@@ -148,6 +173,7 @@ void set_clocks(long jump_ns, long drift_ppm, bool resets) {
     shared->clocks[clock].shift_ns = shift_ns;
   }
   shared->drift_ppm = drift_ppm;
+  begin_period();
   __atomic_add_fetch(&shared->version, 1, __ATOMIC_SEQ_CST);
 }
 

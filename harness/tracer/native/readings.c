@@ -10,7 +10,7 @@ static void convert_file_times(pid_t id, long address, int count) {
   struct timespec times[STATX_TIMES];
   if (!read_memory(id, address, times, count * sizeof *times)) return;
   bool has_changed = false;
-  for (int at = 0; at < count; at++) has_changed |= to_timeline(&times[at]);
+  for (int at = 0; at < count; at++) has_changed |= to_node_time(&times[at]);
   if (has_changed) write_memory(id, address, times, count * sizeof *times);
 }
 
@@ -118,9 +118,9 @@ void detect_real_time(const struct thread *thread) {
 // Returns the address of the real times for a call of utimensat, or 0 if its own will do.
 long real_file_times(struct thread *thread) {
   struct timespec times[2];
-  if (thread->saved.call != SYS_utimensat || !has_fast_clocks()) return 0;
+  if (thread->saved.call != SYS_utimensat) return 0;
   if (!read_memory(thread->id, thread->saved.arguments[2], times, sizeof times)) return 0;
-  bool has_changed = from_timeline(&times[0]);
-  has_changed |= from_timeline(&times[1]);
+  bool has_changed = from_node_time(&times[0]);
+  has_changed |= from_node_time(&times[1]);
   return has_changed ? fill_slot(thread, times) : 0;
 }

@@ -57,6 +57,28 @@ describe.runIf(canTrace)('fast clocks', () => {
     expect([await ask(''), clock.distortion]).toEqual(['done', undefined]);
   });
 
+  test.each([1, 10])('at speed %d, a file has the time of the clock at its change, also under skew', async (speed) => {
+    const clock = speed === 1 ? new TracedClock(realTime()) : fastClock(speed);
+    const { ask } = await startTraced(python, scratchDirectory(), clock);
+    const times = new Map<string, string>();
+    const timeOf = (name: string) => ask(`result = os.stat("${name}").st_mtime_ns`);
+    for (const jumpMs of [0, 3_600_000, -86_400_000]) {
+      await clock.jump(jumpMs);
+      // The kernel takes file times from a clock that lags by a tick.
+      const before = Number(await ask(`import os, time; time.sleep(0.05 * ${speed}); result = time.time()`));
+      const after = Number(await ask(`open("f${jumpMs}", "w").close(); result = time.time()`));
+      const time = await timeOf(`f${jumpMs}`);
+      expect(Number(time) / 1e9).toBeGreaterThan(before - 0.05 * speed);
+      expect(Number(time) / 1e9).toBeLessThanOrEqual(after);
+      times.set(`f${jumpMs}`, time);
+      const set = await ask(
+        `open("set", "w").close(); os.utime("set", (0, ${after})); result = os.stat("set").st_mtime`,
+      );
+      expect(Number(set)).toBeCloseTo(after);
+    }
+    for (const [name, time] of times) expect(await timeOf(name)).toBe(time);
+  });
+
   test('name a source that stays on real time, once it is used', async () => {
     const clock = fastClock(10);
     const { ask } = await startTraced(python, scratchDirectory(), clock);

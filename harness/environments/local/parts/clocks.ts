@@ -3,7 +3,7 @@ import type { Clocks, Cluster, HitObserver, NodeName } from '../../../../nemesis
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { observeClockReads } from '../../../cluster/misses.ts';
 import type { Time } from '../../../support/time.ts';
-import { describeDistortion, TracedClock, tracedClockNote } from '../../../tracer/traced-clock.ts';
+import { describeDistortion, TracedClock } from '../../../tracer/traced-clock.ts';
 import { traceableNodes } from '../tracer-choice.ts';
 
 /** The hooks take precedence. */
@@ -63,7 +63,6 @@ export class TracedClocks {
   get notes(): string[] {
     if (this.#clocks.size === 0 || this.#isFast) return [];
     const spared = this.#nodes.filter((node) => !this.#clocks.has(node));
-    const ofSpared = spared.length > 0 ? [`clock faults left out mocks and containers: ${spared.join(', ')}`] : [];
-    return [tracedClockNote, ...ofSpared];
+    return spared.length > 0 ? [`clock faults left out mocks and containers: ${spared.join(', ')}`] : [];
   }
 }
