@@ -6,6 +6,8 @@ import type { Host, HostMessage, HostNodeState, NodeExit } from './host.ts';
 
 export interface HostEvents {
   ended(end: NodeExit): void;
+  /** The node has started to listen, or has stopped. */
+  listeningChanged(): void;
 }
 
 const noNode: HostNodeState = { state: 'gone', isListening: false };
@@ -23,7 +25,9 @@ export class HostHandle extends ContainerRpc<Host, HostMessage> {
     const log = limitedLogStream(logPath);
     handle.logClosed = new Promise((resolve) => log.once('close', resolve));
     await handle.start(log, (message) => {
+      const hasChanged = message.isListening !== handle.#nodeState.isListening;
       handle.#nodeState = { state: message.state, isListening: message.isListening };
+      if (hasChanged) events.listeningChanged();
       if (message.kind === 'ended') events.ended(message);
       else if ('connection' in message) handle.tunnel.receive(message);
     });

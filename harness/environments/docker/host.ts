@@ -135,6 +135,8 @@ export interface LinkCalls {
    */
   dropFrom(senders: readonly NodeName[], oneWay: readonly NodeName[]): Promise<void>;
   directTraffic(): Promise<DirectTraffic[]>;
+  /** While a peer is down, the proxies refuse connections to it. */
+  setDown(peer: NodeName, isDown: boolean): Promise<void>;
   /** Stalls exactly these links, as far as they pass through this host. */
   stall(links: readonly Link[]): Promise<void>;
   /** Shapes these links, as far as they pass through this host. Other links are unchanged. */

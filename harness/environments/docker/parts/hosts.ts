@@ -175,10 +175,20 @@ export class Hosts {
       privileges,
     });
     const ended = (exit: NodeExit): void => onNodeExit(node, exit);
-    return HostHandle.start(container, this.logPathOf(node), { ended }).catch(async (error: unknown) => {
-      await removeContainer(container).catch(() => undefined);
-      throw error;
-    });
+    const listeningChanged = (): void => this.#announce(node);
+    return HostHandle.start(container, this.logPathOf(node), { ended, listeningChanged }).catch(
+      async (error: unknown) => {
+        await removeContainer(container).catch(() => undefined);
+        throw error;
+      },
+    );
+  }
+
+  /** The proxies of its peers must refuse connections to a node that is down. */
+  #announce(node: NodeName): void {
+    const isDown = !this.isListening(node);
+    // A host that cannot respond is reported as `failure`.
+    for (const [peer, { rpc }] of this.#handles) if (peer !== node) rpc.setDown(node, isDown).catch(() => undefined);
   }
 
   #handleOf(node: NodeName): HostHandle {

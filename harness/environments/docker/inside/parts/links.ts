@@ -1,6 +1,8 @@
 /** The firewall and the proxies of one host. */
+
 import type { Link, NodeName } from '../../../../../nemesis/cluster.ts';
 import { stream } from '../../../../../nemesis/random.ts';
+import type { Address } from '../../../../client/http-transport.ts';
 import { peerPortsOf } from '../../../../cluster/ports.ts';
 import { startEchoServer } from '../../../../network/echo-server.ts';
 import { Gate } from '../../../../network/gate.ts';
@@ -22,6 +24,10 @@ export class HostLinks {
   /** All outbound links and, for systems that use a connection in both directions, the inbound ones. */
   readonly #proxies = new Map<string, LinkProxy>();
   readonly #outbound: ProxiedLink[] = [];
+  readonly #gates: { readonly peer: NodeName; readonly gate: Gate; readonly to: Address }[] = [];
+  readonly #down = new Set<NodeName>();
+  #dropped: readonly NodeName[] = [];
+  #stalled: readonly NodeName[] = [];
 
   constructor(role: Assignment) {
     this.#role = role;
@@ -44,6 +50,7 @@ export class HostLinks {
         const gate = await Gate.open(loopback, () => ({ forward: outbound, reverse: inbound }));
         const to = { host, port };
         gate.setTarget(to);
+        this.#gates.push({ peer, gate, to });
         redirects.push({ to, through: gate.port });
       }
     }
@@ -64,6 +71,8 @@ export class HostLinks {
       const { addresses, program } = this.#role;
       const addressOf = (node: NodeName): string => defined(addresses[node], 'every node has a host');
       const port = program === undefined ? peerPort : undefined;
+      this.#dropped = senders;
+      this.#updateGates();
       await this.#firewall.dropFrom(senders.map(addressOf), port, oneWay.map(addressOf));
     },
     directTraffic: async () => {
@@ -75,7 +84,15 @@ export class HostLinks {
         activity: packets,
       }));
     },
+    setDown: async (peer, isDown) => {
+      if (isDown) this.#down.add(peer);
+      else this.#down.delete(peer);
+      this.#updateGates();
+    },
     stall: async (links) => {
+      const { name: own } = this.#role;
+      this.#stalled = links.flatMap(({ from, to }) => (from === own ? [to] : to === own ? [from] : []));
+      this.#updateGates();
       const stalled = new Set(links.map(linkName));
       for (const [name, proxy] of this.#proxies) proxy.cut(stalled.has(name));
     },
@@ -85,6 +102,14 @@ export class HostLinks {
     control: async (request) => controlProxies(this.#outbound, request),
     probe: (receiver, request) => sendProbe({ ...request, address: { host: loopback, port: this.#portTo(receiver) } }),
   };
+
+  /** No refusal gets through a cut. */
+  #updateGates(): void {
+    for (const { peer, gate, to } of this.#gates) {
+      const isCut = this.#dropped.includes(peer) || this.#stalled.includes(peer);
+      gate.setTarget(this.#down.has(peer) && !isCut ? undefined : to);
+    }
+  }
 
   /** Delay and loss are applied in a proxy, because few kernels have netem. */
   async #openProxy(link: Link): Promise<LinkProxy> {
