@@ -61,6 +61,7 @@ export function describeFaultEnd(
 /** The short form of `describeNodeState`, where it is not the name of the state: `cannot receive`. */
 export function labelOf({ actions: [first], followsCrash }: FaultEpisode, node: string): string | undefined {
   if (followsCrash) return 'crashed';
+  if (first?.kind === 'kill' && first.graceMs !== undefined) return 'stopped';
   if (isOnConnections(first)) return disruptionLabel(first);
   return first?.kind === 'cut' ? isolationLabel(node, first.links) : undefined;
 }

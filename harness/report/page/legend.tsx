@@ -4,8 +4,11 @@ import type { FaultRow } from './timeline/fault-rows.ts';
 
 export function Legend(props: { readonly faultRows: readonly FaultRow[]; readonly violation: boolean }) {
   const colours = useColours();
-  const kinds = new Set(props.faultRows.flatMap(({ bars }) => bars.map(({ what }) => what)));
-  const colourOf = new Map([...kinds].map((what) => [what, colours.fault(what)]));
+  const bars = props.faultRows.flatMap((row) => row.bars);
+  const colourOf = new Map(bars.map(({ what }) => [what, colours.fault(what)]));
+  // A node that is down may also have crashed, or have been stopped with SIGTERM.
+  const ways = new Set(bars.flatMap(({ what, label = what }) => (what === 'killed' ? [label] : [])));
+  const names: Readonly<Record<string, string>> = { 'cut off': 'partitioned', killed: [...ways].join(' or ') };
   if (props.faultRows.some(({ leaderIntervals }) => leaderIntervals.length > 0)) colourOf.set('leader', colours.leader);
   return (
     <ul class="legend" aria-label="Colours">
@@ -21,8 +24,7 @@ export function Legend(props: { readonly faultRows: readonly FaultRow[]; readonl
       )}
       {[...colourOf].map(([what, background]) => (
         <li key={what}>
-          <span class={what === 'leader' ? 'dot line' : 'dot'} style={{ background }} />{' '}
-          {what === 'cut off' ? 'partitioned' : what}
+          <span class={what === 'leader' ? 'dot line' : 'dot'} style={{ background }} /> {names[what] ?? what}
         </li>
       ))}
     </ul>
