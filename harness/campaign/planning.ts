@@ -4,6 +4,7 @@ import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import { builtInSystems } from '../config/built-in-systems.ts';
 import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
+import { withoutSecrets } from '../config/secret-options.ts';
 import { systemNamed } from '../config/systems.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
@@ -251,7 +252,7 @@ function flagsOf({ settings = {}, ...overrides }: CampaignOverrides): (readonly 
     '--failover': settings.failover,
     '--ready-within': settings['ready-within'],
     '--bug': settings.bugs,
-    '--option': Object.entries(settings.options ?? {}).map(([name, value]) => `${name}=${value}`),
+    '--option': Object.entries(withoutSecrets(settings.options ?? {})).map(([name, value]) => `${name}=${value}`),
     '--isolation': overrides.isolation,
     '--request-timeout': overrides.requestTimeout,
     '--progress-within': overrides.progressWithin,

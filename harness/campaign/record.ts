@@ -32,6 +32,7 @@ const campaignRun = z.object({
   explanation: z.array(z.string()).exactOptional(),
   /** See `RunDot`. */
   story: z.array(z.string()).exactOptional(),
+  instruments: z.string().exactOptional(),
   shrunk: z
     .object({
       id: z.string().exactOptional(),

@@ -24,6 +24,7 @@ import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { oneLine, printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
+import { checkInstruments } from './campaign-instruments.ts';
 import { KeptInCampaign } from './campaign-kept.ts';
 import { campaignOptions, runSettings, toleratedShareIn } from './campaign-options.ts';
 import { printPlan } from './campaign-plan.ts';
@@ -199,8 +200,11 @@ export const campaign: Command = {
     const ended = all.filter((run) => !cutShort.has(run));
     const expected = found.signal.aborted ? ended.map(({ plan }) => planned(plan)) : (timed?.expectedAtEnd() ?? runs);
     writer.update(timed?.recordFields(expected) ?? { planned: expected.length });
-    const { record, infrastructureError } = await writer.end(now());
+    const { record: written, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
+    const mayReplay = isLocal && infrastructureError === undefined;
+    const record = mayReplay ? await checkInstruments(written, store, interrupt.signal) : written;
+    if (record !== written) await writeCampaignRecord(store, record);
     let done = await finishCampaign(store, record);
     endExecution(checkpoint, executor, interrupt.signal.aborted);
     if (shrinkMs !== undefined && infrastructureError === undefined) {

@@ -4,6 +4,7 @@ import type { SearchSettings } from '../campaign/crash/search.ts';
 import { parseShard } from '../campaign/shard.ts';
 import { atLeastOne } from '../campaign/simulate/seeds.ts';
 import { type CrashFault, crashFaults, listPoints } from '../config/crash-point.ts';
+import { withoutSecretOptions } from '../config/secret-options.ts';
 import { systemNamed } from '../config/systems.ts';
 import { toleratesAnyMinority } from '../run/availability/needs.ts';
 import { replicasOf, replicatedNodes } from '../run/crash/crash-plan.ts';
@@ -100,7 +101,7 @@ function faultsIn(nemesis: string): CrashFault[] {
 
 /** The command that repeats the whole search, even if this is one shard of it. */
 export function commandOfSearch({ observation, faults, filter, occurrences, accept }: SearchSettings): string[] {
-  const { at: _, ...request } = observation;
+  const { at: _, ...request } = withoutSecretOptions(observation);
   const [, ...flags] = argumentsOf({ ...request, nemesis: faults.join(','), ...(filter && { at: filter }) });
   if (occurrences > 0) flags.push('--occurrences', String(occurrences));
   return ['npx', 'faultline', 'crash', ...flags, ...accept.flatMap((title) => ['--accept', title])];

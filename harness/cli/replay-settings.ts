@@ -1,6 +1,8 @@
 /** Applies the flags of `replay` to a stored run. */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, isAbsolute, join, relative, sep } from 'node:path';
+import { withKnownSecrets } from '../config/secret-options.ts';
 import { isSystemPath } from '../config/systems.ts';
 import { plan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
@@ -22,7 +24,7 @@ export function replayRequest(stored: RunRequest, name: string, args: Args): Run
   const { options = {}, bugs = [], isolation, requestTimeout, progressWithin } = givenSettings(args);
   const environment = text(args, 'environment') ?? stored.environment;
   let request: RunRequest = {
-    ...stored,
+    ...withKnownSecrets(stored, options),
     system,
     environment,
     ...(requestTimeout && { requestTimeout }),

@@ -16,6 +16,7 @@ import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
 import type { CrashPlan } from '../config/crash-point.ts';
 import type { Definitions } from '../config/definition-file.ts';
+import type { Network } from '../config/request.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { TracedCalls } from '../config/traced-calls.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
@@ -38,6 +39,8 @@ export interface ClusterPlan {
   readonly compose?: ResolvedCompose | undefined;
   /** Present if the nodes speak Maelstrom's protocol. */
   readonly protocol?: MaelstromProtocol | undefined;
+  /** For local processes. Default: `proxies`. */
+  readonly network?: Network | undefined;
   /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
   readonly proxiesNodes?: boolean;
   /** If set, the run's faults use only these, and an environment may omit what makes others costly. */

@@ -5,6 +5,10 @@ import type { ResolvedCompose } from './compose-project.ts';
 import type { CrashPlan } from './crash-point.ts';
 import type { SystemReference } from './systems.ts';
 
+/** How local nodes reach each other. With `direct`, faultline is not in between, so links get no faults. */
+export const networks = ['proxies', 'direct'] as const;
+export type Network = (typeof networks)[number];
+
 /** A run as the user requested it: the options of `faultline run`, or the fields of a campaign file. */
 export interface RunRequest {
   readonly system: string;
@@ -15,6 +19,8 @@ export interface RunRequest {
   /** A swarm or the default campaign chose `nemesis`. As with `all`, a fault that does not apply is then skipped. */
   readonly hasDrawnFaults?: true;
   readonly environment: string;
+  /** Only for local processes. By default, the run chooses. */
+  readonly network?: Network;
   readonly nodes: number;
   readonly concurrency: string;
   readonly rate: number;

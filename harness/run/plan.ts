@@ -14,6 +14,7 @@ import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
 import { declaredOptionName, documentedOptionName } from '../config/option-aliases.ts';
 import type { RunPlan, RunRequest } from '../config/request.ts';
+import { hiddenValue, rememberSecrets, withoutSecretOptions } from '../config/secret-options.ts';
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
 import { serviceProvider } from '../databases/services/provide.ts';
 import { environmentNamed, environments, outlivesRun, requireField } from '../environments/catalogue.ts';
@@ -71,6 +72,7 @@ export function defaultsFor(system: string, workload = 'requests'): Partial<RunR
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);
+  requireSecrets(request);
   const named = system.maelstrom === undefined ? workloadNamed(request.workload) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
   requireSpeed(request, system);
@@ -139,6 +141,15 @@ export function plan(request: RunRequest): RunPlan {
         }
       : {}),
   };
+}
+
+function requireSecrets(request: RunRequest): void {
+  const [hidden] = Object.entries(request.options).find(([, value]) => value === hiddenValue) ?? [];
+  if (hidden !== undefined)
+    throw new UsageError(
+      `option '${hidden}' is a secret, so its value was not stored; add ${setting('option', `${hidden}=VALUE`)}`,
+    );
+  rememberSecrets(request);
 }
 
 /** The system with the timeouts, the progress bound and the speed of the request. @throws UsageError */
@@ -355,7 +366,7 @@ function fail(error: UsageError): never {
 /** The command that repeats this run. */
 export const commandOf = (plan: RunPlan): string[] => [
   ...['npx', 'faultline'],
-  ...argumentsOf({ ...plan.request, nodes: plan.nodes.length, bugs: plan.bugs }),
+  ...argumentsOf({ ...withoutSecretOptions(plan.request), nodes: plan.nodes.length, bugs: plan.bugs }),
 ];
 
 /** The arguments of `faultline` that repeat this run. */
@@ -372,6 +383,7 @@ export function argumentsOf(request: RunRequest): string[] {
     ...(request.isolation === undefined ? [] : ['--isolation', request.isolation]),
     ...(request.requestTimeout === undefined ? [] : ['--request-timeout', request.requestTimeout]),
     ...(request.progressWithin === undefined ? [] : ['--progress-within', request.progressWithin]),
+    ...(request.network === undefined ? [] : ['--network', request.network]),
     ...(request.speed === undefined ? [] : ['--speed', String(request.speed)]),
     ...(request.failover === undefined ? [] : ['--failover', request.failover]),
     ...(request.readyWithin === undefined ? [] : ['--ready-within', request.readyWithin]),

@@ -1,6 +1,7 @@
 import { relative, resolve } from 'node:path';
 import type { FaultReport, NemesisReport } from '../../nemesis/nemesis.ts';
 import { servingRole, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
+import { withoutSecrets } from '../config/secret-options.ts';
 import type { FaultRecord, Phase, RunRecord, ScheduleStep, SkippedFault } from '../store/run-record.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { nsPerMs, nsPerSecond } from '../support/time.ts';
@@ -42,7 +43,7 @@ export function recordOf(state: RunState): RunRecord {
     ...(plan.system.speed !== undefined && { speed: plan.system.speed }),
     seed: plan.seed,
     bugs: [...plan.bugs],
-    options: { ...plan.options, ...plan.workloadOptions },
+    options: withoutSecrets({ ...plan.options, ...plan.workloadOptions }),
     ...(plan.isolation === undefined ? {} : { isolation: plan.isolation }),
     ...(plan.system.reads && { reads: plan.system.reads }),
     startedAt: startedAt.toISOString(),

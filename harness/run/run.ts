@@ -315,6 +315,7 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal, sc
     seed,
     clientProcesses,
     journal,
+    network: plan.request.network,
     protocol: workload.maelstrom,
     crash: plan.crash,
     // A schedule may have been edited.

@@ -1,3 +1,4 @@
+import { withKnownSecrets } from '../config/secret-options.ts';
 import { UsageError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
 import { readTextFile } from '../support/text-file.ts';
@@ -7,5 +8,5 @@ import { parseSchedule, type Schedule } from './schedule.ts';
 export function readSchedule(file: string): Schedule {
   const read = parseSchedule(readTextFile(file, 'schedule'));
   if ('problem' in read) throw new UsageError(`${file} is not a schedule: ${oneLine(read.problem)}`);
-  return read.schedule;
+  return { ...read.schedule, request: withKnownSecrets(read.schedule.request) };
 }

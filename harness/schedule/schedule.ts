@@ -13,7 +13,7 @@ import { compilePattern } from '../../nemesis/fault-list.ts';
 import type { AwaitedElection, RecordedStep } from '../../nemesis/step.ts';
 import { type RecordedTrigger, triggerAims } from '../../nemesis/trigger.ts';
 import { isNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
-import type { RunRequest } from '../config/request.ts';
+import { networks, type RunRequest } from '../config/request.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
 
 /** A client operation, issued at `atMs` or as soon as the client is free. */
@@ -119,6 +119,7 @@ const request = z.strictObject({
   at: z.string().exactOptional(),
   hasDrawnFaults: z.literal(true).exactOptional(),
   environment: z.string(),
+  network: z.enum(networks).exactOptional(),
   nodes: z.number(),
   concurrency: z.string(),
   rate: z.number(),

@@ -1,6 +1,7 @@
 import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { walkIn } from '../../nemesis/fault-list.ts';
+import { withoutSecretOptions } from '../config/secret-options.ts';
 import { type Schedule, serialiseSchedule } from '../schedule/schedule.ts';
 import { temporaryBeside, writeFileAtomic } from './atomic-file.ts';
 import { compactTime, fileName, files, latest } from './names.ts';
@@ -52,7 +53,10 @@ export const writeRunRecord = (directory: string, record: RunRecord): Promise<vo
 export const writeVerdictRecord = (directory: string, record: VerdictRecord): Promise<void> =>
   writeFileAtomic(join(directory, files.verdict), serialise(record));
 export const writeSchedule = (directory: string, schedule: Schedule): Promise<void> =>
-  writeFileAtomic(join(directory, files.schedule), serialiseSchedule(schedule));
+  writeFileAtomic(
+    join(directory, files.schedule),
+    serialiseSchedule({ ...schedule, request: withoutSecretOptions(schedule.request) }),
+  );
 export const readRunRecord = (directory: string): Promise<ReadResult<RunRecord>> =>
   readRecord(join(directory, files.run), parseRunRecord);
 export const readVerdictRecord = (directory: string): Promise<ReadResult<VerdictRecord>> =>

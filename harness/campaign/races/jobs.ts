@@ -1,5 +1,7 @@
 /** Turns a plan of races into jobs, and a job back into a plan. */
+
 import { configArguments } from '../../config/in-use.ts';
+import { withoutSecrets } from '../../config/secret-options.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
 import { digestOfSource, type RecordingRequest } from '../../race/derive/record/source.ts';
 import type { RacePlan, RaceRequest } from '../../race/plan.ts';
@@ -66,6 +68,6 @@ export function commandOfJob(plan: JobPlan): string[] {
   const timeout = requestTimeout === undefined ? [] : ['--request-timeout', requestTimeout];
   const where = ['--system', system, '--environment', environment];
   const search = ['--nemesis', nemesis, '--preemptions', `${preemptions}`, '--time-limit', timeLimit, ...timeout];
-  const assignments = Object.entries(options).flatMap((option) => ['--option', option.join('=')]);
+  const assignments = Object.entries(withoutSecrets(options)).flatMap((option) => ['--option', option.join('=')]);
   return ['npx', 'faultline', 'race', race!, ...where, ...search, ...assignments, ...configArguments()];
 }

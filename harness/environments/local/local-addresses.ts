@@ -68,11 +68,13 @@ export class LocalAddresses {
   }
 
   privateAddress(link: Link): string {
+    if (this.#plan.network === 'direct') return this.#gateTo(this.portsOf(link.to).clientPort);
     return this.#proxyAddress(this.#intercepted.portOf(link) ?? this.#supervisor().privateGate(link).port);
   }
 
   #gateTo(port: number): string {
-    return this.#proxyAddress(this.#plan.system.processes?.direct ? port : this.#supervisor().gateTo(port).port);
+    const isDirect = this.#plan.system.processes?.direct || this.#plan.network === 'direct';
+    return this.#proxyAddress(isDirect ? port : this.#supervisor().gateTo(port).port);
   }
 
   #proxyAddress(port: number): string {

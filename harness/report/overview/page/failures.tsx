@@ -64,7 +64,8 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
 function Account({ run, isSecondary }: { readonly run: RunDot; readonly isSecondary: boolean }) {
   const { path } = useContext(Store);
   const { shrunk } = run;
-  const story = (shrunk?.id === undefined ? run.story : shrunk.story) ?? [];
+  const events = (shrunk?.id === undefined ? run.story : shrunk.story) ?? [];
+  const story = run.instruments === undefined ? events : [...events, run.instruments];
   const command = nextCommand(run, (id) => (path === undefined ? id : `${path}/${id}`), isSecondary);
   return (
     <>

@@ -1,0 +1,42 @@
+import { globSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { faultline, temporaryStore } from '../../support/command-line.ts';
+
+const system = join(import.meta.dirname, '../../testdata/systems/forwarding/system.yaml');
+const load = '--workload register --nemesis none --rate 100 --time-limit 2s --seed 1'.split(' ');
+
+function newStore() {
+  const store = temporaryStore();
+  onTestFinished(store.remove);
+  return store.path;
+}
+
+const campaign = (store: string, ...flags: string[]) =>
+  faultline('campaign', '--system', system, ...load, '--store', store, ...flags);
+
+test.each([
+  ['always', /It showed again without faults, proxies and tracer/],
+  ['behind-proxy', /did not show in one replay without proxies and\s+tracer/],
+])('a campaign keeps the finding of the defect %s, and says whether it needs the proxies', async (defect, line) => {
+  const { code, stdout } = await campaign(newStore(), '--option', `defect=${defect}`);
+  expect(stdout).toMatch(line);
+  expect(code).toBe(1);
+});
+
+test('a password in an option is neither stored nor printed, and a replay asks for it', async () => {
+  const store = newStore();
+  const password = 'correct-horse-battery';
+  const options = ['--option', 'defect=always', '--option', `password=${password}`];
+  const { stdout, stderr } = await campaign(store, ...options, '--junit', join(store, 'junit.xml'));
+  expect(stdout).toContain('It showed again');
+  expect(stdout + stderr).not.toContain(password);
+  const paths = globSync(join(store, '**/*')).filter((path) => statSync(path).isFile());
+  expect(paths.filter((path) => path.endsWith('schedule.json'))).not.toEqual([]);
+  expect(paths.filter((path) => readFileSync(path, 'latin1').includes(password))).toEqual([]);
+
+  const without = await faultline('replay', 'latest', '--store', store);
+  expect([without.code, without.stderr]).toEqual([64, expect.stringContaining('--option password=VALUE')]);
+  const given = await faultline('replay', 'latest', '--store', store, '--option', `password=${password}`);
+  expect(given.code, given.stderr).toBe(1);
+});
