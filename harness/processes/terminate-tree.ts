@@ -4,8 +4,6 @@ import { textOf } from '../support/process-scan.ts';
 import { processState, send, statFieldsOf } from '../support/process-table.ts';
 
 const pollMs = 10;
-/** A parent with a handler may have passed the signal on, and many servers take a second one as an order to abort. */
-const forwardedMs = 1000;
 const sigtermBit = 1n << 14n;
 
 function catchesSigterm(pid: number): boolean {
@@ -27,6 +25,8 @@ export async function terminateTree(
   const treeOf = (pid: number): number[] => [pid, ...(childrenOf.get(pid) ?? []).flatMap(treeOf)];
   const running = new Set(treeOf(root));
   const catching = new Set([...running].filter(catchesSigterm));
+  // A parent with a handler may have passed the signal on, and many servers take a second one as an order to abort.
+  const forwardedMs = graceMs / 2;
   const dueMs = new Map([[root, 0]]);
   for (let waitedMs = 0; waitedMs <= graceMs && !signal.aborted; waitedMs += pollMs) {
     for (const pid of running) {
@@ -38,7 +38,8 @@ export async function terminateTree(
           dueMs.set(child, waitedMs + (catching.has(pid) ? forwardedMs : 0));
       } else if (waitedMs >= (dueMs.get(pid) ?? Infinity)) {
         dueMs.delete(pid);
-        send(pid, 'SIGTERM');
+        // A handler that has removed itself has had the signal.
+        if (!catching.has(pid) || catchesSigterm(pid)) send(pid, 'SIGTERM');
       }
     }
     if (running.size === 0) return true;
