@@ -29,6 +29,7 @@ const withoutExeca = [
   'harness/environments/docker/inside/parts/processes.ts',
   'harness/environments/docker/inside/written-files.ts',
   'harness/network/chains.ts',
+  'harness/network/hosts/namespace.ts',
   'harness/package/node/select.js',
   'harness/simulator/runtime/builtins/refused-apis.ts',
   'harness/simulator/runtime/threads/fork.ts',

@@ -4,6 +4,7 @@ import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import { fields } from '../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
 import { defaultSystem } from '../config/default-system.ts';
+import { networks } from '../config/request.ts';
 import { systemNamed } from '../config/systems.ts';
 import { planRaces, raceDefaults } from '../race/plan.ts';
 import {
@@ -48,6 +49,7 @@ const matrix = fields({
   preemptions: numeral.optional(),
   nemeses: oneOrMore.optional(),
   environment: z.string().optional(),
+  network: z.enum(networks).optional(),
   nodes: numeral.optional(),
   concurrency: scalar.optional(),
   rate: numeral.optional(),
@@ -74,6 +76,7 @@ export type RunSettings = Pick<
   Matrix,
   | 'workloads'
   | 'nemeses'
+  | 'network'
   | 'nodes'
   | 'concurrency'
   | 'rate'
@@ -190,6 +193,7 @@ function cellsOf(given: Matrix, overrides: CampaignOverrides): Omit<RunRequest, 
     options: given.options ?? {},
     ...(requestTimeout !== undefined && { requestTimeout }),
     ...(progressWithin !== undefined && { progressWithin }),
+    ...(given.network !== undefined && { network: given.network }),
     ...(given.speed !== undefined && { speed: given.speed }),
     ...(given.failover !== undefined && { failover: given.failover }),
     ...(given['ready-within'] !== undefined && { readyWithin: given['ready-within'] }),

@@ -242,6 +242,7 @@ function flagsOf({ settings = {}, ...overrides }: CampaignOverrides): (readonly 
   const values = {
     '--system': overrides.system,
     '--environment': overrides.environment,
+    '--network': settings.network,
     '--workload': settings.workloads,
     '--nemesis': settings.nemeses,
     '--nodes': settings.nodes,

@@ -8,8 +8,10 @@ import { executionOptions } from './execution.ts';
 import { acceptFileOption } from './kept-options.ts';
 import {
   environmentOption,
+  givenNetwork,
   givenOptions,
   groupRunOptions,
+  networkOption,
   outputOptions,
   paceOptions,
   progressWithinOption,
@@ -39,6 +41,7 @@ export const campaignOptions = (argv: Argv): Argv =>
     .options({
       system: { ...systemOption, defaultDescription: 'raft-kv' },
       environment: { ...environmentOption, defaultDescription: 'local, or docker for an image' },
+      network: networkOption,
       nodes: { type: 'number', describe: 'number of nodes' },
       option: { type: 'string', describe: 'set an option of the system: NAME=VALUE; see faultline systems' },
       bug: { type: 'string', describe: 'plant a bug in the system; see faultline bugs' },
@@ -110,6 +113,7 @@ export function runSettings(args: Args): RunSettings | undefined {
   const settings: RunSettings = {
     workloads: distinct(texts(args, 'workload').flatMap((list) => list.split(',').map((name) => name.trim()))),
     nemeses: distinct(texts(args, 'nemesis')),
+    network: givenNetwork(args),
     nodes: number(args, 'nodes'),
     concurrency: text(args, 'concurrency'),
     rate: number(args, 'rate'),

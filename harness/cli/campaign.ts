@@ -15,6 +15,7 @@ import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { TimedRuns } from '../campaign/timed-runs.ts';
+import { describeNetwork } from '../cluster/network-choice.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { isSuspect } from '../store/doubts.ts';
@@ -96,6 +97,7 @@ export const campaign: Command = {
     const ci = new CiReporter(args);
     const isLocal = queueUrl(args) === undefined;
     if (isLocal) await prepareEnvironments(clusters);
+    for (const line of isLocal ? await networksOf(clusters) : []) if (!json) logToStderr(`network: ${line}`);
     const maxPaced = maxPacedRuns(isLocal ? await coresOfNodes(clusters) : undefined);
     const maxActive = ({ jobs }: PlannedRun): number => (jobs === 'auto' ? maxPaced : jobs);
     const local = { jobs: parallelRuns(args, Math.max(1, ...new Set(unfitted.runs.map(maxActive))), clusters) };
@@ -251,6 +253,15 @@ async function coresOfNodes(plans: readonly JobPlan[]): Promise<number> {
 async function prepareEnvironments(plans: readonly JobPlan[]): Promise<void> {
   const distinct = new Map(plans.map((plan) => [`${plan.environment} ${plan.system.name}`, plan]));
   for (const plan of distinct.values()) await environmentNamed(plan.environment).prepare?.(plan, logToStderr);
+}
+
+async function networksOf(plans: readonly JobPlan[]): Promise<Set<string>> {
+  const lines = new Set<string>();
+  for (const plan of plans) {
+    const network = 'races' in plan ? undefined : await environmentNamed(plan.environment).expectedNetwork?.(plan);
+    if (network !== undefined) lines.add(describeNetwork(network));
+  }
+  return lines;
 }
 
 const jsonOf = (run: FinishedRun): object => {

@@ -29,6 +29,8 @@ export function warnIgnoredSettings(args: Args, plan: RunPlan): void {
     warn(
       `--option does not change running nodes: with --environment ${environment}, it applies only to clients and hooks`,
     );
+  if (kind !== 'processes' || system.maelstrom !== undefined)
+    warnIgnored(args, ['network'], 'it applies only to servers on local processes');
   if (system.maelstrom !== undefined) {
     warnIgnored(args, ['base-port'], 'Maelstrom nodes have no ports');
     for (const [name, why] of unusedOptions(request))

@@ -21,12 +21,13 @@ export function replayRequest(stored: RunRequest, name: string, args: Args): Run
   const system = systemFor(stored.system, text(args, 'system'));
   const ignored = recordedFlags.filter((flag) => flag !== 'system' || system !== args.system);
   warnIgnored(args, ignored, `'${name}' is replayed with its recorded system, operations and faults`);
-  const { options = {}, bugs = [], isolation, requestTimeout, progressWithin } = givenSettings(args);
+  const { options = {}, bugs = [], isolation, requestTimeout, progressWithin, network } = givenSettings(args);
   const environment = text(args, 'environment') ?? stored.environment;
   let request: RunRequest = {
     ...withKnownSecrets(stored, options),
     system,
     environment,
+    ...(network && { network }),
     ...(requestTimeout && { requestTimeout }),
     ...(progressWithin && { progressWithin }),
   };

@@ -28,7 +28,7 @@ import { compareChecks, compareWithRate, type RateComparison, type ReplayedRun }
 import { recordedFlags } from './replay-settings.ts';
 import { replayAndShrink, shrinkDefaults } from './replay-shrink.ts';
 import { resolveSchedule } from './resolve-schedule.ts';
-import { choiceOptions, speedOption } from './run-options.ts';
+import { choiceOptions, networkOption, speedOption } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline replay`: re-executes the schedule of a run, in simulation or on real processes. */
@@ -37,6 +37,7 @@ export const replay: Command = {
   options: (argv: Argv) =>
     choiceOptions(storeOption(argv))
       .positional('what', { type: 'string', describe: 'directories of runs or races, schedule files, or seeds' })
+      .option('network', { ...networkOption, defaultDescription: 'as recorded' })
       .option('environment', {
         type: 'string',
         describe: 'where nodes run, as for run; default: as in the original run',

@@ -1,6 +1,7 @@
 import type { Argv } from 'yargs';
 import { requestForBug } from '../campaign/scorecard/bug-request.ts';
 import { defaultSystem } from '../config/default-system.ts';
+import { type Network, networks } from '../config/request.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
@@ -47,10 +48,19 @@ export const environmentOption = {
   describe: `where nodes run: ${environments.map(({ name, summary }) => `${name} (${summary})`).join(', ')}`,
 } as const;
 
+export const networkOption = {
+  type: 'string',
+  defaultDescription: 'namespaces, where they work',
+  describe: `how local nodes reach each other: ${networks.join(', ')}`,
+} as const;
+
+/** `plan` validates it. */
+export const givenNetwork = (args: Args): Network | undefined => text(args, 'network') as Network | undefined;
+
 /** The headings that the help of `run` and `campaign` share. */
 export const groupRunOptions = (argv: Argv): Argv =>
   argv
-    .group(['system', 'environment', 'nodes', 'option', 'bug'], 'System:')
+    .group(['system', 'environment', 'network', 'nodes', 'option', 'bug'], 'System:')
     .group(['workload', 'nemesis', 'concurrency', 'rate', 'time-limit', 'request-timeout', 'seed'], 'Load and faults:')
     .group(['isolation', 'progress-within'], 'Checks:');
 
@@ -116,6 +126,7 @@ export function givenSettings(args: Args): Partial<RunRequest> & Pick<RunRequest
   const given = {
     workload: text(args, 'workload'),
     nemesis: text(args, 'nemesis'),
+    network: givenNetwork(args),
     nodes: number(args, 'nodes'),
     concurrency: text(args, 'concurrency'),
     rate: number(args, 'rate'),

@@ -13,7 +13,15 @@ import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, number, requiredText, text } from './command.ts';
 import { warnIgnoredSettings } from './ignored-settings.ts';
-import { groupRunOptions, outputOptions, paceOptions, runOptions, runRequest, withSystem } from './run-options.ts';
+import {
+  groupRunOptions,
+  networkOption,
+  outputOptions,
+  paceOptions,
+  runOptions,
+  runRequest,
+  withSystem,
+} from './run-options.ts';
 import { resultsOfRun } from './run-results.ts';
 
 /** `faultline run`: executes one run, from cluster startup to the report. */
@@ -28,6 +36,7 @@ export const run: Command = {
         type: 'string',
         describe: 'inject kill, power or disk:error at this crash point; see faultline crash --list',
       })
+      .option('network', networkOption)
       .option('base-port', {
         type: 'number',
         describe: 'client port of n1; the other nodes use the next ones; default: any free ports',

@@ -1,6 +1,7 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunPlan } from '../config/request.ts';
 import type { Environment } from './environment.ts';
+import type { UsedNetwork } from './network-choice.ts';
 
 export type Notify = (line: string) => void;
 
@@ -49,6 +50,8 @@ export interface EnvironmentDescriptor {
   prepare?(plan: Pick<RunPlan, 'system' | 'upgraded'>, notify: Notify, signal?: AbortSignal): Promise<unknown>;
   /** The number of CPUs that the nodes share, if they may run in a virtual machine. */
   cores?(): Promise<number>;
+  /** The network that such a run tries first, if there is a choice. @throws UsageError */
+  expectedNetwork?(plan: Pick<RunPlan, 'system' | 'nodes' | 'request'>): Promise<UsedNetwork | undefined>;
   create(notify: Notify): Promise<Environment>;
   /** For `doctor`: the programs that the environment needs. */
   checkTools?(): Promise<readonly DoctorCheck[]>;

@@ -16,7 +16,6 @@ import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
 import type { CrashPlan } from '../config/crash-point.ts';
 import type { Definitions } from '../config/definition-file.ts';
-import type { Network } from '../config/request.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { TracedCalls } from '../config/traced-calls.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
@@ -28,6 +27,7 @@ import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
 import type { CrashControl } from './crash-control.ts';
 import type { FollowLog } from './log-watch.ts';
+import type { NetworkRequest, UsedNetwork } from './network-choice.ts';
 import type { NodeLog } from './node-log.ts';
 import type { OptionalTracer, SkipReason, TracerSuspicion } from './tracing.ts';
 
@@ -39,10 +39,12 @@ export interface ClusterPlan {
   readonly compose?: ResolvedCompose | undefined;
   /** Present if the nodes speak Maelstrom's protocol. */
   readonly protocol?: MaelstromProtocol | undefined;
-  /** For local processes. Default: `proxies`. */
-  readonly network?: Network | undefined;
+  /** For local processes. Without it, they get proxies, unless they need namespaces. */
+  readonly network?: NetworkRequest | undefined;
   /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
   readonly proxiesNodes?: boolean;
+  /** The run names a fault that only datagrams can have. */
+  readonly needsDatagrams?: boolean;
   /** If set, the run's faults use only these, and an environment may omit what makes others costly. */
   readonly usedCapabilities?: readonly CapabilityName[] | undefined;
   /** What the run's faults need from a tracer, in an environment that has no other means. */
@@ -126,6 +128,8 @@ export interface RunningCluster {
   /** In a simulation: the reason that the clients share their modules with earlier runs, if they do. */
   readonly whyShared?: string | undefined;
   readonly cluster: Cluster;
+  /** Present for local processes, unless there is only one on the machine's network. */
+  readonly network?: UsedNetwork | undefined;
   readonly crashPoints?: CrashControl | undefined;
   /**
    * Creates the executor of one client's operations. The client closes it when it retires. If clients run in separate
@@ -176,6 +180,8 @@ export interface RunningCluster {
   notes?(): readonly string[];
   /** What the harness did to a node that no real machine would, and so could explain a violation. Read after `stop`. */
   distortion?(): string | undefined;
+  /** Describes a node that relies on timeouts of TCP, which do not expire in this environment's cuts. Read after `stop`. */
+  hiddenTimeouts?(): string | undefined;
   /** The servers outside the run to which nodes have connected, such as "127.0.0.1:9200 (java)". Also after `stop`. */
   outsideServers?(): readonly string[];
   /** Describes a server on this machine that a faulted node uses, and that belongs to no node. Read after `stop`. */

@@ -30,6 +30,12 @@ export const noTraffic = (links: readonly Link[], remedy: string): Miss => ({
   remedy,
 });
 
+export const survivingServer = (node: NodeName, port: number): Miss => ({
+  kind: 'bypassed',
+  what: `a process outside the process tree of ${node} still serves its port ${port}`,
+  remedy: 'run the server directly, in the foreground',
+});
+
 export const noFailedWrite = (nodes: readonly NodeName[]): Miss => ({
   kind: 'inapplicable',
   what: `no write of ${nodes.join(', ')} met the full disk`,

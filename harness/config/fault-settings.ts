@@ -4,6 +4,7 @@ import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkName } from '../../nemesis/fault-list.ts';
 import { faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
+import { messageDefects } from '../../nemesis/faults/link-target.ts';
 import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/parse-nemesis.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
@@ -43,6 +44,11 @@ export function capabilitiesUsedBy(nemesis: string): CapabilityName[] | undefine
 
 /** Whether the run may slow down the links between its nodes. */
 export const shapesLinks = (nemesis: string): boolean => mayUse('linkQualities', nemesis, true);
+
+/** Whether the run names a defect of links that only datagrams can have, in a system that may use them. */
+export const needsDatagrams = (nemesis: string, system: System): boolean =>
+  system.processes?.fixedPorts !== undefined &&
+  splitFaults(nemesis).some((fault) => messageDefects.some((defect) => fault.trim().startsWith(`link:${defect}`)));
 
 /** Whether the run may inject faults into the connections of its clients. */
 export const disruptsClients = (nemesis: string, { topology }: System): boolean =>

@@ -6,7 +6,7 @@ import type { CrashPlan } from './crash-point.ts';
 import type { SystemReference } from './systems.ts';
 
 /** How local nodes reach each other. With `direct`, faultline is not in between, so links get no faults. */
-export const networks = ['proxies', 'direct'] as const;
+export const networks = ['namespaces', 'proxies', 'direct'] as const;
 export type Network = (typeof networks)[number];
 
 /** A run as the user requested it: the options of `faultline run`, or the fields of a campaign file. */

@@ -22,6 +22,12 @@ export const withoutSecrets = (options: Options): Options =>
     Object.entries(options).map(([name, value]) => [name, isSecret(name, value) ? hiddenValue : value]),
   );
 
+export const secretsIn = (options: Options): string[] =>
+  Object.entries(options).flatMap(([name, value]) => (isSecret(name, value) ? [value] : []));
+
+/** For a message about a value. */
+export const quotedOption = (name: string, value: string): string => `'${isSecret(name, value) ? hiddenValue : value}'`;
+
 export const withoutSecretOptions = <Request extends Pick<RunRequest, 'options'>>(request: Request): Request => ({
   ...request,
   options: withoutSecrets(request.options),

@@ -24,6 +24,10 @@ export class ConnectionDisruptor {
     this.#random = random;
   }
 
+  get isActive(): boolean {
+    return (this.#loss ?? this.#timer) !== undefined;
+  }
+
   start(disruption: Disruption): void {
     if (disruption.kind === 'lost-reply') {
       this.#loss = disruption;

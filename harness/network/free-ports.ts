@@ -29,18 +29,44 @@ export async function freePorts(count: number): Promise<readonly number[]> {
   const found = new Set<number>();
   while (found.size < count) {
     const port = randomInt(lowest, highest);
-    if (!found.has(port) && (await isFree(port)) && (await claim(port))) found.add(port);
+    if (!found.has(port) && (await isFree(port)) && (await claim(`port-${port}`))) found.add(port);
   }
   return [...found];
 }
 
-/** Reserves a port with an abstract socket (unix(7)), which disappears with this process. False if already reserved. */
-function claim(port: number): Promise<boolean> {
+/** The first three bytes of addresses that no other run has, until this process exits. */
+export async function freeSubnet(): Promise<string> {
+  for (;;) {
+    const subnet = `127.${randomInt(64, 255)}.${randomInt(256)}`;
+    if (await claim(`subnet-${subnet}`)) return subnet;
+  }
+}
+
+/** @throws UsageError if the machine cannot listen on them at a node's address. Clients could then reach another server. */
+export async function assertStockPortsAvailable(
+  address: string,
+  ports: Readonly<Record<string, number | undefined>>,
+): Promise<void> {
+  for (const [field, port] of Object.entries(ports)) {
+    const code = port === undefined ? undefined : await bindError(port, address);
+    if (code === 'EADDRINUSE')
+      throw new UsageError(
+        `start.${field}: another program listens on port ${port} at every address of this machine; stop it, or choose another port`,
+      );
+    if (code !== undefined && field === 'clientPort')
+      throw new UsageError(
+        `start.${field}: faultline cannot listen on port ${port} for its clients (${code}); choose one from 1024 on`,
+      );
+  }
+}
+
+/** Reserves a name with an abstract socket (unix(7)), which disappears with this process. False if already reserved. */
+function claim(name: string): Promise<boolean> {
   if (process.platform !== 'linux') return Promise.resolve(true);
   return new Promise((resolve) => {
     const server = net.createServer().unref();
     server.once('error', () => resolve(false));
-    server.listen(`\0faultline-port-${port}`, () => resolve(true));
+    server.listen(`\0faultline-${name}`, () => resolve(true));
   });
 }
 
@@ -49,10 +75,12 @@ async function portsInUse(ports: readonly number[]): Promise<number[]> {
   return ports.filter((_, index) => free[index] !== true);
 }
 
-function isFree(port: number): Promise<boolean> {
+const isFree = async (port: number): Promise<boolean> => (await bindError(port, host)) === undefined;
+
+function bindError(port: number, address: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const server = net.createServer();
-    server.once('error', () => resolve(false));
-    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(true)));
+    server.once('error', ({ code, message }: NodeJS.ErrnoException) => resolve(code ?? message));
+    server.listen({ host: address, port, exclusive: true }, () => server.close(() => resolve(undefined)));
   });
 }

@@ -12,15 +12,16 @@
  * shaped, but never overtake the request, as a server's greeting otherwise would. If nodes use a connection in both
  * directions (`admit`), the reverse traffic belongs to the opposite link and is subject to its faults.
  */
+
 import net from 'node:net';
-import { type LinkQuality, retransmissionMs } from '../../nemesis/cluster.ts';
+import type { LinkQuality } from '../../nemesis/cluster.ts';
 import type { Address } from '../client/http-transport.ts';
 import { ConnectionDisruptor } from './connection-disruptor.ts';
 import { type Dial, Flow, type Route, type Tap } from './flow.ts';
+import { LinkTiming } from './link-timing.ts';
 import type { LinkView } from './pipe.ts';
 import { SwitchedListener } from './switched-listener.ts';
 
-const maxConsecutiveLosses = 5;
 /** Servers may send preliminary messages. This leaves time for the actual reply before disconnecting. */
 const disconnectDelayMs = 100;
 
@@ -31,7 +32,7 @@ interface LinkCounters {
   readonly bufferedBytes: number;
 }
 
-const dialPlainly: Dial = (_, options) => net.connect({ ...options, noDelay: true });
+export const dialPlainly: Dial = (_, options) => net.connect({ ...options, noDelay: true });
 
 export class LinkProxy {
   readonly disruptor: ConnectionDisruptor;
@@ -39,9 +40,11 @@ export class LinkProxy {
   createTap: (() => Tap) | undefined;
   /** Likewise. */
   dial = dialPlainly;
+  /** See `ProxyReport.testedByConnecting`. */
+  wasTestedByConnecting = false;
   readonly #listener: SwitchedListener;
   readonly #flows = new Set<Flow>();
-  readonly #random: () => number;
+  readonly #timing: LinkTiming;
   readonly #forward: LinkView;
   /** Carries probe replies on connections that are otherwise used in one direction. */
   readonly #replies: LinkView;
@@ -53,18 +56,16 @@ export class LinkProxy {
   #target: Address | undefined;
   #relayTarget: Route['target'] | undefined;
   #cut = false;
-  #quality: LinkQuality = {};
-  #freeAtMs = 0;
 
   private constructor(listener: SwitchedListener, random: () => number) {
     this.#listener = listener;
-    this.#random = random;
+    this.#timing = new LinkTiming(random);
     this.disruptor = new ConnectionDisruptor(random);
     const isCut = (): boolean => this.#cut;
     this.#forward = {
       isCut,
       hidesDisconnects: isCut,
-      dueMs: (bytes, nowMs) => this.#dueMs(bytes, nowMs),
+      dueMs: (bytes, nowMs) => this.#timing.dueInStreamMs(bytes, nowMs),
       forwarded: (bytes) => {
         this.#forwardedBytes += bytes;
       },
@@ -138,9 +139,8 @@ export class LinkProxy {
 
   /** Queued bytes keep their delivery time, unless shaping is removed: then they are flushed immediately. */
   shape(quality: LinkQuality): void {
-    this.#quality = quality;
-    this.#freeAtMs = 0;
-    if (Object.keys(quality).length > 0) return;
+    this.#timing.shape(quality);
+    if (this.#timing.isDegraded) return;
     for (const flow of this.#flows) flow.flush(this.#forward);
   }
 
@@ -172,6 +172,7 @@ export class LinkProxy {
     dial = dialPlainly,
   ): void {
     this.#connections++;
+    const isDuringCut = links.some((link) => link.#cut);
     const flow: Flow = new Flow(socket, {
       forward: this.#forward,
       reverse,
@@ -180,7 +181,10 @@ export class LinkProxy {
       dial,
       onReply: () => disruptor?.onReply(),
       ended: () => {
-        if (this.#admitted.delete(flow)) this.#pastActivity += 1 + flow.bytesRead;
+        if (this.#admitted.delete(flow)) {
+          this.#pastActivity += 1 + flow.bytesRead;
+          this.wasTestedByConnecting ||= isDuringCut && flow.bytesRead === 0;
+        }
         disruptor?.connections.delete(flow);
         for (const link of links) link.#flows.delete(flow);
       },
@@ -189,18 +193,5 @@ export class LinkProxy {
     if (reverse !== this.#replies) this.#admitted.add(flow);
     disruptor?.connections.add(flow);
     flow.connect();
-  }
-
-  /** The delivery time of bytes that arrive now, before accounting for the bytes queued ahead of them. */
-  #dueMs(bytes: number, nowMs: number): number {
-    const { delayMs = 0, jitterMs = 0, loss = 0, bytesPerSecond } = this.#quality;
-    let dueMs = nowMs;
-    if (bytesPerSecond !== undefined) {
-      this.#freeAtMs = Math.max(this.#freeAtMs, nowMs) + (1000 * bytes) / bytesPerSecond;
-      dueMs = this.#freeAtMs;
-    }
-    dueMs += delayMs + jitterMs * this.#random();
-    for (let lost = 0; lost < maxConsecutiveLosses && this.#random() < loss; lost++) dueMs += retransmissionMs;
-    return dueMs;
   }
 }

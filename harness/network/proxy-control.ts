@@ -17,6 +17,8 @@ export interface ProxyReport {
   readonly used: readonly UsedLink[];
   /** The bytes that each link has delivered, if any. */
   readonly traffic: readonly ActivityCounter[];
+  /** The links that have accepted a connection during a cut, which then ended without any data. */
+  readonly testedByConnecting?: readonly Link[];
 }
 
 export interface UsedLink extends Link {
@@ -31,7 +33,11 @@ export interface ProxiedLink {
   readonly proxy: LinkProxy;
 }
 
-export function controlProxies(all: readonly ProxiedLink[], request: ProxyRequest): ProxyReport {
+type ControlledLink = Pick<ProxiedLink, 'link'> & {
+  readonly proxy: Pick<LinkProxy, 'disruptor' | 'activity' | 'forwardedBytes' | 'wasTestedByConnecting'>;
+};
+
+export function controlProxies(all: readonly ControlledLink[], request: ProxyRequest): ProxyReport {
   const kind = request.do === 'disrupt' ? request.disruption.kind : request.kind;
   for (const { link, proxy } of all) {
     if (request.do === 'restore') proxy.disruptor.stop(request.kind);
@@ -47,6 +53,7 @@ export function controlProxies(all: readonly ProxiedLink[], request: ProxyReques
     traffic: all
       .map(({ link, proxy }): ActivityCounter => ({ kind: 'traffic', ...link, count: proxy.forwardedBytes }))
       .filter(({ count }) => count > 0),
+    testedByConnecting: all.filter(({ proxy }) => proxy.wasTestedByConnecting).map(({ link }) => link),
   };
 }
 

@@ -117,9 +117,14 @@ export class SocketOwners {
   }
 }
 
-/** Returns a filter for the processes that listen on this port, or undefined if no listener can be found. */
-export function listenersAt(port: number): { among(pids: readonly number[]): number[] } | undefined {
-  const inode = tcpListenerAt(port)?.inode;
+export interface PortListeners {
+  /** Those of the processes that listen on the port. */
+  among(pids: readonly number[]): number[];
+}
+
+/** Undefined if no listener can be found. */
+export function listenersAt(port: number, inNamespaceOf?: number): PortListeners | undefined {
+  const inode = tcpListenerAt(port, inNamespaceOf)?.inode;
   if (inode === undefined) return undefined;
   return { among: (pids) => pids.filter((pid) => socketsOf(pid).includes(inode)) };
 }
@@ -133,7 +138,8 @@ export interface Listener {
 /** The TCP ports on which these processes listen. Empty on systems other than Linux. */
 export function listenersOf(pids: readonly number[]): Listener[] {
   const inodes = new Set(pids.flatMap(socketsOf));
-  return tcpListeners()
+  // A node may have a network namespace of its own.
+  return tcpListeners(pids[0])
     .filter(({ inode }) => inodes.has(inode))
     .map(({ local: { host, port } }) => ({ host: isIPv4(host) || host === '::1' ? host : undefined, port }));
 }

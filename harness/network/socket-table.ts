@@ -12,12 +12,23 @@ export interface SocketRow {
   readonly state: 'listening' | 'closed' | 'open';
   readonly uid: number;
   readonly inode: string;
+  /** Until the next keepalive probe of an open connection, if no retransmission is due. */
+  readonly keepaliveMs?: number;
 }
 
 /** TCP_LISTEN and TCP_TIME_WAIT in include/net/tcp_states.h. */
 const states: Readonly<Record<string, SocketRow['state']>> = { '0A': 'listening', '06': 'closed' };
-const rowPattern = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ \S+ \w+ +(\d+) +\d+ (\d+)/gm;
-const tcpTables = ['/proc/net/tcp', '/proc/net/tcp6'];
+const rowPattern = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ (\w+):(\w+) \w+ +(\d+) +\d+ (\d+)/gm;
+const keepaliveTimer = '02';
+const msPerTick = 10;
+
+/** The tables of the network namespace of a process. */
+const tablesOf = (protocol: 'tcp' | 'udp', pid: Pid): string[] => [
+  `/proc/${pid}/net/${protocol}`,
+  `/proc/${pid}/net/${protocol}6`,
+];
+
+type Pid = number | 'self';
 
 /** Selects rows before they are parsed. */
 export type RowFilter = (row: {
@@ -27,20 +38,20 @@ export type RowFilter = (row: {
 }) => boolean;
 
 /**
- * The sockets of this network namespace; none on systems other than Linux. The kernel formats every row of the machine, so
+ * The sockets of a network namespace; none on systems other than Linux. The kernel formats every row of the machine, so
  * call it rarely. It is synchronous, because each page would otherwise wait for a turn of the event loop.
  */
-export const readSocketTable = (protocol: 'tcp' | 'udp', isWanted?: RowFilter): SocketRow[] =>
-  parse([`/proc/net/${protocol}`, `/proc/net/${protocol}6`].map(textOf), isWanted);
+export const readSocketTable = (protocol: 'tcp' | 'udp', isWanted?: RowFilter, pid: Pid = 'self'): SocketRow[] =>
+  parse(tablesOf(protocol, pid).map(textOf), isWanted);
 
 /**
  * A table starts with its listeners, and the kernel walks a large hash table for the other rows. It produces rows only as
  * they are read, so this stops early.
  */
-function* listenersInOrder(): Generator<SocketRow> {
-  for (const path of tcpTables) {
+function* listenersInOrder(pid: Pid): Generator<SocketRow> {
+  for (const path of tablesOf('tcp', pid)) {
     // The kernel would walk all connections to find that this table has no row.
-    if (path.endsWith('6') && lacksIPv6Sockets()) return;
+    if (path.endsWith('6') && lacksIPv6Sockets(pid)) return;
     for (const socket of rowsIn(path)) {
       if (socket.state !== 'listening') break;
       yield socket;
@@ -49,13 +60,14 @@ function* listenersInOrder(): Generator<SocketRow> {
 }
 
 /** Some sandboxes report 0 for every protocol. */
-const lacksIPv6Sockets = (): boolean =>
-  /^TCP6: inuse 0$/m.test(textOf('/proc/net/sockstat6')) && /^TCP: inuse [1-9]/m.test(textOf('/proc/net/sockstat'));
+const lacksIPv6Sockets = (pid: Pid): boolean =>
+  /^TCP6: inuse 0$/m.test(textOf(`/proc/${pid}/net/sockstat6`)) &&
+  /^TCP: inuse [1-9]/m.test(textOf(`/proc/${pid}/net/sockstat`));
 
-export const tcpListeners = (): SocketRow[] => [...listenersInOrder()];
+export const tcpListeners = (pid: Pid = 'self'): SocketRow[] => [...listenersInOrder(pid)];
 
-export function tcpListenerAt(port: number): SocketRow | undefined {
-  for (const socket of listenersInOrder()) if (socket.local.port === port) return socket;
+export function tcpListenerAt(port: number, pid: Pid = 'self'): SocketRow | undefined {
+  for (const socket of listenersInOrder(pid)) if (socket.local.port === port) return socket;
   return undefined;
 }
 
@@ -71,7 +83,7 @@ export function peerUidOf({ localAddress, localPort, remoteAddress, remotePort }
     local.host === withoutMapping(remoteAddress ?? '') &&
     remote.host === withoutMapping(localAddress ?? '');
   // An IPv6 socket can connect to an IPv4 address.
-  for (const path of tcpTables) {
+  for (const path of tablesOf('tcp', 'self')) {
     const peer = parse([textOf(path)], (row) => row.localPort === remotePort).find(isPeer);
     if (peer !== undefined) return peer.uid;
   }
@@ -115,7 +127,8 @@ function parse(tables: readonly string[], isWanted?: RowFilter): SocketRow[] {
   };
   const rows: SocketRow[] = [];
   for (const match of tables.join('').matchAll(rowPattern)) {
-    const { 1: host = '', 2: port = '', 3: peer = '', 4: peerPort = '', 5: state = '', 6: uid, 7: inode = '' } = match;
+    const { 1: host = '', 2: port = '', 3: peer = '', 4: peerPort = '', 5: state = '' } = match;
+    const { 6: timer, 7: ticks = '', 8: uid, 9: inode = '' } = match;
     const localPort = Number.parseInt(port, 16);
     const remotePort = Number.parseInt(peerPort, 16);
     if (isWanted?.({ localPort, remotePort, inode }) === false) continue;
@@ -125,6 +138,7 @@ function parse(tables: readonly string[], isWanted?: RowFilter): SocketRow[] {
       state: states[state] ?? 'open',
       uid: Number(uid),
       inode,
+      ...(timer === keepaliveTimer && state === '01' && { keepaliveMs: Number.parseInt(ticks, 16) * msPerTick }),
     });
   }
   return rows;

@@ -51,9 +51,10 @@ export const startIpcChild = (
   args: readonly string[],
   logPath: string,
   environment: Command['environment'] = {},
+  launcher: readonly string[] = [],
 ): ChildProcess =>
   withLog(logPath, (log) =>
-    execa(process.execPath, args, {
+    execa(launcher[0] ?? process.execPath, [...launcher, process.execPath, ...args].slice(1), {
       ...common,
       env: { ...helperEnv, ...environment },
       ipc: true,

@@ -7,15 +7,19 @@ import type { ProxyLogin } from '../../system-under-test/contract/service.ts';
 import type { Address } from '../client/http-transport.ts';
 import { monotonicNs } from '../databases/proxy/recorder.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
+import type { HostCalls, HostPids, Sighting } from '../network/hosts/host-network.ts';
 import type { Links } from '../network/link-capabilities.ts';
 import { type ProbeRequest, type ProbeResult, sendProbe } from '../network/link-probe.ts';
 import type { ProxyControl } from '../network/proxy-control.ts';
 import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
+import { bindPort } from './bind-port.ts';
 import { describeExit, waitForExit } from './child.ts';
+import { NamespaceTools } from './namespace-tools.ts';
 import { startIpcChild } from './start-child.ts';
 import type {
   SupervisorConfig,
+  SupervisorEvent,
   SupervisorReady,
   SupervisorRequest,
   SupervisorResponse,
@@ -25,6 +29,9 @@ const script = fileURLToPath(new URL('./supervisor.ts', import.meta.url));
 const startTimeoutMs = 10_000;
 
 export class SupervisorHandle implements Links {
+  /** Present in a run with namespaces. */
+  hostPids: HostPids | undefined;
+  onSighting: (sighting: Sighting) => void = () => undefined;
   readonly #child: ChildProcess;
   readonly #host: string;
   readonly #ports = new Map<string, number>();
@@ -48,7 +55,7 @@ export class SupervisorHandle implements Links {
 
   /** @throws EnvironmentError if the supervisor fails to start. */
   static async start(config: SupervisorConfig, logPath: string): Promise<SupervisorHandle> {
-    const child = startIpcChild([script, JSON.stringify(config)], logPath);
+    const child = startIpcChild([script, JSON.stringify(config)], logPath, {}, config.hosts && NamespaceTools.creator);
     const handle = new SupervisorHandle(child, config.host);
     const ready = await new Promise<SupervisorReady>((resolve, reject) => {
       const fail = (why: string): void =>
@@ -69,7 +76,8 @@ export class SupervisorHandle implements Links {
     for (const { from, to, port } of ready.ready) handle.#ports.set(`${from}>${to}`, port);
     for (const { port, at } of ready.gates) handle.#gates.set(port, at);
     for (const { from, to, at } of ready.privateGates) handle.#privateGates.set(`${from}>${to}`, at);
-    child.on('message', (message: unknown) => handle.#onResponse(message as SupervisorResponse));
+    handle.hostPids = ready.hosts;
+    child.on('message', (message: unknown) => handle.#onMessage(message as SupervisorResponse | SupervisorEvent));
     return handle;
   }
 
@@ -131,6 +139,14 @@ export class SupervisorHandle implements Links {
 
   readonly control: ProxyControl = async (request) =>
     defined((await this.#request({ do: 'control', request })).report, 'the reply to a control request has a report');
+
+  async callHosts<Method extends keyof HostCalls>(
+    method: Method,
+    ...args: Parameters<HostCalls[Method]>
+  ): Promise<Awaited<ReturnType<HostCalls[Method]>>> {
+    const { result } = await this.#request({ do: 'hosts', method, with: args });
+    return result as Awaited<ReturnType<HostCalls[Method]>>;
+  }
 
   async foreignPorts(ports: readonly number[]): Promise<readonly number[]> {
     return defined(
@@ -202,8 +218,11 @@ export class SupervisorHandle implements Links {
     return response;
   }
 
-  #onResponse(response: SupervisorResponse): void {
-    this.#pending.get(response.id)?.resolve(response);
-    this.#pending.delete(response.id);
+  #onMessage(message: SupervisorResponse | SupervisorEvent): void {
+    if ('id' in message) {
+      this.#pending.get(message.id)?.resolve(message);
+      this.#pending.delete(message.id);
+    } else if (message.event === 'bind') bindPort(this.#child, message.binding, message.port);
+    else this.onSighting(message.sighting);
   }
 }

@@ -5,6 +5,8 @@ import type { ProxyLogin } from '../../system-under-test/contract/service.ts';
 import type { Address } from '../client/http-transport.ts';
 import type { Protocol } from '../databases/statements/exchange.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
+import type { HostCalls, HostNetworkConfig, HostPids, Sighting } from '../network/hosts/host-network.ts';
+import type { PublishedPort } from '../network/hosts/published-ports.ts';
 import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
 
 /** Passed to the supervisor as JSON, in its only argument. */
@@ -21,6 +23,8 @@ export interface SupervisorConfig {
   readonly recorded?: readonly { readonly link: Link; readonly protocol: Protocol }[];
   /** Link probes go to an echo server instead of the node. */
   readonly probesEcho?: boolean;
+  /** Present if the nodes get network namespaces. There are then no proxies, and the supervisor runs in a namespace too. */
+  readonly hosts?: HostNetworkConfig;
   readonly livePath: string;
   readonly dataDirectory: string | null;
   readonly harnessPid: number;
@@ -32,6 +36,19 @@ export interface SupervisorReady {
   /** The gate listens on `at` and forwards to `port`. */
   readonly gates: readonly { readonly port: number; readonly at: number }[];
   readonly privateGates: readonly (Link & { readonly at: number })[];
+  readonly hosts?: HostPids | undefined;
+}
+
+/** Its other unsolicited messages. */
+export type SupervisorEvent =
+  | { readonly event: 'sighting'; readonly sighting: Sighting }
+  /** The harness replies with `BoundPort`. */
+  | { readonly event: 'bind'; readonly binding: number; readonly port: PublishedPort };
+
+/** It comes with the socket, or has the code of an error. */
+export interface BoundPort {
+  readonly binding: number;
+  readonly code?: string;
 }
 
 export type SupervisorRequest =
@@ -50,6 +67,7 @@ export type SupervisorRequest =
   | { readonly do: 'release'; readonly pid: number }
   | { readonly do: 'control'; readonly request: ProxyRequest }
   | { readonly do: 'statements' }
+  | { readonly do: 'hosts'; readonly method: keyof HostCalls; readonly with: readonly unknown[] }
   /** Returns those of the source ports that no proxy has used. */
   | { readonly do: 'foreign-ports'; readonly ports: readonly number[] }
   /** Returns a new port that leads through the link to `target`. */
@@ -70,6 +88,8 @@ export type SupervisorResponse =
       readonly ok: true;
       readonly ports?: readonly number[];
       readonly report?: ProxyReport;
+      /** Of a `HostCalls` method. */
+      readonly result?: unknown;
       readonly statements?: readonly RecordedStatement[];
     }
   | { readonly id: number; readonly ok: false; readonly error: string };

@@ -1,10 +1,12 @@
 /**
- * The supervisor: one helper process per run. It runs the link proxies, which keeps them off the harness's event loop,
+ * The supervisor: one helper process per run. It runs the links between nodes, which keeps them off the harness's event loop,
  * and it outlives the harness. When its IPC channel closes, even because the harness got SIGKILL, it kills every
  * process of the run, including stopped ones, removes the run's data and registry entry, and exits.
  */
 
+import type { Socket as UdpSocket } from 'node:dgram';
 import { rmSync } from 'node:fs';
+import type { Server } from 'node:net';
 import type { Link } from '../../nemesis/cluster.ts';
 import { stream } from '../../nemesis/random.ts';
 import type { Address } from '../client/http-transport.ts';
@@ -12,6 +14,7 @@ import { StatementRecorder } from '../databases/proxy/recorder.ts';
 import { connectWithLogin } from '../databases/redis/proxy-login.ts';
 import { startEchoServer } from '../network/echo-server.ts';
 import { Gate, type Links, type LinksOf, openRelay } from '../network/gate.ts';
+import type { HostNetwork } from '../network/hosts/host-network.ts';
 import { linkName } from '../network/link-capabilities.ts';
 import { LinkProxy } from '../network/link-proxy.ts';
 import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/proxy-control.ts';
@@ -20,8 +23,10 @@ import { SourcePorts } from '../network/source-ports.ts';
 import { defined } from '../support/defined.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
 import type {
+  BoundPort,
   SupervisorCall,
   SupervisorConfig,
+  SupervisorEvent,
   SupervisorReady,
   SupervisorRequest,
   SupervisorResponse,
@@ -36,6 +41,7 @@ class Supervisor {
   readonly #socketOwners: SocketOwners;
   #run: LiveRun;
   #echoPort: number | undefined;
+  hosts: HostNetwork | undefined;
 
   constructor(config: SupervisorConfig) {
     this.#config = config;
@@ -75,7 +81,9 @@ class Supervisor {
     for (const { link, protocol } of this.#config.recorded ?? [])
       this.#proxyOf(link).createTap = () => this.recorder.tap(link, protocol);
     if (this.#config.probesEcho) this.#echoPort = await startEchoServer(this.#config.host);
+    this.hosts = await openHosts(this.#config);
     return {
+      hosts: this.hosts?.pids,
       ready: [...this.#proxies.values()].map(({ link, proxy }) => ({ ...link, port: proxy.port })),
       gates,
       privateGates,
@@ -99,7 +107,10 @@ class Supervisor {
   }
 
   perform(
-    request: Exclude<SupervisorRequest, { do: 'control' | 'statements' | 'foreign-ports' | 'relay' | 'gate-relay' }>,
+    request: Exclude<
+      SupervisorRequest,
+      { do: 'control' | 'statements' | 'hosts' | 'foreign-ports' | 'relay' | 'gate-relay' }
+    >,
   ): void {
     switch (request.do) {
       case 'cut': {
@@ -176,6 +187,22 @@ class Supervisor {
   }
 }
 
+const bindings: ((socket: Server | UdpSocket | string) => void)[] = [];
+
+async function openHosts({ hosts: config, seed, harnessPid }: SupervisorConfig): Promise<HostNetwork | undefined> {
+  if (config === undefined) return undefined;
+  const send = (event: SupervisorEvent): void => void process.send?.(event, undefined, {}, () => undefined);
+  const { HostNetwork } = await import('../network/hosts/host-network.ts');
+  return HostNetwork.open({
+    config,
+    seed,
+    machinePid: harnessPid,
+    bindOnMachine: (port) =>
+      new Promise((resolve) => send({ event: 'bind', binding: bindings.push(resolve) - 1, port })),
+    report: (sighting) => send({ event: 'sighting', sighting }),
+  });
+}
+
 async function handleCall({ id, request }: SupervisorCall, supervisor: Supervisor): Promise<SupervisorResponse> {
   try {
     if (request.do === 'control') return { id, ok: true, report: supervisor.control(request.request) };
@@ -184,7 +211,13 @@ async function handleCall({ id, request }: SupervisorCall, supervisor: Superviso
     if (request.do === 'relay') return { id, ok: true, ports: [await supervisor.relay(request.link, request.target)] };
     if (request.do === 'gate-relay')
       return { id, ok: true, ports: [await supervisor.relayToGate(request.from, request.port)] };
+    if (request.do === 'hosts') {
+      const { calls } = defined(supervisor.hosts, 'only a run in namespaces calls its hosts');
+      return { id, ok: true, result: await Reflect.apply(calls[request.method], calls, request.with) };
+    }
     supervisor.perform(request);
+    if (request.do === 'aim') await supervisor.hosts?.calls.publish(request.node, request.target !== null);
+    if (request.do === 'dismiss') await supervisor.hosts?.close();
     return { id, ok: true };
   } catch (error) {
     return { id, ok: false, error: error instanceof Error ? error.message : String(error) };
@@ -201,7 +234,8 @@ process.on('disconnect', () => {
   if (!isShutDown) supervisor.abandon();
   process.exit(0);
 });
-process.on('message', async (call: SupervisorCall) => {
+process.on('message', async (call: SupervisorCall | BoundPort, socket) => {
+  if ('binding' in call) return bindings[call.binding]?.(call.code ?? (socket as Server | UdpSocket));
   const response = await handleCall(call, supervisor);
   isShutDown ||= call.request.do === 'dismiss' && response.ok;
   process.send?.(response, undefined, {}, () => isShutDown && process.exit(0));

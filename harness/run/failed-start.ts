@@ -31,10 +31,13 @@ export async function explainFailedStart(
 }
 
 /** Describes a local node whose port is open only at another address, as `localhost` may be `::1`. */
-function otherAddressOf(node: string, { cluster }: RunningCluster, environment: string): string | undefined {
-  const endpoint = findEnvironment(environment)?.nodes === 'processes' ? cluster.addressOf?.(node) : undefined;
+function otherAddressOf(node: string, running: RunningCluster, environment: string): string | undefined {
+  const endpoint = findEnvironment(environment)?.nodes === 'processes' ? running.cluster.addressOf?.(node) : undefined;
   if (endpoint === undefined) return undefined;
-  const hosts = tcpListeners().flatMap(({ local }) => (local.port === endpoint.port ? local.host : []));
+  // The node may have a network namespace of its own.
+  const hosts = tcpListeners(running.pidsOf?.(node)[0]).flatMap(({ local }) =>
+    local.port === endpoint.port ? local.host : [],
+  );
   if (hosts.length === 0 || hosts.some((host) => [endpoint.host, '0.0.0.0', '::'].includes(host))) return undefined;
   return `${node} listens on its port at ${hosts.join(' and ')}, but clients connect to ${endpoint.host}: make it listen there`;
 }

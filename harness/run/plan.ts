@@ -13,8 +13,14 @@ import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
 import { declaredOptionName, documentedOptionName } from '../config/option-aliases.ts';
-import type { RunPlan, RunRequest } from '../config/request.ts';
-import { hiddenValue, rememberSecrets, withoutSecretOptions } from '../config/secret-options.ts';
+import { networks, type RunPlan, type RunRequest } from '../config/request.ts';
+import {
+  hiddenValue,
+  quotedOption,
+  rememberSecrets,
+  withoutSecretOptions,
+  withoutSecrets,
+} from '../config/secret-options.ts';
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
 import { serviceProvider } from '../databases/services/provide.ts';
 import { environmentNamed, environments, outlivesRun, requireField } from '../environments/catalogue.ts';
@@ -84,6 +90,8 @@ export function plan(request: RunRequest): RunPlan {
     );
   const environment = environmentNamed(request.environment);
   checkEnvironment(environment, system);
+  if (request.network !== undefined && !networks.includes(request.network))
+    throw unknownName('network', request.network, networks);
   const bugs = [...new Set(request.bugs)];
   const options = optionsOf(system, forSystem, bugs, 0);
   const newOptions = optionsOf(system, forSystem, bugs, -1);
@@ -180,7 +188,7 @@ export function clusterOf(
   const environment = environmentNamed(request.environment);
   checkEnvironment(environment, named);
   const changing = changingOption(named, request);
-  if (changing !== undefined) throw new UsageError(`--option ${changing.join('=')}: expected one value`);
+  if (changing !== undefined) throw new UsageError(`--option ${assignmentOf(changing)}: expected one value`);
   const options = optionsOf(named, request, [], 0);
   const system = serviceProvider(environment)(named.configured?.(options) ?? named);
   const resolved = environment.resolve?.(system, options, defaults.nemesis) ?? { system };
@@ -211,6 +219,9 @@ const changingOption = (
     ([name, value]) => value.includes('..') && !system.options[name]?.values?.includes(value),
   );
 
+const assignmentOf = ([name, value]: readonly [string, string]): string =>
+  `${name}=${withoutSecrets({ [name]: value })[name]}`;
+
 function checkNemesis(request: RunRequest, workload: Workload, system: System, nodes: readonly string[]): void {
   const { nemesis: text, timeLimit } = request;
   checkExcludedFaults(system);
@@ -237,7 +248,7 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
   const upgrades = nemesis.faults.some(({ name }) => name === 'upgrade');
   if (changing !== undefined && !upgrades)
     throw new UsageError(
-      `--option ${changing.join('=')}: two values require an upgrade; add upgrade to ${setting('nemesis')}`,
+      `--option ${assignmentOf(changing)}: two values require an upgrade; add upgrade to ${setting('nemesis')}`,
     );
   if (changing === undefined && upgrades && nemesis.kind === 'faults')
     throw new UsageError(
@@ -314,7 +325,7 @@ function checkOptionValue(name: string, value: string, option: OptionDeclaration
   if (values === undefined && [option.default, ...worthTrying].includes(value)) return;
   if (values !== undefined && !values.includes(value)) throw unknownName(`value of option '${name}'`, value, values);
   if (values === undefined && !format.pattern.test(value))
-    throw new UsageError(`--option ${name}: '${value}' must be ${format.expected}`);
+    throw new UsageError(`--option ${name}: ${quotedOption(name, value)} must be ${format.expected}`);
 }
 
 /** For an option given as `OLD..NEW`, `side` selects the first or the last value. */
@@ -341,7 +352,9 @@ function optionsOf(
     const key = declaredOptionName(system, name);
     const values = system.options[key]?.values?.includes(given) ? [given] : given.split('..');
     if (values.length > 2 || values[0] === values[1])
-      throw new UsageError(`--option ${name}: '${given}' must be one value, or two different ones as OLD..NEW`);
+      throw new UsageError(
+        `--option ${name}: ${quotedOption(name, given)} must be one value, or two different ones as OLD..NEW`,
+      );
     const value = defined(values.at(side), 'an option has a value');
     const declared =
       system.options[key] ?? fail(unknownName(`option of system '${system.name}'`, name, optionNames(system)));

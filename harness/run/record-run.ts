@@ -35,6 +35,7 @@ export function recordOf(state: RunState): RunRecord {
     ...(isModulePath(workload) ? { workloadFile: relative(runDirectory, resolve(workload)) } : {}),
     nemesis: plan.nemesis,
     environment: plan.environment,
+    ...(state.network && { network: state.network.name }),
     nodes: [...plan.nodes, ...unmanagedNodes(topology)],
     concurrency: plan.concurrency,
     rate: plan.rate,

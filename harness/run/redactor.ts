@@ -7,6 +7,7 @@ import {
 } from '../../system-under-test/define/application/secret-names.ts';
 import { masked, SecretValues } from '../../system-under-test/define/secret-values.ts';
 import type { Exchange } from '../client/exchange.ts';
+import { secretsIn } from '../config/secret-options.ts';
 import type { NodeStart, StoredExchange } from '../store/violation-record.ts';
 import { defined } from '../support/defined.ts';
 
@@ -55,8 +56,10 @@ export class Redactor {
   system: Pick<System, 'redact' | 'application'>;
   readonly #learned = new SecretValues();
 
-  constructor(system: Pick<System, 'redact' | 'application'>) {
+  constructor(system: Pick<System, 'redact' | 'application'>, options: Readonly<Record<string, string>> = {}) {
     this.system = system;
+    // Of a URL, only the password is hidden.
+    for (const secret of secretsIn(options)) if (!secret.includes('://')) this.#learned.addWithBase64(secret);
   }
 
   /** For text of any length. */

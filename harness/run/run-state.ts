@@ -3,6 +3,7 @@ import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
 import type { Crash, Environment } from '../cluster/environment.ts';
+import type { NamespaceTrial, UsedNetwork } from '../cluster/network-choice.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { RoleTracker } from '../schedule/role-tracker.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -66,6 +67,10 @@ export interface RunOptions {
   readonly earlierLoop?: Crash | undefined;
   /** See `TracedCalls.obstacle`. */
   readonly tracerObstacle?: string | undefined;
+  /** Without it, local nodes get namespaces only if the request or the system needs them. */
+  readonly namespaceTrial?: NamespaceTrial | undefined;
+  /** Called once the nodes have started, if there was a choice. */
+  readonly onNetwork?: (network: UsedNetwork) => void;
   /** The monotonic clock for the checkers' budget, milliseconds. */
   readonly nowMs: () => number;
   readonly loopLag: () => RunRecord['loopLag'];
@@ -115,11 +120,12 @@ export class RunState {
   /** The statuses that the nodes reported after the faults. */
   statuses: Statuses = new Map();
   tested: readonly Tested[] = [];
+  network: UsedNetwork | undefined;
   messages: MessageCounts | undefined;
 
   constructor(options: RunOptions) {
     this.options = options;
-    this.redactor = options.redactor ?? new Redactor(options.plan.system);
+    this.redactor = options.redactor ?? new Redactor(options.plan.system, options.plan.options);
     this.recorder = new Recorder(options.environment.time, options.history, (event) => {
       options.onEvent?.(event);
       this.keys.record(event);

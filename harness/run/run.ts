@@ -3,7 +3,13 @@ import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { watchWarnings } from '../../system-under-test/define/warn-once.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
 import { obstacleAtStart, SuspectedTracerError, suspicionAtStart, TracedStartError } from '../cluster/tracing.ts';
-import { capabilitiesUsedBy, damagesFiles, disruptsClients, shapesLinks } from '../config/fault-settings.ts';
+import {
+  capabilitiesUsedBy,
+  damagesFiles,
+  disruptsClients,
+  needsDatagrams,
+  shapesLinks,
+} from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
@@ -24,6 +30,7 @@ import { finalOperations } from './final-phase.ts';
 import { healJournal } from './heal-journal.ts';
 import { InvariantChecks } from './invariant-checks.ts';
 import { loadWithFaults } from './load-with-faults.ts';
+import { networkRequestOf, withNetwork } from './network.ts';
 import { type Exits, observeExits } from './observe/exits.ts';
 import { HostMonitor } from './observe/host-monitor.ts';
 import { observationsOf } from './observe/observations-of.ts';
@@ -122,6 +129,8 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
         : noFaults;
 
     state.phase('ready');
+    state.network = running.network;
+    if (running.network !== undefined) options.onNetwork?.(running.network);
     const continues = script === undefined || (await script.afterStart());
     const statuses = continues ? await waitUntilReady(state, started) : undefined;
     if (statuses !== undefined) await exercise(state, started, { statuses, selection, script });
@@ -273,7 +282,7 @@ export function outcomeOf({ state, observations: observed, tracerObstacle, state
   const { recording, tested, redactor, interrupted } = state;
   const servers = state.isVirtualTime && tested.length > 0 && { servers: tested };
   const security = servers && appliesRowSecurity(state.options) && { appliesRowSecurity: true as const };
-  const schedule = recording && { ...recording.schedule, ...servers, ...security };
+  const schedule = recording && { ...withNetwork(recording.schedule, state), ...servers, ...security };
   // An interrupt may also arrive during an earlier attempt at this check.
   const interrupt = interrupted === undefined ? [] : [{ kind: 'interrupted' as const, what: interrupted }];
   const observations = redactor.record({ ...observed, incidents: [...observed.incidents, ...interrupt] });
@@ -298,7 +307,8 @@ async function healRemaining({ options, observer }: RunState, { cluster }: Runni
   for (const fault of journal.active) journal.remove(fault);
 }
 
-function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal, schedule }: RunOptions): ClusterPlan {
+function clusterPlan(run: RunOptions): ClusterPlan {
+  const { plan, runDirectory, storeDirectory, basePort, journal, schedule } = run;
   const { system, reference, nodes, options, bugs, seed, workload, concurrency } = plan;
   const clientProcesses = workload.clients === 'processes' ? concurrency : 0;
   const ports = basePort === undefined ? {} : { basePort };
@@ -315,7 +325,8 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal, sc
     seed,
     clientProcesses,
     journal,
-    network: plan.request.network,
+    network: networkRequestOf(run),
+    needsDatagrams: needsDatagrams(plan.nemesis, system),
     protocol: workload.maelstrom,
     crash: plan.crash,
     // A schedule may have been edited.

@@ -2,8 +2,8 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { Crash } from '../cluster/environment.ts';
 import { watchLogFiles } from '../cluster/log-errors.ts';
+import { describeNetwork, type NamespaceTrial, repeatOnProxies } from '../cluster/network-choice.ts';
 import { redactLogFiles } from '../cluster/redact-logs.ts';
-import { TracedStartError } from '../cluster/tracing.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
 import { createEnvironment, environmentNamed } from '../environments/catalogue.ts';
@@ -13,7 +13,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { StalledSimulation } from '../simulator/core/stalled.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
-import { writeObservations } from '../store/observations.ts';
+import { incidentIn, writeObservations } from '../store/observations.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';
@@ -57,6 +57,7 @@ interface StoredRunOptions {
 interface Attempt extends StoredRunOptions {
   readonly earlierLoop: Crash | undefined;
   readonly tracerObstacle: string | undefined;
+  readonly namespaceTrial: NamespaceTrial;
 }
 
 interface Outcome extends RunOutcome {
@@ -120,10 +121,16 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
 
 function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Outcome> {
   const { signal } = work;
+  const onBestNetwork = (options: Omit<Attempt, 'namespaceTrial'>): Promise<Outcome> =>
+    repeatOnProxies(
+      (namespaceTrial, ownSignal) => inDirectory(directory, { ...options, namespaceTrial, signal: ownSignal }),
+      ({ observations }) => incidentIn(observations, 'failed-start', 'not-ready') !== undefined,
+      signal,
+    );
   const attempt = (options: StoredRunOptions): Promise<Outcome> =>
     repeatAfterLoop(
       (earlierLoop) =>
-        repeatUntraced((tracerObstacle) => inDirectory(directory, { ...options, earlierLoop, tracerObstacle }), signal),
+        repeatUntraced((tracerObstacle) => onBestNetwork({ ...options, earlierLoop, tracerObstacle }), signal),
       signal,
     );
   // A single run, a replay and a trial keep the speed that they were asked for.
@@ -168,7 +175,8 @@ async function inDirectory(directory: string, given: Attempt): Promise<Outcome> 
   );
   const work = { ...given, signal: AbortSignal.any([given.signal, full.signal]) };
   const outcome = await runWithWatch(directory, work, history).catch((error: unknown) => {
-    if (error instanceof StalledSimulation || error instanceof TracedStartError) history.close();
+    // Another attempt may follow.
+    if (error instanceof StalledSimulation || error instanceof EnvironmentError) history.close();
     throw error;
   });
   return full.signal.aborted ? { ...outcome, infrastructureError: String(full.signal.reason) } : outcome;
@@ -198,11 +206,13 @@ async function runWithWatch(directory: string, work: Attempt, history: HistoryFi
 
 async function execute(
   directory: string,
-  { plan, schedule, store, basePort, campaign, signal, earlierLoop, tracerObstacle, trial, notes: given = [] }: Attempt,
+  attempt: Attempt,
   history: HistoryFile,
   progress: RunProgress | undefined,
   stopEarly: AbortSignal | undefined,
 ): Promise<Outcome> {
+  const { plan, schedule, store, basePort, campaign, signal, trial, notes: given = [] } = attempt;
+  const { earlierLoop, tracerObstacle, namespaceTrial } = attempt;
   let pendingWrite: Promise<void> | undefined;
   const commit = await projectCommit();
   using violationRecorder = new ViolationRecorder(plan, store);
@@ -232,6 +242,8 @@ async function execute(
     ...(stopEarly === undefined ? {} : { stopEarly }),
     earlierLoop,
     tracerObstacle,
+    namespaceTrial,
+    onNetwork: (network) => progress?.print(`network  ${describeNetwork(network)}`),
     nowMs: monotonicMs,
     loopLag: watchLoopLag(ended.signal),
     ...(!environment.isVirtualTime && {

@@ -170,6 +170,8 @@ const incident = z.discriminatedUnion('kind', [
       'stalled-operation',
       // See `RunningCluster.distortion`.
       'distortion',
+      // See `RunningCluster.hiddenTimeouts`.
+      'hidden-timeouts',
       // A node stayed unready after a full disk, until the harness restarted it.
       'needs-restart',
       // See `RunningCluster.unreachedServer`.

@@ -107,6 +107,8 @@ export const runRecordSchema = z.object({
   /** The list as given on the command line, `none` for a run without faults. */
   nemesis: z.string(),
   environment: z.string(),
+  /** How local nodes reached each other. Absent for a single node. Earlier releases had only proxies. */
+  network: z.string().exactOptional(),
   nodes: z.array(z.string()),
   /** The number of concurrent clients. */
   concurrency: z.number(),

@@ -16,6 +16,7 @@ export const settings = {
   workload: { noun: 'the workload', placeholder: 'NAME', field: 'workloads' },
   nemesis: { noun: 'the list of faults', placeholder: 'FAULTS', field: 'nemeses' },
   environment: { noun: 'the environment', placeholder: 'NAME' },
+  network: { noun: 'the network', placeholder: 'NAME', field: 'network' },
   nodes: { noun: 'the number of nodes', placeholder: 'N', field: 'nodes' },
   concurrency: { noun: 'the number of clients', placeholder: 'N', field: 'concurrency' },
   rate: { noun: 'the rate', placeholder: 'N', field: 'rate' },
@@ -37,11 +38,12 @@ const ofRun = [...ofLoad, 'nodes', 'progress-within', 'option'] as const;
  * recorded load and faults, and the `--nodes` of `maelstrom` takes names.
  */
 export const flagsOf: Readonly<Record<string, readonly SettingName[]>> = {
-  run: [...ofRun, 'nemesis', 'environment', 'speed'],
+  run: [...ofRun, 'nemesis', 'environment', 'network', 'speed'],
   crash: ofRun,
   simulate: [...ofRun, 'nemesis'],
-  campaign: [...ofRun, 'nemesis', 'environment', 'speed'],
-  replay: ['environment', 'progress-within', 'option', 'speed'],
+  campaign: [...ofRun, 'nemesis', 'environment', 'network', 'speed'],
+  replay: ['environment', 'network', 'progress-within', 'option', 'speed'],
+  test: ['network'],
   race: ['nemesis', 'environment', 'time-limit', 'option', 'preemptions', 'all-orders'],
   maelstrom: [...ofLoad, 'nemesis', 'environment'],
   system: ['workload', 'environment'],

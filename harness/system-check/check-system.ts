@@ -4,6 +4,7 @@ import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../cluster/environment.ts';
+import { type NamespaceTrial, repeatOnProxies } from '../cluster/network-choice.ts';
 import { describeTail } from '../cluster/node-log.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
@@ -63,16 +64,42 @@ export interface SystemCheck {
  * Starts all roles or a small cluster, or connects to the system's hosts, and checks that the system behaves as its
  * system file describes. Resolves to what cannot be tried on this system.
  */
-export async function checkSystem({
-  system,
-  workload,
-  environment,
-  compose,
-  where,
-  signal,
-  series,
-  onFinding,
-}: SystemCheck): Promise<Gap[]> {
+export async function checkSystem(options: SystemCheck): Promise<Gap[]> {
+  const shown = new Set<string>();
+  function show(finding: Finding): void {
+    if (!shown.has(finding.shows)) options.onFinding(finding);
+    shown.add(finding.shows);
+  }
+  async function attempt(given: NamespaceTrial, signal: AbortSignal): Promise<CheckAttempt> {
+    // A mistake in namespaces may only show that the system needs the machine's network.
+    const withheld: Finding[] = [];
+    let isTentative = false;
+    const onChosen = (): void => {
+      isTentative = true;
+      given.onChosen();
+    };
+    const onFinding = (finding: Finding): void => {
+      if (withheld.length > 0 || (isTentative && (finding.mistake !== undefined || signal.aborted)))
+        withheld.push(finding);
+      else show(finding);
+    };
+    return { ...(await checkOnce({ ...options, signal, onFinding }, { ...given, onChosen })), withheld };
+  }
+  const { gaps, withheld } = await repeatOnProxies(attempt, ({ isReady }) => !isReady, options.signal);
+  for (const finding of withheld) show(finding);
+  return gaps;
+}
+
+interface CheckAttempt {
+  readonly gaps: Gap[];
+  readonly isReady: boolean;
+  readonly withheld: readonly Finding[];
+}
+
+async function checkOnce(
+  { system, workload, environment, compose, where, signal, series, onFinding }: SystemCheck,
+  trial: NamespaceTrial,
+): Promise<Omit<CheckAttempt, 'withheld'>> {
   const check = reportingCheck(onFinding);
   await check('every operation is used by a workload', async () => serveWorkloads(system, workload));
   const { topology } = system;
@@ -87,7 +114,17 @@ export async function checkSystem({
       ? `all roles start (${nodes.join(', ')})`
       : (['one node starts', 'two nodes start', 'three nodes start'][nodes.length - 1] ??
         `${nodes.length} nodes start`);
-  const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, ...where };
+  const plan = {
+    system,
+    nodes,
+    options: {},
+    bugs: [],
+    seed: 1,
+    clientProcesses: 0,
+    compose,
+    network: { trial },
+    ...where,
+  };
   let running: RunningCluster | undefined;
   try {
     await check(starts, async () => {
@@ -98,7 +135,7 @@ export async function checkSystem({
         throw new SystemFileError(place, message, { cause: error });
       });
     });
-    if (running === undefined) return guaranteeGaps(system);
+    if (running === undefined) return { gaps: guaranteeGaps(system), isReady: false };
     const started: RunningCluster = running;
     const elects = system.health.hasLeader && served.length > 1 ? ' and one is the leader' : '';
     const isReady = await check(
@@ -145,7 +182,7 @@ export async function checkSystem({
       });
     const [crash] = isReady ? started.crashes() : [];
     if (crash !== undefined) onFinding({ shows: 'the nodes stay up', mistake: mistakeOfCrash(system, crash) });
-    return [...guaranteeGaps(system), ...gaps];
+    return { gaps: [...guaranteeGaps(system), ...gaps], isReady };
   } finally {
     await running?.stop();
   }
@@ -188,7 +225,9 @@ async function faultGapsIn({ name }: Environment, plan: ClusterPlan, running: Ru
   // The cluster knows whether the tracer can be built only if it has needed the tracer.
   const tracer = await tracerFor({ ...plan, traced: tracedCallsFor('all', system, nodes) });
   const explain = (fault: string) =>
-    tracer.obstacle === undefined ? running.whySkipped?.(fault) : whySkipped(fault, system, tracer);
+    tracer.obstacle === undefined
+      ? running.whySkipped?.(fault)
+      : whySkipped(fault, system, tracer, running.network?.name);
   return faultGaps({ ...setting, whySkipped: explain });
 }
 

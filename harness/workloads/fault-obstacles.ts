@@ -94,11 +94,10 @@ function whyUnsupported(need: FaultKind['needs'], { system, cluster }: Subject):
   const isReference = system.simulation !== undefined;
   const hasProxies = hosting !== 'processes' || system.processes?.direct !== true;
   switch (need) {
-    // The tracer can cut direct links, but cannot slow down UDP.
+    // That depends on the machine: it needs namespaces, or the tracer.
     case 'partitioning':
-      return unless(hasProxies || canSkipFaults, 'the nodes connect to each other directly');
     case 'linkQualities':
-      return unless(hasProxies, 'the nodes connect to each other directly');
+      return unless(hasProxies || canSkipFaults, 'the nodes connect to each other directly');
     case 'clocks': {
       const needsNoTracer = system.clocks !== undefined && (isReference || hosting === 'containers');
       return unless(needsNoTracer || canSkipFaults, 'it needs the tracer');

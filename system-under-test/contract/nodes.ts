@@ -89,9 +89,11 @@ export interface NodeProcesses {
   readonly furtherPorts?: readonly string[];
   /**
    * With `fixedPorts`: nodes advertise their own addresses, so they are not given those of proxies. Link faults then
-   * require the tracer or containers.
+   * require namespaces, the tracer or containers.
    */
   readonly direct?: true;
+  /** With `fixedPorts`, and without an image: the ports that every node uses, each at an address of its own. */
+  readonly stockPorts?: Pick<NodeImage, 'clientPort' | 'peerPort'>;
   /** The operating-system user of local processes, if the harness runs as root. A role has its own. */
   readonly user?: string;
   /** Absolute path of the working directory. Containers get a read-only copy, unless there is an `image`. */

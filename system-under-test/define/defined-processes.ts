@@ -87,7 +87,7 @@ export function compileProcesses(
     return (globals) => ({
       processes: {
         ...common,
-        ...(imageFor && { image: imageFor(globals) }),
+        ...(imageFor ? { image: imageFor(globals) } : stockPortsOf(start)),
         command: (launch) => command(launch, globals),
         ...(npmSpec && { npmPackage: async () => String(await npmSpec(globals)) }),
       },
@@ -113,6 +113,11 @@ export function compileProcesses(
       },
     },
   });
+}
+
+function stockPortsOf(start: NonNullable<Definition['start']>): Pick<NodeProcesses, 'stockPorts'> {
+  const { clientPort, peerPort } = typeof start === 'function' ? {} : start;
+  return (clientPort ?? peerPort) === undefined ? {} : { stockPorts: { clientPort, peerPort } };
 }
 
 function compileImage(start: ValidStart, compiler: Compiler): ((globals: Globals) => NodeImage) | undefined {

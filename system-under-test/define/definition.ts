@@ -337,7 +337,7 @@ interface SystemParts<Client, Role extends string> {
   readonly start?:
     | ((launch: Launch & LaunchResources) => Awaitable<StartCommand>)
     | (StartTemplates & Widened<'command'>);
-  /** True if nodes advertise their listen addresses to each other. Network faults then need the tracer or containers. */
+  /** True if nodes advertise their listen addresses to each other. Network faults then need namespaces, the tracer or containers. */
   readonly direct?: boolean;
   /** The operating-system user of local processes if faultline runs as root, for a server that refuses root. */
   readonly user?: string;

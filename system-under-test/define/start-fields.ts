@@ -46,8 +46,10 @@ const startFields = fields({
   build: template.min(1).optional().describe('instead of image: a directory with a Dockerfile, relative to this file'),
   entrypoint: nodeCommand.optional().describe('with an image: replaces its ENTRYPOINT and CMD'),
   directory: containerDirectory.optional().describe('with an image: where it keeps its data; default: /data'),
-  clientPort: port.describe('with an image: the port on which it serves clients; default: 8000'),
-  peerPort: port.describe('with an image: the port on which it serves its peers; default: 7000, if a template uses it'),
+  clientPort: port.describe(
+    'the port on which every node serves clients, each at its own {{host}}; default: any free one, or 8000 in an image',
+  ),
+  peerPort: port.describe('likewise for its peers; default, if a template uses it: any free one, or 7000 in an image'),
   environment: templates.default({}).describe('environment variables of the node'),
   files: fileContents.optional().describe(`${files.description}; with an image, a name may be an absolute path`),
   nodes: z
@@ -66,7 +68,9 @@ const startFields = fields({
   direct: z
     .boolean()
     .default(false)
-    .describe('nodes advertise their listen addresses to each other, so network faults need the tracer or containers'),
+    .describe(
+      'nodes advertise their listen addresses to each other, so network faults need namespaces, the tracer or containers',
+    ),
   readyWithin,
   npm: template
     .optional()
@@ -87,8 +91,7 @@ export const startSchema = startFields.superRefine((given, context) => {
   const among = (...names: (keyof typeof given)[]) => names.filter((name) => given[name] !== undefined);
   const [source] = among('image', 'build');
   if (source === undefined) {
-    for (const name of among('entrypoint', 'directory', 'clientPort', 'peerPort'))
-      reject([name], "this field needs 'image' or 'build'");
+    for (const name of among('entrypoint', 'directory')) reject([name], "this field needs 'image' or 'build'");
     if (given.command === undefined) reject(['command'], "expected one of 'command', 'image' and 'build'");
   } else
     for (const name of among('image', 'build', 'npm', 'install').slice(1))

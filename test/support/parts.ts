@@ -20,6 +20,7 @@ export const parts: Readonly<Record<string, readonly string[]>> = {
     'test/harness/environments/engine/',
     'test/harness/environments/further-ports.',
     'test/harness/environments/hits/',
+    'test/harness/environments/namespaces/',
     'test/harness/environments/roles.',
   ],
   tracer: ['test/harness/campaign/crash/', 'test/harness/environments/file-damage/', 'test/harness/tracer/'],

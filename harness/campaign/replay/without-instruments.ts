@@ -1,4 +1,5 @@
 /** Checks whether faultline's own proxies or tracer could have caused a violation. */
+
 import { join } from 'node:path';
 import { disruptsClients } from '../../config/fault-settings.ts';
 import { whyNotDirect } from '../../config/networks.ts';
@@ -7,7 +8,8 @@ import { environmentNamed } from '../../environments/catalogue.ts';
 import { plan, type RunPlan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
-import { between } from '../../schedule/times.ts';
+import { between, limitMs } from '../../schedule/times.ts';
+import { withSpeed } from '../../schedule/with-speed.ts';
 import { failuresIn } from '../../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
@@ -18,6 +20,8 @@ import { RunParts } from './parts.ts';
 
 /** Without the proxies, the timing differs, so the replay goes on after the moment of the violation. */
 const slackMs = 3000;
+/** At normal speed, a run on fast clocks could take an hour. */
+const maxReplayMs = 120_000;
 
 /**
  * Replays a stored violation once without faults, proxies and tracer, and resolves to a line for its story. Undefined if
@@ -39,7 +43,12 @@ export async function replayWithoutInstruments(
 
   const seenMs = ((diagnosis.story.at(-1)?.atNs ?? Infinity) - loadNs) / nsPerMs;
   const needsNoFault = recorded.actions.every(({ atMs }) => atMs > seenMs);
-  const attempt = await replayer.replay(bare(recorded, Math.max(0, seenMs) + slackMs), signal);
+  const schedule = bare(recorded, Math.max(0, seenMs) + slackMs);
+  if (limitMs(schedule) > maxReplayMs)
+    return needsNoFault
+      ? 'It was not replayed without proxies and tracer, which would take over two minutes.'
+      : undefined;
+  const attempt = await replayer.replay(schedule, signal);
   if (attempt.outcome === 'interrupted') return undefined;
   if (attempt.outcome === 'error')
     return needsNoFault ? `A replay without proxies and tracer failed: ${attempt.why}` : undefined;
@@ -61,8 +70,8 @@ function hadRemovableInstruments({ system, environment, nemesis, nodes, request 
 }
 
 function bare(recorded: Schedule, untilMs: number): Schedule {
-  const { elections: _, request, ...load } = between(new RunParts(recorded).whole, 0, untilMs);
-  const { speed: __, hasDrawnFaults: ___, ...rest } = request;
+  const { elections: _, request, ...load } = withSpeed(between(new RunParts(recorded).whole, 0, untilMs), 1);
+  const { hasDrawnFaults: __, ...rest } = request;
   // Without `upgrade`, an option has only its first value.
   const { options: ofSystem, workloadOptions } = plan(request);
   const options = { ...ofSystem, ...workloadOptions };

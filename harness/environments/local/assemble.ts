@@ -1,4 +1,5 @@
 /** Creates the parts of a local cluster, and gives each one the others that it needs. */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import type { NodeName } from '../../../nemesis/cluster.ts';
@@ -8,6 +9,7 @@ import { defined } from '../../support/defined.ts';
 import type { Time } from '../../support/time.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { LocalAssertions } from './assertions/local-assertions.ts';
+import type { LocalNetwork } from './choose-network.ts';
 import { NodeGuard } from './guard/node-guard.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
 import { LocalAddresses } from './local-addresses.ts';
@@ -20,8 +22,9 @@ import { LocalDisks } from './parts/disks.ts';
 import { ExistingServices } from './parts/existing-services.ts';
 import { NodeExits } from './parts/exits.ts';
 import { HitObservers } from './parts/hits.ts';
+import { HostLinks } from './parts/host-links.ts';
 import { Launchers } from './parts/launchers.ts';
-import { LocalLinks } from './parts/links.ts';
+import { type ClusterLinks, ProxyLinks } from './parts/links.ts';
 import { LocalNodes } from './parts/nodes.ts';
 import { ProcessTrees } from './parts/process-trees.ts';
 import { RunSupervisor } from './parts/supervisor.ts';
@@ -32,6 +35,7 @@ const readyCheckTimeoutMs = 2000;
 
 export interface AssemblyOptions {
   readonly plan: ClusterPlan;
+  readonly network: LocalNetwork;
   readonly time: Time;
   readonly keepData: boolean;
   /** Absent if no fault needs the tracer. */
@@ -46,7 +50,16 @@ export interface AssemblyOptions {
 export type Parts = Readonly<ReturnType<typeof assemble>>;
 
 /** Creates the run's directories, but starts no process. Only callbacks refer to a part that is created later. */
-export function assemble({ plan, time, keepData, tracerProgram, stopping, isStopped, notify }: AssemblyOptions) {
+export function assemble({
+  plan,
+  network,
+  time,
+  keepData,
+  tracerProgram,
+  stopping,
+  isStopped,
+  notify,
+}: AssemblyOptions) {
   const { system } = plan;
   const clusterId = `run-${randomUUID()}`;
   const data = new DataDirectories(clusterId, keepData);
@@ -55,7 +68,8 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
   const trees = new ProcessTrees(clusterId);
   const supervisor = new RunSupervisor({ plan, clusterId, data });
   const intercepted = new InterceptedRoutes();
-  const addresses = new LocalAddresses(plan, intercepted, () => supervisor.handle);
+  const addresses = new LocalAddresses(plan, network.name, intercepted, () => supervisor.handle);
+  const hosts = network.tools && new HostLinks({ plan, network, nodes, addresses, supervisor });
   const assertions = new LocalAssertions(plan, time, data.root);
 
   const outside: OutsideServers = new OutsideServers({
@@ -89,7 +103,13 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
           },
           processOf: (node) => nodes.processOf(node),
         });
-  const launchers = new Launchers({ system, traced, sockets: new SocketTracers(plan, addresses, outside), guard });
+  const launchers = new Launchers({
+    system,
+    hosts,
+    traced,
+    sockets: new SocketTracers(plan, addresses, outside),
+    guard,
+  });
   const commands = new NodeCommands({ plan, clusterId, addresses, data, outside, assertions });
   const exits: NodeExits = new NodeExits({
     time,
@@ -113,6 +133,7 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
       addresses,
       supervisor,
       trees,
+      hosts,
       outside,
       exits,
       container: { cluster: clusterId, notify, signal: stopping.signal },
@@ -129,8 +150,21 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
     if (!control.isRemoved(node)) await nodes.of(node).start();
   };
   const disks = new LocalDisks({ plan, time, nodes, data, traced: traced?.disks, start: startMember, isReady });
-  const links = new LocalLinks({ plan, nodes, addresses, supervisor, services, intercepted, network: traced?.network });
-  const hits = new HitObservers({ plan, nodes, trees, addresses, supervisor, outside, traced });
+  const isDirect = network.name === 'direct';
+  const links: ClusterLinks =
+    hosts ??
+    new ProxyLinks({
+      plan,
+      isDirect,
+      nodes,
+      trees,
+      addresses,
+      supervisor,
+      services,
+      intercepted,
+      network: traced?.network,
+    });
+  const hits = new HitObservers({ plan, nodes, trees, addresses, hosts, supervisor, outside, traced });
   const clients = new ClusterClients({
     plan,
     time,
@@ -178,6 +212,7 @@ export function assemble({ plan, time, keepData, tracerProgram, stopping, isStop
     exits,
     disks,
     links,
+    hosts,
     hits,
     clients,
     control,

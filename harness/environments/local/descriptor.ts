@@ -8,7 +8,19 @@ export const local: EnvironmentDescriptor = {
   runsMaelstromNodes: true,
   offers: ({ processes, maelstrom }) => (processes ?? maelstrom) !== undefined && processes?.image === undefined,
   create: async (notify) => (await import('./local.ts')).localEnvironment({ notify }),
-  checkTools: async () => [await (await import('./tracer-choice.ts')).checkTracer()],
+  checkTools: async () => [
+    await (await import('./tracer-choice.ts')).checkTracer(),
+    await (await import('./choose-network.ts')).checkNamespaces(),
+  ],
+  async expectedNetwork({ system, nodes, request }) {
+    if (system.maelstrom !== undefined || nodes.length < 2) return undefined;
+    const trial = { onChosen: () => undefined, onDifference: () => undefined };
+    return (await import('./choose-network.ts')).chooseNetwork({
+      system,
+      nodes,
+      network: { name: request.network, trial },
+    });
+  },
   async clean(store) {
     const [{ clean, formatCleanResult }, { liveDirectoryOf }] = await Promise.all([
       import('./clean.ts'),

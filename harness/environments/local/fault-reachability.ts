@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { listenersAt, whySocketsHidden } from '../../network/socket-owners.ts';
+import { type PortListeners, whySocketsHidden } from '../../network/socket-owners.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { allPids, type ProcessScanner, type SessionLeader } from '../../support/process-scan.ts';
 
@@ -18,6 +18,7 @@ export async function assertFaultsCanReach(
   scanner: ProcessScanner,
   leader: SessionLeader,
   ports: readonly number[],
+  listenersAt: (port: number) => PortListeners | undefined,
 ): Promise<void> {
   for (const { pid } of [leader, ...scanner.processesOf(leader)]) {
     const why = whySocketsHidden(pid);

@@ -10,7 +10,7 @@ import type {
 } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { joinsSameNodes, noTraffic } from '../../cluster/misses.ts';
+import { joinsSameNodes, noTraffic, survivingServer } from '../../cluster/misses.ts';
 import { allPortsOf, type Ports } from '../../cluster/ports.ts';
 import { unshapedUdp } from '../../network/direct-traffic.ts';
 import { usedLinksOf, usedSince } from '../../network/proxy-control.ts';
@@ -214,12 +214,7 @@ export class LocalHits {
           was === 'gone'
             ? await acceptsConnections({ host, port })
             : listeners.some(({ local, inode }) => local.port === port && !own.includes(inode));
-        if (!isServed || state(node) !== was) continue;
-        return {
-          kind: 'bypassed',
-          what: `a process outside the process tree of ${node} still serves its port ${port}`,
-          remedy: 'run the server directly, in the foreground',
-        };
+        if (isServed && state(node) === was) return survivingServer(node, port);
       }
     }
     return undefined;

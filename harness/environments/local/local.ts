@@ -1,5 +1,5 @@
 /**
- * The local environment: each node is a process on this host, and each directed link is a TCP proxy in the run's
+ * The local environment: each node is a process on this host, in a network namespace or behind TCP proxies in the run's
  * supervisor. It needs only Node, and leaves nothing behind even if the harness is killed.
  *
  * A fault belongs in one of the parts in `parts/`. `assemble.ts` connects them, and this file orders their start and
@@ -16,6 +16,7 @@ import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { AssertionReport } from '../../cluster/assertions/tally.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster, StatusListener } from '../../cluster/environment.ts';
+import type { UsedNetwork } from '../../cluster/network-choice.ts';
 import type { NodeLog } from '../../cluster/node-log.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
@@ -31,6 +32,7 @@ import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
 import { whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { assemble, type Parts } from './assemble.ts';
+import { chooseNetwork, type LocalNetwork } from './choose-network.ts';
 import type { CrashPoints } from './crash-points.ts';
 import { clockCapabilities } from './parts/clocks.ts';
 import { startNodes } from './parts/first-start.ts';
@@ -64,9 +66,13 @@ async function start(
     return startLocalNodes(plan, time, signal);
   }
   await assertPortsAvailable(plan);
-  const withProgram = await withPackage(await withCertificates(plan), options.notify ?? (() => undefined), signal);
-  const tracer = await tracerFor(plan);
-  return startOrStop(new LocalCluster(withProgram, time, options, tracer), signal).catch((error: Error) => {
+  const network = await chooseNetwork(plan);
+  // Only proxies need the tracer to bring traffic to them.
+  const onNetwork =
+    plan.traced && network.name !== 'proxies' ? { ...plan, traced: { ...plan.traced, network: false } } : plan;
+  const withProgram = await withPackage(await withCertificates(onNetwork), options.notify ?? (() => undefined), signal);
+  const tracer = await tracerFor(onNetwork);
+  return startOrStop(new LocalCluster(withProgram, time, options, tracer, network), signal).catch((error: Error) => {
     // It may quote a node's log.
     error.message = plan.system.redact?.(error.message) ?? error.message;
     throw error;
@@ -74,6 +80,7 @@ async function start(
 }
 
 export class LocalCluster implements RunningCluster {
+  readonly network: UsedNetwork | undefined;
   readonly #plan: ClusterPlan;
   readonly #time: Time;
   readonly #notify: (line: string) => void;
@@ -91,13 +98,17 @@ export class LocalCluster implements RunningCluster {
     time: Time,
     { keepData = false, notify = () => undefined }: LocalOptions,
     tracer: TracerChoice = {},
+    network: LocalNetwork = { name: 'proxies' },
   ) {
+    const { name, why } = network;
+    this.network = plan.nodes.length > 1 || name === 'namespaces' ? { name, why } : undefined;
     this.#plan = plan;
     this.#time = time;
     this.#notify = notify;
     this.#tracer = tracer;
     this.#parts = assemble({
       plan,
+      network,
       time,
       keepData,
       notify,
@@ -122,7 +133,7 @@ export class LocalCluster implements RunningCluster {
     await services.reach(this.#notify);
     await addresses.choosePorts();
     await links.open();
-    await Promise.all([clients.start(), links.connectServices()]);
+    await Promise.all([clients.start(), links.connectServices?.()]);
     await startNodes({
       plan: this.#plan,
       time: this.#time,
@@ -138,7 +149,7 @@ export class LocalCluster implements RunningCluster {
       afterOnceRole: () => this.#assertContained(),
       notify: this.#notify,
     });
-    await links.noteUnusedServices();
+    await links.noteUnusedServices?.();
     this.#cluster = this.#capabilities();
   }
 
@@ -178,13 +189,14 @@ export class LocalCluster implements RunningCluster {
       this.#parts;
     this.#stopping.abort('stopped');
     outside.close();
+    await links.beforeStop();
     await nodes.halt();
     // A start in progress settles soon, since the nodes are halted. Wait for it, so that what it created is stopped
     // too.
     await this.#starting?.catch(() => undefined);
     await launchers.close();
     hits.close();
-    links.close();
+    links.close?.();
     assertions.close();
     await Promise.all([clients.end(), control.close()]);
     await supervisor.shutDown(this.#time.nowNs());
@@ -275,6 +287,10 @@ export class LocalCluster implements RunningCluster {
     return this.#parts.traced?.distortion;
   }
 
+  hiddenTimeouts(): string | undefined {
+    return this.#parts.links.hiddenTimeouts;
+  }
+
   outsideServers(): readonly string[] {
     return this.#parts.outside.descriptions;
   }
@@ -304,9 +320,9 @@ export class LocalCluster implements RunningCluster {
   }
 
   infrastructureError(): string | undefined {
-    const { supervisor, traced } = this.#parts;
+    const { supervisor, hosts, traced } = this.#parts;
     const supervisorExit = this.#stopped === undefined ? supervisor.exit : undefined;
-    return supervisorExit ?? this.#trespass ?? traced?.failure;
+    return supervisorExit ?? hosts?.sighting('failure') ?? this.#trespass ?? traced?.failure;
   }
 
   optionalTracer(): TracedNodes | undefined {
@@ -322,7 +338,9 @@ export class LocalCluster implements RunningCluster {
   }
 
   whySkipped(fault: string): SkipReason | undefined {
-    return whyDamageSkipped(fault, this.#plan) ?? whySkipped(fault, this.#plan.system, this.#tracer);
+    return (
+      whyDamageSkipped(fault, this.#plan) ?? whySkipped(fault, this.#plan.system, this.#tracer, this.network?.name)
+    );
   }
 
   /** Describes the first use of a database that is not the run's. */

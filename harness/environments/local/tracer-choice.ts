@@ -7,6 +7,7 @@ import { mockRoles, type Role, serviceRoles } from '../../../system-under-test/c
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { notInAll, type SkipReason, withoutFastClocks } from '../../cluster/tracing.ts';
+import type { Network } from '../../config/request.ts';
 import { linksNeedTracer, mayUseLinks } from '../../config/traced-calls.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
@@ -61,8 +62,15 @@ export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   );
 }
 
-export function whySkipped(fault: string, system: System, choice: TracerChoice): SkipReason | undefined {
-  const isOnLinks = mayUseLinks(fault) && linksNeedTracer(system);
+export function whySkipped(
+  fault: string,
+  system: System,
+  choice: TracerChoice,
+  network: Network = 'proxies',
+): SkipReason | undefined {
+  if (network === 'direct' && mayUseLinks(fault))
+    return { reason: 'a direct network has no faults', remedy: `omit ${setting('network')}` };
+  const isOnLinks = network === 'proxies' && mayUseLinks(fault) && linksNeedTracer(system);
   if (!isOnLinks && !tracedFaults.includes(fault)) return undefined;
   const obstacle = choice.obstacle ?? (fault === 'clock' || isOnLinks ? undefined : containerObstacle(system));
   if (obstacle === undefined) return notInAll();

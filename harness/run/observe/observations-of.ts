@@ -1,6 +1,7 @@
 import type { RunningCluster } from '../../cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
+import { networkNotes } from '../network.ts';
 import type { RunState } from '../run-state.ts';
 import { timeDependentFindings } from '../speed/at-speed.ts';
 import { clockSkewNotes, tracingNotes } from '../tracing.ts';
@@ -50,13 +51,19 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   const sendsRealTime = speed !== undefined && clientsReadClock === 'yes';
   const ofClients = sendsRealTime ? 'the system file uses $millis() or $now(), which stay on real time' : undefined;
   observer.report('distortion', running?.distortion?.() ?? ofClients);
+  observer.report('hidden-timeouts', running?.hiddenTimeouts?.());
   observer.report('unrecognised-responses', clients?.unrecognisedResponses);
   for (const [subject, miss] of nemesis?.misses ?? [])
     observer.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });
   observer.report('outside-server', running?.unreachedServer?.());
   observer.report('missed-roles', roles?.notes[0]);
   observer.note(clockSkewNotes(state), ['violation']);
-  observer.note([...shortTimeoutNotes(state), ...tracingNotes(state, running), ...changedServers(state)]);
+  observer.note([
+    ...shortTimeoutNotes(state),
+    ...networkNotes(state),
+    ...tracingNotes(state, running),
+    ...changedServers(state),
+  ]);
 }
 
 /** Clients that give up early would make a correct system seem to stall. */

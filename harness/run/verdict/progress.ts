@@ -54,7 +54,7 @@ export function checkProgress(
   const { availability, missed = [], notes = [] } = measure(recordedRun, facts, windows) ?? {};
   const suspicions = [
     ...unexpiredLease(recordedRun, facts),
-    ...missed.map((outage) => suspicionOf(outage, recordedRun)),
+    ...missed.map((outage) => suspicionOf(outage, recordedRun, facts)),
     ...afterFaults(recordedRun),
   ];
   const failure = suspicions.find(({ doubt }) => doubt === undefined)?.failure;
@@ -114,8 +114,24 @@ function overloadDuring(
   return isExplained ? { cause: 'busy', what: `${cause} for ${(ms / 1000).toFixed(2)} s of that time` } : undefined;
 }
 
-function suspicionOf(outage: MissedBound, { history, observations }: RecordedRun): Suspicion {
-  const { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs, proof, doubt } = outage;
+/** On a real network, the node's connections would have failed during the cut. */
+function hiddenTimeoutsDuring(
+  { fromNs, toNs }: Interval,
+  observations: Observations,
+  { schedule, beganNs }: RunFacts,
+): string | undefined {
+  const what = incidentIn(observations, 'hidden-timeouts')?.what;
+  const nsOf = (ms: number): number => beganNs + ms * nsPerMs;
+  const hasCut = schedule?.actions.some(
+    (one) => one.kind === 'cut' && nsOf(one.atMs) < toNs && nsOf(one.untilMs) > fromNs,
+  );
+  if (what === undefined || !hasCut) return undefined;
+  return `${what}, which a partition of proxies does not make fail; test it with ${setting('network', 'namespaces')}`;
+}
+
+function suspicionOf(outage: MissedBound, { history, observations }: RecordedRun, facts: RunFacts): Suspicion {
+  const { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs, proof } = outage;
+  const doubt = hiddenTimeoutsDuring(outage, observations, facts) ?? outage.doubt;
   const cited = new Set([...proof.slice(0, 1), ...proof.slice(-1)]);
   const failure: ProgressFailure = {
     problem: 'no progress',

@@ -34,6 +34,13 @@ export async function programLaunches(plan: ClusterPlan, signal: AbortSignal): P
   const processes = system.processes!;
   for (const role of topology?.roles ?? []) requireSimulable(system, role);
   if (processes.fixedPorts === undefined) throw new Refusal(`system '${system.name}'`, 'chooses its own ports', '');
+  if (processes.stockPorts !== undefined)
+    throw new Refusal(
+      `system '${system.name}'`,
+      'has the same ports on every node',
+      '',
+      'remove start.clientPort and start.peerPort',
+    );
   const all = [...nodes, ...onceNodes(topology)];
   const portsOf = (node: NodeName): Ports => {
     const first = firstPort + portsApart * all.indexOf(node);

@@ -19,7 +19,7 @@ test.each([
   ['always', /It showed again without faults, proxies and tracer/],
   ['behind-proxy', /did not show in one replay without proxies and\s+tracer/],
 ])('a campaign keeps the finding of the defect %s, and says whether it needs the proxies', async (defect, line) => {
-  const { code, stdout } = await campaign(newStore(), '--option', `defect=${defect}`);
+  const { code, stdout } = await campaign(newStore(), '--option', `defect=${defect}`, '--network', 'proxies');
   expect(stdout).toMatch(line);
   expect(code).toBe(1);
 });

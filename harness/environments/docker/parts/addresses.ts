@@ -30,11 +30,12 @@ export class NodeAddresses {
   /** The same for every node. */
   get ports(): Ports {
     const processes = defined(this.#plan.system.processes, 'a system in containers has processes');
-    const { image, furtherPorts = [] } = processes;
-    const forClients = image?.clientPort ?? (image?.peerPort === clientPort ? clientPort + 1 : clientPort);
+    const { furtherPorts = [] } = processes;
+    const given = processes.image ?? processes.stockPorts;
+    const forClients = given?.clientPort ?? (given?.peerPort === clientPort ? clientPort + 1 : clientPort);
     const candidates = Array.from({ length: furtherPorts.length + 3 }, (_, at) => peerPort + at);
-    const free = candidates.filter((port) => port !== forClients && port !== image?.peerPort);
-    return assignPorts(processes, [forClients, ...(image?.peerPort === undefined ? [] : [image.peerPort]), ...free]);
+    const free = candidates.filter((port) => port !== forClients && port !== given?.peerPort);
+    return assignPorts(processes, [forClients, ...(given?.peerPort === undefined ? [] : [given.peerPort]), ...free]);
   }
 
   /** The IP address of each node's container. */

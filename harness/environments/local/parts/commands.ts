@@ -14,7 +14,7 @@ import type { DataDirectories } from './data-directories.ts';
 export interface NodeCommandsOptions {
   readonly plan: ClusterPlan;
   readonly clusterId: string;
-  readonly addresses: Pick<LocalAddresses, 'ports' | 'peersOf' | 'furtherAddresses' | 'privateAddress'>;
+  readonly addresses: Pick<LocalAddresses, 'hostOf' | 'assignedTo' | 'peersOf' | 'furtherAddresses' | 'privateAddress'>;
   readonly data: Pick<DataDirectories, 'of'>;
   readonly outside: Pick<OutsideServers, 'checkCommand'>;
   readonly assertions: Pick<LocalAssertions, 'environmentFor'>;
@@ -47,11 +47,11 @@ export class NodeCommands {
       members: this.members.get(name) ?? nodes,
       // A role with `once` has no port.
       peers: { ...addresses.peersOf(name), ...(!nodes.includes(name) && { [name]: `${host}:0` }) },
-      host,
+      host: addresses.hostOf(name),
       clientPort: basePort === undefined ? 0 : basePort + index,
       peerPort: 0,
       ports: {},
-      ...addresses.ports.get(name),
+      ...addresses.assignedTo(name),
       addresses: addresses.furtherAddresses(),
       dependencies,
       dataDirectory: data.of(name),

@@ -1,9 +1,11 @@
 /** Connects the events in the life of a node's process to the other parts. */
+
 import { join } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { imageOf } from '../../../databases/services/server-command.ts';
+import { listenersAt, type PortListeners } from '../../../network/socket-owners.ts';
 import { ConfigFiles } from '../../../processes/config-files.ts';
 import { type LocalNode, NodeProcess, type NodeProcessOptions } from '../../../processes/node-process.ts';
 import { startNode } from '../../../processes/start-child.ts';
@@ -14,6 +16,7 @@ import type { OutsideServers } from '../outside-servers.ts';
 import type { NodeCommands } from './commands.ts';
 import type { DataDirectories } from './data-directories.ts';
 import type { NodeExits } from './exits.ts';
+import type { HostLinks } from './host-links.ts';
 import type { Launchers } from './launchers.ts';
 import type { ProcessTrees } from './process-trees.ts';
 import type { RunSupervisor } from './supervisor.ts';
@@ -23,7 +26,9 @@ export interface CreateNodeOptions {
   readonly commands: Pick<NodeCommands, 'of'>;
   readonly launchers: Omit<Launchers, 'close'>;
   readonly data: Pick<DataDirectories, 'create' | 'wipe'>;
-  readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf'>;
+  readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf' | 'hostOf'>;
+  /** Present in namespaces. */
+  readonly hosts: Pick<HostLinks, 'pidOf'> | undefined;
   readonly supervisor: Pick<RunSupervisor, 'handle'>;
   readonly trees: Pick<ProcessTrees, 'onSpawn' | 'descendantsOf' | 'assertFaultsCanReach'>;
   readonly outside: Pick<OutsideServers, 'watch'>;
@@ -43,12 +48,14 @@ export function createNode(name: NodeName, index: number, options: CreateNodeOpt
 }
 
 function processOptionsOf(name: NodeName, index: number, options: CreateNodeOptions): NodeProcessOptions {
-  const { plan, commands, launchers, data, addresses, supervisor, trees, outside, exits } = options;
+  const { plan, commands, launchers, data, addresses, supervisor, trees, hosts, outside, exits } = options;
   const { system } = plan;
   const configFiles = new ConfigFiles();
   return {
     name,
-    host,
+    get host() {
+      return addresses.hostOf(name);
+    },
     logPath: join(plan.runDirectory, files.nodeLog(name)),
     redact: system.redact,
     listens: roleOf(system.topology, name)?.listens,
@@ -62,7 +69,7 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       await supervisor.handle.setStarting(name, true);
       // A node may connect to its own address as soon as it listens. MongoDB leaves its replica set if that fails.
       const port = addresses.ports.get(name)?.peerPort;
-      if (port !== undefined) await supervisor.handle.setTarget(name, { host, port });
+      if (port !== undefined) await supervisor.handle.setTarget(name, { host: addresses.hostOf(name), port });
     },
     onStartingOnce: () => launchers.prepareOnce(name),
     spawn: (command, logPath) => {
@@ -75,12 +82,14 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       if (pid === undefined) return supervisor.handle.setStarting(name, false);
       plan.onProcess?.(name, 'start');
       trees.onSpawn({ name, pid });
-      if (addresses.ports.size > 0) outside.watch({ name, pid });
+      // In namespaces, the supervisor sees what leaves the run.
+      if (addresses.ports.size > 0 && hosts === undefined) outside.watch({ name, pid });
       await supervisor.handle.register(name, pid);
     },
     onAddressChange: async (peerAddress) => {
       const ports = addresses.ports.get(name);
-      if (peerAddress !== undefined && ports !== undefined) await trees.assertFaultsCanReach(name, ports);
+      if (peerAddress !== undefined && ports !== undefined)
+        await trees.assertFaultsCanReach(name, ports, (port) => serversOf(name, port, options));
       await supervisor.handle.setTarget(name, peerAddress);
       if (peerAddress !== undefined) options.onStarted(name);
     },
@@ -97,4 +106,13 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       data.wipe(name);
     },
   };
+}
+
+/** A port that nothing serves in the node's namespace may be served on the machine's network, as by a container. */
+function serversOf(node: NodeName, port: number, options: CreateNodeOptions): PortListeners | undefined {
+  const { hosts, addresses, supervisor } = options;
+  const own = listenersAt(port, hosts?.pidOf(node));
+  if (own !== undefined || hosts === undefined || addresses.hostOf(node) !== host) return own;
+  const ofMachine = listenersAt(port);
+  return ofMachine?.among([supervisor.handle.pid]).length ? undefined : ofMachine;
 }

@@ -10,10 +10,10 @@ import { runOnceRole } from '../../../processes/once-role.ts';
 import { defined } from '../../../support/defined.ts';
 import type { Time } from '../../../support/time.ts';
 import type { CrashPoints } from '../crash-points.ts';
-import { host, type LocalAddresses } from '../local-addresses.ts';
+import type { LocalAddresses } from '../local-addresses.ts';
 import { PortCheck } from '../port-check.ts';
 import type { NodeExits } from './exits.ts';
-import type { LocalLinks } from './links.ts';
+import type { ClusterLinks } from './links.ts';
 import type { LocalNodes } from './nodes.ts';
 import type { ProcessTrees } from './process-trees.ts';
 
@@ -22,8 +22,8 @@ export interface FirstStartOptions {
   readonly time: Time;
   readonly nodes: Pick<LocalNodes, 'of' | 'processOf' | 'state'>;
   readonly trees: Pick<ProcessTrees, 'pidsOf'>;
-  readonly addresses: Pick<LocalAddresses, 'portsOf' | 'peersOf' | 'furtherAddresses'>;
-  readonly links: Pick<LocalLinks, 'portOf'>;
+  readonly addresses: Pick<LocalAddresses, 'hostOf' | 'portsOf' | 'peersOf' | 'furtherAddresses'>;
+  readonly links: Pick<ClusterLinks, 'portOf'>;
   readonly exits: Pick<NodeExits, 'crashes'>;
   readonly steps: StepRunner;
   readonly crashPoints: Pick<CrashPoints, 'tolerate' | 'isRestarting'> | undefined;
@@ -62,7 +62,7 @@ export async function startNodes(options: FirstStartOptions): Promise<void> {
     isReady,
     describe: (name) => ({
       name,
-      host,
+      host: addresses.hostOf(name),
       port: links.portOf(name),
       addresses: addresses.furtherAddresses()[name],
       address: peerAddressOf(plan.system, name, {
@@ -77,7 +77,10 @@ export async function startNodes(options: FirstStartOptions): Promise<void> {
 
 function portCheckOf(options: FirstStartOptions): PortCheck {
   const { plan, time, nodes, trees, addresses, exits, signal, isReady, notify } = options;
-  const endpointOf = (node: NodeName): Endpoint => ({ host, port: addresses.portsOf(node).clientPort });
+  const endpointOf = (node: NodeName): Endpoint => ({
+    host: addresses.hostOf(node),
+    port: addresses.portsOf(node).clientPort,
+  });
   return new PortCheck({
     plan,
     time,

@@ -1,10 +1,12 @@
 import type { Cluster, NodeName } from '../../../../nemesis/cluster.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { observeUpgrades } from '../../control/upgrades.ts';
+import { HostHits } from '../host-hits.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
 import { LocalHits } from '../local-hits.ts';
 import type { OutsideServers } from '../outside-servers.ts';
 import type { TracedNodes } from '../traced-nodes.ts';
+import type { HostLinks } from './host-links.ts';
 import type { LocalNodes } from './nodes.ts';
 import type { ProcessTrees } from './process-trees.ts';
 import type { RunSupervisor } from './supervisor.ts';
@@ -12,17 +14,22 @@ import type { RunSupervisor } from './supervisor.ts';
 export interface HitObserversOptions {
   readonly plan: ClusterPlan;
   readonly nodes: Pick<LocalNodes, 'isProcess' | 'processOf' | 'state'>;
-  readonly trees: Pick<ProcessTrees, 'processesOf'>;
-  readonly addresses: Pick<LocalAddresses, 'ports'>;
+  readonly trees: Pick<ProcessTrees, 'processesOf' | 'pidsOf'>;
+  readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf'>;
+  /** Present in namespaces. */
+  readonly hosts: HostLinks | undefined;
   readonly supervisor: Pick<RunSupervisor, 'handle'>;
   readonly outside: OutsideServers;
   readonly traced: Pick<TracedNodes, 'hits' | 'network'> | undefined;
 }
 
+type NodeHits = Pick<LocalHits, 'links' | 'stop' | 'urgent'>;
+
 /** Combines the observers that confirm that faults hit the system. */
 export class HitObservers {
   readonly #options: HitObserversOptions;
   #hits: LocalHits | undefined;
+  #hostHits: HostHits | undefined;
 
   constructor(options: HitObserversOptions) {
     this.#options = options;
@@ -30,9 +37,16 @@ export class HitObservers {
 
   /** Call it once, after the nodes have started. */
   observe(): Pick<Cluster, 'hits'> {
-    const { plan, nodes, trees, addresses, supervisor, outside, traced } = this.#options;
-    // Reference systems are single processes that know only the addresses of the proxies.
+    const { plan, nodes, addresses, hosts, traced } = this.#options;
+    // Reference systems are single processes that use only the addresses that they are given.
     if (addresses.ports.size === 0) return traced === undefined ? {} : { hits: traced.hits };
+    const { links, stop, urgent } = hosts === undefined ? this.#observeProxies() : this.#observeHosts(hosts);
+    const commandOf = (node: NodeName) => (nodes.isProcess(node) ? nodes.processOf(node).command : undefined);
+    return { hits: { links, stop, urgent, ...traced?.hits, ...observeUpgrades(plan.system, commandOf) } };
+  }
+
+  #observeProxies(): NodeHits {
+    const { plan, nodes, trees, addresses, supervisor, outside, traced } = this.#options;
     this.#hits = new LocalHits({
       plan,
       host,
@@ -44,13 +58,23 @@ export class HitObservers {
       state: (node) => nodes.state(node),
       processesOf: (node) => trees.processesOf(node),
     });
-    const { links, stop, urgent } = this.#hits;
-    const commandOf = (node: NodeName) => (nodes.isProcess(node) ? nodes.processOf(node).command : undefined);
-    return { hits: { links, stop, urgent, ...traced?.hits, ...observeUpgrades(plan.system, commandOf) } };
+    return this.#hits;
+  }
+
+  #observeHosts(hosts: HostLinks): NodeHits {
+    const { nodes, trees, addresses } = this.#options;
+    this.#hostHits = new HostHits({
+      hosts,
+      portsOf: (node) => addresses.portsOf(node),
+      state: (node) => nodes.state(node),
+      pidsOf: (node) => trees.pidsOf(node),
+    });
+    const { links, stop } = this.#hostHits;
+    return { links, stop, urgent: { links, stop } };
   }
 
   get notes(): readonly string[] {
-    return this.#hits?.notes ?? [];
+    return (this.#hits ?? this.#hostHits)?.notes ?? [];
   }
 
   get unreachedServer(): string | undefined {

@@ -5,16 +5,19 @@ import { type UserIds, userIdsOf } from '../../../support/os-user.ts';
 import type { NodeGuard } from '../guard/node-guard.ts';
 import type { SocketTracers } from '../socket-tracers.ts';
 import type { TracedNodes } from '../traced-nodes.ts';
+import type { HostLinks } from './host-links.ts';
 
 export interface LaunchersOptions {
   readonly system: System;
+  /** Present in namespaces. */
+  readonly hosts: Pick<HostLinks, 'launcherOf'> | undefined;
   /** Present if faults need the tracer. A process can have only one, so it then also does the work of `sockets`. */
   readonly traced: Pick<TracedNodes, 'start' | 'end' | 'close'> | undefined;
   readonly sockets: SocketTracers;
   readonly guard: Pick<NodeGuard, 'screenOf'>;
 }
 
-/** Chooses the user and the tracer of a node's next process. A launcher is the prefix that runs a command traced. */
+/** Chooses the user, the namespace and the tracer of a node's next process. A launcher is the prefix that applies them. */
 export class Launchers {
   readonly #options: LaunchersOptions;
   readonly #launchers = new Map<NodeName, readonly string[]>();
@@ -33,14 +36,16 @@ export class Launchers {
   }
 
   async prepare(node: NodeName): Promise<void> {
-    const { traced, sockets, guard } = this.#options;
+    const { hosts, traced, sockets, guard } = this.#options;
     const user = this.userOf(node);
     const screen = guard.screenOf(node);
     const launcher =
       traced === undefined
         ? await sockets.start(node, user, screen)
         : await traced.start(node, user, sockets.interceptorsOf(node), screen);
-    this.#launchers.set(node, launcher);
+    // The last launcher changes the user.
+    const entering = hosts?.launcherOf(node, launcher.length === 0 ? user : undefined) ?? [];
+    this.#launchers.set(node, [...entering, ...launcher]);
   }
 
   /** A role with `once` gets no faults, so it is traced only if it is guarded. */

@@ -20,15 +20,20 @@ import { canIdentifySocketOwners } from '../../../network/socket-owners.ts';
 import { unusedServiceNotes } from '../../../processes/once-role.ts';
 import { userIdsOf } from '../../../support/os-user.ts';
 import type { InterceptedRoutes } from '../intercepted-routes.ts';
+import { KernelTimeouts } from '../kernel-timeouts.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
 import type { TracedNetwork } from '../traced-network.ts';
 import type { ExistingServices } from './existing-services.ts';
 import type { LocalNodes } from './nodes.ts';
+import type { ProcessTrees } from './process-trees.ts';
 import type { RunSupervisor } from './supervisor.ts';
 
-export interface LocalLinksOptions {
+export interface ProxyLinksOptions {
   readonly plan: ClusterPlan;
+  /** The nodes are given each other's own addresses, and are not traced. */
+  readonly isDirect: boolean;
   readonly nodes: Pick<LocalNodes, 'state'>;
+  readonly trees: Pick<ProcessTrees, 'processesOf'>;
   readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf'>;
   readonly supervisor: Pick<RunSupervisor, 'start' | 'handle'>;
   readonly services: Pick<ExistingServices, 'endpoints' | 'listenFor'>;
@@ -37,16 +42,38 @@ export interface LocalLinksOptions {
   readonly network: TracedNetwork | undefined;
 }
 
+/** The links of a cluster, on any network. */
+export interface ClusterLinks {
+  /** Starts the supervisor. The nodes' ports and the services' endpoints must be known. */
+  open(): Promise<void>;
+  /** Points the proxies at the existing services. A node's proxies get their target whenever it starts. */
+  connectServices?(): Promise<void>;
+  /** Call it once the roles with `once` have run. */
+  noteUnusedServices?(): Promise<void>;
+  /** The port at which a node or an existing service accepts clients. */
+  portOf(node: NodeName): number;
+  used(): Promise<readonly Link[]>;
+  traffic(): Promise<readonly ActivityCounter[]>;
+  capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'>;
+  readonly notes: readonly string[];
+  /** See `RunningCluster.hiddenTimeouts`. */
+  readonly hiddenTimeouts?: string | undefined;
+  /** Called while the nodes still run. */
+  beforeStop(): Promise<void>;
+  /** Closes the listeners in the harness. Everything else ends with the supervisor. */
+  close?(): void;
+}
+
 /** The proxies between nodes, and the faults on links and connections. */
-export class LocalLinks {
-  readonly #options: LocalLinksOptions;
+export class ProxyLinks implements ClusterLinks {
+  readonly #options: ProxyLinksOptions;
+  #timeouts: KernelTimeouts | undefined;
   #notes: readonly string[] = [];
 
-  constructor(options: LocalLinksOptions) {
+  constructor(options: ProxyLinksOptions) {
     this.#options = options;
   }
 
-  /** Starts the supervisor with a proxy for each link. The nodes' ports and the services' endpoints must be known. */
   async open(): Promise<void> {
     const { plan, addresses, supervisor, services, intercepted, network } = this.#options;
     const { system } = plan;
@@ -73,13 +100,11 @@ export class LocalLinks {
     await intercepted.open(plan, host, (route) => ({ host, port: portOn(route), login: loginOn(topology, route) }));
   }
 
-  /** Points the proxies at the existing services. A node's proxies get their target whenever it starts. */
   async connectServices(): Promise<void> {
     const { services, supervisor } = this.#options;
     await Promise.all([...services.endpoints].map(([node, endpoint]) => supervisor.handle.setTarget(node, endpoint)));
   }
 
-  /** The port at which a node or an existing service accepts clients. */
   portOf(node: NodeName): number {
     const { services, addresses } = this.#options;
     return services.endpoints.get(node)?.port ?? addresses.portsOf(node).clientPort;
@@ -94,7 +119,6 @@ export class LocalLinks {
     return trafficOf([this.#options.supervisor.handle.control]);
   }
 
-  /** Call it once the roles with `once` have run. */
   async noteUnusedServices(): Promise<void> {
     const { topology } = this.#options.plan.system;
     if (topology === undefined || routesOfOnceRoles(topology).length === 0) return;
@@ -106,7 +130,8 @@ export class LocalLinks {
   }
 
   capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'> {
-    const { plan, nodes, supervisor, network } = this.#options;
+    const { plan, isDirect, nodes, trees, supervisor, network } = this.#options;
+    if (isDirect) return connectionCapability(ofClients.routes, [ofClients.control]);
     const { system } = plan;
     const { topology } = system;
     const { linkProbe } = network?.probe ?? system;
@@ -115,14 +140,28 @@ export class LocalLinks {
     const routes = routesBetween(system, plan.nodes, proxiesPeers);
     const canCut = linkProbe !== undefined && (topology === undefined ? proxiesPeers : routes.length > 0);
     const state = (node: NodeName) => (unmanagedNodes(topology).includes(node) ? 'running' : nodes.state(node));
+    // Without a bound, no outage is a violation.
+    if (fixedPorts !== undefined && system.health.progress?.isDeclared)
+      this.#timeouts = new KernelTimeouts(
+        () => plan.nodes.flatMap((node) => trees.processesOf(node)),
+        supervisor.handle.control,
+      );
+    const links = network ?? supervisor.handle;
     return {
-      ...(canCut && linkCapabilities({ links: network ?? supervisor.handle, linkProbe, state })),
+      ...(canCut && linkCapabilities({ links: this.#timeouts?.watching(links) ?? links, linkProbe, state })),
       ...linksOfTopology(system, routes),
       ...connectionCapability([...routes, ...ofClients.routes], [supervisor.handle.control, ofClients.control]),
     };
   }
 
-  /** Closes the listeners in the harness. The other proxies end with the supervisor. */
+  get hiddenTimeouts(): string | undefined {
+    return this.#timeouts?.description;
+  }
+
+  async beforeStop(): Promise<void> {
+    await this.#timeouts?.readProxies();
+  }
+
   close(): void {
     this.#options.intercepted.close();
   }

@@ -1,5 +1,6 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { allPortsOf, type Ports } from '../../../cluster/ports.ts';
+import type { PortListeners } from '../../../network/socket-owners.ts';
 import { defined } from '../../../support/defined.ts';
 import { type OwnedProcess, ProcessScanner, type SessionLeader } from '../../../support/process-scan.ts';
 import { signal } from '../../../support/process-table.ts';
@@ -46,8 +47,12 @@ export class ProcessTrees {
     signal(defined(this.#groupLeaders.get(name), 'a node is killed only after it was spawned'), 'SIGKILL');
   }
 
-  async assertFaultsCanReach(name: NodeName, ports: Ports): Promise<void> {
+  async assertFaultsCanReach(
+    name: NodeName,
+    ports: Ports,
+    listenersAt: (port: number) => PortListeners | undefined,
+  ): Promise<void> {
     const pid = this.#groupLeaders.get(name);
-    if (pid !== undefined) await assertFaultsCanReach(this.#scanner, { name, pid }, allPortsOf(ports));
+    if (pid !== undefined) await assertFaultsCanReach(this.#scanner, { name, pid }, allPortsOf(ports), listenersAt);
   }
 }

@@ -9,7 +9,7 @@ import type { DataDirectories } from './data-directories.ts';
 
 type Proxies = Pick<
   Parameters<typeof SupervisorHandle.start>[0],
-  'links' | 'privateGates' | 'recorded' | 'probesEcho' | 'gates'
+  'links' | 'privateGates' | 'recorded' | 'probesEcho' | 'gates' | 'hosts'
 >;
 
 export interface RunSupervisorOptions {

@@ -41,7 +41,7 @@ test.each([
 test.each([
   [{}, "one of 'command', 'image' and 'build'"],
   [{ image: 'a', build: '.' }, "cannot be combined with 'image'"],
-  [{ command: ['a'], clientPort: 1 }, "needs 'image' or 'build'"],
+  [{ command: ['a'], directory: '/a' }, "needs 'image' or 'build'"],
   [{ command: ['a'], files: { '/etc/a': '' } }, 'expected a relative path'],
   [{ image: 'a', directory: '/' }, 'expected an absolute path'],
 ])('start %j is refused', (given, message) => expect(() => startSchema.parse(given)).toThrow(message));

@@ -8,6 +8,7 @@ import { faultline, summaryOfRun, temporaryStore } from '../../../support/comman
 import { inBackground } from '../../../support/in-background.ts';
 import { canTrace } from '../../tracer/traced.ts';
 import { engineFor } from '../engine/need-engine.ts';
+import { hasNamespaces } from '../namespaces/agents.ts';
 
 const system = join(import.meta.dirname, 'system.yaml');
 const store = temporaryStore();
@@ -15,8 +16,10 @@ afterAll(store.remove);
 
 const common = ['--system', system, '--store', store.path, '--workload', 'register', '--rate', '60'];
 
-function run(environment: string, nemesis: string, option: string, nodes = 2): Promise<RunSummary> {
-  const settings = `--environment ${environment} --nemesis ${nemesis} --option ${option} --nodes ${nodes}`;
+/** `where` is an environment, or a network of local processes. */
+function run(where: string, nemesis: string, option: string, nodes = 2): Promise<RunSummary> {
+  const flag = ['proxies', 'namespaces'].includes(where) ? '--network' : '--environment';
+  const settings = `${flag} ${where} --nemesis ${nemesis} --option ${option} --nodes ${nodes}`;
   const timeLimit = nemesis.includes(',') || nemesis === 'all' ? '8s' : '4s';
   return summaryOfRun(...common, ...settings.split(' '), '--seed', '1', '--time-limit', timeLimit);
 }
@@ -52,12 +55,15 @@ function advertisingSystem(name: string, startField = ''): string {
 // The node cannot restart, since its first server keeps the port. So the run waits for its timeouts.
 const outsideWrapper = inBackground(() => run('local', 'kill,pause', 'start=daemon', 1));
 
-describe.runIf(canTrace)('local processes under the tracer', () => {
+describe.runIf(canTrace)('proxies under the tracer', () => {
+  beforeAll(() => void vi.stubEnv('FAULTLINE_NAMESPACES', 'off'));
+  afterAll(() => void vi.unstubAllEnvs());
+
   test.each([
     ['partition', 'second-port'],
     ['partition:one-way', 'udp'],
   ])('%s cuts the route %s', async (nemesis, route) => {
-    expect(failedWrites(await expectPass('local', nemesis, `route=${route}`))).toBeGreaterThan(0);
+    expect(failedWrites(await expectPass('proxies', nemesis, `route=${route}`))).toBeGreaterThan(0);
   });
 
   test.each([
@@ -66,13 +72,13 @@ describe.runIf(canTrace)('local processes under the tracer', () => {
     ['partition', 'unix', /n2 connects to the Unix socket/],
     ['link:delay', 'udp', /UDP port \d+, which cannot be slowed down/],
   ])('%s misses the route %s', async (nemesis, route, reason) => {
-    expectMissed(await run('local', nemesis, `route=${route}`), reason);
+    expectMissed(await run('proxies', nemesis, `route=${route}`), reason);
   });
 
   test('with start.direct, links get faults only by name', async () => {
     const direct = `route=advertised --system ${advertisingSystem('direct', 'direct: true')}`;
-    await expectPass('local', 'link:delay', direct);
-    const { skippedFaults } = await run('local', 'all', direct);
+    await expectPass('proxies', 'link:delay', direct);
+    const { skippedFaults } = await run('proxies', 'all', direct);
     for (const name of ['partition', 'link'])
       expect(skippedFaults).toContainEqual(expect.objectContaining({ name, remedy: 'name it in --nemesis' }));
   });
@@ -83,12 +89,12 @@ describe.runIf(canTrace)('local processes under the tracer', () => {
   });
 });
 
-describe.runIf(process.platform === 'linux')('local processes without the tracer', () => {
-  beforeAll(() => void vi.stubEnv('FAULTLINE_TRACER', 'off'));
+describe.runIf(process.platform === 'linux')('proxies without the tracer', () => {
+  beforeAll(() => void vi.stubEnv('FAULTLINE_TRACER', 'off').stubEnv('FAULTLINE_NAMESPACES', 'off'));
   afterAll(() => void vi.unstubAllEnvs());
 
   test('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
-    const summary = await run('local', 'partition', 'route=advertised');
+    const summary = await run('proxies', 'partition', 'route=advertised');
     expectMissed(summary, /n2 connects directly to port \d+ of n1/);
     expect(summary.why).toMatch(/fault 'partition' is unproven: .* --environment docker/);
     expect((await faultline('check', summary.dir)).code).toBe(2);
@@ -104,16 +110,34 @@ describe.runIf(process.platform === 'linux')('local processes without the tracer
     ['partition', 'none', /n1 and n2 sent nothing/],
     ['link,connection-reset:n1-n2,lost-reply:n1-n2', 'second-port', /connects directly/],
   ])('%s misses the route %s', async (nemesis, route, reason) => {
-    expectMissed(await run('local', nemesis, `route=${route}`), reason);
+    expectMissed(await run('proxies', nemesis, `route=${route}`), reason);
   });
 
   test('a partition hits nodes that open a proxied connection for each request', async () => {
-    expect(failedWrites(await expectPass('local', 'partition', 'route=given-short'))).toBeGreaterThan(0);
+    expect(failedWrites(await expectPass('proxies', 'partition', 'route=given-short'))).toBeGreaterThan(0);
   });
 
   test('system check reports a bypass', async () => {
     const { stdout } = await faultline('system', 'check', advertisingSystem('untraced'));
     expect(stdout).toMatch(/no {2}the nodes do not bypass the link proxies\n.*connects directly.*--environment docker/);
+  });
+});
+
+describe.runIf(hasNamespaces)('namespaces', () => {
+  test.each([
+    ['partition', 'second-port'],
+    ['partition:one-way', 'udp-connected'],
+    ['link:loss', 'udp'],
+  ])('%s hits the route %s', async (nemesis, route) => {
+    expect(failedWrites(await expectPass('namespaces', nemesis, `route=${route}`))).toBeGreaterThan(0);
+  });
+
+  test.each([
+    ['partition', 'none', /n1 and n2 sent nothing/],
+    ['partition', 'unix', /n2 connects to the Unix socket/],
+    ['link:duplicate', 'given', /sent no datagram/],
+  ])('%s misses the route %s', async (nemesis, route, reason) => {
+    expectMissed(await run('namespaces', nemesis, `route=${route}`), reason);
   });
 });
 

@@ -1,0 +1,64 @@
+/** Chooses how local nodes reach each other. */
+import type { DoctorCheck } from '../../cluster/descriptor.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import type { NamespaceTrial, UsedNetwork } from '../../cluster/network-choice.ts';
+import { hasStockPorts, whyNotDirect, whyNotNamespaces } from '../../config/networks.ts';
+import { maxHosts } from '../../network/hosts/layout.ts';
+import { findNamespaceTools, NamespaceTools } from '../../processes/namespace-tools.ts';
+import { UsageError } from '../../support/errors.ts';
+import { setting } from '../../support/settings.ts';
+
+export interface LocalNetwork extends UsedNetwork {
+  /** Present for namespaces. */
+  readonly tools?: NamespaceTools;
+  /** Present if the run gives up namespaces when they make a difference. */
+  readonly trial?: NamespaceTrial;
+}
+
+type Plan = Pick<ClusterPlan, 'system' | 'nodes' | 'crash' | 'network' | 'basePort'>;
+
+/** @throws UsageError if the requested network is impossible */
+export async function chooseNetwork(plan: Plan): Promise<LocalNetwork> {
+  const { system, nodes, crash, network: { name, isOptional, trial } = {} } = plan;
+  if (hasStockPorts(system)) return forStockPorts(plan);
+  if (name === 'direct' && whyNotDirect(system) !== undefined)
+    throw new UsageError(`--network direct: system '${system.name}' needs proxies, because ${whyNotDirect(system)}`);
+  if (name === 'direct' || name === 'proxies') return { name };
+  // A crash at one point involves no link.
+  if (name === undefined && (trial === undefined || nodes.length < 2 || crash !== undefined))
+    return { name: 'proxies' };
+  const ofSystem = nodes.length > maxHosts ? `it has more than ${maxHosts} nodes` : whyNotNamespaces(system);
+  const unfit = ofSystem ?? (name === undefined ? trial?.obstacle : undefined);
+  const tools = unfit === undefined ? await findNamespaceTools() : { why: unfit };
+  if (tools instanceof NamespaceTools)
+    return { name: 'namespaces', tools, ...(name === undefined && trial && { trial }) };
+  if (name === undefined || isOptional) return { name: 'proxies', why: tools.why };
+  const remedies = [tools.remedy ?? [], `use ${setting('network', 'proxies')}`].flat().join(', or ');
+  throw new UsageError(`the run needs network namespaces, but ${tools.why}; ${remedies}`);
+}
+
+async function forStockPorts({ system, network, basePort }: Plan): Promise<LocalNetwork> {
+  const need = `every node of '${system.name}' has the same ports, which needs network namespaces`;
+  if ((network?.name ?? 'namespaces') !== 'namespaces') throw new UsageError(`--network ${network?.name}: ${need}`);
+  if (basePort !== undefined) throw new UsageError(`--base-port: system '${system.name}' has its own ports`);
+  const tools = await findNamespaceTools();
+  if (tools instanceof NamespaceTools) return { name: 'namespaces', tools };
+  const remedies = [tools.remedy ?? [], `use ${setting('environment', 'docker')}`].flat().join(', or ');
+  throw new UsageError(`${need}, but ${tools.why}; ${remedies}`);
+}
+
+export async function checkNamespaces(): Promise<DoctorCheck> {
+  const tools = await findNamespaceTools();
+  if (tools instanceof NamespaceTools)
+    return {
+      what: 'namespaces',
+      state: 'created one; each local node is a host, and partitions drop packets',
+      ok: true,
+    };
+  const remedies = [tools.remedy ?? [], `use ${setting('environment', 'docker')}`].flat().join(', or ');
+  return {
+    what: 'namespaces',
+    state: `${tools.why}, so links are proxies; to drop packets, ${remedies}`,
+    ok: undefined,
+  };
+}

@@ -1,0 +1,58 @@
+/** A shell that keeps a network namespace alive, and runs scripts in it. It ends when this process does. */
+// Not execa: loading it would delay the start of the supervisor.
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+
+/** `ip` and `tc` may be outside the PATH of an ordinary user. */
+export const pathOfTools = (): string => `${process.env.PATH ?? ''}:/usr/sbin:/sbin`;
+
+const endMarker = 'faultline-exit-code ';
+
+export class Namespace {
+  readonly #shell: ChildProcessWithoutNullStreams;
+  readonly #pending: ((error: string | undefined) => void)[] = [];
+  readonly #ended: Promise<void>;
+  #output: string[] = [];
+  #hasEnded = false;
+
+  /** `current` is the namespace of this process. A new one exists once its first script has run. */
+  constructor(which: 'current' | 'new') {
+    const options = { env: { PATH: pathOfTools() } };
+    this.#shell = which === 'new' ? spawn('unshare', ['--net', 'sh'], options) : spawn('sh', options);
+    this.#shell.stdin.on('error', () => undefined); // reported through the exit
+    this.#shell.stderr.on('data', (text) => this.#output.push(String(text).trim()));
+    this.#shell.on('error', ({ message }) => this.#output.push(message));
+    createInterface(this.#shell.stdout).on('line', (line) => this.#onLine(line));
+    this.#ended = new Promise((resolve) => this.#shell.once('close', resolve)).then(() => {
+      this.#hasEnded = true;
+      for (const settle of this.#pending.splice(0)) settle(this.#output.join('; ') || 'its shell has exited');
+    });
+  }
+
+  get pid(): number {
+    return this.#shell.pid ?? 0;
+  }
+
+  /** Scripts run in order. @throws with the output of the first command that fails */
+  run(script: string): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const settle = (error: string | undefined): void =>
+        error === undefined ? resolve() : reject(new Error(`cannot set up a network namespace: ${error}`));
+      if (this.#hasEnded) return settle('its shell has exited');
+      this.#pending.push(settle);
+      this.#shell.stdin.write(`(\nset -e\n${script}\n) </dev/null 2>&1\necho "${endMarker}$?"\n`);
+    });
+  }
+
+  close(): Promise<void> {
+    this.#shell.stdin.end();
+    return this.#ended;
+  }
+
+  #onLine(line: string): void {
+    if (!line.startsWith(endMarker)) return void this.#output.push(line);
+    const output = this.#output.join('; ');
+    this.#output = [];
+    this.#pending.shift()?.(line === `${endMarker}0` ? undefined : output);
+  }
+}

@@ -1,0 +1,262 @@
+/** What programs see of the network of namespaces. The oracle is the kernel's own TCP and UDP. */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { assertStockPortsAvailable, freePorts } from '../../../../harness/network/free-ports.ts';
+import { acceptsConnections } from '../../../../harness/processes/node-process.ts';
+import { hasNamespaces, startAgents } from './agents.ts';
+
+const forth = { from: 'n1', to: 'n2' };
+const back = { from: 'n2', to: 'n1' };
+const eventually = <T>(check: () => T) => vi.waitFor(check, { timeout: 30_000, interval: 20 });
+const freePort = async () => (await freePorts(1))[0]!;
+
+describe.runIf(hasNamespaces)('a partition', () => {
+  test("lets TCP's own timeouts expire, and spares the other links", async () => {
+    const { cluster, on } = await startAgents();
+    const port = await on('n2', 'result = echo_server()');
+    await on('n1', `c = dial(${port}); c.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 500)`);
+    await cluster.partitioning!.cut([forth, back]);
+    expect(await on('n1', `dial(${port}, 0.5)`)).toBe('timeout');
+    expect(await on('n1', 'c.send(b"x"); c.recv(1)')).toBe('ETIMEDOUT');
+    expect(await on('n3', `result = echoes(dial(${port}), 100)`)).toBe(true);
+    const states = await cluster.partitioning!.probe([forth, { from: 'n3', to: 'n2' }]);
+    expect(states.map(({ state }) => state)).toEqual(['cut', 'through']);
+  });
+
+  test('ends without a wait for the next retransmission', async () => {
+    const { cluster, on } = await startAgents();
+    const port = await on('n2', 'result = echo_server()');
+    await on('n1', `c = dial(${port})`);
+    await cluster.partitioning!.cut([forth, back]);
+    expect(await on('n1', 'c.send(b"x"); c.settimeout(1); c.recv(1)')).toBe('timeout');
+    // The kernel's count (tcpi_total_retrans) shows whether the sender or the heal has delivered the segment.
+    const retransmissions =
+      'int.from_bytes(c.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104)[100:], sys.byteorder)';
+    const next = `n = ${retransmissions}\nwhile ${retransmissions} == n: threading.Event().wait(0.01)\nresult = ${retransmissions}`;
+    await on('n1', next);
+    const before = await on('n1', next);
+    await cluster.partitioning!.cut([]);
+    expect(await on('n1', `c.settimeout(30); result = [c.recv(1).decode(), ${retransmissions}]`)).toEqual([
+      'x',
+      before,
+    ]);
+  });
+
+  test('in one direction drops its datagrams, and leaves the stream of the other', async () => {
+    const { cluster, on } = await startAgents();
+    const bind = 'u = udp(); result = u.getsockname()[1]';
+    const first = await on('n1', bind);
+    const second = await on('n2', bind);
+    const port = await on('n1', 's = listen(); result = s.getsockname()[1]');
+    await on('n1', `u.connect((host, ${second}))`);
+    await on('n2', `u.connect((host, ${first})); c = dial(${port})`);
+    await cluster.partitioning!.cut([forth]);
+    await on('n1', 'u.send(b"lost")');
+    await on('n2', 'u.send(b"kept"); u.send(b"end"); threading.Thread(target=c.sendall, args=[bytes(10**6)]).start()');
+    expect(await on('n1', 'result = receive_until(u, "end")')).toEqual(['kept']);
+    expect(await on('n1', 'result = len(s.accept()[0].makefile("rb").read(10**6))')).toBe(10 ** 6);
+    await cluster.partitioning!.cut([]);
+    await on('n1', 'u.send(b"end")');
+    expect(await on('n2', 'result = receive_until(u, "end")')).toEqual([]);
+  });
+
+  test('keeps multicast from only the nodes behind it', async () => {
+    const { cluster, on, differences } = await startAgents();
+    const port = await freePort();
+    for (const node of ['n2', 'n3']) await on(node, `u = udp(${port}, "239.1.2.3")`);
+    const send = (text: string) =>
+      on('n1', `socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b"${text}", ("239.1.2.3", ${port}))`);
+    await cluster.partitioning!.cut([forth]);
+    await send('during');
+    await cluster.partitioning!.probe([forth]);
+    await cluster.partitioning!.cut([]);
+    await send('end');
+    expect(await on('n2', 'result = receive_until(u, "end")')).toEqual([]);
+    expect(await on('n3', 'result = receive_until(u, "end")')).toEqual(['during']);
+    expect(differences).toEqual([]);
+  });
+
+  test('counts only if the nodes send something, whatever the probes do', async () => {
+    const { cluster, on } = await startAgents();
+    const port = await on('n2', 'result = echo_server()');
+    const check = await cluster.hits!.links!([forth, back], 'cut');
+    await cluster.partitioning!.cut([forth, back]);
+    await cluster.partitioning!.probe([forth, back]);
+    await on('n3', `dial(${port})`);
+    expect(await check()).toMatchObject({ kind: 'unconfirmed' });
+    await on('n1', `dial(${port}, 0.1)`);
+    expect(await check()).toBeUndefined();
+  });
+});
+
+describe.runIf(hasNamespaces)('a bad link', () => {
+  const sent = Array.from({ length: 100 }, (_, at) => at);
+
+  test.each([
+    [{ loss: 0.3 }, { lost: true, copies: false, overtaken: false }],
+    [{ duplication: 0.3 }, { lost: false, copies: true, overtaken: false }],
+    [{ reordering: 0.3 }, { lost: false, copies: false, overtaken: true }],
+    [{ delayMs: 50 }, { lost: false, copies: false, overtaken: false }],
+  ])('with %o does only that to datagrams', async (quality, expected) => {
+    const { cluster, on } = await startAgents();
+    const port = await on('n2', 'u = udp(); result = u.getsockname()[1]');
+    await eventually(() => expect(cluster.linkQualities!.volley).toBeDefined());
+    await cluster.linkQualities!.shape([forth], quality);
+    await on(
+      'n1',
+      `u = udp()\nfor n in range(${sent.length}): u.sendto(b"%d" % n, (host, ${port})); threading.Event().wait(0.001)`,
+    );
+    // It takes as long as a datagram can be late.
+    await cluster.linkQualities!.volley!([forth], 1);
+    await cluster.linkQualities!.unshape();
+    await on('n1', `u.sendto(b"end", (host, ${port}))`);
+    const received: number[] = (await on('n2', 'result = receive_until(u, "end")')).map(Number);
+    const firsts = [...new Set(received)];
+    expect({
+      lost: firsts.length < sent.length,
+      copies: firsts.length < received.length,
+      overtaken: firsts.some((number, at) => number < (firsts[at - 1] ?? 0)),
+    }).toEqual(expected);
+  });
+
+  test('leaves a stream intact, and a datagram that is sent in fragments', async () => {
+    const { cluster, on } = await startAgents();
+    const port = await on('n2', 'result = echo_server()');
+    const datagrams = await on('n2', 'u = udp(); result = u.getsockname()[1]');
+    expect(await on('n1', `result = echoes(dial(${port}), 5_000_001)`)).toBe(true);
+    await cluster.linkQualities!.shape([forth, back], { delayMs: 1 });
+    await on('n1', `udp().sendto(bytes(60000), (host, ${datagrams}))`);
+    expect(await on('n2', 'u.settimeout(30); result = len(u.recv(65536))')).toBe(60_000);
+    await cluster.linkQualities!.shape([forth, back], { delayMs: 2, jitterMs: 5, loss: 0.1 });
+    expect(await on('n1', `result = echoes(dial(${port}), 200_001)`)).toBe(true);
+  });
+});
+
+describe.runIf(hasNamespaces)('connection faults', () => {
+  test('reset both ends of an idle connection, and no other', async () => {
+    const { cluster, on } = await startAgents();
+    const port = await on('n2', 's = listen(); result = s.getsockname()[1]');
+    await on('n1', `c = dial(${port})`);
+    await on('n2', 'c = s.accept()[0]; c.settimeout(30)');
+    await on('n3', `c = dial(${port})`);
+    await cluster.connections!.disrupt([forth], { kind: 'reset' });
+    for (const node of ['n1', 'n2']) expect(await on(node, 'c.recv(1)')).toBe('ECONNRESET');
+    expect(await cluster.connections!.events('reset')).toMatchObject([forth]);
+    await cluster.connections!.restore('reset');
+    expect(await on('n3', 'c.settimeout(0.1); c.recv(1)')).toBe('timeout');
+  });
+
+  test.each(['reset', 'hang'] as const)('deliver a request and lose its reply: %s', async (outcome) => {
+    const { cluster, on } = await startAgents();
+    const port = await on('n2', 's = listen(); result = s.getsockname()[1]');
+    await cluster.connections!.disrupt([forth], { kind: 'lost-reply', share: 1, outcome });
+    await on('n1', `c = dial(${port}); c.send(b"request")`);
+    expect(await on('n2', 'c = s.accept()[0]; result = c.recv(99).decode(); c.send(b"reply")')).toBe('request');
+    if (outcome === 'hang') expect(await on('n1', 'c.settimeout(0.5); c.recv(9)')).toBe('timeout');
+    await eventually(async () => expect(await cluster.connections!.events('lost-reply')).toMatchObject([forth]));
+    await cluster.connections!.restore('lost-reply');
+    expect(await on('n1', 'c.settimeout(30); c.recv(9)')).toBe('ECONNRESET');
+  });
+});
+
+describe.runIf(hasNamespaces)('addresses', () => {
+  test('a port that a node has just chosen is reached by its peers, by itself and from the machine', async () => {
+    const { on, differences } = await startAgents();
+    const port = await freePort();
+    const datagrams = await freePort();
+    expect(await on('n2', `result = echoes(dial(echo_server(${port})), 9)`)).toBe(true);
+    expect(await on('n1', `result = echoes(dial(${port}), 9)`)).toBe(true);
+    await eventually(async () => expect(await acceptsConnections({ host: '127.0.0.1', port })).toBe(true));
+
+    await on('n2', `u = udp(${datagrams}); threading.Thread(target=lambda: u.sendto(*u.recvfrom(9))).start()`);
+    const client = createSocket('udp4');
+    const sending = setInterval(() => client.send('x', datagrams, '127.0.0.1'), 50);
+    const [reply] = await once(client, 'message').finally(() => clearInterval(sending));
+    client.close();
+    expect([String(reply), differences]).toEqual(['x', []]);
+  });
+
+  test('a killed node and an unused port refuse', async () => {
+    const { cluster, on, addressOf, differences } = await startAgents();
+    const address = addressOf('n2');
+    await cluster.processes!.kill('n2');
+    for (const port of [address.port, await freePort()]) {
+      expect(await on('n1', `dial(${port})`)).toBe('ECONNREFUSED');
+      expect(await on('n1', `u = udp(); u.settimeout(30); u.connect((host, ${port})); u.send(b"x"); u.recv(1)`)).toBe(
+        'ECONNREFUSED',
+      );
+    }
+    await eventually(async () => expect(await acceptsConnections(address)).toBe(false));
+    await cluster.processes!.start('n2');
+    expect([await on('n2', 'result = 1'), differences]).toEqual([1, []]);
+  });
+
+  test('two runs have the same stock port on every node', async () => {
+    const clientPort = await freePort();
+    const runs = await Promise.all([startAgents({ clientPort }), startAgents({ clientPort })]);
+    const nodes = runs.flatMap((run) => ['n1', 'n2', 'n3'].map((node) => ({ run, node, ...run.addressOf(node) })));
+    expect(new Set(nodes.map(({ host }) => host)).size).toBe(6);
+    for (const { run, node, host, port } of nodes)
+      expect([await run.on(node, 'result = host'), port]).toEqual([host, clientPort]);
+    const dial = (host: string) => runs[0]!.on('n1', `dial(${clientPort}, 5, "${host}")`);
+    expect(await dial(runs[0]!.addressOf('n2').host)).toBeNull();
+    expect(await dial(runs[1]!.addressOf('n2').host)).toBe('ECONNREFUSED');
+  });
+
+  test("a stock port is refused if a server of the machine has it at a node's address", async () => {
+    const peerPort = await freePort();
+    const server = createServer().listen(peerPort, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    await expect(assertStockPortsAvailable('127.0.0.1', { peerPort })).rejects.toThrow(
+      /start.peerPort: another program/,
+    );
+  });
+});
+
+describe.runIf(hasNamespaces)("a difference from the machine's network is reported", () => {
+  test.each([0, 10_000])('a server of the machine, from port %d on', async (from) => {
+    const server = createServer();
+    for (let port = from; !server.listening; port++)
+      await once(server.listen(port, '127.0.0.1'), 'listening').catch(() => {});
+    onTestFinished(() => void server.close());
+    const { port } = server.address() as AddressInfo;
+    const { on, differences } = await startAgents();
+    expect(await on('n1', `dial(${port})`)).toBe('ECONNREFUSED');
+    await eventually(() => expect(differences).toEqual([`n1 connects to 127.0.0.1:${port}, outside the run`]));
+  });
+
+  test.each([
+    ['an address outside', { n1: 'dial(80, 30, "192.0.2.1")' }, /n1 connects to 192.0.2.1:80/],
+    ['one port on two nodes', { n1: 's = listen(PORT)', n3: 's = listen(PORT)' }, /n1 and n3 both listen on port/],
+    ['IPv6', { n2: 'dial(PORT, 30, "::1")' }, /n2 uses IPv6/],
+    [
+      'an abstract socket',
+      { n1: 's = socket.socket(socket.AF_UNIX); s.bind("\\0x"); s.listen()' },
+      /abstract Unix socket @x/,
+    ],
+    [
+      'multicast on the loopback device',
+      {
+        n1: 'u = udp(); u.setsockopt(0, socket.IP_ADD_MEMBERSHIP, socket.inet_aton("239.1.2.3") + socket.inet_aton(host))',
+      },
+      /n1 uses multicast on the loopback device/,
+    ],
+    [
+      'a Unix socket between nodes',
+      {
+        n1: 's = socket.socket(socket.AF_UNIX); s.bind("DIRECTORY/s"); s.listen()',
+        n2: 'c = socket.socket(socket.AF_UNIX); c.connect("DIRECTORY/s")',
+      },
+      /n2 connects to the Unix socket .* of n1/,
+    ],
+  ])('%s', async (_, programs, difference) => {
+    const { on, differences, directory } = await startAgents();
+    const port = String(await freePort());
+    for (const [node, code] of Object.entries(programs))
+      await on(node, code.replace('PORT', port).replace('DIRECTORY', directory));
+    await eventually(() => expect(differences).toEqual([expect.stringMatching(difference)]));
+  });
+});
