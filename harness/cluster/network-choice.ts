@@ -1,6 +1,8 @@
 /** How a run on local processes gets its network, and gives up namespaces for a system that needs the machine's own. */
+
 import type { Network } from '../config/request.ts';
 import { EnvironmentError } from '../support/errors.ts';
+import { nsPerSecond } from '../support/time.ts';
 
 export interface NetworkRequest {
   /** Undefined lets the environment choose. */
@@ -16,7 +18,7 @@ export interface NamespaceTrial {
   readonly obstacle?: string;
   onChosen(): void;
   /** The nodes have done something that would work, or mean something else, on the machine's own network. */
-  onDifference(what: string): void;
+  onDifference(what: string, atNs: number): void;
 }
 
 export interface UsedNetwork {
@@ -34,26 +36,45 @@ const summaries: Readonly<Record<Network, string>> = {
 export const describeNetwork = ({ name, why }: UsedNetwork): string =>
   why === undefined ? `${name}: ${summaries[name]}` : `${name}, because ${why}`;
 
+/** What an attempt in namespaces has shown. */
+export interface AttemptReview {
+  readonly hasStarted: boolean;
+  readonly violation?: { readonly headline: string; readonly atNs: number } | undefined;
+}
+
+/** Some differences are found by polling. */
+const detectionNs = nsPerSecond;
+
 /**
  * Nothing shows beforehand whether a system works in namespaces. If it does not start there, or shows a difference, the
  * attempt is aborted and repeated on proxies.
  */
 export async function repeatOnProxies<Result>(
   attempt: (trial: NamespaceTrial, signal: AbortSignal) => Promise<Result>,
-  hasNotStarted: (result: Result) => boolean,
+  review: (result: Result) => AttemptReview,
   signal: AbortSignal,
 ): Promise<Result> {
   const unfit = new AbortController();
   let isChosen = false;
+  let differenceNs = Infinity;
   const trial: NamespaceTrial = {
     onChosen: () => {
       isChosen = true;
     },
-    onDifference: (what) => unfit.abort(what),
+    onDifference: (what, atNs) => {
+      differenceNs = Math.min(differenceNs, atNs);
+      unfit.abort(what);
+    },
   };
   const first = attempt(trial, AbortSignal.any([signal, unfit.signal]));
-  const hasFailed = await first.then(hasNotStarted, (error: unknown) => error instanceof EnvironmentError);
-  if (!isChosen || signal.aborted || !(hasFailed || unfit.signal.aborted)) return first;
-  const obstacle = unfit.signal.aborted ? String(unfit.signal.reason) : 'the nodes did not start in namespaces';
+  const { hasStarted, violation } = await first.then(
+    review,
+    (error: unknown): AttemptReview => ({ hasStarted: !(error instanceof EnvironmentError) }),
+  );
+  // A difference cannot have caused an earlier violation.
+  const fits = hasStarted && (!unfit.signal.aborted || (violation?.atNs ?? Infinity) + detectionNs < differenceNs);
+  if (!isChosen || signal.aborted || fits) return first;
+  const cause = unfit.signal.aborted ? String(unfit.signal.reason) : 'the nodes did not start in namespaces';
+  const obstacle = violation === undefined ? cause : `${cause}, which may explain this there: ${violation.headline}`;
   return attempt({ ...trial, obstacle }, signal);
 }

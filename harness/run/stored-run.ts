@@ -2,7 +2,12 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { Crash } from '../cluster/environment.ts';
 import { watchLogFiles } from '../cluster/log-errors.ts';
-import { describeNetwork, type NamespaceTrial, repeatOnProxies } from '../cluster/network-choice.ts';
+import {
+  type AttemptReview,
+  describeNetwork,
+  type NamespaceTrial,
+  repeatOnProxies,
+} from '../cluster/network-choice.ts';
 import { redactLogFiles } from '../cluster/redact-logs.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
@@ -124,7 +129,7 @@ function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Ou
   const onBestNetwork = (options: Omit<Attempt, 'namespaceTrial'>): Promise<Outcome> =>
     repeatOnProxies(
       (namespaceTrial, ownSignal) => inDirectory(directory, { ...options, namespaceTrial, signal: ownSignal }),
-      ({ observations }) => incidentIn(observations, 'failed-start', 'not-ready') !== undefined,
+      reviewOf,
       signal,
     );
   const attempt = (options: StoredRunOptions): Promise<Outcome> =>
@@ -137,6 +142,11 @@ function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Ou
   if (work.campaign === undefined || (work.schedule ?? work.trial) !== undefined) return attempt(work);
   return repeatSlower(work.plan, (plan, notes) => attempt({ ...work, plan, notes }), signal);
 }
+
+const reviewOf = ({ observations, verdict: { diagnosis } }: Outcome): AttemptReview => ({
+  hasStarted: incidentIn(observations, 'failed-start', 'not-ready') === undefined,
+  violation: diagnosis && { headline: diagnosis.headline, atNs: diagnosis.story.at(-1)?.atNs ?? Infinity },
+});
 
 async function finish(work: StoredRunOptions, directory: string, outcome: Outcome): Promise<StoredRun> {
   try {

@@ -85,7 +85,7 @@ export async function checkSystem(options: SystemCheck): Promise<Gap[]> {
     };
     return { ...(await checkOnce({ ...options, signal, onFinding }, { ...given, onChosen })), withheld };
   }
-  const { gaps, withheld } = await repeatOnProxies(attempt, ({ isReady }) => !isReady, options.signal);
+  const { gaps, withheld } = await repeatOnProxies(attempt, ({ isReady }) => ({ hasStarted: isReady }), options.signal);
   for (const finding of withheld) show(finding);
   return gaps;
 }
@@ -146,7 +146,7 @@ async function checkOnce(
       },
     );
     // The compose and ssh environments send their own probes.
-    const tryProbe = isReady && !isExisting ? linkProbeCheck(system, started.cluster) : undefined;
+    const tryProbe = isReady && !isExisting ? linkProbeCheck(system, started) : undefined;
     if (tryProbe !== undefined) await check('the probe that measures network faults gets a reply', tryProbe);
     const gaps = isReady ? await faultGapsIn(environment, plan, started) : [];
     const isSetUp =

@@ -1,8 +1,10 @@
 /** Tries the probe that measures network faults. If it gets no reply, no partition can be verified. */
+
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { allLinks } from '../../nemesis/faults/partition-shapes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { httpProbe } from '../../system-under-test/kit/client/http-probe.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { sendProbe } from '../network/link-probe.ts';
 import { NotTried, placeIn, SystemFileError } from './trial.ts';
 
@@ -16,12 +18,13 @@ type Attempt = () => Promise<string | undefined>;
 /** Returns the check, which resolves to an optional note, or undefined if the system has no probe to try. */
 export function linkProbeCheck(
   system: System,
-  cluster: Cluster,
+  { cluster, network }: Pick<RunningCluster, 'cluster' | 'network'>,
 ): (() => Promise<NotTried | string | undefined>) | undefined {
   const bytes = system.linkProbe?.('check');
   if (bytes === undefined || system.probesEcho) return undefined;
   const isDefault = bytes.request === httpProbe('check');
-  const overLinks = attemptOverLinks(cluster);
+  // Namespaces have their own probes, but a custom one must work on a machine without them.
+  const overLinks = network?.name === 'namespaces' && !isDefault ? undefined : attemptOverLinks(cluster);
   if (overLinks === undefined && isDefault) return undefined;
   const attempt = overLinks ?? attemptAtClientPort(system, cluster);
   return async () => {

@@ -148,7 +148,7 @@ async function storeRun(store: string, { id, leftOut }: Evidence, contents: Map<
 
 /** The arguments that `argumentsOf` produces, apart from `--config`. */
 const runFlag =
-  /^--(system|workload|nemesis|environment|nodes|concurrency|rate|time-limit|seed|bug|option|isolation|request-timeout|progress-within)$/;
+  /^--(system|workload|nemesis|environment|network|nodes|concurrency|rate|time-limit|seed|bug|option|isolation|request-timeout|progress-within)$/;
 
 /**
  * The run's record with this machine's config in its command. `check`, `replay` and the command load the code that a

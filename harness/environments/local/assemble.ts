@@ -69,7 +69,7 @@ export function assemble({
   const supervisor = new RunSupervisor({ plan, clusterId, data });
   const intercepted = new InterceptedRoutes();
   const addresses = new LocalAddresses(plan, network.name, intercepted, () => supervisor.handle);
-  const hosts = network.tools && new HostLinks({ plan, network, nodes, addresses, supervisor });
+  const hosts = network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor });
   const assertions = new LocalAssertions(plan, time, data.root);
 
   const outside: OutsideServers = new OutsideServers({

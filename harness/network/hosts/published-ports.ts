@@ -66,7 +66,12 @@ export class PublishedPorts {
   async #publish(port: PublishedPort): Promise<{ close(): void } | undefined> {
     const socket = await this.#bind(port);
     const target = { host: port.host, port: port.port };
-    if (typeof socket === 'string') return void this.#onFailure(port, socket);
+    if (typeof socket === 'string') {
+      // A connection of another program may have the port only briefly, so the next update tries again.
+      this.#open.delete(keyOf(port));
+      this.#onFailure(port, socket);
+      return undefined;
+    }
     return socket instanceof UdpSocket ? relayDatagrams(socket, target) : relayConnections(socket, target);
   }
 }

@@ -107,7 +107,7 @@ export function hostScript(layout: HostLayout, host: number): string {
     setting('ipv4/tcp_tw_reuse', 1),
     // A reset needs a reply to each wrong segment.
     setting('ipv4/tcp_invalid_ratelimit', 0),
-    ...(layout.sharesLoopback ? [setting('ipv4/ip_local_port_range', ephemeralPortsOf(layout, host).join(' '))] : []),
+    ...(layout.sharesLoopback ? portRangeSettings(ephemeralPortsOf(layout, host)) : []),
     batch('ip', [
       'link set lo up',
       'link set eth0 gso_max_segs 1 up',
@@ -128,6 +128,12 @@ export function hostScript(layout: HostLayout, host: number): string {
     ]),
   ].join('\n');
 }
+
+const portRangeSettings = ([first, last]: readonly [number, number]): string[] => [
+  setting('ipv4/ip_local_port_range', `${first} ${last}`),
+  // Closed connections must not use up so small a range.
+  setting('ipv4/tcp_max_tw_buckets', Math.floor((last - first) / 2)),
+];
 
 function sharedLoopback(
   layout: HostLayout,

@@ -10,6 +10,7 @@ export function Environment({ report }: { readonly report: Report }) {
     ['commit', run.commit],
     ['tested', run.tested?.map(({ name, digest }) => `${name} (${digest})`).join(' · ')],
     ['environment', run.environment],
+    ['network', run.network],
     ['nodes', run.nodes.join(', ')],
     ['clients', String(run.concurrency)],
     ['requested rate', run.rate === undefined ? 'as fast as possible' : `${count(run.rate)} per second`],

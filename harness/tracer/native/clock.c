@@ -101,7 +101,7 @@ static long correct_shift(int clock, long now_ns) {
 bool has_fast_clocks(void) { return timeline.speed > 1; }
 
 // How the wall clock has related to real time, oldest first.
-static struct period { long since_ns, shift_ns, drift_ppm; } *periods;
+static struct period { long since_ns, shift_ns, drift_ppm; } * periods;
 static int period_count;
 
 static void begin_period(void) {

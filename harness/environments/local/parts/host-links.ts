@@ -20,6 +20,7 @@ import { defined } from '../../../support/defined.ts';
 import type { UserIds } from '../../../support/os-user.ts';
 import { textOf } from '../../../support/process-scan.ts';
 import { setting } from '../../../support/settings.ts';
+import type { Time } from '../../../support/time.ts';
 import type { LocalNetwork } from '../choose-network.ts';
 import type { LocalAddresses } from '../local-addresses.ts';
 import type { ClusterLinks } from './links.ts';
@@ -29,6 +30,7 @@ import type { RunSupervisor } from './supervisor.ts';
 export interface HostLinksOptions {
   readonly plan: ClusterPlan;
   readonly network: LocalNetwork;
+  readonly time: Pick<Time, 'nowNs'>;
   readonly nodes: Pick<LocalNodes, 'state'>;
   readonly addresses: Pick<LocalAddresses, 'layout' | 'portsOf'>;
   readonly supervisor: Pick<RunSupervisor, 'start' | 'handle'>;
@@ -47,7 +49,7 @@ export class HostLinks implements ClusterLinks {
   }
 
   async open(): Promise<void> {
-    const { plan, network, addresses, supervisor } = this.#options;
+    const { plan, network, time, addresses, supervisor } = this.#options;
     const passesHandshakes = plan.system.processes?.fixedPorts === undefined;
     network.trial?.onChosen();
     await supervisor.start({ links: [], gates: [], hosts: { ...addresses.layout, passesHandshakes } });
@@ -55,7 +57,8 @@ export class HostLinks implements ClusterLinks {
     supervisor.handle.onSighting = ({ kind, what }) => {
       this.#sightings.set(kind, what);
       // Proxies examine Unix sockets more closely.
-      if (kind === 'difference' || kind === 'bypass' || kind === 'failure') network.trial?.onDifference(what);
+      if (kind === 'difference' || kind === 'bypass' || kind === 'failure')
+        network.trial?.onDifference(what, time.nowNs());
     };
   }
 
