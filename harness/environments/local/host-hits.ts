@@ -24,7 +24,8 @@ export class HostHits {
 
   /** What the injected faults may have missed, where that is not certain. */
   get notes(): string[] {
-    const doubt = this.#hasObservedLinks ? this.#options.hosts.sighting('possible bypass') : undefined;
+    const { hosts } = this.#options;
+    const doubt = this.#hasObservedLinks && !hosts.sighting('bypass') ? hosts.sighting('possible bypass') : undefined;
     return doubt === undefined ? [] : [`${doubt}; if other nodes send to it, network faults missed that traffic`];
   }
 
@@ -38,7 +39,7 @@ export class HostHits {
       if (bypass !== undefined)
         return {
           kind: 'bypassed',
-          what: `${bypass}, which bypasses the links`,
+          what: `${bypass}, so they bypass the links`,
           remedy: 'make the nodes use TCP or UDP',
         };
       // The evidence of a disruption already consists of the nodes' own connections.

@@ -43,7 +43,7 @@ const systemSocket = /^(\/var)?\/run\/(nscd|systemd|dbus)\/|^\/dev\/log$|^\/var\
 export interface UnixSockets {
   /** Describes a listener of a node. */
   readonly server: string | undefined;
-  /** Describes a connection between two nodes. */
+  /** Describes a socket through which two nodes meet. */
   readonly bypass: string | undefined;
   /** Describes a socket that the namespaces hide from the others, or a connection that leaves the run. */
   readonly difference: string | undefined;
@@ -63,10 +63,15 @@ export function unixSocketsOf(namespaces: readonly NodeNamespace[]): UnixSockets
     .map((row) => ({ ...row, to: servers.find(({ path }) => path === row.path)?.node }));
   const between = calls.find(({ to }) => to !== undefined);
   const outside = calls.find(({ to, path }) => to === undefined && path.startsWith('/') && !systemSocket.test(path));
+  const shared = servers.find(
+    ({ node, path }) => path.startsWith('/') && servers.some((one) => one.path === path && one.node !== node),
+  );
   const abstract = servers.find(({ path }) => path.startsWith('@'));
   return {
     server: servers[0] && `${servers[0].node} listens on the Unix socket ${servers[0].path}`,
-    bypass: between && `${between.node} connects to the Unix socket ${between.path} of ${between.to}`,
+    bypass:
+      (between && `${between.node} connects to the Unix socket ${between.path} of ${between.to}`) ??
+      (shared && `${shared.node} and another node listen on the same Unix socket, ${shared.path}`),
     difference:
       (abstract && `${abstract.node} listens on the abstract Unix socket ${abstract.path}`) ??
       (outside && `${outside.node} connects to the Unix socket ${outside.path}, outside the run`),

@@ -102,12 +102,14 @@ export class HostLinks implements ClusterLinks {
   }
 
   get notes(): readonly string[] {
+    const bypass = this.sighting('bypass');
     const difference = this.sighting('difference');
-    if (difference === undefined) return [];
-    const remedy = this.#options.addresses.layout.sharesLoopback
-      ? `; if they need it, use ${setting('network', 'proxies')}`
-      : '';
-    return [`${difference}, but the nodes did not have the machine's network${remedy}`];
+    const hasProxies = difference !== undefined && this.#options.addresses.layout.sharesLoopback;
+    const remedy = hasProxies ? `; if they need it, use ${setting('network', 'proxies')}` : '';
+    return [
+      ...(bypass === undefined ? [] : [`${bypass}: the nodes share the machine's files, which no link fault affects`]),
+      ...(difference === undefined ? [] : [`${difference}, but the nodes did not have the machine's network${remedy}`]),
+    ];
   }
 
   capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'> {

@@ -245,6 +245,14 @@ describe.runIf(hasNamespaces)("a difference from the machine's network is report
       /n1 uses multicast on the loopback device/,
     ],
     [
+      'one path for the Unix sockets of two nodes',
+      {
+        n1: 's = socket.socket(socket.AF_UNIX); s.bind("DIRECTORY/s"); s.listen(); __import__("os").unlink(s.getsockname())',
+        n2: 's = socket.socket(socket.AF_UNIX); s.bind("DIRECTORY/s"); s.listen()',
+      },
+      /n1 and another node listen on the same Unix socket/,
+    ],
+    [
       'a Unix socket between nodes',
       {
         n1: 's = socket.socket(socket.AF_UNIX); s.bind("DIRECTORY/s"); s.listen()',
