@@ -1,11 +1,12 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
+import { setting } from '../support/settings.ts';
 
 /** A note if the nodes of a user's system seem to be copies of a standalone server. Call it while they still run. */
 export async function separateCopiesNote(
   { describeField, topology, bootstrap, processes }: System,
   nodes: readonly string[],
-  running: Pick<RunningCluster, 'usedLinks' | 'outsideServers' | 'mayBypassLinks'>,
+  running: Pick<RunningCluster, 'usedLinks' | 'outsideServers' | 'mayBypassLinks' | 'network'>,
 ): Promise<string | undefined> {
   const isDeclaredCluster = (topology ?? bootstrap ?? processes?.maxNodes) !== undefined || processes?.direct === true;
   if (describeField === undefined || nodes.length < 2 || isDeclaredCluster) return undefined;
@@ -13,5 +14,9 @@ export async function separateCopiesNote(
   if (links === undefined || links.some(({ from, to }) => from !== to)) return undefined;
   // The nodes may also share their state through another server.
   if (running.outsideServers?.().length || (await running.mayBypassLinks?.())) return undefined;
-  return `no connection between the ${nodes.length} nodes was seen, so each may have its own data. For a cluster, pass each node its peers. For a single server, set nodes: 1; see ${describeField(['start', 'nodes'])}`;
+  const lock =
+    running.network?.name === 'namespaces' && processes?.stockPorts === undefined
+      ? ` If they share files, and bind a socket as their lock, use ${setting('network', 'proxies')}.`
+      : '';
+  return `no connection between the ${nodes.length} nodes was seen, so each may have its own data. For a cluster, pass each node its peers.${lock} For a single server, set nodes: 1; see ${describeField(['start', 'nodes'])}`;
 }

@@ -37,6 +37,8 @@ export function confinedTraffic({ node, pid }: NodeNamespace): string | undefine
 
 /** __SO_ACCEPTCON in the column `Flags` of /proc/net/unix. */
 const listening = '00010000';
+/** What the kernel calls a socket that needs a name and has none. */
+const automaticName = /^@[\da-f]{5}$/;
 /** Those of the C library and the system's log. */
 const systemSocket = /^(\/var)?\/run\/(nscd|systemd|dbus)\/|^\/dev\/log$|^\/var\/lib\/sss\//;
 
@@ -66,14 +68,15 @@ export function unixSocketsOf(namespaces: readonly NodeNamespace[]): UnixSockets
   const shared = servers.find(
     ({ node, path }) => path.startsWith('/') && servers.some((one) => one.path === path && one.node !== node),
   );
-  const abstract = servers.find(({ path }) => path.startsWith('@'));
+  // A socket that is only bound may serve as a lock.
+  const abstract = rows.find(({ path }) => path.startsWith('@') && !automaticName.test(path));
   return {
     server: servers[0] && `${servers[0].node} listens on the Unix socket ${servers[0].path}`,
     bypass:
       (between && `${between.node} connects to the Unix socket ${between.path} of ${between.to}`) ??
       (shared && `${shared.node} and another node listen on the same Unix socket, ${shared.path}`),
     difference:
-      (abstract && `${abstract.node} listens on the abstract Unix socket ${abstract.path}`) ??
+      (abstract && `${abstract.node} has the abstract Unix socket ${abstract.path}`) ??
       (outside && `${outside.node} connects to the Unix socket ${outside.path}, outside the run`),
   };
 }

@@ -8,6 +8,7 @@ import { defined } from '../../support/defined.ts';
 import type { ProbeResult } from '../link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../proxy-control.ts';
 import { readSocketTable, tcpListeners } from '../socket-table.ts';
+import { ChangingPorts } from './changing-ports.ts';
 import { confinedTraffic, portOfTwoNodes, unixSocketsOf } from './differences.ts';
 import {
   addressed,
@@ -44,6 +45,8 @@ export interface Sighting {
    */
   readonly kind: 'difference' | 'bypass' | 'possible bypass' | 'datagrams' | 'failure';
   readonly what: string;
+  /** Polling may have missed it any number of times before. */
+  readonly isSampled: boolean;
 }
 
 export interface HostNetworkOptions {
@@ -94,6 +97,7 @@ export class HostNetwork {
   readonly #switch: PacketSwitch;
   readonly #routes: PortRoutes;
   readonly #published: PublishedPorts;
+  readonly #changingPorts: ChangingPorts;
   readonly #reported = new Set<Sighting['kind']>();
   readonly #changes = new Map<number, { readonly isUp: boolean; readonly untilMs: number }>();
   #hasUnixServers = false;
@@ -120,6 +124,7 @@ export class HostNetwork {
     this.#switch = packets;
     this.#routes = new PortRoutes(config, (host) => this.#namespaceOf(host));
     this.#published = new PublishedPorts(config, bindOnMachine, (port, code) => this.#onUnpublished(port, code));
+    this.#changingPorts = new ChangingPorts(config);
     const andPoll = (change: Promise<void>): Promise<void> => change.then(() => this.#schedule());
     this.calls = {
       cut: (links) => andPoll(packets.cut(links)),
@@ -132,6 +137,7 @@ export class HostNetwork {
       publish: (node, isUp) => {
         const host = config.nodes.indexOf(node) + 1;
         this.#changes.set(host, { isUp, untilMs: performance.now() + changingMs });
+        this.#changingPorts.forget(host);
         return andPoll(this.#publish([host]));
       },
       inspect: () => this.#inspect(),
@@ -208,8 +214,10 @@ export class HostNetwork {
     for (const host of hosts) this.#sockets.scan(host);
     if (this.#sockets.hasDatagrams) this.#report('datagrams', 'the nodes use UDP');
     if (this.#options.config.sharesLoopback) {
-      this.#report('difference', portOfTwoNodes(this.#sockets.listeners, this.#options.config.nodes));
-      await this.#routes.update(this.#sockets.listeners);
+      const { listeners } = this.#sockets;
+      const changing = this.#changingPorts.update(listeners);
+      this.#report('difference', portOfTwoNodes(listeners, this.#options.config.nodes) ?? changing, true);
+      await this.#routes.update(listeners);
     }
     await this.#published.update(this.#sockets.listeners);
   }
@@ -231,7 +239,7 @@ export class HostNetwork {
     this.#hasUnixServers = server !== undefined;
     this.#report('possible bypass', server);
     this.#report('bypass', bypass);
-    if (this.#options.config.sharesLoopback) this.#report('difference', difference);
+    if (this.#options.config.sharesLoopback) this.#report('difference', difference, true);
   }
 
   /** Another run may have the same fixed port, for its metrics. A port that a node was given or drew must be its own. */
@@ -281,9 +289,9 @@ export class HostNetwork {
     if (node !== undefined) this.#report('difference', `${node} ${verb} to ${host}:${port}, outside the run`);
   }
 
-  #report(kind: Sighting['kind'], what: string | undefined): void {
+  #report(kind: Sighting['kind'], what: string | undefined, isSampled = false): void {
     if (what === undefined || this.#reported.has(kind)) return;
     this.#reported.add(kind);
-    this.#options.report({ kind, what });
+    this.#options.report({ kind, what, isSampled });
   }
 }

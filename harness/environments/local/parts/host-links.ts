@@ -54,11 +54,11 @@ export class HostLinks implements ClusterLinks {
     network.trial?.onChosen();
     await supervisor.start({ links: [], gates: [], hosts: { ...addresses.layout, passesHandshakes } });
     this.#pids = supervisor.handle.hostPids;
-    supervisor.handle.onSighting = ({ kind, what }) => {
+    supervisor.handle.onSighting = ({ kind, what, isSampled }) => {
       this.#sightings.set(kind, what);
       // Proxies examine Unix sockets more closely.
       if (kind === 'difference' || kind === 'bypass' || kind === 'failure')
-        network.trial?.onDifference(what, time.nowNs());
+        network.trial?.onDifference(what, isSampled ? 0 : time.nowNs());
     };
   }
 

@@ -10,6 +10,8 @@ import { hasNamespaces, startAgents } from './agents.ts';
 const forth = { from: 'n1', to: 'n2' };
 const back = { from: 'n2', to: 'n1' };
 const eventually = <T>(check: () => T) => vi.waitFor(check, { timeout: 30_000, interval: 20 });
+const repeatedly = (code: string) =>
+  `ports = []\ndef again():\n  while True: ${code}; threading.Event().wait(0.3)\nthreading.Thread(target=again, daemon=True).start()`;
 const freePort = async () => (await freePorts(1))[0]!;
 
 describe.runIf(hasNamespaces)('a partition', () => {
@@ -231,12 +233,14 @@ describe.runIf(hasNamespaces)("a difference from the machine's network is report
   test.each([
     ['an address outside', { n1: 'dial(80, 30, "192.0.2.1")' }, /n1 connects to 192.0.2.1:80/],
     ['one port on two nodes', { n1: 's = listen(PORT)', n3: 's = listen(PORT)' }, /n1 and n3 both listen on port/],
-    ['IPv6', { n2: 'dial(PORT, 30, "::1")' }, /n2 uses IPv6/],
     [
-      'an abstract socket',
-      { n1: 's = socket.socket(socket.AF_UNIX); s.bind("\\0x"); s.listen()' },
-      /abstract Unix socket @x/,
+      'a port that serves as a lock',
+      { n1: repeatedly('s = listen(PORT); threading.Event().wait(0.3); s.close()') },
+      /n1 holds TCP port \d+ only briefly/,
     ],
+    ['a port for each request', { n2: repeatedly('ports.append(listen())') }, /n2 keeps opening new TCP ports/],
+    ['IPv6', { n2: 'dial(PORT, 30, "::1")' }, /n2 uses IPv6/],
+    ['an abstract socket', { n1: 's = socket.socket(socket.AF_UNIX); s.bind("\\0x")' }, /abstract Unix socket @x/],
     [
       'multicast on the loopback device',
       {
