@@ -13,6 +13,9 @@ const logfmtLevel = /(?:^| )(?:level|lvl)="?(\w+)/;
 /** The first of these words is the level, and later ones are part of the message. */
 const plainLevel = /\b(TRACE|DEBUG|INFO|NOTICE|WARN(ING)?|ERROR|FATAL|PANIC|EMERG|CRIT(ICAL)?)\b/;
 
+/** glog and klog, as in `F0104 19:37:36.437318 file.go:12] …`. */
+const glogLevel = /^([IWEF])\d{4} \d\d:\d\d:\d\d\./;
+
 const isJson = (line: string): boolean => line.startsWith('{"');
 
 function fieldOf(line: string, field: RegExp): string | undefined {
@@ -29,7 +32,7 @@ function severityOfLevel(level: string): Severity {
 export function severityOf(line: string): Severity {
   // An indented line continues the previous one.
   if (/^\s/.test(line)) return 'other';
-  const declared = isJson(line) ? fieldOf(line, jsonLevel) : logfmtLevel.exec(line)?.[1];
+  const declared = isJson(line) ? fieldOf(line, jsonLevel) : (glogLevel.exec(line) ?? logfmtLevel.exec(line))?.[1];
   if (declared !== undefined) return severityOfLevel(declared);
   const level = plainLevel.exec(line)?.[1];
   if (level !== undefined && /^(TRACE|DEBUG|INFO)$/.test(level) && !/^[\w.]*(Error|Exception)\b/.test(line))

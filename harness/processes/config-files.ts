@@ -23,6 +23,12 @@ export class ConfigFiles {
     }
   }
 
+  /** A command may name the directory without having files, as the place for a socket. */
+  createDirectory(path: string, owner?: UserIds, isPublic = false): void {
+    const isNew = mkdirSync(path, { recursive: true, mode: isPublic ? 0o755 : 0o700 }) !== undefined;
+    if (isNew && owner !== undefined) chownSync(path, owner.uid, owner.gid);
+  }
+
   /** A node that has lost its data gets its original files. */
   reset(): void {
     this.#written.clear();

@@ -353,13 +353,17 @@ async function becomesReady(
 ): Promise<string | undefined> {
   const { nodes } = running.cluster;
   const { time } = environment;
-  const { missing, statuses } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady();
+  const { missing, statuses } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady({
+    // An existing cluster may restart its nodes by itself.
+    stopsAtCrash: !outlivesRun(environment.name),
+  });
   if (missing === undefined) {
-    const leaders = [...statuses.values()].filter((status) => status?.role === 'leader').map((status) => status!.id);
-    if (leaders.length <= 1) return notListeningNote(running, system, environment.name);
+    const leading = [...statuses.values()].flatMap((status) => (status?.role === 'leader' ? [status] : []));
+    const rivals = [...Map.groupBy(leading, ({ group }) => group).values()].find(({ length }) => length > 1);
+    if (rivals === undefined) return notListeningNote(running, system, environment.name);
     throw new SystemFileError(
       placeIn(system, 'status', 'leads'),
-      `${leaders.join(' and ')} are all leaders according to this expression`,
+      `${rivals.map(({ id }) => id).join(' and ')} are all leaders according to this expression; if each leads its own shard, report its 'group'`,
     );
   }
   const allResponded = [...statuses.values()].every((status) => status !== undefined);

@@ -50,3 +50,50 @@ test('the systems of a config are checked, and the JSON lists what was not tried
   expect(store.notTried[0].names).not.toContain('registers');
   expect([mistakes, code]).toEqual([0, 0]);
 });
+
+const shardServer = `
+const [port, node, configDirectory, exits] = process.argv.slice(2);
+require('node:fs').writeFileSync(configDirectory + '/pid', String(process.pid));
+if (exits === node) {
+  console.error('W0104 19:37:36.437318 dial.go:7] error while dialing, will retry');
+  console.error('F0104 19:37:36.437319 filer.go:12] cannot listen on the socket');
+  setTimeout(() => process.exit(255), 500);
+}
+require('node:http').createServer((request, response) => {
+  response.statusCode = exits === 'none' ? 200 : 503;
+  response.end('null');
+}).listen(port, '127.0.0.1');`;
+
+/** The check of readiness of a system in which every node leads. */
+async function startOfShards(exits: string, group: string) {
+  writeFileSync(join(directory, 'shard.cjs'), shardServer);
+  const file = {
+    name: 'shards',
+    summary: 'every node leads',
+    start: { command: [process.execPath, 'shard.cjs', '{{clientPort}}', '{{node}}', '{{configDirectory}}', exits] },
+    status: { request: { path: '/' }, leads: 'true', group },
+    operations: {
+      write: {
+        request: { method: 'PUT', path: '/{{key}}', body: '{{value}}' },
+        answers: [{ when: 'status = 200', ok: true }],
+      },
+      read: { request: { path: '/{{key}}' }, answers: [{ when: 'status = 200', ok: 'body' }] },
+    },
+  };
+  writeFileSync(join(directory, 'shards.yaml'), JSON.stringify(file));
+  const { stdout } = await faultline('system', 'check', join(directory, 'shards.yaml'), '--json');
+  return JSON.parse(stdout).systems[0].checks[2];
+}
+
+test('several leaders are a mistake only within one group', async () => {
+  expect(await startOfShards('none', 'node')).toMatchObject({ result: 'ok' });
+  expect(await startOfShards('none', 'node = "n1"')).toMatchObject({
+    message: expect.stringContaining('n2 and n3 are all leaders'),
+  });
+});
+
+test('a node that exits before it is ready is reported with its fatal line', async () => {
+  const { message } = await startOfShards('n2', 'node');
+  expect(message).toMatch(/n2 terminated with .*255.*cannot listen on the socket/s);
+  expect(message).not.toContain('will retry');
+});

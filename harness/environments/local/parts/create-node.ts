@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
+import { configDirectoryOf } from '../../../../system-under-test/contract/config-files.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { imageOf } from '../../../databases/services/server-command.ts';
@@ -25,7 +26,7 @@ export interface CreateNodeOptions {
   readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory' | 'onProcess'>;
   readonly commands: Pick<NodeCommands, 'of'>;
   readonly launchers: Omit<Launchers, 'close'>;
-  readonly data: Pick<DataDirectories, 'create' | 'wipe'>;
+  readonly data: Pick<DataDirectories, 'of' | 'create' | 'wipe'>;
   readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf' | 'hostOf'>;
   /** Present in namespaces. */
   readonly hosts: Pick<HostLinks, 'pidOf'> | undefined;
@@ -75,6 +76,7 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
     spawn: (command, logPath) => {
       const user = launchers.userOf(name);
       data.create(name, user);
+      configFiles.createDirectory(configDirectoryOf(data.of(name)), user);
       configFiles.write(command, user);
       return startNode(command, logPath, system.processes?.folder, user, launchers.of(name));
     },
