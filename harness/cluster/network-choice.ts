@@ -1,7 +1,6 @@
 /** How a run on local processes gets its network, and gives up namespaces for a system that needs the machine's own. */
 
 import type { Network } from '../config/request.ts';
-import { EnvironmentError } from '../support/errors.ts';
 import { nsPerSecond } from '../support/time.ts';
 
 export interface NetworkRequest {
@@ -15,7 +14,7 @@ export interface NetworkRequest {
 
 export interface NamespaceTrial {
   /** Why they did not fit in an earlier attempt. */
-  readonly obstacle?: string;
+  readonly obstacle?: string | undefined;
   onChosen(): void;
   /** The nodes have done something that would work, or mean something else, on the machine's own network. */
   onDifference(what: string, atNs: number): void;
@@ -45,36 +44,36 @@ export interface AttemptReview {
 /** Some differences are found by polling. */
 const detectionNs = nsPerSecond;
 
-/**
- * Nothing shows beforehand whether a system works in namespaces. If it does not start there, or shows a difference, the
- * attempt is aborted and repeated on proxies.
- */
-export async function repeatOnProxies<Result>(
-  attempt: (trial: NamespaceTrial, signal: AbortSignal) => Promise<Result>,
-  review: (result: Result) => AttemptReview,
-  signal: AbortSignal,
-): Promise<Result> {
-  const unfit = new AbortController();
-  let isChosen = false;
-  let differenceNs = Infinity;
-  const trial: NamespaceTrial = {
-    onChosen: () => {
-      isChosen = true;
-    },
-    onDifference: (what, atNs) => {
-      differenceNs = Math.min(differenceNs, atNs);
-      unfit.abort(what);
-    },
+/** Watches one attempt at a run, and aborts it if its nodes behave differently in namespaces. */
+export class NamespaceWatch implements NamespaceTrial {
+  readonly obstacle: string | undefined;
+  /** For the attempt. */
+  readonly signal: AbortSignal;
+  readonly #unfit = new AbortController();
+  #differenceNs = Infinity;
+  isChosen = false;
+
+  constructor(obstacle: string | undefined, signal: AbortSignal) {
+    this.obstacle = obstacle;
+    this.signal = AbortSignal.any([signal, this.#unfit.signal]);
+  }
+
+  readonly onChosen = (): void => {
+    this.isChosen = true;
   };
-  const first = attempt(trial, AbortSignal.any([signal, unfit.signal]));
-  const { hasStarted, violation } = await first.then(
-    review,
-    (error: unknown): AttemptReview => ({ hasStarted: !(error instanceof EnvironmentError) }),
-  );
-  // A difference cannot have caused an earlier violation.
-  const fits = hasStarted && (!unfit.signal.aborted || (violation?.atNs ?? Infinity) + detectionNs < differenceNs);
-  if (!isChosen || signal.aborted || fits) return first;
-  const cause = unfit.signal.aborted ? String(unfit.signal.reason) : 'the nodes did not start in namespaces';
-  const obstacle = violation === undefined ? cause : `${cause}, which may explain this there: ${violation.headline}`;
-  return attempt({ ...trial, obstacle }, signal);
+
+  readonly onDifference = (what: string, atNs: number): void => {
+    this.#differenceNs = Math.min(this.#differenceNs, atNs);
+    this.#unfit.abort(what);
+  };
+
+  /** Why the attempt must be repeated on proxies. Undefined if it stands. */
+  obstacleAfter({ hasStarted, violation }: AttemptReview): string | undefined {
+    const { aborted: hasDiffered, reason } = this.#unfit.signal;
+    // A difference cannot have caused an earlier violation.
+    const fits = hasStarted && (!hasDiffered || (violation?.atNs ?? Infinity) + detectionNs < this.#differenceNs);
+    if (!this.isChosen || fits) return undefined;
+    const cause = hasDiffered ? String(reason) : 'the nodes did not start in namespaces';
+    return violation === undefined ? cause : `${cause}, which may explain this there: ${violation.headline}`;
+  }
 }

@@ -2,12 +2,7 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { Crash } from '../cluster/environment.ts';
 import { watchLogFiles } from '../cluster/log-errors.ts';
-import {
-  type AttemptReview,
-  describeNetwork,
-  type NamespaceTrial,
-  repeatOnProxies,
-} from '../cluster/network-choice.ts';
+import { describeNetwork, type NamespaceTrial, NamespaceWatch } from '../cluster/network-choice.ts';
 import { redactLogFiles } from '../cluster/redact-logs.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
@@ -15,7 +10,7 @@ import { createEnvironment, environmentNamed } from '../environments/catalogue.t
 import { FaultJournal } from '../environments/control/fault-journal.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { Schedule } from '../schedule/schedule.ts';
-import { StalledSimulation } from '../simulator/core/stalled.ts';
+import { retryStalled, StalledSimulation } from '../simulator/core/stalled.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { incidentIn, writeObservations } from '../store/observations.ts';
@@ -27,19 +22,24 @@ import { removeTree } from '../support/locked-files.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
-import { repeatAfterLoop } from './endless-loop.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
 import { hostGauges } from './observe/host-gauges.ts';
 import { plan as planOf, type RunPlan } from './plan.ts';
+import {
+  attemptOf,
+  type Changes,
+  type Repetition,
+  repetitions,
+  type Symptoms,
+  withRepetitions,
+} from './repetitions.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
 import type { RunOptions } from './run-state.ts';
 import { type Confirmation, confirmationOf } from './speed/confirmation.ts';
-import { repeatSlower } from './speed/slower-start.ts';
 import { TestedPrograms } from './tested-programs.ts';
-import { repeatUntraced } from './tracing.ts';
 import { ViolationRecorder } from './violation/violation-recorder.ts';
 
 interface StoredRunOptions {
@@ -83,13 +83,11 @@ export interface StoredRun extends Outcome {
  */
 export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   const first = await runOnce(work);
-  if (first.confirmation === undefined || work.signal.aborted || first.infrastructureError !== undefined) return first;
-  const { schedule, what } = first.confirmation;
-  if (!work.quiet)
-    process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${what}`)}
-`);
-  const notes = [`this replay at normal speed confirms a finding of a run at speed ${first.record.speed}: ${what}`];
-  const second = await runOnce({ ...work, plan: planOf(schedule.request), schedule, notes, stopOnViolation: true });
+  const { confirmation: unconfirmed, record, infrastructureError } = first;
+  const change = repetitions.atNormalSpeed({ unconfirmed, speed: record.speed });
+  if (change === undefined || work.signal.aborted || infrastructureError !== undefined) return first;
+  if (!work.quiet) process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${unconfirmed?.what}`)}\n`);
+  const second = await runOnce({ ...work, ...change, plan: planOf(change.schedule.request), stopOnViolation: true });
   if (second.verdict.verdict === 'violation') return second;
   await rm(second.directory, { recursive: true });
   const again = shellCommand([...replayCommand(first.directory), '--speed', '1']);
@@ -125,27 +123,25 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
 }
 
 function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Outcome> {
-  const { signal } = work;
-  const onBestNetwork = (options: Omit<Attempt, 'namespaceTrial'>): Promise<Outcome> =>
-    repeatOnProxies(
-      (namespaceTrial, ownSignal) => inDirectory(directory, { ...options, namespaceTrial, signal: ownSignal }),
-      reviewOf,
-      signal,
-    );
-  const attempt = (options: StoredRunOptions): Promise<Outcome> =>
-    repeatAfterLoop(
-      (earlierLoop) =>
-        repeatUntraced((tracerObstacle) => onBestNetwork({ ...options, earlierLoop, tracerObstacle }), signal),
-      signal,
-    );
+  function start({ namespaceObstacle, tracerObstacle, earlierLoop, speed, notes }: Changes) {
+    const namespaces = new NamespaceWatch(namespaceObstacle, work.signal);
+    const { speed: _, ...request } = work.plan.request;
+    const plan = speed === undefined ? work.plan : planOf(speed === 1 ? request : { ...request, speed });
+    const changed = { plan, earlierLoop, tracerObstacle, namespaceTrial: namespaces, ...(notes && { notes }) };
+    const outcome = retryStalled(() => inDirectory(directory, { ...work, ...changed, signal: namespaces.signal }));
+    return attemptOf(outcome, symptomsOf, { speed: plan.request.speed, namespaces });
+  }
   // A single run, a replay and a trial keep the speed that they were asked for.
-  if (work.campaign === undefined || (work.schedule ?? work.trial) !== undefined) return attempt(work);
-  return repeatSlower(work.plan, (plan, notes) => attempt({ ...work, plan, notes }), signal);
+  const keepsSpeed = work.campaign === undefined || (work.schedule ?? work.trial) !== undefined;
+  const allowed: Repetition[] = ['onProxies', 'untraced', 'forSameLoop'];
+  return withRepetitions(keepsSpeed ? allowed : [...allowed, 'slower'], start, work.signal);
 }
 
-const reviewOf = ({ observations, verdict: { diagnosis } }: Outcome): AttemptReview => ({
-  hasStarted: incidentIn(observations, 'failed-start', 'not-ready') === undefined,
+const symptomsOf = ({ observations, verdict: { diagnosis }, crashes, tracerObstacle }: Outcome): Symptoms => ({
   violation: diagnosis && { headline: diagnosis.headline, atNs: diagnosis.story.at(-1)?.atNs ?? Infinity },
+  failedStart: incidentIn(observations, 'failed-start', 'not-ready')?.what,
+  crashes,
+  tracerObstacle,
 });
 
 async function finish(work: StoredRunOptions, directory: string, outcome: Outcome): Promise<StoredRun> {

@@ -1,9 +1,8 @@
-/** Decides whether a run is traced, and repeats it if an optional tracer was in the way. */
+/** Decides whether a run is traced. */
 
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { clockKind } from '../../nemesis/faults/clock.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
-import { TracedStartError } from '../cluster/tracing.ts';
 import { slowestDrawnRate, type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
 import { defined } from '../support/defined.ts';
 import { setting } from '../support/settings.ts';
@@ -31,25 +30,6 @@ function callsOfFaults({ plan, schedule, tracerObstacle }: TracedRun): TracedCal
   const rates = schedule.actions.flatMap((action) => (action.kind === 'bend-clocks' ? [action.rate] : []));
   const slowestRate = rates.length > 0 ? Math.min(slowestDrawnRate, ...rates) : undefined;
   return { ...calls, clock, slowestRate, isOptional: calls.isOptional && !clock };
-}
-
-interface Attempted {
-  readonly verdict: { readonly verdict: string };
-  readonly tracerObstacle?: string | undefined;
-}
-
-/** A system that is broken in any case fails again, with its usual error. A violation is never discarded. */
-export async function repeatUntraced<Run extends Attempted>(
-  attempt: (tracerObstacle?: string) => Promise<Run>,
-  signal: AbortSignal,
-): Promise<Run> {
-  const first = await attempt().catch((error: unknown) => {
-    if (error instanceof TracedStartError) return error;
-    throw error;
-  });
-  if (first instanceof TracedStartError) return attempt(first.obstacle);
-  const isFinal = first.tracerObstacle === undefined || first.verdict.verdict === 'violation' || signal.aborted;
-  return isFinal ? first : attempt(first.tracerObstacle);
 }
 
 export function tracingNotes({ options, observer }: RunState, running: RunningCluster | undefined): string[] {

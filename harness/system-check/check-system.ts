@@ -4,13 +4,14 @@ import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../cluster/environment.ts';
-import { type NamespaceTrial, repeatOnProxies } from '../cluster/network-choice.ts';
+import { type NamespaceTrial, NamespaceWatch } from '../cluster/network-choice.ts';
 import { describeTail } from '../cluster/node-log.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { tracerFor, whySkipped } from '../environments/local/tracer-choice.ts';
 import { notListeningNote } from '../run/failed-start.ts';
+import { type Attempt, attemptOf, type Changes, type Symptoms, withRepetitions } from '../run/repetitions.ts';
 import { setUp } from '../run/set-up.ts';
 import { StartedSystem } from '../run/started-system.ts';
 import { defined } from '../support/defined.ts';
@@ -70,22 +71,23 @@ export async function checkSystem(options: SystemCheck): Promise<Gap[]> {
     if (!shown.has(finding.shows)) options.onFinding(finding);
     shown.add(finding.shows);
   }
-  async function attempt(given: NamespaceTrial, signal: AbortSignal): Promise<CheckAttempt> {
+  async function attempt(namespaces: NamespaceWatch): Promise<CheckAttempt> {
+    const { signal } = namespaces;
     // A mistake in namespaces may only show that the system needs the machine's network.
     const withheld: Finding[] = [];
-    let isTentative = false;
-    const onChosen = (): void => {
-      isTentative = true;
-      given.onChosen();
-    };
     const onFinding = (finding: Finding): void => {
-      if (withheld.length > 0 || (isTentative && (finding.mistake !== undefined || signal.aborted)))
+      if (withheld.length > 0 || (namespaces.isChosen && (finding.mistake !== undefined || signal.aborted)))
         withheld.push(finding);
       else show(finding);
     };
-    return { ...(await checkOnce({ ...options, signal, onFinding }, { ...given, onChosen })), withheld };
+    return { ...(await checkOnce({ ...options, signal, onFinding }, namespaces)), withheld };
   }
-  const { gaps, withheld } = await repeatOnProxies(attempt, ({ isReady }) => ({ hasStarted: isReady }), options.signal);
+  function start({ namespaceObstacle }: Changes): Attempt<CheckAttempt> {
+    const namespaces = new NamespaceWatch(namespaceObstacle, options.signal);
+    const symptomsOf = ({ isReady }: CheckAttempt): Symptoms => (isReady ? {} : { failedStart: 'not ready' });
+    return attemptOf(attempt(namespaces), symptomsOf, { namespaces });
+  }
+  const { gaps, withheld } = await withRepetitions(['onProxies'], start, options.signal);
   for (const finding of withheld) show(finding);
   return gaps;
 }

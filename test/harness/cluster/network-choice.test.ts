@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type AttemptReview, repeatOnProxies } from '../../../harness/cluster/network-choice.ts';
+import { type AttemptReview, NamespaceWatch } from '../../../harness/cluster/network-choice.ts';
+import { attemptOf, type Changes, withRepetitions } from '../../../harness/run/repetitions.ts';
 import { EnvironmentError } from '../../../harness/support/errors.ts';
 
 const differenceNs = 10e9;
@@ -10,18 +11,22 @@ const violationAt = (atNs: number): AttemptReview => ({
 
 /** Resolves to the obstacle of the attempt that counts. */
 function obstacleAfter(first: AttemptReview | Error, { isChosen = true, differs = false } = {}) {
-  return repeatOnProxies(
-    async (trial, signal) => {
-      if (trial.obstacle !== undefined) return signal.aborted ? 'aborted' : trial.obstacle;
-      if (isChosen) trial.onChosen();
-      if (differs) trial.onDifference('n1 uses IPv6', differenceNs);
-      expect(signal.aborted).toBe(differs);
-      if (first instanceof Error) throw first;
-      return 'none';
-    },
-    () => first as AttemptReview,
-    new AbortController().signal,
-  );
+  const { signal } = new AbortController();
+  async function run(trial: NamespaceWatch): Promise<string> {
+    if (trial.obstacle !== undefined) return trial.signal.aborted ? 'aborted' : trial.obstacle;
+    if (isChosen) trial.onChosen();
+    if (differs) trial.onDifference('n1 uses IPv6', differenceNs);
+    expect(trial.signal.aborted).toBe(differs);
+    if (first instanceof Error) throw first;
+    return 'none';
+  }
+  const { hasStarted, violation } = first as AttemptReview;
+  const symptoms = { violation, failedStart: hasStarted ? undefined : 'not ready' };
+  function start({ namespaceObstacle }: Changes) {
+    const namespaces = new NamespaceWatch(namespaceObstacle, signal);
+    return attemptOf(run(namespaces), () => symptoms, { namespaces });
+  }
+  return withRepetitions(['onProxies'], start, signal);
 }
 
 test('a run that fits is not repeated', async () => {

@@ -5,7 +5,7 @@ import { pass, violation } from '../../../checkers/verdict.ts';
 import { obstacleAtStart } from '../../../harness/cluster/tracing.ts';
 import { TracedNodes } from '../../../harness/environments/local/traced-nodes.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
-import { repeatUntraced, tracedCallsOf } from '../../../harness/run/tracing.ts';
+import { tracedCallsOf } from '../../../harness/run/tracing.ts';
 import { excusing } from '../../../harness/run/verdict/conclude.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
@@ -70,18 +70,6 @@ test('a violation that the tracer may have caused is undecided, and a pass stays
 
 test('a start that only timed out is not repeated', () => {
   expect(obstacleAtStart({ optionalTracer: () => ({ obstacle: undefined }), crashes: () => [] })).toBeUndefined();
-});
-
-test.each([
-  ['violation', [undefined]],
-  ['undecided', [undefined, 'it died']],
-])('after the verdict %s and a failed tracer, the attempts are %j', async (verdict, expected) => {
-  const attempts: (string | undefined)[] = [];
-  await repeatUntraced(async (obstacle) => {
-    attempts.push(obstacle);
-    return { verdict: { verdict }, tracerObstacle: 'it died' };
-  }, new AbortController().signal);
-  expect(attempts).toEqual(expected);
 });
 
 test.each([
