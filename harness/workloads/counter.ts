@@ -3,6 +3,7 @@ import { integer } from '../support/random.ts';
 import { withAdditionRaces } from './addition-contests.ts';
 import { finalReads } from './final-reads.ts';
 import { each, perKey } from './generator/combinators.ts';
+import { withFewOpenWrites } from './open-writes.ts';
 import { overlapping } from './situations/overlaps.ts';
 import { finalReadCheckers } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
@@ -29,7 +30,7 @@ export const counter: Workload = {
       perKey({
         active: activeCounters,
         operationsPerKey: operationsPerCounter,
-        start: (n) => counterKey(`c${series}${n}`),
+        start: (n) => withFewOpenWrites(`c${series}${n}`, counterKey(`c${series}${n}`)),
       }),
       `c${series}x`,
     ),

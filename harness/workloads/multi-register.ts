@@ -4,6 +4,7 @@ import { integer, pick } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Context, Generator } from './generator/generator.ts';
+import { withFewOpenWrites } from './open-writes.ts';
 import { conflictingTransactions } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';
 
@@ -25,7 +26,11 @@ export const multiRegister: Workload = {
   attempts: 2,
   timeoutMs: 1000,
   load: (series = '') =>
-    perKey({ active: activeGroups, operationsPerKey: operationsPerGroup, start: (n) => groupKey(`g${series}${n}`, 1) }),
+    perKey({
+      active: activeGroups,
+      operationsPerKey: operationsPerGroup,
+      start: (n) => withFewOpenWrites(`g${series}${n}`, groupKey(`g${series}${n}`, 1)),
+    }),
   final: (nodes, keys) => finalReads(nodes, keys, (key) => ({ f: 'txn', key, value: registers.map(readStep(key)) })),
   checkers: () => [linearizable('multi-register', { vacuous: 'pass' })],
 };

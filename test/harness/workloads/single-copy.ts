@@ -10,7 +10,6 @@ import type { ClientOperation } from '../../../harness/workloads/generator/gener
 import type { Workload } from '../../../harness/workloads/workload.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 
-const workers = 6;
 const nodes = ['n1', 'n2', 'n3'];
 
 type Transaction = { readonly id: string; readonly from: string | null; readonly to: string; readonly amount: number };
@@ -288,7 +287,20 @@ export type Fault = 'none' | 'lost key' | 'lost update' | 'done twice' | 'stale 
  * Runs the workload for five virtual seconds plus its final phase, with some indeterminate operations and paused
  * clients.
  */
-export async function singleCopyHistory(workload: Workload, fault: Fault, seed: number, rate = 400): Promise<string> {
+interface Conditions {
+  readonly workers?: number;
+  readonly loadSeconds?: number;
+  /** How long a request at this time hangs. If it times out, it may still take effect afterwards. */
+  readonly hangMs?: (nowMs: number, dice: number) => number;
+}
+
+export async function singleCopyHistory(
+  workload: Workload,
+  fault: Fault,
+  seed: number,
+  rate = 400,
+  { workers = 6, loadSeconds = 5, hangMs }: Conditions = {},
+): Promise<string> {
   const time = new VirtualTime();
   const random = randomFrom(seed, 'world');
   const copy = new SingleCopy(() => time.nowNs(), fault);
@@ -306,7 +318,12 @@ export async function singleCopyHistory(workload: Workload, fault: Fault, seed: 
     if (operation.f === 'fenced-write' && random() < 0.1) await wait(1500);
     const dice = random();
     let result: ClientResult;
-    if (dice < 0.01) result = { type: 'fail', error: 'refused', node: 'n1' };
+    const delayMs = recorder.phase === 'final' ? 0 : (hangMs?.(time.nowNs() / 1e6, dice) ?? 0);
+    if (delayMs > 0) await wait(Math.min(delayMs, workload.timeoutMs));
+    if (delayMs > workload.timeoutMs) {
+      if (random() < 0.3) time.after(delayMs - workload.timeoutMs, () => copy.apply(operation, workload.object));
+      result = { type: 'info', error: 'timeout', node: 'n1' };
+    } else if (dice < 0.01) result = { type: 'fail', error: 'refused', node: 'n1' };
     else {
       const happened = dice < 0.02 && random() < 0.5 ? undefined : copy.apply(operation, workload.object);
       await wait(1 + random() * 5);
@@ -331,13 +348,13 @@ export async function singleCopyHistory(workload: Workload, fault: Fault, seed: 
         signal: new AbortController().signal,
       }),
     );
-  await go(until(5 * nsPerSecond, stagger(rate, workload.load(undefined, nodes))));
+  await go(until(loadSeconds * nsPerSecond, stagger(rate, workload.load(undefined, nodes))));
   recorder.phase = 'final';
   if (fault === 'lost key') {
     copy.forgetOldestKey();
     // New clients have no session that would remember the key.
     for (const worker of processes.keys()) processes[worker]! += workers;
   }
-  await go(until(20 * nsPerSecond, workload.final(nodes, keys.all)));
+  await go(until((loadSeconds + 15) * nsPerSecond, workload.final(nodes, keys.all)));
   return `${lines.join('\n')}\n`;
 }

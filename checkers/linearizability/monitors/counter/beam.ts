@@ -27,10 +27,8 @@ export const counterBeam: Procedure = {
       for (let depth = 0; depth < problem.definite.length && beam.length > 0; depth++) {
         checkpoint();
         if (sums.steps > maxSteps) return undefined;
-        beam = best(
-          beam.flatMap((order) => extensions(order, problem, sums)),
-          width,
-        );
+        const moves = beam.flatMap((order) => movesAfter(order, problem, sums));
+        beam = cheapest(moves, width);
       }
       const [found] = beam;
       if (found !== undefined) return { kind: 'linearizable', order: () => operationsOf(found, problem) };
@@ -95,8 +93,25 @@ const firstOrder = ({ initial, amounts }: Problem): Order => ({
   used: amounts.map(() => 0),
 });
 
+/** A definite operation that could come next. */
+interface Move {
+  /** No order that makes it costs less. */
+  readonly minCost: number;
+  orders(): Order[];
+}
+
+/** Most moves are out of order, and the search for the adds that could explain one is slow. So the costly ones are skipped. */
+function cheapest(moves: readonly Move[], width: number): Order[] {
+  let beam: Order[] = [];
+  for (const [minCost, same] of [...Map.groupBy(moves, (move) => move.minCost)].sort(([a], [b]) => a - b)) {
+    if (minCost === Infinity || (beam.length === width && beam.every(({ cost }) => cost <= minCost))) break;
+    beam = best([...beam, ...same.flatMap((move) => move.orders())], width);
+  }
+  return beam;
+}
+
 /** Each operation takes effect as late as possible, just before the first remaining one returns. */
-function extensions(previous: Order, problem: Problem, sums: SubsetSums): Order[] {
+function movesAfter(previous: Order, problem: Problem, sums: SubsetSums): Move[] {
   const { call, ret, totals, delta, definite, adds } = problem;
   const { total, used, cost } = previous;
   const candidates = [...previous.pending];
@@ -109,11 +124,11 @@ function extensions(previous: Order, problem: Problem, sums: SubsetSums): Order[
   const available = adds.map((ops, at) => ops.findLastIndex((op) => call[op]! < deadline) + 1 - used[at]!);
   // A read of the current total loses nothing by coming first.
   const read = candidates.find((op) => delta[op] === 0 && totals[op] === total);
-  return (read === undefined ? candidates : [read]).flatMap((op) => {
+  return (read === undefined ? candidates : [read]).map((op) => {
     const gap = Number.isNaN(totals[op]) ? 0 : totals[op]! - delta[op]! - total;
     const pending = candidates.filter((other) => other !== op);
     sums.steps += candidates.length + adds.length;
-    return sums.smallest(gap, available).map((counts) => ({
+    const orderWith = (counts: readonly number[]): Order => ({
       previous,
       op,
       pending,
@@ -121,7 +136,8 @@ function extensions(previous: Order, problem: Problem, sums: SubsetSums): Order[
       total: total + gap + delta[op]!,
       used: counts.map((count, at) => count + used[at]!),
       cost: counts.reduce((sum, count) => sum + count, cost),
-    }));
+    });
+    return { minCost: cost + sums.minSize(gap, available), orders: () => sums.smallest(gap, available).map(orderWith) };
   });
 }
 

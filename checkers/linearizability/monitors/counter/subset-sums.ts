@@ -12,6 +12,21 @@ export class SubsetSums {
     this.amounts = amounts;
   }
 
+  /** A lower bound on the size of a solution; infinite if even all amounts of the sum's sign fall short of it. */
+  minSize(sum: number, available: readonly number[]): number {
+    const largestFirst = sum > 0 ? [...available.keys()] : [...available.keys()].reverse();
+    let rest = Math.abs(sum);
+    let size = 0;
+    for (const at of largestFirst) {
+      const amount = (this.amounts[at] ?? 0) * Math.sign(sum);
+      if (rest <= 0 || amount <= 0) break;
+      const count = Math.min(available[at] ?? 0, Math.ceil(rest / amount));
+      size += count;
+      rest -= count * amount;
+    }
+    return rest > 0 ? Infinity : size;
+  }
+
   /** Each solution has the number of times that each amount is used, which is at most `available`. */
   smallest(sum: number, available: readonly number[]): number[][] {
     const counts = available.map(() => 0);
@@ -33,7 +48,7 @@ export class SubsetSums {
       }
     };
     let maxSize = usable.reduce((all, at) => all + available[at]!, 0);
-    for (let size = 1; size <= maxSize && this.steps++ < lastStep; size++) {
+    for (let size = this.minSize(sum, available); size <= maxSize && this.steps++ < lastStep; size++) {
       choose(sum, size, 0);
       // One more add may spare an amount that is needed later.
       if (found.length > 0) maxSize = Math.min(maxSize, size + 1);
