@@ -1,5 +1,7 @@
 /** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
 
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import type {
   ActivityCounter,
   Cluster,
@@ -12,6 +14,7 @@ import type {
 } from '../../nemesis/cluster.ts';
 import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../cluster/misses.ts';
 import type { Loss } from '../config/losses.ts';
+import { isDiagnosticLog } from '../processes/data-files/diagnostic-log.ts';
 import { isDataFile } from '../processes/data-files/live-data.ts';
 import type { NodeProcess } from '../processes/node-process.ts';
 import { defined } from '../support/defined.ts';
@@ -59,7 +62,11 @@ export interface TracedDisksOptions {
   processOf(node: NodeName): DiskUser;
 }
 
-async function mayHoldData(path: string): Promise<boolean> {
+async function mayHoldData(path: string, isSynced: boolean): Promise<boolean> {
+  if (await isDiagnosticLog(path)) return false;
+  // Logs are rotated, and several nodes may delete each other's.
+  if (/\.log\b/.test(basename(path)) && !existsSync(path)) return false;
+  if (isSynced) return true;
   if (toolCache.test(path)) return false;
   // A log that cannot be read any more gets only a note.
   return !isDiagnosticFile(path) || isDataFile(path).catch(() => false);
@@ -152,7 +159,7 @@ export class TracedDisks {
       async () => {
         for (const node of nodes)
           for (const [path, isSynced] of this.#outsideFilesOf(node))
-            if (isSynced || (await mayHoldData(path))) return dataOutside(node, path);
+            if (await mayHoldData(path, isSynced)) return dataOutside(node, path);
         return nodes.some((node) => this.of(node)?.isUsed) ? undefined : noDataWritten(nodes);
       };
     const observePower = async (nodes: readonly NodeName[]): Promise<HitCheck> => {

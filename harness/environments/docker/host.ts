@@ -167,8 +167,11 @@ export interface DiskCalls {
   diskLeftBytes(): Promise<number>;
   /** How often a call of the node has failed, or the node has exited, while its disk was full. */
   failedWrites(): Promise<number>;
-  /** The files on the node's disk and elsewhere that it has written since its start and this time (`wallMs`). */
-  writtenFiles(sinceMs: number): Promise<{ readonly onDisk: string[]; readonly elsewhere: string[] }>;
+  /**
+   * The files on the node's disk and elsewhere that it has written since its start and this time (`wallMs`). `logs` are
+   * those of the latter that read like diagnostic logs.
+   */
+  writtenFiles(sinceMs: number): Promise<Readonly<Record<'onDisk' | 'elsewhere' | 'logs', string[]>>>;
   freeDisk(): Promise<void>;
   /** Blocks the node's syncs until it exits or this is called with false. */
   stallSyncs(isStalled: boolean): Promise<void>;

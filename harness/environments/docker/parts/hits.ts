@@ -80,9 +80,9 @@ export class ContainerHits {
   }
 
   async #findFiles(node: NodeName): Promise<void> {
-    const { onDisk, elsewhere } = await this.#hostOf(node).writtenFiles(this.loadStartMs ?? 0);
+    const { onDisk, elsewhere, logs } = await this.#hostOf(node).writtenFiles(this.loadStartMs ?? 0);
     if (onDisk.length > 0) this.#usesDisk.add(node);
-    const data = elsewhere.find((path) => !isDiagnosticFile(path));
+    const data = elsewhere.find((path) => !isDiagnosticFile(path) && !logs.includes(path));
     if (data !== undefined) this.#outside.set(node, data);
     else if (elsewhere.length > 0 && this.notes.length === 0) this.notes.push(outsideFileNote(node, elsewhere[0]!));
   }

@@ -1,6 +1,8 @@
 /** The disk of one host: its data directory, power loss, a lack of space, and slow or stuck syncs. */
+
 import { chownSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDiagnosticLog } from '../../../../processes/data-files/diagnostic-log.ts';
 import type { NodeProcess } from '../../../../processes/node-process.ts';
 import { type DiskCalls, dataDirectory } from '../../host.ts';
 import type { DiskCallControl } from '../disk-tracer.ts';
@@ -61,7 +63,11 @@ export class HostDisk {
       writtenFiles: (sinceMs) =>
         node.exclusively(async () => {
           const find = (root: string) => writtenFiles(root, nodeUser.uid, Math.max(sinceMs, startedAtMs()));
-          return { onDisk: await find(dataDirectory), elsewhere: await find('/') };
+          const onDisk = await find(dataDirectory);
+          const elsewhere = await find('/');
+          const logs: string[] = [];
+          for (const path of elsewhere) if (await isDiagnosticLog(path)) logs.push(path);
+          return { onDisk, elsewhere, logs };
         }),
       slowSyncs: (delayMs) => tracer.slow(delayMs),
       stallSyncs: async (isStalled) => {

@@ -4,6 +4,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import type { NodeName } from '../../../../../nemesis/cluster.ts';
+import { configDirectoryOf } from '../../../../../system-under-test/contract/config-files.ts';
 import type { Command } from '../../../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../../../system-under-test/contract/system.ts';
 import { tailOf } from '../../../../cluster/node-log.ts';
@@ -81,7 +82,11 @@ export class HostProcess {
         options.beforeSpawn();
         this.#oomKillsAtStart = this.#cgroup.oomKills;
         // An entrypoint that starts as root may change to any user.
-        configFiles.write(command, image?.user ?? nodeUser, image?.user.uid === 0);
+        const access = [image?.user ?? nodeUser, image?.user.uid === 0] as const;
+        const configDirectory = configDirectoryOf(role.dataDirectory);
+        // Its parent may be read-only in an image.
+        if (JSON.stringify(command).includes(configDirectory)) configFiles.createDirectory(configDirectory, ...access);
+        configFiles.write(command, ...access);
         return this.#spawn(command);
       },
       wipe: () => {
