@@ -205,7 +205,12 @@ export interface Remains {
 }
 
 /** An unsynced change that a power loss has undone. */
-export type Discarded = { readonly what: string; readonly bytes: number };
+export type Discarded = {
+  readonly what: string;
+  readonly bytes: number;
+  /** Why the defaults of ext4 would have kept it. */
+  readonly weakerThanExt4?: string;
+};
 
 /** A traced disk has no marker files, because it reports the node's own changes. */
 export interface TracedRemains extends Partial<Remains> {

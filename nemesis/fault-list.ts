@@ -52,3 +52,6 @@ const formatFault = ({ name, variant, seconds }: FaultSpec): string =>
   name + (variant === undefined ? '' : `:${variant}`) + (seconds === undefined ? '' : `=${seconds}s`);
 
 export const formatFaults = (faults: readonly FaultSpec[]): string => faults.map(formatFault).join(',') || 'none';
+
+/** A walk needs at least one of these. */
+export const walkBaseFaults = ['partition', 'kill', 'pause'];

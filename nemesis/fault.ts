@@ -55,6 +55,8 @@ export interface Stage {
   readonly steps?: StepRecorder | undefined;
   /** @internal */
   readonly needsRestart?: ((node: NodeName) => Promise<boolean>) | undefined;
+  /** @internal */
+  readonly untilServed?: ((isServed: () => boolean, signal: AbortSignal) => Promise<void>) | undefined;
 }
 
 /** The information available to a fault when it chooses its targets. */

@@ -3,7 +3,9 @@
  * whether the run completes, is aborted, or a fault throws.
  *
  * First each fault runs alone until the workload has overlapped with it. Then the exclusive faults run, and then all
- * others concurrently, each on its own track. A fault with a trigger is armed throughout. Time and randomness come from
+ * others concurrently, each on its own track. A fault that still lacks evidence is then repeated alone.
+ *
+ * A fault with a trigger is armed throughout. Time and randomness come from
  * the caller.
  */
 
@@ -54,6 +56,10 @@ export interface NemesisOptions {
   readonly speed?: number | undefined;
   /** Waits until all nodes are back, so that the next solo turn does not take a second one away. */
   readonly untilReady?: (() => Promise<unknown>) | undefined;
+  /** Waits after a healing until `isServed`. If that takes too long, it ends all faults. */
+  readonly untilServed?: Stage['untilServed'];
+  /** Repeats the faults that lack evidence after the schedule. */
+  readonly makeUp?: MakeUp | undefined;
   /** Waits for a node whose disk has space again, and resolves to true if it stays unready. */
   readonly needsRestart?: Stage['needsRestart'];
   /** How far the solo phase, and the wait for a fault's goal, may extend the schedule. */
@@ -68,6 +74,15 @@ export interface NemesisOptions {
   /** Returns the cluster through which a triggered injection acts, so that its actions are recorded with the trigger. */
   triggeredBy?(firing: Firing): Cluster;
   readonly steps?: StepRecorder | undefined;
+}
+
+interface MakeUp {
+  /** For all faults together. */
+  readonly maxMs: number;
+  /** Whether too few operations have succeeded during all injections of the fault so far. */
+  lacksLoad(fault: string): boolean;
+  /** Called before each repetition. The result is disposed after it. */
+  begin(fault: string, leftMs: number): Disposable | undefined;
 }
 
 export interface Injection {
@@ -173,12 +188,50 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   const mixed = free.filter((turn) => !isExclusive(turn));
   const timed = [...Map.groupBy(mixed, ({ fault }) => fault).values()].map((turns) => take(turns));
   await Promise.all([...timed, ...triggered]);
+  if (options.makeUp !== undefined)
+    await makeUpForMissingEvidence([...tracks.values()], options.makeUp).catch((error: unknown) => errors.push(error));
   const endedAtMs = time.nowMs();
   const healing: HealResult =
     faults.length > 0 ? await healAll(cluster, [...tracks.keys()]) : { healed: true, troubles: [] };
   if (errors.length > 0) throw errors[0];
   const reports = [...tracks.values()].map(reportOfTrack);
   return { faults: reports, faultProven: reports.every((report) => report.faultProven), endedAtMs, healing };
+}
+
+const maxMakeUpRounds = 3;
+
+/** Gives each such fault further solo turns, in which it is held for its share of the time that is left. */
+async function makeUpForMissingEvidence(tracks: readonly FaultTrack[], makeUp: MakeUp): Promise<void> {
+  const context = tracks[0]?.context;
+  if (context === undefined) return;
+  const { time, signal, timeline, untilReady, startMs } = context;
+  const untilMs = time.nowMs() + makeUp.maxMs;
+  timeline.allowUntil(untilMs);
+  let lacking = tracks;
+  for (let round = 0; round < maxMakeUpRounds && !signal.aborted; round++) {
+    lacking = lacking.filter((track) => lacksEvidence(track, makeUp, round));
+    for (const [at, track] of lacking.entries()) {
+      await untilReady?.();
+      const leftMs = untilMs - time.nowMs();
+      if (signal.aborted || leftMs <= 0) return;
+      using _ = makeUp.begin(track.fault.name, leftMs);
+      // A later round may choose another target, so some time is left for it.
+      track.overlapMs = leftMs / (lacking.length - at + Number(round < maxMakeUpRounds - 1));
+      const { name: fault, rhythm } = track.fault;
+      const forMs = rhythm.rigid ? rhythm.holdMs[0] : Math.min(track.overlapMs, rhythm.holdMs[1]);
+      await takeTurn(track, { fault, atMs: time.nowMs() - startMs, forMs, solo: true });
+    }
+  }
+}
+
+/** False where another turn would not help, and for the faults that decide their own times. */
+function lacksEvidence(track: FaultTrack, { lacksLoad }: MakeUp, round: number): boolean {
+  const { name, trigger, goal, rhythm } = track.fault;
+  if ((trigger ?? goal ?? rhythm.exclusive) !== undefined || lacksLeader(track)) return false;
+  const { faultProven, proven, evidence } = reportOfFault(name, track.evidence);
+  if (faultProven) return !track.isExercised && lacksLoad(name);
+  const misses = proven > 0 ? [] : evidence.flatMap(({ inject }) => inject.miss?.kind ?? []);
+  return misses.length === 0 || (round === 0 && misses.every((kind) => kind === 'unconfirmed'));
 }
 
 /** A fault that found nothing to act on when it was alone could not be proven during a walk either. */
@@ -220,6 +273,8 @@ interface FaultTrack {
   restUntilMs?: number;
   /** Its solo turns found nothing to act on. */
   isInapplicable?: boolean;
+  /** Replaces the usual wait for operations to overlap with a solo turn. */
+  overlapMs?: number;
   /** See `TargetingContext`. */
   susceptible?: readonly NodeName[];
 }
@@ -399,7 +454,8 @@ async function injectAndHold(
 ): Promise<Injection> {
   const { fault, context } = track;
   const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, steps, timeline } = context;
-  const hooks = { journal, watchLoad, varyLoad, logs, steps, needsRestart: context.needsRestart };
+  const { needsRestart, untilServed } = context;
+  const hooks = { journal, watchLoad, varyLoad, logs, steps, needsRestart, untilServed };
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
@@ -446,13 +502,13 @@ async function injectAndHold(
 }
 
 /** Waits until enough operations have overlapped with the active fault. Returns false on timeout or abort. */
-async function waitForOverlap({ context, evidence }: FaultTrack, loss: Loss): Promise<boolean> {
+async function waitForOverlap({ context, evidence, overlapMs }: FaultTrack, loss: Loss): Promise<boolean> {
   const { cluster, watchLoad, mustServe, time, signal, timeline, walk, failoverMs = 0, speed = 1 } = context;
   if (!hasQuorum(cluster.nodes, loss)) return true; // no operation can succeed now
   const hasOverlap = watchLoad?.(mustServe?.(loss) ? 'successes' : undefined) ?? (() => true);
   const mayBeSlow = walk?.isServiceLost === false && evidence.length === 0;
   const slowMs = mayBeSlow ? Math.max(slowOverlapTimeoutMs / speed, 3 * failoverMs) : 0;
-  const deadlineMs = Math.min(timeline.endMs, time.nowMs() + Math.max(overlapTimeoutMs, slowMs));
+  const deadlineMs = Math.min(timeline.endMs, time.nowMs() + (overlapMs ?? Math.max(overlapTimeoutMs, slowMs)));
   while (!hasOverlap()) {
     if (signal.aborted || time.nowMs() >= deadlineMs) return false;
     await time.sleep(overlapPollMs, signal);

@@ -6,6 +6,7 @@ export class Timeline {
   readonly #maxExtensionMs: number;
   readonly #onExtension: ((extensionMs: number) => void) | undefined;
   #extensionMs: number;
+  #lastEndMs: number | undefined;
 
   /** Starts with the full extension. */
   constructor(plannedEndMs: number, maxExtensionMs: number, onExtension?: (extensionMs: number) => void) {
@@ -17,7 +18,12 @@ export class Timeline {
 
   /** No turn runs past this time. */
   get endMs(): number {
-    return this.#plannedEndMs + this.#extensionMs;
+    return this.#lastEndMs ?? this.#plannedEndMs + this.#extensionMs;
+  }
+
+  /** For the turns after the schedule. */
+  allowUntil(endMs: number): void {
+    this.#lastEndMs = endMs;
   }
 
   /** Allows the full extension until the next call of `postpone`. */

@@ -3,12 +3,13 @@ import {
   type Cell,
   type FailureGroup,
   isReplayable,
+  lastingKindOf,
   nextCommand,
   type Overview,
   type RunDot,
 } from '../report/overview/overview.ts';
 import { describeRestated, seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
-import { acceptCommand } from '../report/suspect-text.ts';
+import { acceptCommand, settlingLines } from '../report/suspect-text.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
 import { defined } from '../support/defined.ts';
 import { counted, describeNemesis, shellCommand } from '../support/format.ts';
@@ -138,17 +139,23 @@ function byReason(
   maxReasons: number,
   linesOf: (run: RunDot, count: number) => string[],
 ): string[] {
-  const same = Map.groupBy(runs, ({ verdict, headline }) => verdict + headline.replaceAll(/\d[\d,.]*/g, '0'));
+  const same = Map.groupBy(
+    runs,
+    (run) => lastingKindOf(run) ?? run.verdict + run.headline.replaceAll(/\d[\d,.]*/g, '0'),
+  );
+  const exampleOf = (own: readonly RunDot[]): RunDot =>
+    own.find(({ investigation }) => investigation !== undefined) ?? defined(own[0], 'no group is empty');
   const groups = [...same.values()].sort((a, b) => b.length - a.length);
   const left = groups.slice(maxReasons).flat().length;
-  const lines = groups.slice(0, maxReasons).flatMap((own) => linesOf(defined(own[0], 'no group is empty'), own.length));
+  const lines = groups.slice(0, maxReasons).flatMap((own) => linesOf(exampleOf(own), own.length));
   return left === 0 ? lines : [...lines, `and ${counted(left, 'undecided run')} with other reasons, on the page`];
 }
 
 function exampleLines(run: RunDot, count: number, report: string | undefined): string[] {
   return [
     ...(run.headline === '' ? [] : wrapWithPrefix('  ', oneLine(run.headline), width)),
-    ...(run.doubts?.[0]?.story ?? []).flatMap(wrappedStoryLine),
+    ...(run.investigation?.story ?? run.doubts?.[0]?.story ?? []).flatMap(wrappedStoryLine),
+    ...(run.investigation === undefined ? [] : wrapWithPrefix('  ', oneLine(run.investigation.result), width)),
     ...wrapWithPrefix(count === 1 ? '  run       ' : '  example   ', oneLine(nameOf(run)), width),
     ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
   ];
@@ -158,10 +165,17 @@ function exampleLines(run: RunDot, count: number, report: string | undefined): s
 export const suspectLines = (runs: readonly RunDot[], reportOf: ReportOf, maxReasons: number): string[] =>
   byReason(runs, maxReasons, (run, count) => {
     const report = reportOf(run.id);
+    const [first] = run.doubts ?? [];
+    const replayable = first?.boundSeconds === undefined ? undefined : reportOf(run.investigation?.id ?? run.id);
+    const smaller = replayable && relative('', dirname(replayable));
     return [
-      `suspect (${run.doubts?.[0]?.kind}): ${counted(count, 'run')} of ${oneLine(run.system)}`,
+      `suspect (${first?.kind}): ${counted(count, 'run')} of ${oneLine(run.system)}`,
       ...exampleLines(run, count, report),
       ...wrappedCommand(run.command, '  repeat    '),
+      ...(smaller === undefined
+        ? []
+        : wrappedCommand(['npx', 'faultline', 'replay', smaller, '--shrink'], '  shrink    ')),
+      ...(first === undefined ? [] : settlingLines(first, run.investigation?.faults)),
       ...(report === undefined ? [] : wrappedCommand(acceptCommand(relative('', dirname(report))), '  if known  ')),
     ];
   });

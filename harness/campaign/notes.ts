@@ -1,10 +1,21 @@
+import { latenessNotes } from '../store/availability.ts';
 import { counted } from '../support/format.ts';
 import type { CampaignRecord, CampaignRun } from './record.ts';
 
 export function notesInCampaign({ runs, kept = [] }: Pick<CampaignRecord, 'runs' | 'kept'>): string[] {
   const weak = runs.flatMap(({ weakEvidence = [] }) => weakEvidence.slice(0, 1));
   const ofWeak = `${counted(weak.length, 'run')} passed on weak evidence, such as: ${weak[0]}`;
-  return [...(weak.length > 0 ? [ofWeak] : []), ...notesOfRuns([...runs, ...kept])];
+  const longest = (field: 'lateRecoveryMs' | 'convergenceMs'): number =>
+    runs.reduce((most, { availability }) => Math.max(most, availability?.[field] ?? 0), 0);
+  const late = latenessNotes({ lateRecoveryMs: longest('lateRecoveryMs'), convergenceMs: longest('convergenceMs') });
+  const ofRuns = runs.map(({ notes, availability = {} }) => ({
+    notes: notes?.filter((note) => !latenessNotes(availability).includes(note)) ?? [],
+  }));
+  return [
+    ...(late.length > 0 ? [`at the longest, ${late.join(', and ')}`] : []),
+    ...(weak.length > 0 ? [ofWeak] : []),
+    ...notesOfRuns([...ofRuns, ...kept]),
+  ];
 }
 
 /** The most frequent first. Those that differ only in their numbers, or in the details after a semicolon, are listed once. */

@@ -1,4 +1,6 @@
 import { listsPoints } from '../config/crash-point.ts';
+import type { RunPlan } from '../run/plan.ts';
+import { describeWait, type Wait } from '../run/waits.ts';
 import type { Doubt } from '../store/doubts.ts';
 import { endOf } from '../store/run-summary.ts';
 import { defined } from '../support/defined.ts';
@@ -47,14 +49,26 @@ export interface Tally {
   status(): string;
   /** Replaces the estimate of `timeLeft`. */
   readonly leftMs?: (() => number) | undefined;
+  /** What a slow run is waiting for. */
+  readonly waitOf?: ((plan: JobPlan) => Wait | undefined) | undefined;
 }
 
-/** `leftMs` is the rest of the time, for a campaign without a fixed number of runs. */
-export function progressOf(plans: readonly JobPlan[], leftMs?: () => number): Progress {
+interface Forecast {
+  /** The rest of the time, for a campaign without a fixed number of runs. */
+  readonly leftMs?: (() => number) | undefined;
+  /** From the trials: the time that a run takes besides its time limit, and how many execute at once. */
+  readonly measured?: { readonly overheadMsOf: (plan: RunPlan) => number; readonly jobs: number } | undefined;
+  readonly waitOf?: Tally['waitOf'];
+}
+
+export function progressOf(plans: readonly JobPlan[], { leftMs, measured, waitOf }: Forecast = {}): Progress {
   let ended = 0;
   const total = leftMs === undefined ? `/${plans.length}` : '';
+  const lengthMsOf = (plan: JobPlan): number =>
+    'races' in plan ? 0 : plan.timeLimitMs + (measured?.overheadMsOf(plan) ?? 0);
   return showProgress({
-    timeLeft: new TimeLeft(plans, (plan) => ('races' in plan ? 0 : plan.timeLimitMs)),
+    timeLeft: new TimeLeft(plans, lengthMsOf, measured?.jobs),
+    waitOf,
     count(_, isNew) {
       if (isNew) ended++;
       return `${ended}${total}`;
@@ -68,9 +82,15 @@ export function progressOf(plans: readonly JobPlan[], leftMs?: () => number): Pr
 export function showProgress(tally: Tally): Progress {
   const line = new StatusLine(process.stderr);
   const status = (): string => {
-    const leftMs = tally.leftMs?.() ?? tally.timeLeft.estimateMs(monotonicMs());
+    const { timeLeft, waitOf } = tally;
+    // A wait often ends before its deadline.
+    const leftMs = tally.leftMs?.() ?? timeLeft.estimateMs(monotonicMs(), (plan) => (waitOf?.(plan)?.leftMs ?? 0) / 2);
+    const waits = timeLeft.active.flatMap((plan) => {
+      const wait = waitOf?.(plan);
+      return wait === undefined ? [] : `; ${plan.workload.name} is ${describeWait(wait)}`;
+    });
     const left = leftMs === undefined ? '' : `, about ${roughly(leftMs)} left`;
-    return `${tally.status()}${left}; running: ${tally.timeLeft.active.map(nameOf).join(' · ')}`;
+    return `${tally.status()}${left}${waits.join('')}; running: ${tally.timeLeft.active.map(nameOf).join(' · ')}`;
   };
   let timer: NodeJS.Timeout | undefined;
   const redraw = (): void => {
@@ -110,6 +130,23 @@ export function showProgress(tally: Tally): Progress {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
       tally.timeLeft.add(run.plan);
       logEnd('[overload]', run, `(will be repeated alone) ${reasonOf(run)}`);
+    },
+  };
+}
+
+/** Shows what the trials are waiting for, until the result is disposed. */
+export function showTrialProgress(waitOf: () => Wait | undefined): Disposable {
+  const line = new StatusLine(process.stderr);
+  function draw(): void {
+    const wait = waitOf();
+    if (wait === undefined) line.clear();
+    else line[line.rewrites ? 'show' : 'log'](`measuring: ${describeWait(wait)}`);
+  }
+  const timer = setInterval(draw, line.rewrites ? redrawEveryMs : logEveryMs / 2).unref();
+  return {
+    [Symbol.dispose]() {
+      clearInterval(timer);
+      line.clear();
     },
   };
 }

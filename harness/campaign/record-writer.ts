@@ -62,7 +62,7 @@ export class CampaignRecordWriter {
   }
 
   /** For a campaign that plans further runs from its results. The next write includes the change. */
-  update(fields: Pick<CampaignRecord, 'planned' | 'required' | 'sharding' | 'crash' | 'kept'>): void {
+  update(fields: Pick<CampaignRecord, 'planned' | 'required' | 'sharding' | 'crash' | 'kept' | 'scope'>): void {
     this.#head = { ...this.#head, ...fields };
   }
 

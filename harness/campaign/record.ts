@@ -33,6 +33,14 @@ const campaignRun = z.object({
   /** See `RunDot`. */
   story: z.array(z.string()).exactOptional(),
   instruments: z.string().exactOptional(),
+  investigation: z
+    .object({
+      result: z.string(),
+      faults: z.array(z.string()).exactOptional(),
+      id: z.string().exactOptional(),
+      story: z.array(z.string()).exactOptional(),
+    })
+    .exactOptional(),
   shrunk: z
     .object({
       id: z.string().exactOptional(),
@@ -118,6 +126,8 @@ const scope = z.object({
   allowed: z.record(z.string(), z.array(z.string())),
   /** The workloads and faults that it never draws. */
   excluded: z.array(skippedFaultSchema),
+  /** The faults that it omits, because its trial found that they would miss the system. */
+  blind: z.array(skippedFaultSchema).exactOptional(),
 });
 
 export type CampaignScope = z.infer<typeof scope>;

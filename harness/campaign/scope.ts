@@ -1,4 +1,5 @@
 /** What a default campaign may test, and what it leaves out. */
+
 import { walkName } from '../../nemesis/fault-list.ts';
 import { faultKinds } from '../../nemesis/faults/catalogue.ts';
 import { systemNamed } from '../config/systems.ts';
@@ -9,6 +10,7 @@ import { allowsFault, exclusionOf, type RunContext } from '../workloads/exclusio
 import type { CampaignOverrides } from './campaign-file.ts';
 import { setupOf } from './default-matrix.ts';
 import { contextOf } from './drawn-run.ts';
+import { isBlind } from './pace/pace.ts';
 import type { CampaignScope } from './record.ts';
 import { searchedWorkloads, walkFaults } from './search.ts';
 
@@ -49,4 +51,14 @@ function exclusionsOfFault(name: string, contexts: readonly RunContext[]): Skipp
     const isForAll = workloads.length === contexts.length;
     return { name: isForAll ? name : `${name} with ${workloads.join(' or ')}`, reason, remedy };
   });
+}
+
+/** Leaves out the faults that a trial has found to miss the system. */
+export function withoutBlindFaults(
+  { allowed, excluded }: CampaignScope,
+  blind: readonly SkippedFault[],
+): CampaignScope {
+  const possible = new Set(Object.values(allowed).flat());
+  const rest = Object.entries(allowed).map(([name, faults]) => [name, faults.filter((one) => !isBlind(one, blind))]);
+  return { allowed: Object.fromEntries(rest), excluded, blind: blind.filter(({ name }) => possible.has(name)) };
 }

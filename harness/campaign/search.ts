@@ -4,7 +4,7 @@
  */
 
 import { faultNameIn } from '../../nemesis/fault-length.ts';
-import { type FaultSpec, walkName } from '../../nemesis/fault-list.ts';
+import { type FaultSpec, walkBaseFaults, walkName } from '../../nemesis/fault-list.ts';
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { isOwnFault } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
@@ -47,7 +47,7 @@ function costOf(run: DefaultRun, overrides: CampaignOverrides): number {
   return runMs * (nodes + 3);
 }
 
-/** The pace changes the times and the load of each run, but never which runs there are. */
+/** The pace changes the times and the load of each run and omits its blind faults, but never which runs there are. */
 export function defaultSearch(overrides: CampaignOverrides, seed: number, budget = 1, pace?: Pace): Matrix[] {
   return firstRuns(overrides, seed, budget).map((run) => matrixOf(fitToPace(run, pace, overrides), overrides));
 }
@@ -117,7 +117,7 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
         const [name = fault, variant] = fault.split(':');
         return { name, variant };
       });
-    const canWalk = allowsFault(walkName, context) && faults.some((fault) => baseFaults.includes(fault.name));
+    const canWalk = allowsFault(walkName, context) && faults.some((fault) => walkBaseFaults.includes(fault.name));
     return {
       ...setup,
       faults: canWalk ? [{ name: walkName, variant }, ...faults] : faults,
@@ -250,8 +250,7 @@ function drawOptions({ options }: System, deal: Deal, workload: string): Record<
   );
 }
 
-const baseFaults = ['partition', 'kill', 'pause'];
-const scenarioFaults = [...baseFaults, 'power', 'link', 'slow-disk', 'membership', 'admin', 'data-loss'];
+const scenarioFaults = [...walkBaseFaults, 'power', 'link', 'slow-disk', 'membership', 'admin', 'data-loss'];
 /** These follow their own rhythm beside the walk. */
 const sideFaults = ['disk', 'connection-reset', 'stuck-disk'];
 /** The decks of the other faults that a walk drives. */
@@ -267,7 +266,7 @@ const drivenFaults: Readonly<Record<string, readonly ('yes' | 'no')[]>> = {
 };
 
 /** The faults that a search of any length could combine with each workload. */
-export const walkFaults = [...baseFaults, ...Object.keys(drivenFaults), ...sideFaults, 'client-pause'];
+export const walkFaults = [...walkBaseFaults, ...Object.keys(drivenFaults), ...sideFaults, 'client-pause'];
 
 function drawFaults(deal: Deal, setup: RunSetup, coversWorkload: boolean): string[] {
   const context = contextOf(setup);
@@ -281,8 +280,8 @@ function drawFaults(deal: Deal, setup: RunSetup, coversWorkload: boolean): strin
   if (damaging.length > 0 && (setup.workload === manyKeys || deal('damage', ['yes', 'no', 'no', 'no']) === 'yes')) {
     // A change of members also deletes data, so together they could take it from a majority.
     const others = driven.filter((fault) => fault !== 'membership' || setup.system.simulation !== undefined);
-    return [...baseFaults, ...others, deal('kind of damage', damaging), 'client-pause'];
+    return [...walkBaseFaults, ...others, deal('kind of damage', damaging), 'client-pause'];
   }
   const side = deal('side', [...sideFaults.filter((fault) => allowsFault(fault, context)), 'none']);
-  return [...baseFaults, ...driven, ...(side === 'none' ? [] : [side]), 'client-pause'];
+  return [...walkBaseFaults, ...driven, ...(side === 'none' ? [] : [side]), 'client-pause'];
 }

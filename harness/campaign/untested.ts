@@ -21,6 +21,7 @@ export const describeUntested = ({ what, why, how }: Untested): string =>
 
 /** The most important first. */
 export const untestedIn = (record: CampaignRecord): Untested[] => [
+  ...byReason(record.scope?.blind ?? []),
   ...byReason(skippedInCampaign(record.runs)),
   ...unrequestedFaults(record),
   ...byReason(record.scope?.excluded ?? []),
@@ -28,7 +29,7 @@ export const untestedIn = (record: CampaignRecord): Untested[] => [
   ...unreachedIn(record),
 ];
 
-function byReason(skipped: readonly SkippedFault[]): Untested[] {
+export function byReason(skipped: readonly SkippedFault[]): Untested[] {
   const groups = new Map<string, Untested>();
   for (const { name, reason: why, remedy: how } of skipped) {
     const earlier = groups.get(why + how);

@@ -63,7 +63,11 @@ export const campaignOptions = (argv: Argv): Argv =>
       },
       for: { type: 'string', describe: 'keep starting runs for this long, such as 1h' },
       'stop-on-violation': { type: 'boolean', describe: 'stop at the first violation' },
-      shrink: { type: 'boolean', describe: 'then shrink one run of each group of findings, and report what it needs' },
+      shrink: {
+        type: 'boolean',
+        describe:
+          'then shrink one run of each group of findings, and report what it needs; --no-shrink also skips the replays of suspects',
+      },
       'shrink-time': {
         type: 'string',
         defaultDescription: '10m',

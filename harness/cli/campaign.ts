@@ -4,24 +4,37 @@ import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign, markFirstFinding } from '../campaign/finish.ts';
 import { campaignRun, prunedIfPass } from '../campaign/finished-run.ts';
 import { describePace } from '../campaign/pace/describe.ts';
+import { overheadMsOf } from '../campaign/pace/estimate.ts';
 import { measurePace, needsTrial } from '../campaign/pace/measure-pace.ts';
-import { maxRunsAt } from '../campaign/pace/pace.ts';
+import { maxRunsAt, type Pace } from '../campaign/pace/pace.ts';
 import { maxPacedRuns, Pacer } from '../campaign/pacing.ts';
 import { type PlannedCampaign, type PlannedRun, planAtPace, planCampaign } from '../campaign/planning.ts';
-import { doubtsOfFinished, progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
+import {
+  doubtsOfFinished,
+  progressOf,
+  reasonOf,
+  showTrialProgress,
+  silentProgress,
+  verdictOf,
+} from '../campaign/progress.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
 import { writeCampaignRecord } from '../campaign/record.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
+import { withoutBlindFaults } from '../campaign/scope.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { TimedRuns } from '../campaign/timed-runs.ts';
+import { byReason, describeUntested } from '../campaign/untested.ts';
+import type { OnWait } from '../campaign/work/child-run.ts';
 import { describeNetwork } from '../cluster/network-choice.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
+import type { RunPlan } from '../run/plan.ts';
+import type { Wait } from '../run/waits.ts';
 import { isSuspect } from '../store/doubts.ts';
 import { defined } from '../support/defined.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
-import { freshSeed, now, requireWritable } from '../support/host.ts';
+import { freshSeed, monotonicMs, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { oneLine, printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
@@ -30,6 +43,7 @@ import { KeptInCampaign } from './campaign-kept.ts';
 import { campaignOptions, runSettings, toleratedShareIn } from './campaign-options.ts';
 import { printPlan } from './campaign-plan.ts';
 import { shrinkFindings } from './campaign-shrink.ts';
+import { investigateSuspects } from './campaign-suspects.ts';
 import { CiReporter } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, requiredText, text, warn, warnIgnored } from './command.ts';
 import { endExecution, openCheckpoint, openResumable, queueUrl } from './execution.ts';
@@ -108,7 +122,9 @@ export const campaign: Command = {
     const usesPlannedJobs = isLocal && args.jobs === undefined;
     const found = new AbortController();
     const signal = AbortSignal.any([interrupt.signal, found.signal]);
-    await using executor = await openResumable(args, checkpoint, local, signal);
+    const waits = new Map<string, Wait | undefined>();
+    const onWait: OnWait = (unit, wait) => waits.set(unit.isTrial ? 'trial' : JSON.stringify(unit.request), wait);
+    await using executor = await openResumable(args, checkpoint, { ...local, onWait }, signal);
 
     const stopsEarly = flag(args, 'stop-on-violation');
     const keptResults = await kept.test(signal);
@@ -129,21 +145,33 @@ export const campaign: Command = {
       else logToStderr(oneLine(`[trial] ${verdictOf(run)}  ${reasonOf(run)}`));
       hasTrialFailed ||= verdictOf(run) === 'violation';
     };
-    const pace = isMeasured
-      ? await measurePace(request, { executor, signal, campaign: writer.id, onFinding })
-      : undefined;
+    const trialStartMs = monotonicMs();
+    const measure = async (): Promise<Pace> => {
+      using _ = json ? undefined : showTrialProgress(() => waits.get('trial'));
+      return await measurePace(request, { executor, signal, campaign: writer.id, onFinding });
+    };
+    const pace = isMeasured ? await measure() : undefined;
+    if (scope !== undefined && pace?.base.blind?.length) {
+      const narrowed = withoutBlindFaults(scope, pace.base.blind);
+      writer.update({ planned: writer.record.planned, scope: narrowed });
+      for (const one of byReason(narrowed.blind ?? [])) warn(oneLine(`left untested: ${describeUntested(one)}`));
+    }
     const whole = pace === undefined ? unfitted : planAtPace(chosen, pace);
     const { runs } = whole;
     const timed = timedRunsOf(whole);
     const maxFast = pace === undefined ? Infinity : maxRunsAt(pace);
-    if (pace !== undefined && !json && !signal.aborted) {
-      const jobs = usesPlannedJobs ? Math.min(maxFast, pace.base.cores) : executor.slots;
-      logToStderr(describePace(pace, runs, jobs, timed?.leftMs()));
-    }
+    const jobs = usesPlannedJobs ? Math.min(maxFast, local.jobs) : executor.slots;
+    if (pace !== undefined && !json && !signal.aborted)
+      logToStderr(describePace(pace, runs, { jobs, spentMs: monotonicMs() - trialStartMs, forMs: timed?.leftMs() }));
 
     const plans = runs.map(({ plan }) => plan);
     const pacer = new Pacer();
-    const progress = json ? silentProgress : progressOf(plans, timed?.leftMs);
+    const forecast = {
+      leftMs: timed?.leftMs,
+      measured: pace && { overheadMsOf: (plan: RunPlan) => overheadMsOf(plan, pace), jobs },
+      waitOf: (plan: JobPlan) => waits.get(JSON.stringify(plan.request)),
+    };
+    const progress = json ? silentProgress : progressOf(plans, forecast);
     const runsByPlan = new Map(runs.map((run) => [run.plan, run]));
     const planned = (plan: JobPlan): PlannedRun => defined(runsByPlan.get(plan), 'every run was planned');
     const more = (): JobPlan | undefined => {
@@ -189,6 +217,7 @@ export const campaign: Command = {
           return progress.drop(run);
         }
         if (stopsEarly && (verdictOf(run) === 'violation' || (hasTrialFailed && run.plan === firstPlan))) found.abort();
+        waits.delete(JSON.stringify(run.plan.request));
         progress.end(run, replaces);
         const { place, repetition } = planned(run.plan);
         writing = writing.then(async () => {
@@ -205,7 +234,9 @@ export const campaign: Command = {
     const { record: written, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
     const mayReplay = isLocal && infrastructureError === undefined;
-    const record = mayReplay ? await checkInstruments(written, store, interrupt.signal) : written;
+    let record = mayReplay ? await checkInstruments(written, store, interrupt.signal) : written;
+    if (mayReplay && args.shrink !== false && !found.signal.aborted)
+      record = await investigateSuspects(record, { store, ...local, signal: interrupt.signal, notify: logToStderr });
     if (record !== written) await writeCampaignRecord(store, record);
     let done = await finishCampaign(store, record);
     endExecution(checkpoint, executor, interrupt.signal.aborted);

@@ -18,15 +18,15 @@ import { portable } from '../campaign/kept/project-paths.ts';
 import { maxReplays, replaysNeeded, replaysOfRare } from '../campaign/kept/replay-count.ts';
 import { baselineOf, type RunRecords, readRunRecords } from '../campaign/replay/baseline.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
-import { recurrenceIn } from '../campaign/replay/same-violation.ts';
+import { failuresOf, recurrenceIn } from '../campaign/replay/same-violation.ts';
 import { faultOfAction } from '../diagnosis/fault-episodes.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { formatStory } from '../diagnosis/story.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
-import { failuresIn, type OtherFailure } from '../store/diagnosis.ts';
-import { isSuspect } from '../store/doubts.ts';
+import type { OtherFailure } from '../store/diagnosis.ts';
+import { isSuspect, isSuspectKind } from '../store/doubts.ts';
 import { readActions } from '../store/read-actions.ts';
 import { readReproduction } from '../store/reproduction.ts';
 import { doubtsOf } from '../store/run-doubts.ts';
@@ -64,7 +64,10 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
   const original = await failedRunIn(directoryOf(given, store), args);
   const { record, verdict } = original.records;
   const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === record.system);
-  const sought = soughtIn(defined(verdict.diagnosis, 'the run has a violation'), accepted, text(args, 'kind'));
+  const sought: ReturnType<typeof soughtIn> =
+    verdict.suspect === undefined
+      ? soughtIn(defined(verdict.diagnosis, 'the run has a violation'), accepted, text(args, 'kind'))
+      : { failure: verdict.suspect, kind: verdict.suspect.kind };
   portable(original.schedule);
   const { at, environment } = original.schedule.request;
 
@@ -98,7 +101,7 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
       : [shrunk.schedule.request.nemesis];
   if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
   const { rate } = measured;
-  const failure = defined(recurrenceIn(shrunk.records.verdict.diagnosis, sought), 'the shrunk run shows the violation');
+  const failure = defined(recurrenceIn(shrunk.records.verdict, sought), 'the shrunk run shows the violation');
   if (rate.failed === 0) return keepWithoutReplay(record.system, failure, args);
   const test = { rate, schedule: shrunk.schedule };
   const needed = replaysNeeded(test);
@@ -106,8 +109,9 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
   if (needed === undefined && replaysOfRare(test) === 0 && args.accept === undefined)
     return { lines: [`${frequency}, so a test would take more than ${maxReplays(test)}.`, tooRareAdvice] };
 
-  const seen = [...failuresIn(shrunk.records.verdict.diagnosis), ...measured.seen].filter(
-    (other) => !sought.ignores?.({ headline: '', ...other }),
+  const seen = [...failuresOf(shrunk.records.verdict), ...measured.seen].filter(
+    (other) =>
+      isSuspectKind(other.kind) === isSuspectKind(sought.kind) && !sought.ignores?.({ headline: '', ...other }),
   );
   const identity = identityOf(failure, seen, needs);
   const { schedule, requiredOptions } = portable(
@@ -145,7 +149,9 @@ export async function extendKept(name: string, given: string, args: Args): Promi
     throw new UsageError(
       `--same-as: ${finding.name} is a finding of ${finding.system}, but the run tested ${record.system}`,
     );
-  const diagnosis = defined(verdict.diagnosis, 'the run has a violation');
+  const { diagnosis } = verdict;
+  if (diagnosis === undefined)
+    throw new UsageError('--same-as: expected a run with a violation; accept a suspect with --accept REASON');
   const kind = text(args, 'kind');
   const others = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === record.system);
   const failures =
@@ -190,7 +196,13 @@ async function keepSuspect(directory: string, args: Args): Promise<Kept | undefi
   const suspects = open.filter((one) => isSuspect(one) && (kind === undefined || one.kind === kind));
   const [first] = suspects;
   if (first === undefined) return undefined;
-  const problem = `The run is suspect (${first.kind}), but has no proof, so it cannot be a test.`;
+  // A suspect that lasts can be a test. Accepting it need not wait for that.
+  const isTestWanted = args.accept === undefined || (await readReproduction(directory)) !== undefined;
+  if (first.kind === verdict.suspect?.kind && isTestWanted) return undefined;
+  const problem =
+    first.kind === verdict.suspect?.kind
+      ? `The run is suspect (${first.kind}). To make it a test too, keep it without --accept.`
+      : `The run is suspect (${first.kind}), but has no proof, so it cannot be a test.`;
   if (args.accept === undefined) return { lines: [problem, 'With --accept REASON, it is accepted by its message.'] };
   // Among several faults, none is known to be the cause.
   const faults = [...new Set(actions.map(faultOfAction))];
@@ -222,7 +234,7 @@ function directoryOf(given: string, store: string): string {
 
 async function failedRunIn(directory: string, args: Args): Promise<FailedRun> {
   const records = await readRunRecords(directory);
-  if (records?.verdict.diagnosis === undefined)
+  if (records === undefined || failuresOf(records.verdict).length === 0)
     throw new UsageError(
       `${relative('', directory)} has no violation; faultline runs --verdict violation lists those that do`,
     );

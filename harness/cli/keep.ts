@@ -22,7 +22,8 @@ export const keep: Command = {
     storeOption(argv)
       .positional('run', {
         type: 'string',
-        describe: 'a run with a violation; with --accept, also a suspect run or a kept finding',
+        describe:
+          'a run with a violation, or one that never recovered or converged; with --accept, also another suspect run or a kept finding',
       })
       .options({
         name: {

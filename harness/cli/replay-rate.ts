@@ -71,7 +71,7 @@ export async function compareChecks(directory: string, run: ReplayedRun): Promis
 
 async function failedRunIn(directory: string): Promise<RunRecords | undefined> {
   const run = await readRunRecords(directory);
-  return run?.verdict.verdict === 'violation' ? run : undefined;
+  return run?.verdict.verdict === 'violation' || run?.verdict.suspect !== undefined ? run : undefined;
 }
 
 /** Empty unless every replay checked less. */
@@ -134,7 +134,7 @@ const testsSame = ({ tested = [] }: RunRecord, original: RunRecord): boolean =>
 /** One replay is no measurement. A stored rate stays, because later replays may follow half of a fix. */
 async function storeRate(replays: Replays, original: ReplayedRun): Promise<string[]> {
   const { directory, stored, request, runs } = replays;
-  const kind = original.verdict.diagnosis?.kind;
+  const kind = (original.verdict.diagnosis ?? original.verdict.suspect)?.kind;
   const checked = runs.filter(({ infrastructureError }) => infrastructureError === undefined);
   const failed = checked.filter(({ verdict }) => kind !== undefined && recurs(verdict, { kind })).length;
   if ((stored?.failed ?? 0) > 0 || hasOtherSettings(replays) || checked.length < 2 || failed === 0) return [];

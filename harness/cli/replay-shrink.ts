@@ -1,4 +1,5 @@
 /** `faultline replay RUN --shrink`, in simulation or on real processes. */
+
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { threadProgram } from '../api/thread-program.ts';
@@ -6,6 +7,7 @@ import { isExclusive } from '../campaign/campaign.ts';
 import { readAcceptance, soughtIn } from '../campaign/kept/accepted.ts';
 import { maxPacedRuns } from '../campaign/pacing.ts';
 import { ExecutorReplayer } from '../campaign/replay/attempts.ts';
+import { readRunRecords } from '../campaign/replay/baseline.ts';
 import { cleanReplaysNeeded, type Rate } from '../campaign/replay/luck.ts';
 import type { Sought } from '../campaign/replay/same-violation.ts';
 import { type FailedRun, type ShrinkOutcome, shrinkStored } from '../campaign/replay/shrink-stored.ts';
@@ -22,6 +24,7 @@ import { readDiagnosedRun } from '../report/run-files.ts';
 import { wrapWithPrefix } from '../report/wrap.ts';
 import { plan } from '../run/plan.ts';
 import type { Schedule } from '../schedule/schedule.ts';
+import { isSuspectKind } from '../store/doubts.ts';
 import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes } from '../support/exit-codes.ts';
 import { counted, duration, shellCommand } from '../support/format.ts';
@@ -138,7 +141,7 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   const result = await shrinkStored(run, { replayer, store, limitMs, times, signal, progress });
   progress.clear();
   if (result.error !== undefined) notify(`faultline: ${result.error}`);
-  const hasViolation = result.failed > 0 || result.others.length > 0;
+  const hasViolation = (result.failed > 0 && !isSuspectKind(run.failure.kind)) || result.others.length > 0;
   const withoutViolation = result.error === undefined ? 'undecided' : 'error';
   const outcome = hasViolation ? 'violation' : withoutViolation;
   return { outcome, json: result, text: formatOutcome(result), brief: briefOf(result) };
@@ -153,12 +156,15 @@ async function failedRunOf({ schedule, directory }: ShrinkRequest, args: Args): 
   return { schedule, ...sought };
 }
 
-/** Undefined if the run has no violation. */
+/** Undefined if the run has neither a violation nor a suspect that lasts. */
 async function soughtOf(directory: string, args: Args): Promise<(Sought & Omit<FailedRun, 'schedule'>) | undefined> {
   const { run, diagnosis } = await readDiagnosedRun(directory);
-  if (diagnosis === undefined) return undefined;
-  const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === run?.system);
   const loadNs = run?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
+  if (diagnosis === undefined) {
+    const failure = (await readRunRecords(directory))?.verdict.suspect;
+    return failure && { failure, kind: failure.kind, loadNs };
+  }
+  const accepted = readAcceptance(text(args, 'accept-file')).accepted.filter(({ system }) => system === run?.system);
   return { ...soughtIn(diagnosis, accepted, text(args, 'kind')), loadNs };
 }
 

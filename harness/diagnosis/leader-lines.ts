@@ -67,7 +67,7 @@ function changesIn(claims: readonly StatusSample[]): Change[] {
 }
 
 function lineOf({ claim: { node, group, term, fromNs }, isDeposed }: Change): StoryLine {
-  const ofGroup = group === undefined ? '' : ` of the group ${group}`;
+  const ofGroup = group === undefined ? '' : ` of ${nameOf(group)}`;
   // Without terms, the claim may be that of a deposed leader.
   if (term === undefined) return { atNs: fromNs, text: `${node} reports being the leader${ofGroup}` };
   const verb = isDeposed ? 'still claims to be' : 'is';
@@ -76,10 +76,13 @@ function lineOf({ claim: { node, group, term, fromNs }, isDeposed }: Change): St
 
 /** A coordinator or a router is no follower. */
 function describeLeadership({ group }: StatusSample, { nodes, statuses = [] }: RunFacts): string {
-  if (group !== undefined) return `leads the group ${group}`;
+  if (group !== undefined) return `leads ${nameOf(group)}`;
   if (nodes.length === 1) return 'leads alone';
   const replicas = new Set(
     statuses.filter(({ term, applied }) => (term ?? applied) !== undefined).map(({ node }) => node),
   );
   return replicas.size === 0 || replicas.size === nodes.length ? `leads ${nodes.length} nodes` : 'is the leader';
 }
+
+/** The statuses of a user's system already name their groups so. */
+const nameOf = (group: string): string => `the group ${group.replace(/^group /, '')}`;

@@ -1,6 +1,6 @@
 /** The lines of a run's summary about its doubts. */
 import { dirname, relative } from 'node:path';
-import { isSuspect } from '../store/doubts.ts';
+import { type Doubt, isSuspect } from '../store/doubts.ts';
 import { doubtsOf } from '../store/run-doubts.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
 import { shellCommand } from '../support/format.ts';
@@ -17,7 +17,19 @@ export function doubtLines(verdict: VerdictRecord | undefined): string[] {
   const [first] = verdict?.verdict === 'undecided' ? doubtsOf(verdict) : [];
   if (first === undefined) return [];
   const story = (first.story ?? []).map((line) => `  ${oneLine(line)}`);
-  return [`${first.class} (${first.kind}): ${meanings[first.class]}`, ...(story.length > 0 ? ['', ...story] : [])];
+  const settling = settlingLines(first);
+  return [
+    `${first.class} (${first.kind}): ${meanings[first.class]}`,
+    ...(story.length > 0 ? ['', ...story] : []),
+    ...(settling.length > 0 ? ['', 'One of these lines in the system file settles it:', ...settling] : []),
+  ];
+}
+
+/** The promise that makes a lasting suspect a violation, and the declaration that makes it expected. */
+export function settlingLines({ kind, boundSeconds }: Doubt, neededFaults: readonly string[] = []): string[] {
+  if (boundSeconds === undefined) return [];
+  const declaration = neededFaults.length === 1 ? `excludeFaults: [${neededFaults[0]}]` : `allowDoubts: [${kind}]`;
+  return [`  if a bug  progress: { within: ${boundSeconds}s }`, `  if meant  ${oneLine(declaration)}`];
 }
 
 export const acceptCommand = (run: string): string[] => ['npx', 'faultline', 'keep', run, '--accept', 'REASON'];

@@ -1,13 +1,15 @@
 /** Runs the checkers on a finished run, and adds explanations to its verdict. */
+
 import { judge } from '../../checkers/checker.ts';
 import { readHistory } from '../../checkers/history/format.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
+import { formatStory } from '../diagnosis/story.ts';
 import { suspectStory } from '../diagnosis/suspect-story.ts';
 import { injectionsOf } from '../schedule/notes.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
-import { isSuspect } from '../store/doubts.ts';
+import { type Doubt, doubtRules, isSuspect } from '../store/doubts.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../store/run-record.ts';
 import { describeCaughtError } from '../support/terminal.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
@@ -20,7 +22,7 @@ import type { RecordedRun } from './verdict/recorded-run.ts';
 import { verdictOf } from './verdict/verdict.ts';
 
 /** A run's history is short, so a checker that exceeds these limits is stuck. */
-const checkLimits = { timeMs: 60_000, memoryBytes: 2 * 2 ** 30 };
+export const checkLimits = { timeMs: 60_000, memoryBytes: 2 * 2 ** 30 };
 const interruptedCheckMs = 2000;
 
 /** The history is read back from its file, so that `faultline check` later sees the same evidence. */
@@ -62,7 +64,7 @@ function analysisOf(
   { verdict, findings, notes = [], doubts: [first, ...others] = [] }: VerdictRecord,
   unexcused: readonly Finding[],
   all: readonly RecordedStatement[] | undefined,
-): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers' | 'notes' | 'doubts'> {
+): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers' | 'notes' | 'doubts' | 'suspect'> {
   const { history } = recordedRun;
   const facts = factsOf(history, recordedRun);
   const redactor = state.options.plan.system.application?.redactor;
@@ -75,9 +77,8 @@ function analysisOf(
     const unusualAnswers = state.clients?.understood.unusualAmong(new Set(violated)) ?? [];
     const disturbed = injectionsOf(facts.notes).map(({ fromNs, toNs }) => ({ fromNs, toNs: toNs ?? facts.endNs }));
     const isSuspectRun = verdict === 'undecided' && first !== undefined && isSuspect(first);
-    const story = isSuspectRun ? suspectStory(first, unexcused, history, facts) : [];
     return {
-      ...(first && story.length > 0 && { doubts: [{ ...first, story }, ...others] }),
+      ...(isSuspectRun && explainSuspect(state, [first, ...others], suspectStory(first, unexcused, history, facts))),
       ...(diagnosis && { diagnosis }),
       ...(unusualAnswers.length > 0 && { unusualAnswers }),
       latencies: latenciesOf(history, disturbed),
@@ -88,6 +89,25 @@ function analysisOf(
       notes: [...notes, describeCaughtError('the analysis of the run failed', error)],
     };
   }
+}
+
+/** Also tells what a power loss just before it has discarded, if the defaults of ext4 would have kept that. */
+function explainSuspect(
+  { options, isVirtualTime, openPatience }: RunState,
+  [first, ...others]: readonly [Doubt, ...Doubt[]],
+  { story: told, proof }: ReturnType<typeof suspectStory>,
+): Pick<VerdictRecord, 'doubts' | 'suspect'> {
+  const losses = (options.violationRecorder?.powerLosses ?? []).filter(({ atNs }) => atNs <= (proof?.toNs ?? 0));
+  const loss = losses.findLast(({ weakerThanExt4 }) => weakerThanExt4 !== undefined);
+  const ofLoss = loss && { atNs: loss.atNs, text: `${loss.node} loses ${loss.weakerThanExt4}` };
+  const story = [...told, ...(ofLoss ? [ofLoss] : [])].sort((a, b) => a.atNs - b.atNs);
+  const { kind, what: headline } = first;
+  const isReplayable = doubtRules[kind].isLasting && !isVirtualTime;
+  const bound = isReplayable && openPatience && { boundSeconds: Math.ceil(openPatience.generousBoundMs / 1000) };
+  return {
+    doubts: [{ ...first, ...(story.length > 0 && { story: formatStory(story) }), ...bound }, ...others],
+    ...(isReplayable && { suspect: { kind, headline, story, messages: [headline], ...(proof && { proof }) } }),
+  };
 }
 
 /**

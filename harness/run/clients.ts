@@ -56,6 +56,7 @@ function asRecordedBy({ recordedResult }: Workload, f: string, given: ClientResu
 
 /** How long an interrupted run waits for pending operations. */
 const interruptGraceMs = 300;
+const maxConcurrentProbes = 10;
 
 export interface ClientsOptions {
   readonly plan: RunPlan;
@@ -64,6 +65,7 @@ export interface ClientsOptions {
   readonly redactor: Redactor;
   readonly time: Time;
   readonly exchangeLog?: ExchangeLog | undefined;
+  readonly isReplay?: boolean;
   /** Interrupts the clients. */
   readonly signal: AbortSignal;
   /** Called when an operation is invoked, with the node that it is sent to first. */
@@ -150,6 +152,23 @@ export class Clients {
     await Promise.race([working, aborted(signal).then(() => sleep(time, interruptGraceMs))]);
   }
 
+  /** Like `work`, for reads that are not recorded. Few run at once, since there may be thousands. */
+  probe(generator: Generator, stop: AbortSignal): Promise<void> {
+    const { plan, time, signal } = this.#options;
+    const working = drive({
+      generator,
+      workers: plan.concurrency,
+      maxBusy: maxConcurrentProbes,
+      time,
+      random: randomFrom(plan.seed, 'probe'),
+      perform: (worker, process, operation) =>
+        this.#clientOf(worker, process).perform(this.#withTargetNode(worker, operation)),
+      processes: this.#processes,
+      signal: AbortSignal.any([signal, stop]),
+    });
+    return Promise.race([working, aborted(signal)]);
+  }
+
   /** Only for reads before the load, and for finding out which values a system can store. */
   async performUnrecorded(operation: ClientOperation & { readonly node: string }): Promise<ClientResult> {
     const result = await this.#clientOf(0, 0).perform(operation);
@@ -225,6 +244,17 @@ export class Clients {
       const unserved = this.#options.plan.workload.operations.filter((f) => (watched.served.get(f) ?? 0) < minOk);
       return new Map(unserved.map((f) => [f, watched.active.get(f) ?? 0]));
     };
+  }
+
+  /** The kinds of operation that have succeeded in the load, but whose latest one did not. */
+  get failingKinds(): string[] {
+    const served = this.#options.plan.workload.operations.filter((f) => this.hasServed(f));
+    return this.stalls.of(served).map(({ f }) => f);
+  }
+
+  /** A replay may be too short for that, so it relies on its original. */
+  hasServed(f: string): boolean {
+    return this.#options.isReplay === true || (this.counts.load?.[f]?.ok ?? 0) > 0;
   }
 
   /** The invocations and completions since `watch`. */

@@ -1,11 +1,17 @@
 /** The phase in which clients read the state after the faults. */
+import { canonical } from '../../checkers/history/tables/values.ts';
 import { incidentIn } from '../store/observations.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
+import { finalRequirement } from '../workloads/final-reads.ts';
+import type { ClientOperation, Completed, Generator } from '../workloads/generator/generator.ts';
+import { observed } from '../workloads/generator/observed.ts';
+import { hasWeakChecks } from '../workloads/weak-reads.ts';
 import type { Clients } from './clients.ts';
+import { untilConverged } from './convergence.ts';
 import { forLaterPhase } from './load-with-faults.ts';
-import type { RunPlan } from './plan.ts';
 import type { RunState } from './run-state.ts';
+import { whyNotRecovered } from './verdict/recorded-run.ts';
 
 /**
  * The final phase is abandoned after this long without a success, unless the system may take longer to recover. Each
@@ -18,9 +24,40 @@ const minFinalIdleTimeoutMs = 15_000;
  */
 const finalLimitMs = 60_000;
 
+/** For a run that has already waited in vain for its system. */
+const minLastChanceMs = 5000;
+/** An operation that succeeds sooner after its first failure has not waited for a recovery. */
+const minRecoveryMs = 2000;
+
 /** A node may report that it is ready before it serves again. */
-export const idleTimeoutOf = ({ system }: RunPlan): number =>
-  Math.max(minFinalIdleTimeoutMs, system.processes?.readyWithinMs ?? 0);
+export function idleTimeoutOf({ options: { plan }, openPatience }: RunState): number {
+  if (openPatience !== undefined && openPatience.leftMs <= 0)
+    return Math.max(minLastChanceMs, 3 * plan.workload.timeoutMs);
+  return Math.max(minFinalIdleTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
+}
+
+/** Lets the reads that keep failing wait for the system, and notices when it serves them again. */
+function patiently(state: RunState, generator: Generator): Generator {
+  const { patienceAfterLoad: patience, activeClients: clients } = state;
+  if (patience === undefined || !mayStillRecover(state)) return generator;
+  const { workload } = state.options.plan;
+  const failingSinceMs = new Map<string, number>();
+  function onCompleted({ operation: { f, key = null, node = '' }, type }: Completed): void {
+    const identity = canonical([f, key, node]);
+    const nowMs = state.nowNs / nsPerMs;
+    const sinceMs = failingSinceMs.get(identity) ?? nowMs;
+    if (type === 'ok') failingSinceMs.delete(identity);
+    else failingSinceMs.set(identity, sinceMs);
+    if (type === 'ok' && nowMs - sinceMs >= minRecoveryMs) patience?.recovered();
+  }
+  const isAwaited = ({ f }: ClientOperation): boolean =>
+    patience.leftMs > 0 && clients.hasServed(f) && finalRequirement(workload, f) !== 'none';
+  return observed(generator, onCompleted, { isAwaited });
+}
+
+/** False if the run has waited in vain, or a node has crashed. */
+const mayStillRecover = ({ observer, hasCrashed }: RunState): boolean =>
+  whyNotRecovered(observer) === undefined && !hasCrashed;
 
 export async function finalOperations(state: RunState, clients: Clients, lost: readonly string[]): Promise<void> {
   const { observer, recorder } = state;
@@ -28,46 +65,58 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   const { time } = environment;
   const late = new AbortController();
   const { settleMs, finalDeadlineMs } = plan.workload;
-  const idleTimeoutMs = idleTimeoutOf(plan);
-  const limitMs = Math.max(finalLimitMs, idleTimeoutMs) + (finalDeadlineMs ?? 0);
   // A deadline counts from the end of the faults, so the history must show if they have not ended.
   const unhealed = incidentIn(observer, 'heal-failed');
   if (finalDeadlineMs !== undefined && unhealed !== undefined) recorder.note('heal-failed', unhealed.what);
   const mayLag = plan.system.simulation === undefined && (clients.nodes.length > 1 || plan.system.maelstrom);
-  if (settleMs !== undefined && (mayLag || plan.workload.alwaysSettles))
+  if (settleMs !== undefined && (mayLag || plan.workload.alwaysSettles)) {
+    using _ = state.waitFor('the replicas to settle', settleMs);
     await sleep(time, settleMs, state.options.signal);
+  }
+  const keys = plan.workload.finalSample ? state.keys.sample(randomFrom(plan.seed, 'final sample')) : state.keys.all;
+  const nodes = clients.nodes.filter((node) => !lost.includes(node));
+  if (lost.length > 0) clients.avoided = lost;
+  const patience = mayStillRecover(state) ? state.patienceAfterLoad : undefined;
+  const hasServed = plan.workload.operations.every((f) => clients.hasServed(f));
+  const mayDiffer = hasWeakChecks(plan.workload, plan.system.reads) && nodes.length > 1;
+  if (patience?.isOpenEnded && mayDiffer && hasServed) await untilConverged(state, patience, nodes, keys);
   state.phase('final');
+  const idleTimeoutMs = idleTimeoutOf(state);
+  const limitMs = Math.max(finalLimitMs, idleTimeoutMs) + (finalDeadlineMs ?? 0);
   const startNs = state.nowNs;
   recorder.lastSuccessNs = startNs;
   recorder.longestStallNs = 0;
   const remainingMs = (): number => limitMs - (state.nowNs - Math.max(startNs, state.keys.progressNs)) / nsPerMs;
   const scheduleCheck = (ms: number) => time.after(ms, checkDeadline);
   let timer = scheduleCheck(idleTimeoutMs);
-  function checkDeadline(): void {
+  function leftMs(): number {
     const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
-    const leftMs = remainingMs();
-    if (idleMs < idleTimeoutMs && leftMs > 0) timer = scheduleCheck(Math.min(idleTimeoutMs - idleMs, leftMs));
+    return Math.max(Math.min(idleTimeoutMs - idleMs, remainingMs()), hasServed ? (patience?.leftMs ?? 0) : 0);
+  }
+  function checkDeadline(): void {
+    if (leftMs() > 0) timer = scheduleCheck(leftMs());
     else late.abort();
   }
-  const keys = plan.workload.finalSample ? state.keys.sample(randomFrom(plan.seed, 'final sample')) : state.keys.all;
-  const nodes = clients.nodes.filter((node) => !lost.includes(node));
-  if (lost.length > 0) clients.avoided = lost;
-  await clients.work('final', forLaterPhase(plan.workload, plan.workload.final(nodes, keys)), late.signal);
+  using _ = state.waitFor('the final operations', leftMs);
+  const generator = forLaterPhase(plan.workload, plan.workload.final(nodes, keys));
+  await clients.work('final', patiently(state, generator), late.signal);
   timer.cancel();
   // The state of an application is read by its invariants, and a lock has none that lasts.
   if (state.invariants === undefined && !plan.workload.finalIsLoad) observer.note(state.keys.notes());
   if (lost.length > 0)
     observer.note([`the final operations omit ${lost.join(', ')}, which did not recover from damaged files`]);
   const stallMs = recorder.longestStallNs / nsPerMs;
+  const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
+  const inSeconds = (fixedMs: number, takenMs: number): number => Math.round((patience ? takenMs : fixedMs) / 1000);
+  const waitedMs = state.openPatience?.waitedMs ?? 0;
+  const waited = waitedMs > 2 * idleMs ? `, ${Math.round(waitedMs / 1000)} s after the faults ended` : '';
   if (late.signal.aborted)
     observer.report(
       'final-timeout',
-      remainingMs() <= 0
-        ? `the final operations did not finish within ${limitMs / 1000} s`
-        : `no final operation succeeded for ${idleTimeoutMs / 1000} s`,
+      remainingMs() <= 0 && idleMs < idleTimeoutMs
+        ? `the final operations did not finish within ${inSeconds(limitMs, (state.nowNs - startNs) / nsPerMs)} s`
+        : `no final operation succeeded for ${inSeconds(idleTimeoutMs, idleMs)} s${waited}`,
     );
   else if (stallMs > minFinalIdleTimeoutMs)
-    observer.note([
-      `the final operations stalled for ${Math.round(stallMs / 1000)} s, which the system's readyWithin of ${idleTimeoutMs / 1000} s allows`,
-    ]);
+    observer.note([`the final operations stalled for ${Math.round(stallMs / 1000)} s`]);
 }

@@ -11,10 +11,12 @@ import { withLeader } from '../schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { groupsIn, healthyNodes, type Impairment, requirementOf } from './availability/needs.ts';
+import { lacksLoadDuring, makeUpMsOf } from './missing-evidence.ts';
 import { logsOf } from './node-logs.ts';
 import { untilReady } from './readiness.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
 import { excludedFrom } from './select-faults.ts';
+import { rejoinMsOf, serviceWaits } from './service-waits.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
 
@@ -28,14 +30,20 @@ export const faultTime = (time: Time): Stage['time'] => ({
 
 /** In real time, a line may come this much earlier than in the recorded run. On virtual time, it comes at the same time. */
 const earlyLineMs = 1000;
-const minRejoinMs = 5000;
+
+interface FaultControl {
+  readonly stop: AbortSignal;
+  readonly overtime: Overtime | undefined;
+  /** Ends the faults and the load, because the cluster has stopped serving. */
+  readonly endLoad: () => void;
+}
 
 /** Injects these faults, or those of the schedule being replayed. All are healed when the promise resolves. */
 export function injectFaults(
   state: RunState,
   running: RunningCluster,
   faults: readonly Fault[],
-  { stop, overtime }: { readonly stop: AbortSignal; readonly overtime: Overtime | undefined },
+  { stop, overtime, endLoad }: FaultControl,
 ): Promise<NemesisReport> {
   const { options, recorder, activeClients: clients, activeRecording: recording, roles } = state;
   const { plan, environment, schedule } = options;
@@ -56,8 +64,9 @@ export function injectFaults(
   state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
   const { failoverMs, nodes, system } = plan;
   const wait = { running, health: system.health, nodes, time, signal: stop, stopsAtCrash: true };
-  const rejoinMs = minRejoinMs + 3 * (failoverMs ?? 0);
+  const rejoinMs = rejoinMsOf(state);
   async function needsRestart(node: string): Promise<boolean> {
+    using _ = state.waitFor(`${node} to be ready after a full disk`, rejoinMs);
     const health = { status: system.health.status };
     const { missing } = await untilReady({ ...wait, health, nodes: [node], limitMs: rejoinMs, stopsAtCrash: false });
     if (missing === undefined || stop.aborted) return false;
@@ -76,7 +85,8 @@ export function injectFaults(
     journal: options.journal,
     failoverMs,
     speed: system.speed,
-    untilReady: failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: rejoinMs }),
+    ...serviceWaits(state, running, stop, endLoad),
+    makeUp: overtime && makeUpOf(state),
     needsRestart: mayRestart ? needsRestart : undefined,
     varyLoad: state.variedLoad?.vary,
     hadLeader: state.observer.statusLog.leaders.length > 0,
@@ -96,6 +106,16 @@ export function injectFaults(
     schedule: turns,
     random: randomFrom(plan.seed, 'nemesis'),
   });
+}
+
+function makeUpOf(state: RunState): NemesisOptions['makeUp'] {
+  const maxMs = makeUpMsOf(state);
+  if (maxMs === 0) return undefined;
+  return {
+    maxMs,
+    lacksLoad: (fault) => lacksLoadDuring(state, fault),
+    begin: (fault, leftMs) => state.waitFor(`the evidence that '${fault}' lacks`, leftMs),
+  };
 }
 
 /** As the verdict decides it. A fault that takes nothing away may still impair its minority, as a slow link does. */

@@ -17,7 +17,9 @@ import type { Workload } from '../workloads/workload.ts';
 import { toleratesAnyMinority } from './availability/needs.ts';
 import type { CrashScript } from './crash/crash-stage.ts';
 import { faultTime, injectFaults, type Overtime } from './inject-faults.ts';
+import { LoadEnd } from './load-end.ts';
 import { LoadThrottle } from './load-throttle.ts';
+import { makeUpMsOf } from './missing-evidence.ts';
 import { inspectStatuses, sampleStatuses } from './observe/sample-statuses.ts';
 import { type ProgressTestResult, testProgress } from './progress-test.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
@@ -35,7 +37,9 @@ import { VariedLoad } from './varied-load.ts';
  *     progress                                    |-- all healthy --|-- some nodes lost --|
  *
  * In real time, faults and clients continue for up to twice the time limit if the host is too slow to inject each fault
- * alone, or a fault waits for its goal. On virtual time, a system that guarantees progress must then demonstrate it under load: once with all nodes
+ * alone, or a fault waits for its goal. They then go on while the run lacks evidence.
+ *
+ * On virtual time, a system that guarantees progress must then demonstrate it under load: once with all nodes
  * healthy, once without a minority. The load ends with that check.
  *
  * A `script` replaces the faults, and the load lasts as long as it does.
@@ -70,22 +74,15 @@ export async function loadWithFaults(
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);
 
-  let endOfLoad: { cancel(): void } | undefined;
-  stopLoad.addEventListener('abort', () => endOfLoad?.cancel());
+  const makeUpMs = makeUpMsOf(state);
+  const loadEnd = new LoadEnd(state, { endNs, makeUpMs, stop: stopLoad, end: () => loadOver.abort() });
   const overtime: Overtime = {
     // A walk starts only after up to ten faults have run alone, which takes minutes on a system that recovers slowly.
     maxExtensionMs: (faults.some(({ drives }) => drives !== undefined) ? 4 : 1) * plan.timeLimitMs,
-    onExtension(extensionMs) {
-      endOfLoad?.cancel();
-      if (stopLoad.aborted) return;
-      endOfLoad = time.after(Math.max(0, extensionMs + (endNs - time.nowNs()) / nsPerMs), () => {
-        if (extensionMs > 0) recording.loadEnded();
-        loadOver.abort();
-      });
-    },
+    onExtension: (extensionMs) => loadEnd.extend(extensionMs),
   };
-  const allowsOvertime = limits === undefined && schedule === undefined && faults.length > 0;
-  const longestNs = allowsOvertime ? endNs + overtime.maxExtensionMs * nsPerMs : endNs;
+  const allowsOvertime = limits === undefined && schedule === undefined && (faults.length > 0 || makeUpMs > 0);
+  const longestNs = allowsOvertime ? endNs + (overtime.maxExtensionMs + makeUpMs) * nsPerMs : endNs;
   const checkMs = limits === undefined ? 0 : limits.healthyMs + preparationMs + limits.servedMs;
 
   const recordStop = (): void => {
@@ -107,7 +104,9 @@ export async function loadWithFaults(
     state.nemesis = await injectFaults(state, running, faults, {
       stop: stopFaults,
       overtime: allowsOvertime ? overtime : undefined,
+      endLoad: () => decided.abort(),
     });
+    loadEnd.faultsEnded();
     recording.faultsEnded(state.nemesis.endedAtMs);
     return limits && (await loseMinority(state, running, { endNs, limits, stop: stopFaults }));
   };
@@ -134,6 +133,7 @@ export async function loadWithFaults(
   const checking = state.invariants?.duringLoad(clients.gate, AbortSignal.any([early, over.signal]));
   void checking?.then((reason) => reason && found.abort(reason.what));
   await Promise.allSettled(all);
+  loadOver.abort();
   over.abort();
   if (throttle !== undefined) state.observer.note(throttle.notes, ['pass', 'undecided']);
   const delayMs = state.roles?.clock.delayMs ?? 0;

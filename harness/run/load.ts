@@ -6,6 +6,8 @@ import type { ClientOperation, Context, Generator } from '../workloads/generator
 export interface LoadOptions {
   readonly generator: Generator;
   readonly workers: number;
+  /** The most workers with an operation in flight. By default, all. */
+  readonly maxBusy?: number;
   readonly time: Time;
   readonly random: Random;
   /** Performs and records one operation. Rejects only on a failure of the harness, which ends the load. */
@@ -76,7 +78,8 @@ class LoadDriver {
     if (this.#pumping) return;
     this.#pumping = true;
     this.#timer?.cancel();
-    while (!this.#finished && this.#free.length > 0) {
+    const { workers, maxBusy = workers } = this.#options;
+    while (!this.#finished && this.#free.length > Math.max(0, workers - maxBusy)) {
       const next = this.#generator.next(this.#context);
       if (next.kind === 'done') {
         this.#finish();

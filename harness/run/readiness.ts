@@ -17,8 +17,12 @@ export interface WaitOptions {
   readonly time: Time;
   readonly limitMs: number;
   readonly signal: AbortSignal;
+  /** Sees each round of statuses, and prolongs the wait beyond `limitMs` while it returns true. */
+  readonly goesOn?: ((statuses: Statuses) => boolean) | undefined;
   /** Gives up once a node has crashed. */
   readonly stopsAtCrash?: boolean;
+  /** Then still asks the other nodes why they are not ready. */
+  readonly explainsCrash?: true;
   readonly onRequest?: (node: string, response: Promise<NodeStatus | undefined>) => void;
 }
 
@@ -60,7 +64,8 @@ export async function queryStatuses(
 
 async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string | undefined): Promise<WaitResult> {
   const { time, signal, health } = wait;
-  const endNs = time.nowNs() + wait.limitMs * nsPerMs;
+  const startNs = time.nowNs();
+  const endNs = startNs + wait.limitMs * nsPerMs;
   for (;;) {
     const lost = wait.running.lostToDamage?.() ?? [];
     const statuses = await queryStatuses({ ...wait, nodes: wait.nodes.filter((node) => !lost.includes(node)) });
@@ -69,9 +74,12 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
     if (failure !== undefined) return { missing: failure, statuses };
     if (missing === undefined || haveDiverged(health, statuses)) return { missing, statuses };
     const hasCrashed = wait.stopsAtCrash && wait.running.crashes().length > 0;
-    if (signal.aborted || hasCrashed || time.nowNs() >= endNs) {
-      const within = `within ${Math.round(wait.limitMs / 1000)} s`;
-      const explained = signal.aborted || hasCrashed ? undefined : await explainUnready(wait, statuses, within);
+    const goesOn = wait.goesOn?.(statuses) ?? false;
+    if (signal.aborted || hasCrashed || (time.nowNs() >= endNs && !goesOn)) {
+      const isOnTime = !(hasCrashed && wait.explainsCrash) && wait.goesOn === undefined;
+      const within = `within ${Math.round((isOnTime ? wait.limitMs : (time.nowNs() - startNs) / nsPerMs) / 1000)} s`;
+      const isSilent = signal.aborted || (hasCrashed && !wait.explainsCrash);
+      const explained = isSilent ? undefined : await explainUnready(wait, statuses, within);
       return { missing: explained ?? `${missing} ${within}`, statuses };
     }
     await sleep(time, pollMs, signal);

@@ -1,6 +1,12 @@
 /** The phase in which a run waits for its nodes to recover from the faults. */
+
 import type { RunningCluster } from '../cluster/environment.ts';
+import { readyTimeoutMs } from '../environments/catalogue.ts';
 import { seconds } from '../support/format.ts';
+import { nsPerMs } from '../support/time.ts';
+import type { Workload } from '../workloads/workload.ts';
+import { minAttempts } from './availability/outages.ts';
+import type { WaitOptions } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import type { StartedSystem } from './started-system.ts';
 import { lostTimeIn } from './verdict/host-load.ts';
@@ -8,14 +14,20 @@ import { lostTimeIn } from './verdict/host-load.ts';
 export async function recover(state: RunState, started: StartedSystem): Promise<void> {
   state.phase('recover');
   const { stopsAtCrash, observer, progressBound, nowNs: fromNs } = state;
+  const { patience, openPatience, unserved } = state;
+  const { environment, plan } = state.options;
+  if (progressBound !== undefined) patience?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
+  else if (unserved === undefined) patience?.begin();
   const wait = { stopsAtCrash, onRequest: state.observeStatus };
-  const { environment } = state.options;
+  const limitMs =
+    progressBound?.withinMs ?? (openPatience ? minLimitMs : readyTimeoutMs(plan.system, plan.environment));
+  using _ = state.waitFor('the nodes to recover', openPatience ? () => openPatience.leftMs : limitMs);
   // Most systems recover before this, and so are spared the scans of all processes.
   const watch =
     (progressBound ?? environment.isVirtualTime)
       ? undefined
       : environment.time.after(usualRecoveryMs, () => watchCpuWaits(state, started.running));
-  const first = await started.untilRecovered(wait, progressBound?.withinMs);
+  const first = await started.untilRecovered({ ...wait, goesOn: whileImproving(state, started.running) }, limitMs);
   watch?.cancel();
   const firstEndNs = state.nowNs;
   const extraMs = first.missing === undefined || state.endsEarly ? 0 : timeToMakeUp(state, fromNs);
@@ -25,6 +37,7 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const healErrors = state.nemesis?.healing.troubles ?? [];
   if (healErrors.length > 0) observer.report('heal-failed', `healing failed: ${healErrors.join('; ')}`);
   else if (missing === undefined) observer.recoveredNs = state.nowNs;
+  if (missing === undefined && state.nowNs - fromNs > usualRecoveryMs * nsPerMs) patience?.recovered();
   // Without a bound, it is enough that the nodes recovered in the time that they really had.
   const isSlow = (progressBound === undefined ? missing : first.missing) !== undefined;
   if (isSlow && !observer.has('heal-failed')) {
@@ -35,10 +48,39 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
     observer.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped });
   }
   const [crash] = started.running.crashes();
+  state.hasCrashed = crash !== undefined;
   if (stopsAtCrash && crash !== undefined) observer.report('stopped-early', `${crash.node} crashed`);
 }
 
 const usualRecoveryMs = 1000;
+/** For a run that has already waited in vain during its load. */
+const minLimitMs = 3000;
+
+/** The time for enough attempts to fail after the bound. */
+const proofMsOf = ({ timeoutMs, attempts }: Workload): number => (minAttempts + 1) * (attempts * timeoutMs + 1000);
+
+/** It is an improvement if another node responds, or if all do and the last replica of a group advances. */
+function whileImproving(state: RunState, running: RunningCluster): WaitOptions['goesOn'] {
+  const { openPatience: patience, nowNs: fromNs } = state;
+  if (patience === undefined) return undefined;
+  const { system, environment } = state.options.plan;
+  let best: { readonly responding: number; readonly applied: number } | undefined;
+  return (statuses) => {
+    const given = [...statuses.values()].filter((status) => status !== undefined);
+    const groups = given.length === statuses.size ? [...Map.groupBy(given, ({ group }) => group).values()] : [];
+    const lasts = groups.map((members) => Math.min(...members.map(({ applied = 0 }) => applied)));
+    const now = { responding: given.length, applied: lasts.reduce((sum, index) => sum + index, 0) };
+    best ??= now;
+    if (now.responding > best.responding || now.applied > best.applied) {
+      best = now;
+      patience.improved();
+    }
+    // A crashed node stays down, but the others still get the time to start.
+    const hasCrashed = running.crashes().length > 0;
+    if (hasCrashed) return state.nowNs - fromNs < readyTimeoutMs(system, environment) * nsPerMs;
+    return patience.leftMs > 0;
+  };
+}
 
 /** Lets the samples of the host show how long each node waits for a CPU. That scans all processes. */
 export function watchCpuWaits({ observer, options }: RunState, running: RunningCluster): void {

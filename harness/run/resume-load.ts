@@ -12,20 +12,32 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   const { plan, environment, signal } = state.options;
   const { workload } = plan;
   const { stalls, nodes } = state.activeClients;
-  const stalled = stalls.stalled.filter(({ f }) => workload.operations.includes(f));
+  const stalled = [...new Set([...stalls.stalled, ...stalls.of(state.unserved ?? [])])].filter(({ f }) =>
+    workload.operations.includes(f),
+  );
   // A user's generator may repeat its values in a second load.
   if (stalled.length === 0 || workload.isOwn || plan.rate === 0) return;
   const failuresBefore = new Map(stalled.map((streak) => [streak, streak.failures]));
-  const limitMs = idleTimeoutOf(plan);
-  const endNs = environment.time.nowNs() + limitMs * nsPerMs;
+  const successesBefore = new Map(stalled.map((streak) => [streak, streak.successesBefore]));
+  const { patienceAfterLoad: patience, nowNs: startNs } = state;
+  const limitMs = idleTimeoutOf(state);
+  const isPatient = stalled.some(({ f }) => state.activeClients.hasServed(f));
+  const elapsedMs = (): number => (state.nowNs - startNs) / nsPerMs;
+  const leftMs = (): number => Math.max(limitMs - elapsedMs(), isPatient ? (patience?.leftMs ?? 0) : 0);
+  using _ = state.waitFor(`${[...new Set(stalled.map(({ f }) => f))].join(' and ')} to succeed again`, leftMs);
   const generator = stagger(plan.rate, forLaterPhase(workload, workload.load('r', nodes)));
   const served = new AbortController();
-  const load = state.activeClients.work('resumed load', until(endNs, generator), served.signal);
+  const timed = patience === undefined ? until(startNs + limitMs * nsPerMs, generator) : generator;
+  const load = state.activeClients.work('resumed load', timed, served.signal);
   let waiting = stalled;
   async function watch(): Promise<void> {
-    while (waiting.length > 0 && environment.time.nowNs() < endNs && !signal.aborted) {
+    while (waiting.length > 0 && leftMs() > 0 && !signal.aborted) {
       await sleep(environment.time, pollMs, signal);
-      waiting = stalls.stalled.filter((streak) => waiting.includes(streak));
+      const rest = waiting.filter(
+        (streak) => streak.successesBefore === successesBefore.get(streak) && streak.failures > 0,
+      );
+      if (rest.length < waiting.length) patience?.recovered();
+      waiting = rest;
     }
     served.abort();
   }
@@ -42,6 +54,6 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   if (failing.length === 0 || signal.aborted) return;
   state.observer.report(
     'stalled-operation',
-    `after the faults ended, ${names.sort().join(' and ')} kept failing for ${limitMs / 1000} s, although the nodes were ready`,
+    `after the faults ended, ${names.sort().join(' and ')} kept failing for ${Math.round((patience?.waitedMs ?? limitMs) / 1000)} s, although the nodes were ready`,
   );
 }

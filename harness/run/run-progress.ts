@@ -7,8 +7,10 @@ import { StatusLine } from '../support/status-line.ts';
 import { oneLine } from '../support/terminal.ts';
 import { nsPerSecond, type Time } from '../support/time.ts';
 import type { RunPlan } from './plan.ts';
+import { describeWait, type Waits } from './waits.ts';
 
 const refreshMs = 200;
+const logWaitEveryMs = 15_000;
 
 /** Shows a run's progress: an updating status line on a terminal, one line per phase otherwise. */
 export class RunProgress {
@@ -16,13 +18,17 @@ export class RunProgress {
   readonly #directory: string;
   readonly #line: StatusLine;
   readonly #faults = new Set<string>();
+  readonly #waits: Waits | undefined;
+  readonly #waitTimer: NodeJS.Timeout;
   #time: Time | undefined;
   #phase = '';
   #operations = 0;
   #shownAtMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(plan: RunPlan, directory: string, stream: NodeJS.WriteStream = process.stderr) {
+  constructor(plan: RunPlan, directory: string, stream: NodeJS.WriteStream = process.stderr, waits?: Waits) {
+    this.#waits = waits;
+    this.#waitTimer = setInterval(() => this.#logWait(), logWaitEveryMs).unref();
     this.#plan = plan;
     this.#directory = directory;
     this.#line = new StatusLine(stream);
@@ -55,6 +61,7 @@ export class RunProgress {
 
   end(): void {
     clearInterval(this.#timer);
+    clearInterval(this.#waitTimer);
     this.#line.clear();
   }
 
@@ -62,7 +69,15 @@ export class RunProgress {
     if (this.#time === undefined) return;
     this.#shownAtMs = monotonicMs();
     const faults = this.#faults.size === 0 ? '' : `, ${[...this.#faults].join(', ')}`;
-    this.#line.show(`${this.#phase.padEnd(8)} ${this.#soFar()}${faults}`);
+    const wait = this.#waits?.current;
+    this.#line.show(`${this.#phase.padEnd(8)} ${wait === undefined ? this.#soFar() : describeWait(wait)}${faults}`);
+  }
+
+  /** Where there is no status line. */
+  #logWait(): void {
+    const wait = this.#waits?.current;
+    if (wait === undefined || (this.#line.rewrites && this.#time !== undefined)) return;
+    this.print(`${this.#phase.padEnd(8)} ${describeWait(wait)}`);
   }
 
   #phaseLine(phase: string): string {

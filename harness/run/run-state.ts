@@ -15,6 +15,7 @@ import type { Clients } from './clients.ts';
 import type { InvariantChecks } from './invariant-checks.ts';
 import type { HostGauges } from './observe/host-monitor.ts';
 import { Observer } from './observe/observer.ts';
+import type { Patience } from './patience.ts';
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
 import { Redactor } from './redactor.ts';
@@ -22,6 +23,7 @@ import type { StartedSystem } from './started-system.ts';
 import { UsedKeys } from './used-keys.ts';
 import type { VariedLoad } from './varied-load.ts';
 import type { ViolationRecorder } from './violation/violation-recorder.ts';
+import type { Waits } from './waits.ts';
 
 /** The inputs and host services that a run needs. */
 export interface RunOptions {
@@ -78,6 +80,8 @@ export interface RunOptions {
   readonly hostGauges?: HostGauges;
   /** Starts watching the nodes' log files. The function that it returns searches them. Real time only. */
   readonly watchLogs?: () => () => LogSearch;
+  /** Receives what the run is waiting for. */
+  readonly waits?: Waits | undefined;
   /** Called when a phase starts. */
   readonly onPhase: (name: string) => void;
   /** Called for each history event as it is recorded. */
@@ -109,6 +113,12 @@ export class RunState {
   /** Only for a replay on real processes. */
   roles: RoleTracker | undefined;
   variedLoad: VariedLoad | undefined;
+  /** Only in real time, once the cluster is ready. A crash point has its own waits. */
+  patience: Patience | undefined;
+  /** Set if the load ended because the cluster stopped serving: the kinds of operation that had stopped. */
+  unserved: readonly string[] | undefined;
+  /** By the end of the recovery. */
+  hasCrashed = false;
 
   readonly phases: { name: string; startNs: number; endNs?: number }[] = [];
   plannedFaults: PlannedFaults = { names: [], steps: [] };
@@ -178,6 +188,21 @@ export class RunState {
   /** The remaining phases are skipped. */
   get endsEarly(): boolean {
     return this.options.signal.aborted || this.observer.has('stopped-early');
+  }
+
+  /** For the operations after the load. Undefined for a reference system, whose bound holds only on virtual time. */
+  get patienceAfterLoad(): Patience | undefined {
+    return this.progressBound === undefined ? this.openPatience : this.patience;
+  }
+
+  /** Undefined if the system has a bound. */
+  get openPatience(): Patience | undefined {
+    return this.patience?.isOpenEnded ? this.patience : undefined;
+  }
+
+  /** See `Waits.begin`. */
+  waitFor(what: string, limit: number | (() => number)): Disposable | undefined {
+    return this.options.waits?.begin(what, limit);
   }
 
   /** Ends the current phase and starts the next. */

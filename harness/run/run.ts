@@ -12,13 +12,14 @@ import {
 } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
-import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
+import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
 import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { type HostObservations, incidentIn, type LogSearch, type Observations } from '../store/observations.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { count } from '../support/format.ts';
+import { nsPerMs } from '../support/time.ts';
 import { rejectNeedOfLeader } from './availability/needs.ts';
 import { checkRun } from './check-run.ts';
 import { Clients } from './clients.ts';
@@ -36,6 +37,7 @@ import { HostMonitor } from './observe/host-monitor.ts';
 import { observationsOf } from './observe/observations-of.ts';
 import { findOldData } from './observe/old-data.ts';
 import { separateFromHost } from './on-virtual-time.ts';
+import { Patience } from './patience.ts';
 import { disrupted, type ProgressTestResult } from './progress-test.ts';
 import { leaderIn, serverIn } from './readiness.ts';
 import { recordOf } from './record-run.ts';
@@ -45,7 +47,7 @@ import { resumeStalledLoad } from './resume-load.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
 import { separateCopiesNote } from './separate-copies.ts';
-import { setUp } from './set-up.ts';
+import { setUp, setUpLimitMs } from './set-up.ts';
 import { StartedSystem } from './started-system.ts';
 import { stayedDown } from './stayed-down.ts';
 import { tracedCallsOf } from './tracing.ts';
@@ -108,10 +110,13 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
     const { hold: holdData, copy: copyData } = violationRecorder?.data ?? {};
     const onProcess: ClusterPlan['onProcess'] = (node, event, how) =>
       observer.recordProcess({ node, atNs: state.nowNs, event, how });
-    running = await environment.start(
-      { ...clusterPlan(options), traced: tracedCallsOf(options), holdData, copyData, onProcess },
-      options.signal,
-    );
+    {
+      using _ = state.waitFor('the nodes to start', readyTimeoutMs(options.plan.system, environment.name));
+      running = await environment.start(
+        { ...clusterPlan(options), traced: tracedCallsOf(options), holdData, copyData, onProcess },
+        options.signal,
+      );
+    }
     const { cluster, definitions } = running;
     const plan = definitions === undefined ? options.plan : reloadedPlan(options.plan, definitions);
     state.options = { ...options, plan };
@@ -183,10 +188,15 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   const { running } = started;
   for (const [node, status] of statuses)
     observer.statusLog.record(health, node, status, { fromNs: state.nowNs, toNs: state.nowNs });
+  if (!state.isVirtualTime && script === undefined)
+    state.patience = new Patience(plan, environment.time, state.nowNs / nsPerMs);
   const served = clientNodes(topology, plan.nodes);
   const server = serverIn(health, new Map(served.map((node) => [node, statuses.get(node)])));
   await secure(state, started);
-  await setUp(plan.system, running, server, environment.time, signal, violationRecorder?.setUp);
+  {
+    using _ = state.waitFor('the setup', setUpLimitMs);
+    await setUp(plan.system, running, server, environment.time, signal, violationRecorder?.setUp);
+  }
   for (const exchange of violationRecorder?.setUp ?? []) state.redactor.exchange(exchange);
   // The set-up may have created tables.
   if (plan.system.setUp !== undefined) await secure(state, started);
@@ -339,6 +349,8 @@ function clusterPlan(run: RunOptions): ClusterPlan {
 
 /** Resolves to the nodes' statuses, or to undefined if the cluster never became ready. */
 async function waitUntilReady(state: RunState, started: StartedSystem): Promise<Statuses | undefined> {
+  const { system, environment } = state.options.plan;
+  using _ = state.waitFor('the nodes to become ready', readyTimeoutMs(system, environment));
   const { missing, statuses } = await started.untilReady({
     stopsAtCrash: started.running.optionalTracer?.() !== undefined,
   });
@@ -375,6 +387,7 @@ function startClients(state: RunState, running: RunningCluster): Clients {
     signal,
     onInvoke: (worker, operation) => state.activeRecording.operation(worker, operation),
     exchangeLog: violationRecorder?.exchanges,
+    isReplay: state.options.schedule !== undefined,
   });
   return state.clients;
 }

@@ -10,7 +10,7 @@ import { sleep, type Time } from '../support/time.ts';
 /** Timeout for each request. A system that declares a slower start may also be slower to set up. */
 const minTimeoutMs = 10_000;
 /** Timeout for the whole set-up, which may be user code that never returns. */
-const limitMs = 300_000;
+export const setUpLimitMs = 300_000;
 
 /** Runs the system's set-up before clients start. @throws EnvironmentError if it fails or is interrupted */
 export async function setUp(
@@ -33,8 +33,8 @@ export async function setUp(
   const timeoutMs = timeoutOfAtLeast(Math.max(minTimeoutMs, system.processes?.readyWithinMs ?? 0), system);
   const over = new AbortController();
   const giveUp = async (): Promise<never> => {
-    await sleep(time, limitMs, AbortSignal.any(signal === undefined ? [over.signal] : [over.signal, signal]));
-    throw new Error(signal?.aborted ? 'interrupted' : `timed out after ${limitMs / 1000} s`);
+    await sleep(time, setUpLimitMs, AbortSignal.any(signal === undefined ? [over.signal] : [over.signal, signal]));
+    throw new Error(signal?.aborted ? 'interrupted' : `timed out after ${setUpLimitMs / 1000} s`);
   };
   try {
     await Promise.race([

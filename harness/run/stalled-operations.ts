@@ -40,6 +40,11 @@ export class StalledOperations {
     streak.failures = isOk ? 0 : streak.failures + 1;
   }
 
+  /** The streaks of these kinds of operation, however short. */
+  of(kinds: readonly string[]): readonly Readonly<Streak>[] {
+    return kinds.flatMap((f) => this.#streaks.get(f) ?? []).filter(({ failures }) => failures > 0);
+  }
+
   /** The streaks go on counting. */
   get stalled(): readonly Readonly<Streak>[] {
     return [...this.#streaks.values()].filter(

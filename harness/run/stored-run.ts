@@ -22,6 +22,7 @@ import { removeTree } from '../support/locked-files.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
+import { checkLimits } from './check-run.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
@@ -41,6 +42,7 @@ import type { RunOptions } from './run-state.ts';
 import { type Confirmation, confirmationOf } from './speed/confirmation.ts';
 import { TestedPrograms } from './tested-programs.ts';
 import { ViolationRecorder } from './violation/violation-recorder.ts';
+import { Waits } from './waits.ts';
 
 interface StoredRunOptions {
   readonly plan: RunPlan;
@@ -57,6 +59,7 @@ interface StoredRunOptions {
   readonly isProvisional?: true;
   readonly notes?: readonly string[];
   readonly trial?: RunOptions['trial'];
+  readonly waits?: Waits;
 }
 
 interface Attempt extends StoredRunOptions {
@@ -188,8 +191,9 @@ async function inDirectory(directory: string, given: Attempt): Promise<Outcome> 
   return full.signal.aborted ? { ...outcome, infrastructureError: String(full.signal.reason) } : outcome;
 }
 
-async function runWithWatch(directory: string, work: Attempt, history: HistoryFile): Promise<Outcome> {
-  const progress = work.quiet ? undefined : new RunProgress(work.plan, directory);
+async function runWithWatch(directory: string, given: Attempt, history: HistoryFile): Promise<Outcome> {
+  const work = { waits: new Waits(monotonicMs), ...given };
+  const progress = work.quiet ? undefined : new RunProgress(work.plan, directory, process.stderr, work.waits);
   if (!work.stopOnViolation) return execute(directory, work, history, progress, undefined);
   const request = {
     path: join(directory, files.history),
@@ -218,7 +222,7 @@ async function execute(
   stopEarly: AbortSignal | undefined,
 ): Promise<Outcome> {
   const { plan, schedule, store, basePort, campaign, signal, trial, notes: given = [] } = attempt;
-  const { earlierLoop, tracerObstacle, namespaceTrial } = attempt;
+  const { earlierLoop, tracerObstacle, namespaceTrial, waits } = attempt;
   let pendingWrite: Promise<void> | undefined;
   const commit = await projectCommit();
   using violationRecorder = new ViolationRecorder(plan, store);
@@ -249,6 +253,7 @@ async function execute(
     earlierLoop,
     tracerObstacle,
     namespaceTrial,
+    waits,
     onNetwork: (network) => progress?.print(`network  ${describeNetwork(network)}`),
     nowMs: monotonicMs,
     loopLag: watchLoopLag(ended.signal),
@@ -280,6 +285,7 @@ async function execute(
   const { state } = unchecked;
   const notes = [...unchecked.observations.notes, ...[...given, ...programs.warnings].map((text) => ({ text }))];
   const observations = { ...unchecked.observations, notes };
+  waits?.block('the checkers', checkLimits.timeMs);
   const outcome = await checkInterruptibly(() => outcomeOf({ ...unchecked, observations }), signal);
   try {
     if (outcome.verdict.verdict === 'violation')
@@ -316,9 +322,10 @@ async function journalOf(
 /** The command that replays this run's schedule. */
 export const replayCommand = (directory: string): string[] => ['npx', 'faultline', 'replay', relative('', directory)];
 
-/** Undefined without a violation, and for a crash at one point, where nothing can be removed. */
+/** Undefined without a violation or a suspect that lasts, and for a crash at one point, where nothing can be removed. */
 export function shrinkCommand({ directory, record, verdict, schedule }: StoredRun): string[] | undefined {
-  const isShrinkable = verdict.diagnosis !== undefined && schedule !== undefined && record.crash === undefined;
+  const isShrinkable =
+    (verdict.diagnosis ?? verdict.suspect) !== undefined && schedule !== undefined && record.crash === undefined;
   return isShrinkable ? [...replayCommand(directory), '--shrink'] : undefined;
 }
 

@@ -36,9 +36,24 @@ export const availabilitySchema = z.object({
   okDuringFaults: z.number(),
   /** How long after the load every node reported that it had recovered. Absent without faults, or if one never did. */
   recoveryMs: z.number().exactOptional(),
+  /** For these, see `Observations`. */
+  lateRecoveryMs: z.number().exactOptional(),
+  convergenceMs: z.number().exactOptional(),
   leaderChanges: z.number().exactOptional(),
 });
 
 export type Outage = z.infer<typeof outage>;
 export type FaultAvailability = z.infer<typeof faultAvailability>;
 export type Availability = z.infer<typeof availabilitySchema>;
+
+/** For a system that recovered or converged only after a long wait. */
+export function latenessNotes({
+  lateRecoveryMs,
+  convergenceMs,
+}: Readonly<Partial<Record<'lateRecoveryMs' | 'convergenceMs', number | undefined>>>): string[] {
+  const seconds = (ms: number): number => Math.round(ms / 1000);
+  return [
+    ...(lateRecoveryMs ? [`the system needed ${seconds(lateRecoveryMs)} s to recover from a fault`] : []),
+    ...(convergenceMs ? [`the replicas needed ${seconds(convergenceMs)} s to converge`] : []),
+  ];
+}

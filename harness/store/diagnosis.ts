@@ -69,7 +69,7 @@ export const diagnosisRevision = 7;
 const proof = z.object({ fromNs: atNs, toNs: atNs });
 
 /** The fields are those of a diagnosis. Before revision 7, it had only a kind and a headline. */
-const otherFailure = z.object({
+export const otherFailureSchema = z.object({
   kind: z.string(),
   headline: z.string(),
   checker: z.string().exactOptional(),
@@ -96,7 +96,7 @@ export const diagnosisSchema = z.object({
   /** What the nodes said in each crash, logged error or failed assertion. Absent if one of them said nothing. */
   messages: z.array(z.string()).exactOptional(),
   /** One of each other kind, the most severe first. These may be other bugs. */
-  otherFailures: z.array(otherFailure).exactOptional(),
+  otherFailures: z.array(otherFailureSchema).exactOptional(),
   expected: expected.exactOptional(),
   association: association.exactOptional(),
   invariant: violatedInvariant.exactOptional(),
@@ -121,7 +121,7 @@ export const diagnosisSchema = z.object({
 });
 
 export type Diagnosis = z.infer<typeof diagnosisSchema>;
-export type OtherFailure = z.infer<typeof otherFailure>;
+export type OtherFailure = z.infer<typeof otherFailureSchema>;
 export type Expected = z.infer<typeof expected>;
 export type StoryLine = z.infer<typeof storyLine>;
 export type ViolatedInvariant = z.infer<typeof violatedInvariant>;

@@ -11,4 +11,5 @@ export const doubtSchema = z.object({
   what: z.string(),
   atNs: z.number().exactOptional(),
   story: z.array(z.string()).exactOptional(),
+  boundSeconds: z.number().exactOptional(),
 }) satisfies z.ZodType<Doubt>;

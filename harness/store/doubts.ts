@@ -17,13 +17,16 @@ interface DoubtRule {
   readonly followsOverload?: true;
   /** A replay that has it still counts, if the run that failed had it too. */
   readonly isShareable?: true;
+  /** It does not end by itself, so replays can look for it as they do for a violation. */
+  readonly isLasting?: true;
 }
 
 const table = {
   'unproven-violation': { class: 'suspect' },
   'unexplained-exit': { class: 'suspect' },
   'not-ready': { class: 'suspect' },
-  'no-recovery': { class: 'suspect', followsOutage: true },
+  'no-recovery': { class: 'suspect', followsOutage: true, isLasting: true },
+  'no-convergence': { class: 'suspect', isLasting: true },
   outage: { class: 'suspect', followsOutage: true },
   'needs-restart': { class: 'suspect' },
 
@@ -58,6 +61,8 @@ export interface Doubt {
   atNs?: number;
   /** Of a run's first suspect: the faults that led up to it, line by line. */
   story?: string[];
+  /** Of such a suspect that lasts: a `progress.within` in seconds that would have made it a violation. */
+  boundSeconds?: number;
 }
 
 export function doubt(kind: DoubtKind, what: string, { subject, atNs }: Pick<Doubt, 'subject' | 'atNs'> = {}): Doubt {
@@ -71,6 +76,9 @@ export function doubt(kind: DoubtKind, what: string, { subject, atNs }: Pick<Dou
 }
 
 export const isSuspect = (one: Pick<Doubt, 'class'>): boolean => one.class === 'suspect';
+
+/** False for a kind of violation. */
+export const isSuspectKind = (kind: string): boolean => Object.hasOwn(doubtRules, kind);
 
 /** Undefined without doubts. */
 export const worstClassOf = (doubts: readonly Pick<Doubt, 'class'>[]): DoubtClass | undefined =>

@@ -168,6 +168,8 @@ const incident = z.discriminatedUnion('kind', [
       'final-timeout',
       // A kind of operation kept failing in a load that was resumed after the recovery.
       'stalled-operation',
+      // Weak replicas stayed apart.
+      'unconverged',
       // See `RunningCluster.distortion`.
       'distortion',
       // See `RunningCluster.hiddenTimeouts`.
@@ -229,6 +231,10 @@ const schema = z.object({
   notes: list(z.object({ text: z.string(), showWith: list(z.enum(['pass', 'violation', 'undecided'])).optional() })),
   /** When every node had recovered from the faults. */
   recoveredNs: z.number().optional(),
+  /** The longest time from a healing until the system served again, if that was long. */
+  lateRecoveryMs: z.number().optional(),
+  /** How long after the load weak replicas agreed, if they had been seen to differ. */
+  convergenceMs: z.number().optional(),
   minorityTest: minorityTest.optional(),
   crashes: list(crash),
   /** The verdict decides which of these are crashes too. Absent in the runs of earlier releases. */

@@ -3,7 +3,7 @@ import type { Finding as CheckerFinding } from '../../checkers/checker.ts';
 import { availabilitySchema } from './availability.ts';
 import { coverageCheckSchema } from './conditions.ts';
 import { crashRecordSchema } from './crash-record.ts';
-import { diagnosisSchema } from './diagnosis.ts';
+import { diagnosisSchema, otherFailureSchema } from './diagnosis.ts';
 import { doubtSchema } from './doubt-schema.ts';
 import { reachedSchema } from './reached.ts';
 
@@ -224,6 +224,8 @@ export const verdictRecordSchema = z.object({
   unusualAnswers: z.array(unusualResponse).exactOptional(),
   /** Read them with `doubtsOf`, since the runs of earlier releases lack them. */
   doubts: z.array(doubtSchema).exactOptional(),
+  /** The first doubt of an undecided run in real time, if it `isLasting`. Its `kind` is that of the doubt. */
+  suspect: otherFailureSchema.exactOptional(),
   /** Remarks on what the run tested. No verdict depends on them. */
   notes: z.array(z.string()).exactOptional(),
   /** Most frequent first. Absent if every operation succeeded. */

@@ -9,11 +9,20 @@ export const trialResultSchema = z.object({
   cores: amount,
   /** Why the cluster did not start, or what went wrong without a fault. */
   problem: z.string().optional(),
+  /** The kind of a suspect that lasted. It says nothing about the pace. */
+  suspect: z.string().optional(),
   startMs: amount.optional(),
   restartMs: amount.optional(),
   failoverMs: amount.optional(),
   /** The CPU usage of all nodes and their tracers, without clients. */
   idleCores: amount.optional(),
+  /** The same under load, with the clients and the harness, and the CPU time of the nodes until they were ready. */
+  loadCores: amount.optional(),
+  startCpuMs: amount.optional(),
+  /** From the end of the load to the verdict. */
+  afterLoadMs: amount.optional(),
+  /** The faults that would miss the system. */
+  blind: z.array(z.object({ name: z.string(), reason: z.string(), remedy: z.string() })).optional(),
   /** Completed operations per second, if the cluster could not keep up with the load. */
   maxRate: amount.optional(),
   /** The 95th percentile of the successful operations. */

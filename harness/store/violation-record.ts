@@ -54,6 +54,8 @@ const powerLoss = z.object({
   discarded: z.array(z.string()).exactOptional(),
   /** The number of further ones. */
   omitted: z.number(),
+  /** One of them that the defaults of ext4 would have kept, with the reason. */
+  weakerThanExt4: z.string().exactOptional(),
 });
 
 const keptData = z.object({

@@ -30,6 +30,7 @@ import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
 import { checkAdmin, checkClock, checkMembership } from './members-and-clock.ts';
+import { outsideDataGaps } from './outside-data.ts';
 import { isOwnOperation, offersOperation, tryWorkload } from './own-operations.ts';
 import { NotTried, placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
 
@@ -99,9 +100,14 @@ interface CheckAttempt {
 }
 
 async function checkOnce(
-  { system, workload, environment, compose, where, signal, series, onFinding }: SystemCheck,
+  { system, workload, environment, compose, where, signal, series, ...options }: SystemCheck,
   trial: NamespaceTrial,
 ): Promise<Omit<CheckAttempt, 'withheld'>> {
+  let hasMistake = false;
+  function onFinding(finding: Finding): void {
+    hasMistake ||= finding.mistake !== undefined;
+    options.onFinding(finding);
+  }
   const check = reportingCheck(onFinding);
   await check('every operation is used by a workload', async () => serveWorkloads(system, workload));
   const { topology } = system;
@@ -184,6 +190,12 @@ async function checkOnce(
       });
     const [crash] = isReady ? started.crashes() : [];
     if (crash !== undefined) onFinding({ shows: 'the nodes stay up', mistake: mistakeOfCrash(system, crash) });
+    if (isSetUp && !hasMistake && !signal.aborted && environmentNamed(environment.name).nodes === 'processes') {
+      const network = { name: started.network?.name, isOptional: true };
+      running = undefined;
+      await started.stop();
+      gaps.push(...(await outsideDataGaps(environment, { ...plan, network }, series, signal)));
+    }
     return { gaps: [...guaranteeGaps(system), ...gaps], isReady };
   } finally {
     await running?.stop();
@@ -358,6 +370,7 @@ async function becomesReady(
   const { missing, statuses } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady({
     // An existing cluster may restart its nodes by itself.
     stopsAtCrash: !outlivesRun(environment.name),
+    explainsCrash: true,
   });
   if (missing === undefined) {
     const leading = [...statuses.values()].flatMap((status) => (status?.role === 'leader' ? [status] : []));

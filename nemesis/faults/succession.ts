@@ -1,6 +1,7 @@
 import type { NodeName } from '../cluster.ts';
 import type { Goal } from '../fault.ts';
 import type { FaultSettings } from './kind.ts';
+import { severalGroups } from './targets.ts';
 
 /** Longer than the slowest supported failover, which is a minute, with a second round of its election. */
 export const maxFailoverMs = 150_000;
@@ -12,7 +13,11 @@ export function succession({
   if (!promisesFailover) return undefined;
   return {
     async isReached({ cluster }, { nodes: [deposed] }) {
-      const leader = await cluster.leader().catch(() => undefined);
+      const ofAll = await cluster.leader().catch(() => undefined);
+      const own = severalGroups(cluster).find(
+        ({ nodes, hasHadLeader }) => hasHadLeader && nodes.length > 1 && nodes.some((node) => node === deposed),
+      );
+      const leader = own === undefined ? ofAll : own.leader;
       return leader !== undefined && leader !== deposed;
     },
     maxWaitMs: maxFailoverMs,

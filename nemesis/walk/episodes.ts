@@ -69,7 +69,7 @@ export class Episodes {
     });
   }
 
-  /** Waits as long as it takes, so that the next restart does not cure a cluster that is stuck. */
+  /** Takes no step before the cluster serves, so that the next restart does not cure one that is stuck. */
   async recover(used: readonly CapabilityName[]): Promise<void> {
     const walker = this.#walker;
     this.step = undefined;
@@ -77,6 +77,8 @@ export class Episodes {
     await repair(walker.whole, used);
     await this.#operator.restoreMembers(walker);
     let isServed = watch('successes');
+    // This ends the walk if the cluster stays out of service.
+    void walker.stage.untilServed?.(() => isServed(), walker.stage.signal);
     if (await walker.until(isServed, serviceWait)) this.#hasServed = true;
     // Behind several roles, some kind of operation may never have succeeded. Failures must then be enough.
     else if (!this.#hasServed) isServed = watch();

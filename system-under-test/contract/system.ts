@@ -49,7 +49,7 @@ export interface System<Connection = unknown> extends StartSteps {
   /** Regular expressions for the lines of a node's log that are a violation. */
   readonly logErrors?: readonly string[];
   /** The kinds of doubt that are normal for this system. They cause only a note. */
-  readonly allowDoubts?: readonly ('needs-restart' | 'outside-server')[];
+  readonly allowDoubts?: readonly ('needs-restart' | 'outside-server' | 'no-recovery' | 'no-convergence')[];
   /** Regular expressions for the lines that a run counts, by name. */
   readonly logEvents?: Readonly<Record<string, string>>;
   /** Its local processes are stopped before they reach a database that is not the run's. */

@@ -253,10 +253,15 @@ export const commonFields = {
     .optional()
     .describe('regular expressions by name, such as installed snapshots; a campaign counts the matching log lines'),
   allowDoubts: z
-    .array(z.enum(['needs-restart', 'outside-server'], 'expected needs-restart or outside-server'))
+    .array(
+      z.enum(
+        ['needs-restart', 'outside-server', 'no-recovery', 'no-convergence'],
+        'expected needs-restart, outside-server, no-recovery or no-convergence',
+      ),
+    )
     .optional()
     .describe(
-      'doubts that are normal for this system, and cause only a note: needs-restart (after a full disk) or outside-server (a dependency that faults need not reach)',
+      'doubts that are normal for this system, and cause only a note: needs-restart (after a full disk), outside-server (a dependency that faults need not reach), no-recovery or no-convergence (an operator must repair the cluster, or its replicas)',
     ),
   excludeFaults: z
     .array(z.string())

@@ -406,9 +406,9 @@ interface SystemParts<Client, Role extends string> {
   readonly logEvents?: Readonly<Record<string, string>>;
   /**
    * Doubts that are normal for this system, and cause only a note: a node needs a restart after a full disk, or uses a
-   * server that faults need not reach.
+   * server that faults need not reach; or an operator must repair the cluster, or its replicas.
    */
-  readonly allowDoubts?: readonly ('needs-restart' | 'outside-server')[];
+  readonly allowDoubts?: readonly ('needs-restart' | 'outside-server' | 'no-recovery' | 'no-convergence')[];
   /** Faults that the system does not claim to survive, such as `power`. They are injected only by name. */
   readonly excludeFaults?: readonly string[];
   /** Damage to files that the system claims to survive. The default campaign then injects it. */

@@ -28,6 +28,8 @@ interface StartOptions {
   readonly node?: string;
   readonly script?: string;
   readonly cwd?: string;
+  /** Added to the environment. */
+  readonly env?: NodeJS.ProcessEnv;
   /** Starts a process group, so that `process.kill(-pid)` acts like Ctrl-C in a terminal. */
   readonly ownGroup?: boolean;
 }
@@ -35,13 +37,14 @@ interface StartOptions {
 /** Runs `faultline` in a separate process, as a user would. */
 export function start(
   args: readonly string[],
-  { node = process.execPath, script = bundledMain ?? launcher, ownGroup = false, cwd }: StartOptions = {},
+  { node = process.execPath, script = bundledMain ?? launcher, ownGroup = false, cwd, env }: StartOptions = {},
 ): RunningCommand {
   const began = performance.now();
   const child = spawn(node, [script, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: ownGroup,
     cwd,
+    env: { ...process.env, ...env },
   });
   let stdout = '';
   let stderr = '';

@@ -12,6 +12,8 @@ export default async function setUp(): Promise<() => void> {
   // After an edit, the first commands would otherwise all build it at once.
   const bundle = await currentBundle();
   if (bundle !== undefined) process.env.FAULTLINE_TEST_MAIN = join(bundle, 'main.js');
+  // Many tests have a system that never recovers. Those of the wait itself set their own value.
+  process.env.FAULTLINE_RECOVERY_TIMEOUT ??= '1s';
   const shared = mkdtempSync(join(tmpdir(), 'faultline-test-'));
   process.env.FAULTLINE_TEST_SHARED = shared;
   return () => rmSync(shared, { recursive: true, force: true });

@@ -15,6 +15,9 @@ interface Remainder {
   readonly accepted: string[];
 }
 
+/** The same outage hits more or fewer nodes from run to run. */
+const withoutNodeLists = (pattern: string): string => pattern.replaceAll(/(\b[a-z]\w*#)(?:, \1)+/g, '$1');
+
 /** These end a run or its service. */
 const endingKinds = ['node crashed', 'no progress', 'no recovery'];
 
@@ -30,7 +33,7 @@ export function doubtsAfterAccepting(
       ({ kinds, messages = [], needs }) =>
         isSuspect(one) &&
         kinds.includes(one.kind) &&
-        messages.includes(patternOf(one.what)) &&
+        messages.map(withoutNodeLists).includes(withoutNodeLists(patternOf(one.what))) &&
         needs.every((fault) => faults.includes(fault)),
     );
   const { known = [], open = [] } = Object.groupBy(all, (one) => (matchOf(one) === undefined ? 'open' : 'known'));

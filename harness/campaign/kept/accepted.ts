@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { rankOf, violatesSafety } from '../../diagnosis/failures/rank.ts';
 import { defaultAcceptedFile, readAccepted } from '../../store/accepted-file.ts';
 import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
-import { doubtRules } from '../../store/doubts.ts';
+import { isSuspectKind } from '../../store/doubts.ts';
 import { unknownName } from '../../support/errors.ts';
 import { patternOf, type Sought } from '../replay/same-violation.ts';
 import { type KeptFinding, keptDirectory, keptFiles, nameOfKept, readKept } from './kept-file.ts';
@@ -39,7 +39,7 @@ export const isKnownByMessage = ({ kinds, messages }: Pick<KeptFinding, 'kinds' 
   messages !== undefined &&
   (['node crashed', 'error in log', 'assertion failed'].includes(kinds[0]) || isKeptSuspect({ kinds }));
 
-export const isKeptSuspect = ({ kinds }: Pick<KeptFinding, 'kinds'>): boolean => Object.hasOwn(doubtRules, kinds[0]);
+export const isKeptSuspect = ({ kinds }: Pick<KeptFinding, 'kinds'>): boolean => isSuspectKind(kinds[0]);
 
 /** The failure is of a kind that the finding shows, and has one of its messages, if it has any. */
 export function resembles({ kind, messages = [] }: OtherFailure, finding: KeptFinding): boolean {

@@ -2,11 +2,11 @@
 import { rankOf } from '../../diagnosis/failures/rank.ts';
 import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import type { OtherFailure } from '../../store/diagnosis.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import { type Replayer, variantOf } from '../replay/attempts.ts';
 import type { Rate } from '../replay/luck.ts';
-import { patternOf, recurs, type Sought } from '../replay/same-violation.ts';
+import { failuresOf, patternOf, recurs, type Sought } from '../replay/same-violation.ts';
 import { faultsIn, without } from './fault-subsets.ts';
 import type { KeptContent } from './kept-file.ts';
 import { replaysNeeded } from './replay-count.ts';
@@ -99,7 +99,7 @@ export async function measureFurther(
     rate.replays++;
     if (!recurs(attempt.run.verdict, sought)) continue;
     rate.failed++;
-    seen.push(...failuresIn(attempt.run.verdict.diagnosis));
+    seen.push(...failuresOf(attempt.run.verdict));
   }
   return { rate, seen };
 }

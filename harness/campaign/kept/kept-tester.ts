@@ -148,6 +148,10 @@ export class KeptTester {
       story: shortStory(story),
       directory,
     });
+    const { suspect } = run.verdict;
+    // Its messages name whichever nodes and keys were hit, but the replay has only its faults.
+    if (suspect?.kind === finding.kinds[0] && this.#reasonFor(finding) !== undefined)
+      return { state: 'accepted', ...told(suspect) };
     if (own !== undefined && this.#reasonFor(finding) === undefined) return { state: 'recurred', ...told(own) };
     const { newFinding, doubts } = await triage(run, accepted, { replayer, signal, own: finding });
     const [failure] = newFinding?.failures ?? [];

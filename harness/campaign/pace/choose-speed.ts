@@ -2,8 +2,11 @@
 import type { TrialResult } from '../../store/trial-result.ts';
 import type { Pace } from './pace.ts';
 
-/** A shorter failover gains little, because requests, restarts and the scheduler take as long as before. */
-const targetFailoverMs = 500;
+/** A shorter failover or start gains little, because requests, restarts and the scheduler take as long as before. */
+const targetsMs = { failoverMs: 500, startMs: 2000 };
+/** A start that takes this long, mostly without computing, waits for timers. */
+const minTimedStartMs = 10_000;
+const maxTimedStartCores = 0.3;
 const maxChosenSpeed = 30;
 /** For all idle nodes together. */
 const maxIdleCores = ({ cores }: TrialResult): number => Math.min(1.5, cores / 2);
@@ -21,8 +24,9 @@ export async function chooseSpeed(
   boundMs: number | undefined,
   tryAt: (speed: number) => Promise<TrialResult>,
 ): Promise<Pace> {
-  if (base.failoverMs === undefined) return { base, whyNotFaster: 'no failover was seen' };
-  const useful = Math.min(maxChosenSpeed, base.failoverMs / targetFailoverMs);
+  const timer = timerOf(base);
+  if (timer === undefined) return { base, whyNotFaster: 'no failover was seen' };
+  const useful = Math.min(maxChosenSpeed, (base[timer] ?? 0) / targetsMs[timer]);
   // The usage at normal speed is small, and so only a rough guide.
   const affordable = Math.max(minSpeed, 1.3 * affordableSpeed(base));
   let speed = Math.floor(Math.min(useful, affordable, (boundMs ?? Infinity) / minBoundMs));
@@ -37,16 +41,27 @@ export async function chooseSpeed(
   return { base, whyNotFaster };
 }
 
+/** The figure that shows how long the system's timeouts are. A system may have a leader that it does not report. */
+function timerOf({ failoverMs, startMs = 0, startCpuMs = Infinity }: TrialResult): keyof typeof targetsMs | undefined {
+  if (failoverMs !== undefined) return 'failoverMs';
+  return startMs >= minTimedStartMs && startCpuMs > 0 && startCpuMs <= maxTimedStartCores * startMs
+    ? 'startMs'
+    : undefined;
+}
+
 /** Idle nodes spend their time on timers, so their usage grows with the speed. */
 const affordableSpeed = (trial: TrialResult): number => (trial.speed * maxIdleCores(trial)) / (trial.idleCores ?? 0);
 const isTooBusy = (trial: TrialResult): boolean => affordableSpeed(trial) < trial.speed;
 
 function objectionTo(fast: TrialResult, base: TrialResult, boundMs = Infinity): string | undefined {
-  const { problem, speed, idleCores = 0, errorShare = 0, restartMs = 0, failoverMs = Infinity } = fast;
+  const { problem, speed, idleCores = 0, errorShare = 0, restartMs = 0 } = fast;
   if (problem !== undefined) return problem;
+  if (fast.suspect !== undefined && fast.suspect !== base.suspect) return `the trial was suspect (${fast.suspect})`;
   if (errorShare > (base.errorShare ?? 0) + maxExtraErrorShare)
     return `${Math.round(100 * errorShare)}% of the operations failed without a fault`;
   if (isTooBusy(fast)) return `the idle nodes used ${idleCores.toFixed(1)} cores`;
   if (2 * restartMs > boundMs / speed) return 'a restart took most of the progress bound';
-  return failoverMs * minGain > (base.failoverMs ?? 0) ? 'a failover was hardly faster' : undefined;
+  const timer = timerOf(base) ?? 'failoverMs';
+  if ((fast[timer] ?? Infinity) * minGain <= (base[timer] ?? 0)) return undefined;
+  return `a ${timer === 'startMs' ? 'start' : 'failover'} was hardly faster`;
 }

@@ -3,6 +3,7 @@ import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
 import type { PlannedRun } from '../planning.ts';
 import { roughly } from '../progress.ts';
+import { makespanMs, overheadMsOf } from './estimate.ts';
 import type { Pace } from './pace.ts';
 
 const inSeconds = (ms: number): string => `${ms < 10_000 ? (ms / 1000).toFixed(1) : Math.round(ms / 1000)} s`;
@@ -13,11 +14,16 @@ function describeValues({ valueBytes, valueLimit }: TrialResult): string | undef
   return `${valueBytes === 0 ? 'only integer values' : `values of up to ${size}`}${valueLimit === undefined ? '' : ` (${valueLimit})`}`;
 }
 
-/** To prove each fault, recover and check the history. */
-const overheadMs = 12_000;
+interface Budget {
+  /** How many runs execute at once. */
+  readonly jobs: number;
+  /** How long the trials took. */
+  readonly spentMs: number;
+  readonly forMs?: number | undefined;
+}
 
-/** One line: what was measured, what follows for the runs, and how long they will take with `jobs` at once. */
-export function describePace(pace: Pace, runs: readonly PlannedRun[], jobs: number, forMs?: number): string {
+/** One line: what was measured, what follows for the runs, and how long the campaign will take. */
+export function describePace(pace: Pace, runs: readonly PlannedRun[], { jobs, spentMs, forMs }: Budget): string {
   const { base, fast, whyNotFaster } = pace;
   const { startMs, restartMs, failoverMs, maxRate, idleCores, problem } = base;
   if (startMs === undefined) return oneLine(`could not measure the system: ${problem}`);
@@ -31,15 +37,19 @@ export function describePace(pace: Pace, runs: readonly PlannedRun[], jobs: numb
     problem,
   ].filter(Boolean);
   const fastRate = fast?.maxRate === undefined ? '' : `, at most ${Math.ceil(fast.maxRate)} operations/s`;
-  const why = fast === undefined ? whyNotFaster : `failover ${inSeconds(fast.failoverMs ?? 0)}${fastRate}`;
+  const fastTime =
+    fast?.failoverMs === undefined
+      ? `start ${inSeconds(fast?.startMs ?? 0)}`
+      : `failover ${inSeconds(fast.failoverMs)}`;
+  const why = fast === undefined ? whyNotFaster : fastTime + fastRate;
   const speed = `speed ${(fast ?? base).speed}${why === undefined ? '' : ` (${why})`}`;
 
   const plans = runs.flatMap(({ plan }) => ('races' in plan ? [] : plan));
   const [first] = plans;
-  const lengthsMs = plans.map(({ timeLimitMs }) => timeLimitMs + (fast?.startMs ?? startMs) + overheadMs);
-  const totalMs = Math.max(...lengthsMs, lengthsMs.reduce((sum, ms) => sum + ms, 0) / jobs);
+  const lengthsMs = plans.map((plan) => plan.timeLimitMs + overheadMsOf(plan, pace));
+  const leftMs = forMs === undefined ? makespanMs(lengthsMs, jobs) : forMs + (lengthsMs[0] ?? 0);
   const load =
     first && `runs of ${inSeconds(first.timeLimitMs)} with ${counted(first.concurrency, 'client')} at ${first.rate}/s`;
-  const total = `about ${roughly(forMs === undefined ? totalMs : forMs + (lengthsMs[0] ?? 0))} in all`;
+  const total = `about ${roughly(spentMs + leftMs)} in all`;
   return oneLine([`measured ${figures.join(', ')}`, speed, load, total].filter(Boolean).join('; '));
 }

@@ -1,4 +1,5 @@
 /** Adapts a run of the search to the measured pace of its system. Pure. The user's flags override the result. */
+import { walkBaseFaults, walkName } from '../../../nemesis/fault-list.ts';
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
 import { defaults } from '../../run/plan.ts';
 import { durationMs } from '../../support/units.ts';
@@ -8,7 +9,7 @@ import { fitToSystem } from '../../workloads/fit-to-system.ts';
 import type { CampaignOverrides } from '../campaign-file.ts';
 import type { DefaultRun } from '../default-matrix.ts';
 import { contextOf } from '../drawn-run.ts';
-import type { Pace } from './pace.ts';
+import { isBlind, type Pace } from './pace.ts';
 
 /** In real time. A client must be able to use a lock, and to renew it. */
 const minLeaseMs = 250;
@@ -36,8 +37,17 @@ function durationAt(speed: number, figure: 'startMs' | 'restartMs' | 'failoverMs
   return baseMs + share * ((fast[figure] ?? baseMs) - baseMs);
 }
 
-export function fitToPace(run: DefaultRun, pace: Pace | undefined, { settings }: CampaignOverrides): DefaultRun {
-  if (pace === undefined) return run;
+/** A walk needs one of the faults that its steps are made of. */
+function withoutBlindFaults(run: DefaultRun, { base: { blind = [] } }: Pace): DefaultRun {
+  const rest = run.faults.filter(({ name }) => !isBlind(name, blind));
+  if (rest.length === run.faults.length) return run;
+  const canWalk = rest.some(({ name }) => walkBaseFaults.includes(name));
+  return { ...run, faults: rest.filter(({ name }) => canWalk || name !== walkName) };
+}
+
+export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, { settings }: CampaignOverrides): DefaultRun {
+  if (pace === undefined) return drawn;
+  const run = withoutBlindFaults(drawn, pace);
   const { system, environment = defaults.environment } = run;
   const speed = speedOf(run, pace);
   const failoverMs = durationAt(speed, 'failoverMs', pace);

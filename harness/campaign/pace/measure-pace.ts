@@ -18,8 +18,8 @@ import type { Executor, RunUnit } from '../work/unit.ts';
 import { chooseSpeed } from './choose-speed.ts';
 import type { Pace } from './pace.ts';
 
-/** The last two are not injected, but give the nodes the tracer that most runs have. */
-const trialFaults = ['partition', 'kill', 'pause', 'power', 'clock'];
+/** The last three are not injected, but give the nodes the tracer that most runs have. */
+const trialFaults = ['partition', 'kill', 'pause', 'power', 'slow-disk', 'clock'];
 const trialLoad = { concurrency: '10', rate: 100 };
 const trialRequestTimeout = '5s';
 
@@ -73,7 +73,7 @@ export async function measurePace(
 
   // A cluster that needs longer than at normal speed gains nothing.
   const { failover: _, ...common } = request;
-  const limits = { timeLimit: inMs(base.failoverMs ?? 0), readyWithin: inMs(2 * (base.startMs ?? 0) + 5000) };
+  const limits = { timeLimit: inMs(base.failoverMs ?? 1000), readyWithin: inMs(2 * (base.startMs ?? 0) + 5000) };
   return chooseSpeed(base, boundMs, (speed) => execute({ ...common, ...limits, speed }, { triesSpeed: true }));
 }
 

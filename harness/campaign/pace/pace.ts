@@ -1,3 +1,5 @@
+import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { withParts } from '../../../nemesis/faults/catalogue.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 
 /** What a search knows about the timing of its system. */
@@ -10,11 +12,22 @@ export interface Pace {
   readonly whyNotFaster?: string;
 }
 
-/** For the clients, the harness, and the nodes' work for them. */
-const loadCores = 0.5;
+/** Whether the fault, or a part of it, would miss the system. */
+export const isBlind = (fault: string, blind: readonly { readonly name: string }[]): boolean =>
+  withParts(fault).some((part) => blind.some(({ name }) => name === faultNameIn(part)));
 
-/** Nodes on fast clocks do not slow down on a busy machine, but miss their timeouts. So their CPU time is reserved. */
+/** For the clients, the harness, and the nodes' work for them. */
+const usualLoadCores = 0.5;
+/** In a walk, each node starts about this often. */
+const startsPerMinute = 4;
+/** Runs rarely peak together. */
+const overcommit = 1.5;
+
+/** The most runs that the machine can carry at once. */
 export function maxRunsAt({ base, fast = base }: Pace): number {
-  const { speed, cores, idleCores = 0 } = fast;
-  return speed === 1 ? Infinity : Math.max(1, Math.floor(cores / (idleCores + loadCores)));
+  const { speed, cores, idleCores = 0, loadCores = 0, startCpuMs = 0 } = fast;
+  const busyCores = loadCores + (startsPerMinute * startCpuMs) / 60_000;
+  // Nodes on fast clocks do not slow down on a busy machine, but miss their timeouts. So their CPU time is reserved.
+  const ofTimers = speed === 1 ? Infinity : cores / (idleCores + usualLoadCores);
+  return Math.max(1, Math.floor(Math.min(ofTimers, (overcommit * cores) / busyCores)));
 }

@@ -114,7 +114,7 @@ async function runAndPack(
     const done =
       unit.kind === 'race'
         ? await raceInChildProcess(unit, store, signal, recording)
-        : await runInChildProcess(unit, store, signal, killAfterMs);
+        : await runInChildProcess(unit, store, signal, { killAfterMs });
     const why = failureOf(done, signal);
     if (why === undefined) return { kind: 'run', run: await packRun(done, store) };
     // The verdict of a run that was cut short is not that of the unit.

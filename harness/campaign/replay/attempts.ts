@@ -1,5 +1,6 @@
 /** Replays schedules on real processes for the shrinker, a limited number at a time. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
@@ -71,10 +72,11 @@ export class ExecutorReplayer implements Replayer {
   }
 
   async replay(schedule: Schedule, signal: AbortSignal): Promise<Attempt> {
-    const scratch = await mkdtemp(join(tmpdir(), 'faultline-shrink-'));
+    // Synchronous, so that the next `untilRoom` counts this replay.
+    const scratch = mkdtempSync(join(tmpdir(), 'faultline-shrink-'));
     try {
       const scheduleFile = join(scratch, 'schedule.json');
-      await writeFile(scheduleFile, serialiseSchedule(schedule));
+      writeFileSync(scheduleFile, serialiseSchedule(schedule));
       return await this.run({ request: schedule.request, scheduleFile }, signal);
     } finally {
       await rm(scratch, { recursive: true, force: true });

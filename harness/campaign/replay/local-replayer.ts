@@ -5,9 +5,10 @@ import { ExecutorReplayer } from './attempts.ts';
 export class LocalReplayer extends ExecutorReplayer implements AsyncDisposable {
   readonly #executor: LocalExecutor;
 
-  constructor(store: string, jobs: number) {
+  /** For `minRunning`, see `ExecutorReplayer`. */
+  constructor(store: string, jobs: number, minRunning = jobs) {
     const executor = new LocalExecutor({ jobs, store });
-    super(executor, jobs);
+    super(executor, minRunning);
     this.#executor = executor;
   }
 

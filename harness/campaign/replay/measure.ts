@@ -1,6 +1,6 @@
 /** Measures how often a shrunk run fails, and what it needs, on replays that had no part in choosing it. */
 import type { Schedule } from '../../schedule/schedule.ts';
-import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import type { OtherFailure } from '../../store/diagnosis.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
@@ -8,7 +8,7 @@ import type { Replayer } from './attempts.ts';
 import { isEvidenceOfAbsence } from './judge-replays.ts';
 import type { Rate } from './luck.ts';
 import { absentFaults, excludableFaults, needOf, probesOf, replaysPerProbe } from './needs.ts';
-import { recurrenceIn, recurs, type Sought } from './same-violation.ts';
+import { failuresOf, recurrenceIn, recurs, type Sought } from './same-violation.ts';
 
 interface Subject {
   readonly original: Schedule;
@@ -56,9 +56,9 @@ export async function measure(
     while (rate.replays < times) {
       const verdict = await replayInto(rate, schedule);
       if (verdict === undefined) return;
-      for (const { kind, messages } of failuresIn(verdict.diagnosis))
+      for (const { kind, messages } of failuresOf(verdict))
         seen.set(JSON.stringify([kind, messages]), { kind, ...(messages && { messages }) });
-      const other = recurrenceIn(verdict.diagnosis, sought)?.kind ?? kind;
+      const other = recurrenceIn(verdict, sought)?.kind ?? kind;
       if (other !== kind) otherKinds[other] = (otherKinds[other] ?? 0) + 1;
       progress.show(`measuring: ${rate.failed} of ${rate.replays} failed`);
     }

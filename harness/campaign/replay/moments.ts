@@ -31,7 +31,7 @@ export async function momentsOfReplay(
 ): Promise<number[]> {
   const read = await readRunRecord(directory);
   const loadNs = read.ok ? read.record.phases.find(({ name }) => name === 'load')?.startNs : undefined;
-  const failure = recurrenceIn(verdict.diagnosis, sought);
+  const failure = recurrenceIn(verdict, sought);
   if (loadNs === undefined || failure === undefined) return [];
   const recorded = readSchedule(join(directory, files.schedule));
   return momentsOf(failure, recorded, loadNs).map((ms) => ms - delayAt(ms, recorded, given));

@@ -1,29 +1,39 @@
 /** Which violations of a replay count as a recurrence of the original one. */
 
 import { violatesSafety } from '../../diagnosis/failures/rank.ts';
-import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
+import { isSuspectKind } from '../../store/doubts.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { withoutDirectories } from '../../support/log-text.ts';
 
 /** The violation that replays look for. */
 export interface Sought {
-  /** See `Diagnosis.kind`. */
+  /** See `Diagnosis.kind`, or the kind of a suspect. */
   readonly kind: string;
   /** True for a failure that belongs to another bug. */
   readonly ignores?: (failure: OtherFailure) => boolean;
 }
 
+interface Shown {
+  readonly diagnosis?: VerdictRecord['diagnosis'] | undefined;
+  readonly suspect?: VerdictRecord['suspect'] | undefined;
+}
+
+/** The violations of a run, or else its suspect that lasts. */
+export const failuresOf = ({ diagnosis, suspect }: Shown): OtherFailure[] =>
+  suspect === undefined ? failuresIn(diagnosis) : [suspect];
+
 /** One defect shows as a stale read, a lost write or diverging replicas, depending on which client looks first. */
-export function recurrenceIn(diagnosis: Diagnosis | undefined, { kind, ignores }: Sought): OtherFailure | undefined {
-  const failures = failuresIn(diagnosis).filter((failure) => !ignores?.(failure));
+export function recurrenceIn(shown: Shown, { kind, ignores }: Sought): OtherFailure | undefined {
+  const failures = failuresOf(shown).filter((failure) => !ignores?.(failure));
+  if (isSuspectKind(kind) || shown.suspect !== undefined) return failures.find((failure) => failure.kind === kind);
   return (
     failures.find((failure) => failure.kind === kind) ??
     failures.find((failure) => !failure.isRestatement && violatesSafety(failure.kind) && violatesSafety(kind))
   );
 }
 
-export const recurs = ({ diagnosis }: VerdictRecord, sought: Sought): boolean =>
-  recurrenceIn(diagnosis, sought) !== undefined;
+export const recurs = (verdict: VerdictRecord, sought: Sought): boolean => recurrenceIn(verdict, sought) !== undefined;
 
 const dayOrMonth = /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g;
 

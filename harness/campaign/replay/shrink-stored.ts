@@ -121,8 +121,8 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     const { rate, cause } = measured;
     await writeReproduction(directory, { version: 1, ...rate, ...conditionsOf(schedule.request), cause });
   }
-  const diagnosis = defined(verdict.diagnosis, 'a run that shows the violation has a diagnosis');
-  const failure = defined(recurrenceIn(diagnosis, sought), 'the best run shows the violation');
+  const { diagnosis } = verdict;
+  const failure = defined(recurrenceIn(verdict, sought), 'the best run shows the violation');
   const { story = [] } = failure;
   const shrunk = {
     why: verdict.why,

@@ -72,7 +72,7 @@ export async function shrinkFailure(
   const original = recorded ?? first?.schedule;
   if (signal.aborted || first === undefined || original === undefined) return undefined;
   const failureIn = ({ diagnosis }: Trial): OtherFailure | undefined => {
-    const failure = sought === undefined ? diagnosis : recurrenceIn(diagnosis, sought);
+    const failure = sought === undefined ? diagnosis : recurrenceIn({ diagnosis }, sought);
     return sought === undefined || failure?.kind === sought.kind ? failure : undefined;
   };
   const checker = sought === undefined ? primaryChecker(first.violations) : failureIn(first)?.checker;

@@ -21,10 +21,17 @@ export const launcher =
 /** `abort` interrupts the child's work, with a reason. `end` follows the last call. */
 type Request<Call> = { call: Call } | { abort: string } | { end: true };
 
+interface Message<Reply, Status> {
+  readonly faultlineReply?: Reply;
+  readonly faultlineStatus?: Status;
+}
+
 const commonOptions = { ipc: true, reject: false } as const;
 
 /** The parent's end. */
-export class Child<Call, Reply> {
+export class Child<Call, Reply, Status = never> {
+  /** Receives the statuses that arrive while `receive` is waiting. */
+  onStatus: ((status: Status) => void) | undefined;
   /** Never rejects. */
   readonly exited: ResultPromise<typeof commonOptions>;
   readonly #replies = this.#readReplies();
@@ -60,14 +67,15 @@ export class Child<Call, Reply> {
   async *#readReplies(): AsyncGenerator<Reply, undefined> {
     for await (const message of this.exited.getEachMessage()) {
       // A user's code in the child can send messages too, as servers do for a process manager.
-      const reply = (message as { faultlineReply?: Reply } | null)?.faultlineReply;
+      const { faultlineReply: reply, faultlineStatus: status } = (message ?? {}) as Message<Reply, Status>;
+      if (status !== undefined) this.onStatus?.(status);
       if (reply !== undefined) yield reply;
     }
   }
 }
 
 /** The child's end. */
-export class Parent<Call, Reply> {
+export class Parent<Call, Reply, Status = never> {
   /** Aborted by the parent, by its death, by a signal or by an uncaught error. */
   readonly signal = onInterrupt().signal;
   hasRequestedAbort = false;
@@ -93,6 +101,11 @@ export class Parent<Call, Reply> {
   /** `calls` ends after those that have arrived. */
   endCalls(): void {
     this.#inbox.emit('end');
+  }
+
+  /** Dropped if the parent is gone. */
+  sendStatus(status: Status): void {
+    process.send?.({ faultlineStatus: status }, () => undefined);
   }
 
   /** Resolves when the reply is written, or the parent is gone. */

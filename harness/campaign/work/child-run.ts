@@ -5,15 +5,27 @@ import { configPath } from '../../config/in-use.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { argumentsOf } from '../../run/plan.ts';
+import type { Wait } from '../../run/waits.ts';
 import { errorFields } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { Child } from './child-protocol.ts';
-import { abortReason, type RunCall, type RunReply } from './serve-runs.ts';
+import { RunWatchdog } from './run-watchdog.ts';
+import { abortReason, type RunCall, type RunReply, type RunStatus } from './serve-runs.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
-type RunProcess = Child<RunCall, RunReply>;
+type RunProcess = Child<RunCall, RunReply, RunStatus>;
+
+/** Called every second with what the run is waiting for. */
+export type OnWait = (unit: RunUnit, wait: Wait | undefined) => void;
+
+interface Supervision {
+  /** An abort only asks the run to stop, which a hung process ignores; with this, it is killed that much later. */
+  readonly killAfterMs?: number | undefined;
+  readonly onWait?: OnWait | undefined;
+}
+
 type Result = RunResult['result'];
 
 /** A run that is checking a long history does not read its channel, but reacts to SIGINT. */
@@ -27,15 +39,25 @@ const maxSharingRunMs = 60_000;
 const start = (args: readonly string[]): RunProcess =>
   new Child([...args, '--child'], { stdio: ['ignore', 'ignore', 'pipe'], serialization: 'json' });
 
-/** An abort only asks the run to stop, which a hung process ignores; with `killAfterMs`, it is killed that much later. */
-async function execute(child: RunProcess, call: RunCall, signal: AbortSignal, killAfterMs?: number): Promise<Result> {
+async function execute(
+  child: RunProcess,
+  call: RunCall,
+  signal: AbortSignal,
+  { killAfterMs, onWait }: Supervision,
+): Promise<Result> {
+  using watchdog = new RunWatchdog(() => child.exited.kill('SIGKILL'));
+  child.onStatus = (status) => {
+    // A simulation blocks its process by design.
+    if (!isSimulated(call.unit.request.environment)) watchdog.onStatus(status);
+    onWait?.(call.unit, status.wait);
+  };
   using _ = addAbortListener(signal, () => child.abort(abortReason, { SIGINT: sigintDelayMs, SIGKILL: killAfterMs }));
   child.send({ call });
   const summary = await child.receive();
   if (summary !== undefined && !('verdict' in summary)) return child.exited.then(() => ({ kind: 'trial', ...summary }));
   if (summary !== undefined && call.isShared) return { kind: 'summary', summary };
   const { stderr, exitCode, signal: killedBy } = await child.exited;
-  const why = causeIn(stderr ?? '');
+  const why = watchdog.why ?? causeIn(stderr ?? '');
   const exit = killedBy === undefined ? `the run exited with code ${exitCode}` : `the run ended with ${killedBy}`;
   if (summary === undefined) {
     // Ctrl-C kills a run that has no handler yet, and this process may see that before its own signal.
@@ -67,10 +89,10 @@ export function runInChildProcess(
   unit: RunUnit,
   store: string,
   signal: AbortSignal,
-  killAfterMs?: number,
+  supervision: Supervision = {},
 ): Promise<RunResult> {
   const call = { unit, store, isShared: false };
-  return timed(signal, () => execute(start(argumentsOf(unit.request)), call, signal, killAfterMs));
+  return timed(signal, () => execute(start(argumentsOf(unit.request)), call, signal, supervision));
 }
 
 /** A user's module may keep state from one run to the next, and a simulation patches Node. */
@@ -83,12 +105,12 @@ function canShareProcess({ request: { system, workload, environment } }: RunUnit
 export class RunPool {
   readonly #idle: { readonly child: RunProcess; readonly runs: number }[] = [];
 
-  run(unit: RunUnit, store: string, signal: AbortSignal): Promise<RunResult> {
-    if (unit.isTrial || !canShareProcess(unit)) return runInChildProcess(unit, store, signal);
+  run(unit: RunUnit, store: string, signal: AbortSignal, onWait?: OnWait): Promise<RunResult> {
+    if (unit.isTrial || !canShareProcess(unit)) return runInChildProcess(unit, store, signal, { onWait });
     return timed(signal, async () => {
       const startMs = performance.now();
       const { child, runs } = this.#idle.pop() ?? { child: start(['run']), runs: 0 };
-      const result = await execute(child, { unit, store, isShared: true }, signal);
+      const result = await execute(child, { unit, store, isShared: true }, signal, { onWait });
       const isHealthy = result.kind === 'summary' && result.summary.infrastructureError === undefined;
       const isFresh = runs + 1 < maxRunsPerProcess && performance.now() - startMs <= maxSharingRunMs;
       if (isHealthy && isFresh && !signal.aborted) this.#idle.push({ child, runs: runs + 1 });

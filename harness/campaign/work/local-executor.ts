@@ -3,7 +3,7 @@ import { isInline } from '../../config/in-use.ts';
 import { raceInChildProcess, type Sessions } from '../races/sessions.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
 import { Simulators } from '../simulate/simulators.ts';
-import { RunPool } from './child-run.ts';
+import { type OnWait, RunPool } from './child-run.ts';
 import type { Executor, Leftovers, RaceUnit, RunResult, RunUnit, SeedUnit } from './unit.ts';
 
 export interface LocalExecutorOptions {
@@ -14,6 +14,7 @@ export interface LocalExecutorOptions {
   readonly simulators?: Simulators;
   /** Execute the races, if all are of one plan. The caller stops them. */
   readonly sessions?: Sessions;
+  readonly onWait?: OnWait;
   /** Receives the runs. */
   readonly store: string;
 }
@@ -49,9 +50,9 @@ export class LocalExecutor implements Executor {
   }
 
   run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult> {
-    const { sessions, store } = this.#options;
+    const { sessions, store, onWait } = this.#options;
     if (unit.kind === 'race') return sessions?.run(unit) ?? raceInChildProcess(unit, store, signal);
-    return this.#pool.run(unit, store, signal);
+    return this.#pool.run(unit, store, signal, onWait);
   }
 
   /** Its units are all executing, and a new thread would cost more than the rest of a seed. */

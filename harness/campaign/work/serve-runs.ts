@@ -3,11 +3,12 @@ import { setFlagsFromString } from 'node:v8';
 import { plan } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
 import { runTrial } from '../../run/trial/trial.ts';
+import { type Wait, Waits } from '../../run/waits.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
 import { endOf, type RunSummary, summarise } from '../../store/run-summary.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
-import { requireWritable } from '../../support/host.ts';
+import { monotonicMs, requireWritable } from '../../support/host.ts';
 import { uncaughtErrorReason } from '../../support/interrupt.ts';
 import { Parent } from './child-protocol.ts';
 import type { RunUnit } from './unit.ts';
@@ -21,26 +22,41 @@ export interface RunCall {
 
 export type RunReply = RunSummary | { readonly trial: TrialResult };
 
+/** Sent every second, unless something blocks the process. */
+export interface RunStatus {
+  readonly wait?: Wait | undefined;
+  /** The checkers block it, within their own limits. */
+  readonly isChecking: boolean;
+}
+
+export const statusEveryMs = 1000;
+
 export const abortReason = 'stopped with its campaign';
 
 /** The process that `child-run.ts` starts. An error ends it. Resolves to the exit code. */
 export async function serveRuns(): Promise<number> {
-  const parent = new Parent<RunCall, RunReply>(abortReason);
+  const parent = new Parent<RunCall, RunReply, RunStatus>(abortReason);
   const { signal } = parent;
   signal.addEventListener('abort', () => parent.endCalls());
+  let timer: NodeJS.Timeout | undefined;
   for await (const [{ unit, store, isShared }] of parent.calls) {
     // By default, a heap this small is collected in full during every run, and most of it is loaded code.
     if (isShared) setFlagsFromString('--heap-growing-percent=200');
     else requireWritable(store);
+    const waits = new Waits(monotonicMs, () => sendStatus());
+    const sendStatus = (): void => parent.sendStatus({ wait: waits.current, isChecking: waits.isBlocking });
+    clearInterval(timer);
+    timer = setInterval(sendStatus, statusEveryMs).unref();
     if (unit.isTrial) {
-      const options = { store, signal, campaign: unit.campaign, triesSpeed: unit.triesSpeed === true };
+      const options = { store, signal, waits, campaign: unit.campaign, triesSpeed: unit.triesSpeed === true };
       const { result: trial, finding } = await runTrial(plan(unit.request), options);
       await parent.send({ ...(finding && summarise(finding)), trial });
       return exitCodes.pass;
     }
-    const summary = summarise(await runUnit(unit, store, signal));
+    const summary = summarise(await runUnit(unit, store, signal, waits));
     // The parent of a shared process looks for an uncaught error only if it gets no reply. A proven violation counts more.
     if (isShared && signal.reason === uncaughtErrorReason && summary.verdict !== 'violation') break;
+    clearInterval(timer);
     await parent.send(summary);
     if (!isShared) return exitCodes[endOf(summary)];
     // Node writes its cache only at exit, which is too late for the processes that start meanwhile.
@@ -49,10 +65,18 @@ export async function serveRuns(): Promise<number> {
   return exitCodes.undecided;
 }
 
-function runUnit(unit: RunUnit, store: string, signal: AbortSignal): Promise<StoredRun> {
+function runUnit(unit: RunUnit, store: string, signal: AbortSignal, waits: Waits): Promise<StoredRun> {
   const { request, campaign, scheduleFile, isProvisional, stopOnViolation = false } = unit;
   // The recorded time of a crash would miss its point.
   const recorded = scheduleFile !== undefined && request.at === undefined && { schedule: readSchedule(scheduleFile) };
-  const options = { store, signal, campaign, stopOnViolation, quiet: true, ...(isProvisional && { isProvisional }) };
+  const options = {
+    store,
+    signal,
+    waits,
+    campaign,
+    stopOnViolation,
+    quiet: true,
+    ...(isProvisional && { isProvisional }),
+  };
   return runAndStore({ plan: plan(request), ...recorded, ...options });
 }

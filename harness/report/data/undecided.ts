@@ -57,6 +57,7 @@ const outageAdvice = (availability: Availability | undefined): string =>
 function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability: Availability | undefined): string {
   if (doubt === 'needs-restart')
     return "See the node's log. If it is meant to wait for an operator, add 'allowDoubts: [needs-restart]' to the system.";
+  if (doubt === 'no-convergence') return 'The node logs may show why the replicas stopped exchanging these keys.';
   if (doubt === 'outside-server')
     return "Start that server as a node or a role. If faults need not reach it, add 'allowDoubts: [outside-server]' to the system.";
   if (doubt === 'missed-role') return 'Replay it again, since another node may win the election then.';

@@ -50,6 +50,21 @@ export interface RunDot {
   readonly isTrial?: true;
   /** In a campaign, for an undecided run. */
   readonly doubts?: Doubt[];
+  /** For a suspect that lasts: what replays with fewer faults have shown. */
+  readonly investigation?: Investigation;
+}
+
+export interface Investigation {
+  readonly result: string;
+  /** The kinds of fault of the replay in which it recurred, and that replay's directory and story. */
+  readonly faults?: string[];
+  readonly id?: string;
+  readonly story?: string[];
+}
+
+/** The system and the kind of a suspect that the run has waited for in vain. Such runs form one group. */
+export function lastingKindOf({ system, doubts: [first] = [] }: RunDot): string | undefined {
+  return first?.boundSeconds === undefined ? undefined : `${system} ${first.kind}`;
 }
 
 /** See `Diagnosis.otherFailures`. */

@@ -2,6 +2,7 @@ import type { RunningCluster } from '../../cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
 import { networkNotes } from '../network.ts';
+import { lateMs } from '../patience.ts';
 import type { RunState } from '../run-state.ts';
 import { timeDependentFindings } from '../speed/at-speed.ts';
 import { clockSkewNotes, tracingNotes } from '../tracing.ts';
@@ -24,6 +25,8 @@ export function observationsOf(
     incidents: observer.incidents,
     notes: observer.notes,
     recoveredNs: observer.recoveredNs,
+    lateRecoveryMs: lateRecoveryMsOf(state),
+    convergenceMs: observer.convergenceMs,
     minorityTest: observer.minorityTest,
     crashes,
     exitsUnderFaults,
@@ -41,6 +44,9 @@ export function observationsOf(
     host: observer.host?.observations,
   };
 }
+
+const lateRecoveryMsOf = ({ patience }: RunState): number | undefined =>
+  patience !== undefined && patience.recoveryMs > lateMs ? Math.round(patience.recoveryMs) : undefined;
 
 function collectReports(state: RunState, running: RunningCluster | undefined): void {
   const { observer, clients, nemesis, roles } = state;

@@ -23,6 +23,7 @@ export class Observer {
   hasLoadSamples = false;
   minorityTest: MinorityTest | undefined;
   recoveredNs: number | undefined;
+  convergenceMs: number | undefined;
 
   /** Does nothing if `what` is undefined. */
   report(kind: Exclude<Incident['kind'], 'slow-recovery' | 'missed-fault'>, what: string | undefined): void {

@@ -14,3 +14,8 @@ export function cpuMsOf(pids: readonly number[]): number {
   }
   return ticks * msPerTick;
 }
+
+export function ownCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}

@@ -1,22 +1,23 @@
 /** The steps of a trial: load, large values, rest, a failover and a restart. */
 
 import { repair } from '../../../nemesis/heal-all.ts';
-import { measureFailover } from '../../../nemesis/walk/failover.ts';
+import { canDepose, measureFailover } from '../../../nemesis/walk/failover.ts';
 import { electingGroups } from '../../../nemesis/walk/focus.ts';
 import { Walker } from '../../../nemesis/walk/walker.ts';
 import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { randomFrom } from '../../support/random.ts';
-import { nowMs, nsPerMs, sleep } from '../../support/time.ts';
+import { nowMs, nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { stagger, until, withRest } from '../../workloads/generator/combinators.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
 import { mayFailOver } from '../availability/needs.ts';
+import { blindDiskFaults, observeLinks, observeStop } from '../blind-faults.ts';
 import { faultTime } from '../inject-faults.ts';
 import { forLaterPhase } from '../load-with-faults.ts';
 import type { RunState } from '../run-state.ts';
 import { selectFaults } from '../select-faults.ts';
 import type { StartedSystem } from '../started-system.ts';
-import { cpuMsOf } from './cpu-time.ts';
+import { cpuMsOf, ownCpuMs } from './cpu-time.ts';
 import { loadFigures } from './load-figures.ts';
 import { probeValueSizes } from './value-sizes.ts';
 
@@ -35,10 +36,18 @@ export async function measure(state: RunState, started: StartedSystem, result: T
   result.startMs = nowMs(environment.time);
   const leadership = async (): Promise<string> => `${await cluster.leader()} ${await cluster.roles?.term?.()}`;
   const before = await leadership();
+  const nodesCpuMs = (): number => cpuMsOf(plan.nodes.flatMap((node) => started.running.pidsOf?.(node) ?? []));
+  result.startCpuMs = nodesCpuMs();
+  const blindLinks = await observeLinks(cluster);
+  const loadCores = coresSince(environment.time, () => nodesCpuMs() + ownCpuMs());
   const rest = await measureLoad(state, result);
+  result.loadCores = loadCores();
   // The rest that follows keeps a replay of the probe clear of the faults.
   Object.assign(result, await probeValueSizes(state));
-  result.idleCores = await idleCoresOf(state, started);
+  const idleCores = coresSince(environment.time, nodesCpuMs);
+  await sleep(environment.time, restMs, signal);
+  if (nodesCpuMs() > 0) result.idleCores = idleCores();
+  result.blind = [...(await blindLinks()), ...(await blindDiskFaults(cluster))];
   if ((await leadership()) !== before) result.problem = 'the cluster held an election without a fault';
 
   const over = new AbortController();
@@ -72,13 +81,32 @@ async function measureLoad({ options, activeClients, nowNs }: RunState, result: 
   return rest;
 }
 
-async function idleCoresOf({ options }: RunState, { running }: StartedSystem): Promise<number | undefined> {
-  const { plan, environment, signal } = options;
-  const pids = plan.nodes.flatMap((node) => running.pidsOf?.(node) ?? []);
-  const startMs = nowMs(environment.time);
-  const beforeMs = cpuMsOf(pids);
-  await sleep(environment.time, restMs, signal);
-  return beforeMs === 0 ? undefined : Math.max(0, cpuMsOf(pids) - beforeMs) / (nowMs(environment.time) - startMs);
+/** Returns a function for the average CPU usage since this call. */
+function coresSince(time: Time, cpuMs: () => number): () => number {
+  const startMs = nowMs(time);
+  const beforeMs = cpuMs();
+  return () => Math.max(0, cpuMs() - beforeMs) / Math.max(1, nowMs(time) - startMs);
+}
+
+/** On the nodes' clocks. Most failovers take less. */
+const firstTryMs = 25_000;
+
+/** A new cluster may report that it is ready before its replicas can take over, so a second try gets most of the time. */
+async function failoverOf(state: RunState, started: StartedSystem, walker: Walker): Promise<number | undefined> {
+  const { timeLimitMs, system } = state.options.plan;
+  const firstMs = Math.min(timeLimitMs, firstTryMs / (system.speed ?? 1));
+  for (const waitMs of firstMs < timeLimitMs ? [firstMs, timeLimitMs] : [firstMs]) {
+    const isRetry = waitMs > firstMs;
+    using _ = state.waitFor(`a new leader${isRetry ? ', in a second try' : ''}`, waitMs);
+    if (isRetry) {
+      await repair(walker.whole, ['partitioning', 'processes']);
+      await started.untilRestarted({ stopsAtCrash: true });
+      await sleep(state.options.environment.time, firstMs / 3, state.options.signal);
+    }
+    const failoverMs = await measureFailover(walker, waitMs);
+    if (failoverMs !== undefined || !canDepose(walker)) return failoverMs;
+  }
+  return undefined;
 }
 
 async function measureFaults(state: RunState, started: StartedSystem, result: TrialResult): Promise<void> {
@@ -93,13 +121,18 @@ async function measureFaults(state: RunState, started: StartedSystem, result: Tr
   // It has to rejoin after the failover anyway, and its restart causes no further election.
   const node = walker.leader;
   if (state.observer.statusLog.leaders.length > 0 && mayFailOver(plan.system, plan.nodes.length)) {
-    result.failoverMs = plan.failoverMs ?? (await measureFailover(walker, plan.timeLimitMs));
+    result.failoverMs = plan.failoverMs ?? (await failoverOf(state, started, walker));
   }
-  if (walker.has('kill')) await walker.context().kill(node);
+  if (walker.has('kill')) {
+    const blindStops = await observeStop(started.running.cluster, node);
+    await walker.context().kill(node);
+    result.blind?.push(...(await blindStops()));
+  }
   const startMs = time.nowMs();
   await repair(cluster, ['partitioning', 'processes']);
   if (!walker.has('kill')) return;
   const limitMs = Math.max(defaultReadyTimeoutMs, 3 * ((result.startMs ?? 0) + (result.failoverMs ?? 0)));
+  using _ = state.waitFor(`${node} to restart`, limitMs);
   const { missing } = await started.untilRestarted({ stopsAtCrash: true, limitMs });
   if (missing === undefined) result.restartMs = time.nowMs() - startMs;
   else result.problem ??= `after a restart, ${missing}`;

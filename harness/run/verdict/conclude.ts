@@ -2,7 +2,7 @@
 
 import type { History } from '../../../checkers/history/history.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
-import type { Doubt } from '../../store/doubts.ts';
+import { type Doubt, doubtRules } from '../../store/doubts.ts';
 import { deriveDoubts, excusePhrase } from '../../store/run-doubts.ts';
 import type { Finding, RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { count } from '../../support/format.ts';
@@ -82,7 +82,9 @@ function whyUndecided(doubts: readonly Doubt[], coverage: readonly CoverageCheck
     // A missed bound already states the outage or the failed recovery.
     return hasMissedBound && (check.kind === 'recovered' || check.cause === 'outage');
   };
-  return reasons(doubts.filter((one) => !isRepetition(one)));
+  // A cluster that stays broken also lacks the operations that the rest of the run would have had.
+  const isBroken = doubts.some(({ kind }) => doubtRules[kind].isLasting);
+  return reasons(doubts.filter((one) => !isRepetition(one) && !(isBroken && one.class === 'thin')));
 }
 
 /** Lists only the first two reasons. The coverage table shows all of them. */

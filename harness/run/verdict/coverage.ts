@@ -243,8 +243,12 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
  * serves clients and operations failed or got no response during the fault. It does not apply if the system had the
  * nodes that it needs and still served nothing.
  */
-function exercised(
-  { history, operations, ...input }: CoverageInput,
+export function exercised(
+  {
+    history,
+    operations,
+    ...input
+  }: Pick<CoverageInput, 'history' | 'operations' | 'availability' | 'servedBy' | 'minCounts'>,
   fault: string,
   windows: readonly FaultWindow[],
 ): CoverageCheck {

@@ -8,13 +8,14 @@ import type { Availability } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn, type NodeSighting, nodeByOperation, type Observations } from '../../store/observations.ts';
 import { setting } from '../../support/settings.ts';
-import { nsPerMs } from '../../support/time.ts';
+import { nsPerMs, nsPerSecond } from '../../support/time.ts';
 import { Attempts } from '../availability/attempts.ts';
 import { keyOutages } from '../availability/key-outages.ts';
+import { lastingFailure } from '../availability/lasting-failure.ts';
 import { availabilityByFault, joined, leaderChangesIn, toMs } from '../availability/measure.ts';
 import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts';
 import { failoverSeconds, groupsIn, type Requirement } from '../availability/needs.ts';
-import { describeOutage } from '../availability/outages.ts';
+import { describeOutage, minAttempts } from '../availability/outages.ts';
 import { type Interval, lengthOf, type Period, type PeriodInput, periodsOf } from '../availability/periods.ts';
 import { type ProgressFailure, stalled } from '../progress-test.ts';
 import { countOk } from './coverage.ts';
@@ -56,6 +57,7 @@ export function checkProgress(
     ...unexpiredLease(recordedRun, facts),
     ...missed.map((outage) => suspicionOf(outage, recordedRun, facts)),
     ...afterFaults(recordedRun),
+    ...stillFailing(recordedRun),
   ];
   const failure = suspicions.find(({ doubt }) => doubt === undefined)?.failure;
   if (failure !== undefined)
@@ -189,6 +191,26 @@ function afterFaults(recordedRun: RecordedRun): Suspicion[] {
   return failure === undefined ? [] : [{ failure }];
 }
 
+/** In real time, the operations after the load go on until the bound has passed. Those of a user may fail by design. */
+function stillFailing({ history, run, observations, workload, schedule }: RecordedRun): Suspicion[] {
+  const { guarantees, isVirtualTime, recoveredNs, crashes } = observations;
+  const { withinMs, isDeclared, hasShortTimeout } = guarantees.progress ?? {};
+  const healedNs = phaseOf(run, 'recover')?.fromNs;
+  const isExempt = isVirtualTime || hasShortTimeout || workload.isOwn || run.servedBy !== undefined;
+  const hasRecovered = recoveredNs !== undefined && crashes.length === 0 && schedule?.actions.length;
+  if (withinMs === undefined || healedNs === undefined || !isDeclared || isExempt || !hasRecovered) return [];
+  const { subject, attempts = [] } = lastingFailure(history, healedNs, withinMs * nsPerMs) ?? {};
+  const last = attempts.at(-1);
+  if (last === undefined) return [];
+  const outage = { fromNs: healedNs, toNs: history.invokedNs[last] ?? healedNs };
+  const seconds = (lengthOf(outage) / nsPerSecond).toFixed(1);
+  const why = `${subject} still failed ${seconds} s after the faults ended; the bound is ${withinMs / 1000} s`;
+  const operations = attempts.slice(-minAttempts).map((op) => history.index(op));
+  return [
+    { failure: { problem: 'no recovery', why, operations }, doubt: overloadDuring(outage, run.nodes, observations) },
+  ];
+}
+
 function slowRecovery({ run, observations }: RecordedRun): Suspicion | undefined {
   const slow = incidentIn(observations, 'slow-recovery');
   // A divergence or a crash may end the wait early, and is the better explanation.
@@ -246,7 +268,7 @@ interface Measurement {
 
 function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly FaultWindow[]): Measurement | undefined {
   const { history, run, observations, workload } = recordedRun;
-  const { guarantees, recoveredNs } = observations;
+  const { guarantees, recoveredNs, lateRecoveryMs, convergenceMs } = observations;
   const [load, recover, final] = ['load', 'recover', 'final'].map((name) => phaseOf(run, name));
   if (load === undefined) return undefined;
   const input = periodInputOf(observations, facts);
@@ -263,6 +285,8 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
     faults: availabilityByFault(attempts, periods, leaders),
     okDuringFaults: countOk(history, undefined, windows),
     ...(recover && hasFaults && recoveredNs !== undefined && { recoveryMs: toMs(recoveredNs - recover.fromNs) }),
+    ...(lateRecoveryMs !== undefined && { lateRecoveryMs }),
+    ...(convergenceMs !== undefined && { convergenceMs }),
     ...(leaders.length > 0 && { leaderChanges: leaderChangesIn(leaders).length }),
   };
   // After a failed healing or a failure of the environment, the state of the nodes is unknown.

@@ -1,12 +1,16 @@
 /** Checks that the workload brought about the situations that it exists to test. */
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
-import type { ProcessEvent } from '../../store/observations.ts';
+import type { Guarantees, Observations, ProcessEvent } from '../../store/observations.ts';
 import { count as formatCount } from '../../support/format.ts';
 import { setting } from '../../support/settings.ts';
 import type { Restart } from '../../workloads/situations/situation.ts';
 import { phaseOf, type RecordedRun } from './recorded-run.ts';
 
-export function situationChecks({ history, run, observations, workload }: RecordedRun): CoverageCheck[] {
+interface SituationInput extends Pick<RecordedRun, 'history' | 'run' | 'workload'> {
+  readonly observations: Pick<Observations, 'processes'> & { readonly guarantees: Pick<Guarantees, 'situations'> };
+}
+
+export function situationChecks({ history, run, observations, workload }: SituationInput): CoverageCheck[] {
   const load = phaseOf(run, 'load');
   if (load === undefined) return [];
   const restarts = restartsIn(observations.processes).filter(

@@ -1,13 +1,17 @@
 /** Weak reads promise no time to converge. Without a bound, final reads that still differ may only be too early. */
+
 import { judge } from '../../../checkers/checker.ts';
 import { byKey } from '../../../checkers/framework/keyed.ts';
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
+import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
+import { incidentIn } from '../../store/observations.ts';
 import { type Finding, findingRecord } from '../../store/run-record.ts';
 import { convergenceMs } from '../../workloads/lost-keys.ts';
 import { hasWeakChecks } from '../../workloads/weak-reads.ts';
 import { excusing } from './conclude.ts';
-import type { RecordedRun } from './recorded-run.ts';
+import { mayNeedOperator } from './incident-checks.ts';
+import { type RecordedRun, whyNotRecovered } from './recorded-run.ts';
 
 const cause = `the replicas still differed after ${convergenceMs / 1000} s or were not all read, and no 'progress.within' says how soon they must converge`;
 
@@ -23,6 +27,13 @@ export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly F
   const disputed = findings.filter(({ operations }) => operations.some((index) => finals.has(index)));
   // A checker reports only its first violation, so one key could excuse all others.
   const proven = new Map(disputed.map((finding) => [finding, violationWithout(reads, finding, recordedRun)]));
+  // These keys then have a doubt of their own. The replicas of a cluster that has not recovered had no chance to converge.
+  if (
+    incidentIn(observations, 'unconverged') ??
+    whyNotRecovered(observations) ??
+    (mayNeedOperator(observations) && lacksFinalReads(history))
+  )
+    return findings.flatMap((finding) => (proven.has(finding) ? (proven.get(finding) ?? []) : finding));
   return [
     ...findings.flatMap(
       (finding) => proven.get(finding) ?? (proven.has(finding) ? excusing(cause, [finding]) : finding),
@@ -33,6 +44,9 @@ export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly F
     ),
   ];
 }
+
+const lacksFinalReads = (history: History): boolean =>
+  history.outcome.some((outcome, op) => outcome !== OK && history.phase(op) === 'final');
 
 function violationWithout(
   reads: ReadonlySet<number>,
@@ -65,7 +79,7 @@ function disputedReads(history: History): Set<number> {
   const disputed = readsByKey.flatMap((attempts) => {
     const reads = attempts.filter((op) => history.outcome[op] === OK);
     const finals = reads.filter(isFinal);
-    const states = new Set(finals.map((op) => stateReadBy(history, op)));
+    const states = new Set(finals.map((op) => stateOf(history.operation(op).output ?? null)));
     // Reads are counted, because several nodes may redirect theirs to the same one.
     return states.size > 1 || finals.length < nodes.size ? reads : [];
   });
@@ -73,7 +87,5 @@ function disputedReads(history: History): Set<number> {
 }
 
 /** The elements of a set can come in any order. */
-function stateReadBy(history: History, op: number): string {
-  const { output = null } = history.operation(op);
-  return Array.isArray(output) ? `[${output.map(canonical).sort().join()}]` : canonical(output);
-}
+export const stateOf = (read: Value): string =>
+  Array.isArray(read) ? `[${read.map(canonical).sort().join()}]` : canonical(read);

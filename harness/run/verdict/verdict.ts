@@ -2,9 +2,11 @@
 
 import { type Checker, judge } from '../../../checkers/checker.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
-import type { CoverageCheck } from '../../store/conditions.ts';
+import { latenessNotes } from '../../store/availability.ts';
+import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { files } from '../../store/names.ts';
 import { incidentIn, nodeByOperation } from '../../store/observations.ts';
+import { excusePhrase } from '../../store/run-doubts.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { weakReadNotes } from '../../workloads/weak-reads.ts';
 import { assertionCheckers } from './assertions.ts';
@@ -17,7 +19,7 @@ import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
-import { checkIncidents } from './incident-checks.ts';
+import { asPermitted, checkIncidents, mayNeedOperator } from './incident-checks.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { judgeLongLeases } from './long-leases.ts';
@@ -53,9 +55,10 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const errors = frequentErrors(history);
   const timeoutMs = requestTimeoutOf(recordedRun);
   const earlyEnd = earlyEndOf(recordedRun);
-  const notRecovered = whyNotRecovered(observations);
   const finalTargets = nodeByOperation(observations.finalTargets);
   const failedFinal = earlyEnd ? undefined : failedFinalOperations(history, workload, finalTargets);
+  const isOperatorDue = mayNeedOperator(observations);
+  const notRecovered = whyNotRecovered(observations) ?? (isOperatorDue ? failedFinal?.what : undefined);
 
   const incidents = checkIncidents(observations);
   const checks = [
@@ -76,10 +79,10 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       isRecoveryDelayed: progress.isRecoveryDelayed ?? false,
       notReady: incidentIn(observations, 'not-ready')?.what,
       notRecovered,
-      failedFinal,
+      failedFinal: notRecovered === failedFinal?.what ? undefined : failedFinal,
       unrecognisedResponses: incidentIn(observations, 'unrecognised-responses')?.what,
       earlyEnd,
-    }),
+    }).map((check) => (isOperatorDue && check.kind === 'recovered' && !check.ok ? asPermitted(check) : check)),
     ...incidents.checks,
     ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
     ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
@@ -90,12 +93,17 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
   const leases = judgeLongLeases(history, ofWorkload);
+  // A checker cannot decide without the final state, which such a system need not serve.
+  const { unread = [], checked = [] } = Object.groupBy(unlessUnconverged(recordedRun, leases.findings), (finding) =>
+    isOperatorDue && failedFinal !== undefined && isUnchecked(finding) ? 'unread' : 'checked',
+  );
+  checks.push(...unread.map(({ why: what }) => asPermitted({ ...condition('recovered'), ok: false, what })));
   // On fast clocks, a replay at normal speed decides.
   const distortion = run.speed === undefined ? incidentIn(observations, 'distortion') : undefined;
   const findings = excusing(distortion?.what, [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
-    ...excusing(incidentIn(observations, 'old-data')?.what, unlessUnconverged(recordedRun, leases.findings)),
+    ...excusing(incidentIn(observations, 'old-data')?.what, checked),
     ...findingsOf(nodeCheckers(recordedRun, exits, progress.checkers)),
   ]);
   const figures = limits && figuresOf(history, run.messages, findings);
@@ -103,6 +111,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
 
   const verdict = conclude(unlessTimeDependent(recordedRun, findings), checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
+    ...latenessNotes(observations),
     ...speedNotes(recordedRun),
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
@@ -120,6 +129,8 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...verdict,
   };
 }
+
+const isUnchecked = ({ verdict, why }: Finding): boolean => verdict === 'undecided' && !why.includes(excusePhrase);
 
 function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageCheck, 'what' | 'cause'> | undefined {
   const what =

@@ -17,7 +17,11 @@ export function loggingPowerLosses(cluster: Cluster, time: Pick<Time, 'nowNs'>, 
         const all = 'discarded' in left ? left.discarded : undefined;
         const discarded = all?.slice(0, maxDiscarded).map(({ what }) => what);
         const omitted = Math.max(0, (all?.length ?? 0) - maxDiscarded);
-        losses.push({ atNs, node, ...(discarded && { discarded }), omitted });
+        const weak = all?.find(({ weakerThanExt4 }) => weakerThanExt4 !== undefined);
+        const ofWeak = weak && {
+          weakerThanExt4: `${weak.what}, which needs another file system: ${weak.weakerThanExt4}`,
+        };
+        losses.push({ atNs, node, ...(discarded && { discarded }), omitted, ...ofWeak });
       },
       () => undefined,
     );

@@ -12,11 +12,14 @@ export function discard(
   unsynced: UnsyncedChanges,
   outcome: Outcome,
   kept: KeptAttributes,
+  whyExt4Keeps: (file: Inode, journal: number) => string | undefined,
 ): Discarded[] {
   const journal = Math.max(unsynced.committed, outcome.journal);
-  const data = [...unsynced.files].flatMap(
-    ([file, changes]) => discardData(inodes, file, changes, journal, outcome.survivalOf(file)) ?? [],
-  );
+  const data = [...unsynced.files].flatMap(([file, changes]) => {
+    const weakerThanExt4 = whyExt4Keeps(file, journal);
+    const lost = discardData(inodes, file, changes, journal, outcome.survivalOf(file));
+    return lost === undefined ? [] : { ...lost, ...(weakerThanExt4 !== undefined && { weakerThanExt4 }) };
+  });
   const entries = unsynced.entries.filter(({ order }) => order > journal);
   undoEntries(inodes, entries, kept);
   const resizes = [...unsynced.files.values()].flat().filter(isResize);

@@ -22,7 +22,7 @@ import {
 import { currentPathOf, type Inode, Inodes, statsOf } from './inodes.ts';
 import { KeptAttributes } from './kept-attributes.ts';
 import { MappedFile, maxCopyBytes } from './mapped-file.ts';
-import { PlannedLosses } from './planned-loss.ts';
+import { ordersRenames, PlannedLosses } from './planned-loss.ts';
 import { randomOutcome } from './random-loss.ts';
 import { commitSynchronous } from './sync-flags.ts';
 import type { UndoableEntries } from './undo.ts';
@@ -213,7 +213,9 @@ export class PageCache {
     try {
       const outcome = choose();
       const discarded = KeptAttributes.during(this.inodes, (kept) =>
-        discard(this.inodes, this.unsynced, outcome, kept),
+        discard(this.inodes, this.unsynced, outcome, kept, (file, journal) =>
+          statsOf(file).nlink > 0 && this.#planned.isRenamedEarly(file, journal) ? ordersRenames : undefined,
+        ),
       );
       return { discarded, outcome };
     } finally {

@@ -29,6 +29,8 @@ interface LastWrite {
   readonly write: Ordered<Write>;
 }
 
+export const ordersRenames = 'ext4 stores the data of a file before it replaces another one';
+
 /** Bounds the cost for a file that is never synced. */
 const maxCompared = 64;
 const everything = upTo(Infinity);
@@ -79,7 +81,7 @@ export class PlannedLosses {
       return {
         journal: Infinity,
         survivalOf: (file) => (this.#hasReplacedUnsynced(file) ? upTo(0) : everything),
-        weakerThanExt4: 'ext4 stores the data of a file before it replaces another one',
+        weakerThanExt4: ordersRenames,
       };
     const journal = loss === 'lose-all' ? this.#unsynced.committed : Infinity;
     const last = loss === 'reorder' ? this.#lastWrite() : undefined;
@@ -91,6 +93,11 @@ export class PlannedLosses {
       return { latestAt: (sector) => (start <= sector && sector < end ? Infinity : stored) };
     };
     return { journal, survivalOf };
+  }
+
+  /** Whether the file got its name by a rename that the journal keeps, while it had unsynced data. */
+  isRenamedEarly(file: Inode, journal: number): boolean {
+    return this.#hasReplacedUnsynced(file) && (this.#replacedAt.get(file) ?? Infinity) <= journal;
   }
 
   #tear(leavesZeros: boolean): PlannedOutcome {

@@ -49,6 +49,8 @@ export interface Context {
   readonly random: Random;
   /** For the built-in generators inside a user's workload. @internal */
   readonly system?: Pick<System, 'leases' | 'speed' | 'operations'> | undefined;
+  /** Whether the run is still waiting for the system to serve this final operation. @internal */
+  readonly isAwaited?: ((operation: ClientOperation) => boolean) | undefined;
 }
 
 /**

@@ -6,7 +6,11 @@ interface InsistOptions {
   readonly attempts: number;
   readonly restMs: number;
   readonly enough?: (completed: Completed) => boolean;
+  /** After its attempts, an operation gets one more per second, while the run is waiting for it. @internal */
+  readonly isPatient?: true;
 }
+
+const patientRestMs = 1000;
 
 interface Attempt {
   readonly operation: ClientOperation;
@@ -22,6 +26,8 @@ interface State {
   readonly at: number;
   readonly retries: readonly Attempt[];
   readonly open: readonly Attempt[];
+  /** With `isPatient`: those that have had their attempts. */
+  readonly spent: readonly Attempt[];
   /** No attempt starts earlier, unless one succeeds first. */
   readonly notBeforeNs: number;
   /** This many retries may overlap, because one has failed on its own. */
@@ -37,16 +43,23 @@ interface State {
  */
 export function insist(
   operations: readonly ClientOperation[],
-  { attempts, restMs, enough = () => true }: InsistOptions,
+  { attempts, restMs, enough = () => true, isPatient }: InsistOptions,
 ): Generator {
   const unstarted = { left: attempts, startedNs: Number.NEGATIVE_INFINITY, wasRefused: false, isAlone: false };
   const all = operations.map((operation): Attempt => ({ operation, ...unstarted }));
   const restEndOf = ({ startedNs }: Attempt): number => startedNs + restMs * nsPerMs;
   const go = (state: State): Generator => ({
-    next({ nowNs, free }) {
-      const { at, retries, open, notBeforeNs, together } = state;
+    next(context) {
+      const { nowNs, free, isAwaited } = context;
+      const { at, retries, open, spent, notBeforeNs, together } = state;
       const first = all[at] ?? retries[0];
-      if (first === undefined) return open.length === 0 ? { kind: 'done' } : { kind: 'wait', rest: this };
+      if (first === undefined) {
+        if (open.length > 0) return { kind: 'wait', rest: this };
+        const again = spent.filter(({ operation }) => isAwaited?.(operation));
+        if (again.length === 0) return { kind: 'done' };
+        const next = { retries: again, spent: [], notBeforeNs: nowNs + patientRestMs * nsPerMs };
+        return go({ ...state, ...next }).next(context);
+      }
       const isAlone = first.wasRefused && together === 0;
       if (isAlone && open.length > 0) return { kind: 'wait', rest: this };
       const untilNs = Math.max(notBeforeNs, restEndOf(first));
@@ -68,8 +81,16 @@ export function insist(
       const again = { ...ended, left: ended.left - 1, wasRefused: completed.type === 'fail' };
       const retries = again.left > 0 ? [...state.retries, again] : state.retries;
       const notBeforeNs = again.left > 0 ? Math.max(state.notBeforeNs, restEndOf(ended)) : state.notBeforeNs;
-      return go({ ...state, open, retries, notBeforeNs, together: ended.isAlone ? retries.length : state.together });
+      const spent = again.left > 0 || !isPatient ? state.spent : [...state.spent, again];
+      return go({
+        ...state,
+        open,
+        retries,
+        spent,
+        notBeforeNs,
+        together: ended.isAlone ? retries.length : state.together,
+      });
     },
   });
-  return go({ at: 0, retries: [], open: [], notBeforeNs: 0, together: 0 });
+  return go({ at: 0, retries: [], open: [], spent: [], notBeforeNs: 0, together: 0 });
 }

@@ -94,3 +94,12 @@ test('a share is a percentage or a fraction', () => {
   expect(['5%', '0.05', '2.5 %', '0'].map((text) => shareOf(text, '--x'))).toEqual([0.05, 0.05, 0.025, 0]);
   for (const text of ['5', '100%', '-1%', '', 'some']) expect(() => shareOf(text, '--x'), text).toThrow('such as 5%');
 });
+
+test('a search that has omitted its blind faults needs another fault to pass', () => {
+  const scope = { allowed: {}, excluded: [], blind: [{ name: 'kill', reason: 'why', remedy: 'how' }] };
+  const verdictWith = (run: object) =>
+    judgeCampaign({ ...campaign([], undefined, { ...pass, ...run }), scope }).verdict;
+  expect(verdictWith({ nemesis: 'random-walk,partition' })).toBe('pass');
+  expect(verdictWith({ nemesis: 'none' })).toBe('undecided');
+  expect(verdictWith({ nemesis: 'random-walk,clock', skippedFaults: [{ name: 'clock' }] })).toBe('undecided');
+});

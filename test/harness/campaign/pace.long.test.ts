@@ -34,6 +34,17 @@ describe('the speed', () => {
     else expect([pace.fast, pace.whyNotFaster]).toEqual([undefined, expect.stringMatching(expected)]);
   });
 
+  test('follows a start that mostly waits, if no failover was seen', async () => {
+    const leaderless = (speed: number, more: Partial<TrialResult> = {}) =>
+      trial(speed, 0, { failoverMs: undefined, startMs: 20_000 / speed, startCpuMs: 1000, ...more });
+    const speedOf = async (base: TrialResult, more: Partial<TrialResult> = {}) =>
+      (await chooseSpeed(base, undefined, async (speed) => leaderless(speed, more))).fast?.speed;
+    expect(await speedOf(leaderless(1))).toBe(10);
+    expect(await speedOf(leaderless(1, { startCpuMs: 15_000 }))).toBeUndefined();
+    expect(await speedOf(leaderless(1), { suspect: 'no-convergence' })).toBeUndefined();
+    expect(await speedOf(leaderless(1, { suspect: 'no-convergence' }), { suspect: 'no-convergence' })).toBe(10);
+  });
+
   test('stays normal for a system that signs times or excludes pauses', () => {
     const system = systemNamed('etcd');
     const reasonWith = (more: object) =>
@@ -56,6 +67,20 @@ describe('a search at its pace', () => {
   const plansAt = (pace: Pace, more = {}) =>
     planAtPace({ ...request, ...more }, pace).runs.map((run) => run.plan as RunPlan);
   const slow = { base: trial(1, 12_000), fast: trial(20, 12_000) };
+
+  test('omits the blind faults, also from the faults that combine them', () => {
+    const blind = ['power', 'partition'].map((name) => ({ name, reason: 'why', remedy: 'how' }));
+    const nemesesAt = (base: TrialResult) => plansAt({ base }).map(({ nemesis }) => nemesis);
+    expect(nemesesAt(trial(1, 1000)).join()).toMatch(/power.*skewed-leader/);
+    expect(nemesesAt(trial(1, 1000, { blind })).join()).not.toMatch(/power|partition|skewed-leader/);
+    expect(nemesesAt(trial(1, 1000, { blind }))).toHaveLength(nemesesAt(trial(1, 1000)).length);
+  });
+
+  test('starts fewer runs at once if they need much CPU time under load, or to start', () => {
+    expect(maxRunsAt({ base: trial(1, 1000, { loadCores: 0.5 }) })).toBe(12);
+    expect(maxRunsAt({ base: trial(1, 1000, { loadCores: 3 }) })).toBe(2);
+    expect(maxRunsAt({ base: trial(1, 1000, { loadCores: 0.5, startCpuMs: 30_000 }) })).toBe(2);
+  });
 
   test.each([100, 5000, 60_000])('has time for failovers of %d ms', (failoverMs) => {
     for (const { nemesis, timeLimitMs, system } of plansAt({ base: trial(1, failoverMs) })) {

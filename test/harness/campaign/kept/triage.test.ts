@@ -198,7 +198,7 @@ test('shrinking seeks the kind that is not accepted, and ignores the other', () 
   const { diagnosis } = verdictOf([stale, { kind: 'lost write' }]);
   const sought = soughtIn(diagnosis!, [known(stale)], undefined);
   expect(sought.kind).toBe('lost write');
-  expect(recurrenceIn(verdictOf([stale]).diagnosis, sought)).toBeUndefined();
+  expect(recurrenceIn(verdictOf([stale]), sought)).toBeUndefined();
   expect(soughtIn(diagnosis!, [], undefined).kind).toBe('stale read');
   expect(() => soughtIn(diagnosis!, [], 'lost writes')).toThrow("'lost write'");
 });

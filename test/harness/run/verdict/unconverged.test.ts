@@ -20,7 +20,7 @@ function verdictOn(finalReads: string, guarantees: object) {
   const history = historyOf(eventsOf([...write, ...reads] as never));
   const workload = atReads(workloadNamed('register'), 'eventual');
   const finding = findingRecord(workload.checkers()[0]!.check(history, unlimited));
-  const run = { history, workload, run: { reads: 'eventual' }, observations: { guarantees } };
+  const run = { history, workload, run: { reads: 'eventual' }, observations: { guarantees, incidents: [] } };
   return unlessUnconverged(run as never, [finding])[0]!.verdict;
 }
 

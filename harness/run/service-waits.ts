@@ -1,0 +1,54 @@
+/** The waits between faults for a cluster to serve again. If it never does, the load ends, and the run turns to its recovery. */
+
+import type { NemesisOptions } from '../../nemesis/nemesis.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
+import { defined } from '../support/defined.ts';
+import { nsPerMs } from '../support/time.ts';
+import { lateMs } from './patience.ts';
+import { untilReady } from './readiness.ts';
+import type { RunState } from './run-state.ts';
+
+const minRejoinMs = 5000;
+
+/** How long a node usually needs to be ready again. */
+export const rejoinMsOf = ({ options, openPatience }: RunState): number =>
+  minRejoinMs + 3 * Math.max(options.plan.failoverMs ?? 0, openPatience?.startMs ?? 0);
+
+export function serviceWaits(
+  state: RunState,
+  running: RunningCluster,
+  stop: AbortSignal,
+  endLoad: () => void,
+): Pick<NemesisOptions, 'untilReady' | 'untilServed'> {
+  const { patience, recorder } = state;
+  const { plan, environment } = state.options;
+  const { failoverMs, nodes, system, request } = plan;
+  const wait = { running, health: system.health, nodes, time: environment.time, signal: stop, stopsAtCrash: true };
+
+  async function untilServed(isServed: () => boolean | Promise<boolean>, signal = stop): Promise<void> {
+    const own = defined(patience, 'only a run in real time gives up');
+    using _ = state.waitFor('the cluster to serve after a fault', () => own.leftMs);
+    if ((await own.until(isServed, signal)) || (signal.aborted && own.waitedMs < lateMs)) return;
+    // The wait goes on after the load. Other faults may have been active meanwhile.
+    own.begin(recorder.lastNoteNs / nsPerMs);
+    state.unserved = state.activeClients.failingKinds;
+    if (!signal.aborted) endLoad();
+  }
+  async function isReady(): Promise<boolean> {
+    const { missing } = await untilReady({ ...wait, limitMs: 1000 });
+    if (running.crashes().length > 0 || running.infrastructureError() !== undefined) return true;
+    return missing === undefined && state.activeClients.failingKinds.length === 0;
+  }
+
+  const isPaced = failoverMs !== undefined || request.hasDrawnFaults === true;
+  const untilNodesAreBack =
+    patience?.isOpenEnded && isPaced
+      ? () => untilServed(isReady)
+      : failoverMs === undefined
+        ? undefined
+        : () => untilReady({ ...wait, limitMs: rejoinMsOf(state) });
+  return {
+    untilReady: untilNodesAreBack,
+    untilServed: patience && untilServed,
+  };
+}
