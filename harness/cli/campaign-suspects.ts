@@ -4,11 +4,11 @@ import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { isExclusive } from '../campaign/campaign.ts';
 import { idIn } from '../campaign/finished-run.ts';
-import { faultsIn } from '../campaign/kept/fault-subsets.ts';
 import type { CampaignRecord, CampaignRun } from '../campaign/record.ts';
 import { readRunRecords } from '../campaign/replay/baseline.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
 import { type Sufficient, sufficientFaults } from '../campaign/replay/sufficient-faults.ts';
+import { faultOfAction } from '../diagnosis/fault-episodes.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { type Investigation, lastingKindOf } from '../report/overview/overview.ts';
 import { writeReport } from '../report/write-report.ts';
@@ -51,13 +51,13 @@ export async function investigateSuspects(record: CampaignRecord, options: Optio
   return { ...record, runs, endedAt: now().toISOString() };
 }
 
-/** Undefined if the run had only one kind of fault, or its cluster cannot be started afresh. */
+/** Undefined if the run had no fault, or its cluster cannot be started afresh. */
 async function investigate(directory: string, options: Options): Promise<Investigation | undefined> {
   const { store, jobs, notify } = options;
   const { record, verdict } = (await readRunRecords(directory)) ?? {};
   const schedule = readSchedule(join(directory, files.schedule));
   const planned = plan(schedule.request);
-  if (verdict?.suspect === undefined || faultsIn(schedule).length < 2 || isExclusive(planned)) return undefined;
+  if (verdict?.suspect === undefined || schedule.actions.length === 0 || isExclusive(planned)) return undefined;
   const { kind, proof } = verdict.suspect;
   notify(`replaying the suspect (${kind}) with fewer faults, for up to ${limitMinutes} min; Ctrl-C skips that`);
   const loadNs = record?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
@@ -68,7 +68,8 @@ async function investigate(directory: string, options: Options): Promise<Investi
   const { found, violations } = sufficient;
   for (const run of [...violations, ...(found ? [found.run] : [])]) await writeReport(run.directory);
   const result = describe(sufficient);
-  if (found === undefined) return { result };
+  const own = [...new Set(schedule.actions.map(faultOfAction))];
+  if (found === undefined) return { result, ...(own.length === 1 && { faults: own }) };
   const story = found.run.verdict.doubts?.[0]?.story;
   return { result, faults: [...found.faults], id: idIn(store, found.run.directory), ...(story && { story }) };
 }

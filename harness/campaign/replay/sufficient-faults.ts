@@ -44,7 +44,9 @@ export function candidatesOf({ actions }: Schedule, momentMs = Infinity): Faults
   const singles = [...new Set([...faultsIn({ actions: earlier }).filter((fault) => fault === 'kill'), ...closest])];
   const combined = closest.slice(0, maxCombined);
   const pairs = combined.flatMap((one, at) => combined.slice(at + 1).map((other) => [one, other]));
-  return [[], ...singles.map((fault) => [fault]), ...pairs, ...(combined.length > 2 ? [combined] : [])];
+  const all = [[], ...singles.map((fault) => [fault]), ...pairs, ...(combined.length > 2 ? [combined] : [])];
+  // The run itself has shown that all of them are enough.
+  return all.filter((faults) => !closest.every((fault) => faults.includes(fault)));
 }
 
 function reducedTo(faults: Faults, whole: Schedule, momentMs = Infinity): Schedule {
