@@ -5,8 +5,7 @@
  * First each fault runs alone until the workload has overlapped with it. Then the exclusive faults run, and then all
  * others concurrently, each on its own track. A fault that still lacks evidence is then repeated alone.
  *
- * A fault with a trigger is armed throughout. Time and randomness come from
- * the caller.
+ * A fault with a trigger is armed throughout. Time and randomness come from the caller.
  */
 
 import { waitForLine } from './actions/wait-for-line.ts';

@@ -1,12 +1,14 @@
 /** Finds out during the load what a pass would still lack, so that the run can go on until it has that. */
+
 import assert from 'node:assert';
 import { readHistory } from '../../checkers/history/format.ts';
 import type { History } from '../../checkers/history/history.ts';
+import { walkName } from '../../nemesis/fault-list.ts';
 import { faultWindows } from '../schedule/fault-windows.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { recordOf } from './record-run.ts';
 import type { RunState } from './run-state.ts';
-import { exercised, minOkOverall } from './verdict/coverage.ts';
+import { countOk, exercised, minOkDuringFault, minOkOverall } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
 import { situationChecks } from './verdict/situations.ts';
 
@@ -34,6 +36,23 @@ export function lacksLoadDuring(state: RunState, fault: string): boolean {
   const history = historySoFar(state);
   const windows = faultWindows(history.named, nodes, state.nowNs).filter((window) => window.fault === fault);
   return !exercised({ history, operations: workload.operations }, fault, windows).ok;
+}
+
+/** The kinds of operation that a fault needs to succeed after it, because nothing could during it. */
+export function kindsLackingAfterFaults(state: RunState): string[] {
+  const { activeClients: clients, recorder, nemesis } = state;
+  const maxCount = clients.failingKinds.length > 0 ? maxEvents.forFaults : maxEvents.forSituations;
+  if (makeUpMsOf(state) === 0 || !nemesis?.faults.length || recorder.count > maxCount) return [];
+  const { nodes, workload } = state.options.plan;
+  const { operations } = workload;
+  const history = historySoFar(state);
+  const byFault = Map.groupBy(faultWindows(history.named, nodes, state.nowNs), ({ fault }) => fault);
+  const endsNs = [...byFault]
+    .filter(([fault, windows]) => fault !== walkName && !exercised({ history, operations }, fault, windows).ok)
+    .map(([, windows]) => Math.min(...windows.map(({ toNs }) => toNs)));
+  const afterwards = { fromNs: Math.max(...endsNs), toNs: Infinity };
+  if (endsNs.length === 0) return [];
+  return operations.filter((f) => clients.hasServed(f) && countOk(history, f, [afterwards]) < minOkDuringFault);
 }
 
 /** False if more load would not help, because a kind of operation always fails or is never generated. */

@@ -1,59 +1,73 @@
-/** Statuses and final reads cannot show that a system writes again, so a load that ended in such a stall is resumed. */
+/**
+ * Statuses and final reads cannot show that a system writes again. So the load is resumed after the recovery if it ended
+ * in a stall, or before anything had succeeded after a fault.
+ */
 import { nsPerMs, sleep } from '../support/time.ts';
 import { stagger, until } from '../workloads/generator/combinators.ts';
 import { minAttempts } from './availability/outages.ts';
 import { idleTimeoutOf } from './final-phase.ts';
 import { forLaterPhase } from './load-with-faults.ts';
+import { kindsLackingAfterFaults, makeUpMsOf } from './missing-evidence.ts';
 import type { RunState } from './run-state.ts';
+import type { Streak } from './stalled-operations.ts';
+import { minOkOverall } from './verdict/coverage.ts';
 
 const pollMs = 50;
 
 export async function resumeStalledLoad(state: RunState): Promise<void> {
   const { plan, environment, signal } = state.options;
   const { workload } = plan;
-  const { stalls, nodes } = state.activeClients;
-  const stalled = [...new Set([...stalls.stalled, ...stalls.of(state.unserved ?? [])])].filter(({ f }) =>
-    workload.operations.includes(f),
-  );
   // A user's generator may repeat its values in a second load.
-  if (stalled.length === 0 || workload.isOwn || plan.rate === 0) return;
-  const failuresBefore = new Map(stalled.map((streak) => [streak, streak.failures]));
-  const successesBefore = new Map(stalled.map((streak) => [streak, streak.successesBefore]));
-  const { patienceAfterLoad: patience, nowNs: startNs } = state;
+  if (workload.isOwn || plan.rate === 0) return;
+  const { activeClients: clients, patienceAfterLoad: patience, nowNs: startNs } = state;
+  const lacking = kindsLackingAfterFaults(state);
+  const streaks = new Set([...clients.stalls.stalled, ...clients.stalls.of([...(state.unserved ?? []), ...lacking])]);
+  const stalled = [...streaks].filter(({ f }) => workload.operations.includes(f));
+  if (stalled.length + lacking.length === 0) return;
+
+  const atStart = new Map(stalled.map((streak) => [streak, { ...streak }]));
+  const isUnbroken = (streak: Readonly<Streak>): boolean =>
+    streak.failures > 0 && streak.successesBefore === atStart.get(streak)?.successesBefore;
   const limitMs = idleTimeoutOf(state);
-  const isPatient = stalled.some(({ f }) => state.activeClients.hasServed(f));
-  const elapsedMs = (): number => (state.nowNs - startNs) / nsPerMs;
-  const leftMs = (): number => Math.max(limitMs - elapsedMs(), isPatient ? (patience?.leftMs ?? 0) : 0);
-  using _ = state.waitFor(`${[...new Set(stalled.map(({ f }) => f))].join(' and ')} to succeed again`, leftMs);
-  const generator = stagger(plan.rate, forLaterPhase(workload, workload.load('r', nodes)));
+  const isPatient = stalled.some(({ f }) => clients.hasServed(f));
+  const leftMs = (): number =>
+    Math.max(limitMs - (state.nowNs - startNs) / nsPerMs, isPatient ? (patience?.leftMs ?? 0) : 0);
+  const kinds = new Set([...stalled.map(({ f }) => f), ...lacking]);
+  using _ = state.waitFor(`${[...kinds].join(' and ')} to succeed again`, leftMs);
+
+  const generator = stagger(plan.rate, forLaterPhase(workload, workload.load('r', clients.nodes)));
+  const timed = state.isVirtualTime ? until(startNs + limitMs * nsPerMs, generator) : generator;
   const served = new AbortController();
-  const timed = patience === undefined ? until(startNs + limitMs * nsPerMs, generator) : generator;
-  const load = state.activeClients.work('resumed load', timed, served.signal);
+  const unserved = clients.watch(minOkOverall);
+  const load = clients.work('resumed load', timed, served.signal);
   let waiting = stalled;
   async function watch(): Promise<void> {
     while (waiting.length > 0 && leftMs() > 0 && !signal.aborted) {
       await sleep(environment.time, pollMs, signal);
-      const rest = waiting.filter(
-        (streak) => streak.successesBefore === successesBefore.get(streak) && streak.failures > 0,
-      );
-      if (rest.length < waiting.length) patience?.recovered();
-      waiting = rest;
+      if (!waiting.every(isUnbroken)) patience?.recovered();
+      waiting = waiting.filter(isUnbroken);
     }
+    const endNs = waiting.length > 0 ? 0 : state.nowNs + makeUpMsOf(state) * nsPerMs;
+    while (lacking.some((f) => unserved().has(f)) && state.nowNs < endNs && !signal.aborted)
+      await sleep(environment.time, pollMs, signal);
     served.abort();
   }
   await Promise.all([load, watch()]);
-  const failing = waiting.filter((streak) => streak.failures >= (failuresBefore.get(streak) ?? 0) + minAttempts);
-  const names = [...Map.groupBy(failing, ({ f }) => f)].map(([f, streaks]) =>
-    streaks.some(({ node }) => node === undefined)
-      ? f
-      : `${f} at ${streaks
-          .map(({ node }) => node)
-          .sort()
-          .join(', ')}`,
-  );
+
+  const failing = waiting.filter((streak) => streak.failures >= (atStart.get(streak)?.failures ?? 0) + minAttempts);
   if (failing.length === 0 || signal.aborted) return;
+  const seconds = Math.round((patience?.waitedMs ?? limitMs) / 1000);
   state.observer.report(
     'stalled-operation',
-    `after the faults ended, ${names.sort().join(' and ')} kept failing for ${Math.round((patience?.waitedMs ?? limitMs) / 1000)} s, although the nodes were ready`,
+    `after the faults ended, ${describe(failing)} kept failing for ${seconds} s, although the nodes were ready`,
   );
+}
+
+/** `add at n1, n2 and read`. */
+function describe(streaks: readonly Readonly<Streak>[]): string {
+  const names = [...Map.groupBy(streaks, ({ f }) => f)].map(([f, own]) => {
+    const nodes = own.map(({ node }) => node);
+    return nodes.includes(undefined) ? f : `${f} at ${nodes.sort().join(', ')}`;
+  });
+  return names.sort().join(' and ');
 }

@@ -22,7 +22,7 @@ export function serviceWaits(
 ): Pick<NemesisOptions, 'untilReady' | 'untilServed'> {
   const { patience, recorder } = state;
   const { plan, environment } = state.options;
-  const { failoverMs, nodes, system, request } = plan;
+  const { failoverMs, nodes, system, request, workload } = plan;
   const wait = { running, health: system.health, nodes, time: environment.time, signal: stop, stopsAtCrash: true };
 
   async function untilServed(isServed: () => boolean | Promise<boolean>, signal = stop): Promise<void> {
@@ -32,23 +32,22 @@ export function serviceWaits(
     // The wait goes on after the load. Other faults may have been active meanwhile.
     own.begin(recorder.lastNoteNs / nsPerMs);
     state.unserved = state.activeClients.failingKinds;
-    if (!signal.aborted) endLoad();
+    if (signal.aborted) return;
+    state.observer.note(['the load ended early, because the cluster had stopped serving']);
+    endLoad();
   }
   async function isReady(): Promise<boolean> {
     const { missing } = await untilReady({ ...wait, limitMs: 1000 });
     if (running.crashes().length > 0 || running.infrastructureError() !== undefined) return true;
-    return missing === undefined && state.activeClients.failingKinds.length === 0;
+    // A user's operations may come to fail by design.
+    const mayFail = workload.isOwn === true || workload.object === 'request';
+    return missing === undefined && (mayFail || state.activeClients.failingKinds.length === 0);
   }
 
-  const isPaced = failoverMs !== undefined || request.hasDrawnFaults === true;
-  const untilNodesAreBack =
-    patience?.isOpenEnded && isPaced
-      ? () => untilServed(isReady)
-      : failoverMs === undefined
-        ? undefined
-        : () => untilReady({ ...wait, limitMs: rejoinMsOf(state) });
-  return {
-    untilReady: untilNodesAreBack,
-    untilServed: patience && untilServed,
-  };
+  function nodesReturn(): NemesisOptions['untilReady'] {
+    if (patience?.isOpenEnded && (request.hasDrawnFaults || failoverMs !== undefined))
+      return () => untilServed(isReady);
+    return failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: rejoinMsOf(state) });
+  }
+  return { untilReady: nodesReturn(), untilServed: patience && untilServed };
 }

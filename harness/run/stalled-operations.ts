@@ -4,7 +4,7 @@
 const minCount = 10;
 
 /** A kind of operation, at one node or at all. */
-interface Streak {
+export interface Streak {
   readonly f: string;
   readonly node?: string;
   /** Since the last success. */

@@ -52,7 +52,7 @@ describe('replicas that stay apart after a restart', () => {
     const kept = await faultline('keep latest --name apart --shrink-time 40s');
     expect(kept.stdout, kept.stderr).toMatch(/It shows as no-convergence, and needs kill/);
     const before = await faultline('test');
-    expect([before.code, before.stdout]).toEqual([2, expect.stringContaining('still differed')]);
+    expect([before.code, before.stdout]).toEqual([2, expect.stringMatching(/still\s+differed/)]);
 
     expect((await faultline('keep apart --accept known')).code).toBe(0);
     expect((await faultline('test')).code).toBe(0);

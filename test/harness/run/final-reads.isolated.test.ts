@@ -74,7 +74,7 @@ test('a stall of more than 15 s that readyWithin allows passes with a note', asy
   const { verdict, record } = await stalledRun('40s', 30_000);
   expect(verdict.verdict, verdict.why).toBe('pass');
   expect(runSummary({ run: record, verdict, reportPath: 'report.html' })).toMatch(
-    /^note +the final operations stalled for 2\d s, which the system's readyWithin of 40 s allows$/m,
+    /^note +the final operations stalled for 2\d s$/m,
   );
 });
 

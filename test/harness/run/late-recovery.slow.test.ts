@@ -4,10 +4,10 @@ import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { inBackground } from '../../support/in-background.ts';
 import { shortRun, sluggishProject } from './sluggish.ts';
 
-function runOf(defect: string, { flags = '', lines = [] as string[], env = {} } = {}) {
+function runOf(defect: string, { nemesis = 'kill', flags = '', lines = [] as string[], env = {} } = {}) {
   const { faultline } = sluggishProject(defect, ...lines);
   return inBackground(async () => {
-    const { stdout, stderr } = await faultline(`${shortRun} --nemesis kill --json${flags}`, env);
+    const { stdout, stderr } = await faultline(`${shortRun} --nemesis ${nemesis} --json${flags}`, env);
     if (stdout === '') throw new Error(stderr);
     return JSON.parse(stdout) as RunSummary;
   });
@@ -30,6 +30,11 @@ describe('a system that is only slow', () => {
       expect(notes?.[0]).toMatch(kind === 'no-recovery' ? /needed \d+ s to recover/ : /needed \d+ s to converge/);
     });
   }
+  const run = runOf('unready', { nemesis: 'kill:all', flags: ' --option delay=22000', env: usualWait });
+  test('gets more load if nothing could succeed between its fault and the time limit', async () => {
+    const { verdict, why } = await run();
+    expect(verdict, why).toBe('pass');
+  });
 });
 
 describe('a system that stays broken', () => {

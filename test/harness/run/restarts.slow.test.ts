@@ -51,7 +51,7 @@ async function run(cwd: string, nemesis: string, timeLimit: string) {
   return JSON.parse((await start(args.split(' '), { cwd }).ended).stdout);
 }
 
-const restartNote = expect.stringContaining('n1 was restarted, because it was not ready 5 s after a full disk');
+const restartNote = expect.stringMatching(/n1 was restarted, because it was not ready \d+ s after a full disk/);
 
 test('a node that stops serving at a full disk is restarted, and is a suspect', async () => {
   const { verdict, doubts } = await run(project('none'), 'disk:full=1s+60s', '10s');
