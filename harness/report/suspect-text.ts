@@ -17,7 +17,12 @@ export function doubtLines(verdict: VerdictRecord | undefined): string[] {
   const [first] = verdict?.verdict === 'undecided' ? doubtsOf(verdict) : [];
   if (first === undefined) return [];
   const story = (first.story ?? []).map((line) => `  ${oneLine(line)}`);
-  const settling = settlingLines(first);
+  // Allowing the doubt would not supply the operations that the run lacks after a fault.
+  const unserved = (verdict?.vacuity ?? []).filter(({ ok, kind }) => !ok && kind === 'load-during-fault');
+  const settling = settlingLines(
+    first,
+    unserved.flatMap(({ subject }) => subject ?? []),
+  );
   return [
     `${first.class} (${first.kind}): ${meanings[first.class]}`,
     ...(story.length > 0 ? ['', ...story] : []),

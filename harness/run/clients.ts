@@ -220,7 +220,12 @@ export class Clients {
     if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
     const isPinned = watcher === undefined && this.#options.plan.system.health.servedBy === undefined;
-    this.stalls.record(operation.f, isPinned ? directed.node : undefined, result.type === 'ok');
+    this.stalls.record(
+      operation.f,
+      isPinned ? directed.node : undefined,
+      result.type === 'ok',
+      this.#options.time.nowNs(),
+    );
     if (phase === 'final') this.#countFinal(result);
     increment(this.#watched.active, operation.f);
     if (result.type === 'ok') increment(watched.served, operation.f);

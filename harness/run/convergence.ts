@@ -2,7 +2,6 @@
 
 import type { Value } from '../../checkers/history/operation.ts';
 import { brief } from '../../system-under-test/contract/json.ts';
-import { formatList } from '../diagnosis/grammar.ts';
 import { defined } from '../support/defined.ts';
 import { count, counted } from '../support/format.ts';
 import { sleep } from '../support/time.ts';
@@ -10,7 +9,7 @@ import { insist } from '../workloads/generator/combinators.ts';
 import { observed } from '../workloads/generator/observed.ts';
 import type { Patience } from './patience.ts';
 import type { RunState } from './run-state.ts';
-import { stateOf } from './verdict/unconverged.ts';
+import { stateOf } from './verdict/disputed-keys.ts';
 
 const roundGapMs = 500;
 
@@ -63,12 +62,10 @@ export async function untilConverged(
     state.observer.convergenceMs = Math.round(patience.waitedMs);
     return;
   }
-  const sides = [...Map.groupBy(replicasOf(first), ([, read]) => read).values()];
-  const [fewest = []] = sides.sort((a, b) => a.length - b.length);
-  const odd = formatList(fewest.map(([node]) => node));
+  const [one, other] = Array.from(Map.groupBy(replicasOf(first), ([, read]) => read).values(), ([side]) => side?.[0]);
   state.observer.report(
     'unconverged',
     `the replicas still differed ${Math.round(patience.waitedMs / 1000)} s after the faults ended; ` +
-      `${count(apart.length)} of ${counted(keys.length, 'key')} stayed apart, such as ${brief(first)}, at ${odd}`,
+      `${count(apart.length)} of ${counted(keys.length, 'key')} stayed apart, such as ${brief(first)} on ${one} and ${other}`,
   );
 }

@@ -109,7 +109,7 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
   const inSeconds = (fixedMs: number, takenMs: number): number => Math.round((patience ? takenMs : fixedMs) / 1000);
   const waitedMs = state.openPatience?.waitedMs ?? 0;
-  const waited = waitedMs > 2 * idleMs ? `, ${Math.round(waitedMs / 1000)} s after the faults ended` : '';
+  const waited = waitedMs > 2 * idleMs ? `, the last of a wait of ${Math.round(waitedMs / 1000)} s` : '';
   if (late.signal.aborted)
     observer.report(
       'final-timeout',

@@ -42,6 +42,7 @@ export class Patience {
   #startLimitMs: number;
   #beganMs = 0;
   #improvedMs = 0;
+  #outageBeganMs = 0;
 
   constructor(plan: RunPlan, time: Time, startMs: number) {
     this.isOpenEnded = plan.system.health.progress?.withinMs === undefined;
@@ -65,15 +66,21 @@ export class Patience {
     return endMs - nowMs(this.#time);
   }
 
-  /** Since the faults were healed. */
+  /** How long the system has had since its faults were healed. */
   get waitedMs(): number {
-    return nowMs(this.#time) - this.#beganMs;
+    return nowMs(this.#time) - this.#outageBeganMs;
   }
 
   /** The faults were healed at this time. */
   begin(atMs = nowMs(this.#time)): void {
     this.#beganMs = Math.max(this.#beganMs, atMs);
     this.#improvedMs = Math.max(this.#improvedMs, atMs);
+    this.#outageBeganMs = this.#beganMs;
+  }
+
+  /** The system has already been failing since then, without a fault. That counts as its time, but not against it. */
+  backdate(atMs: number): void {
+    this.#outageBeganMs = Math.min(this.#outageBeganMs, atMs);
   }
 
   /** After the load of a system with a bound: waits for exactly this long from now. */

@@ -18,6 +18,7 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const { environment, plan } = state.options;
   if (progressBound !== undefined) patience?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
   else if (unserved === undefined) patience?.begin();
+  patience?.backdate(Math.max(state.recorder.lastNoteNs, state.activeClients.stalls.failingSinceNs) / nsPerMs);
   const wait = { stopsAtCrash, onRequest: state.observeStatus };
   const limitMs =
     progressBound?.withinMs ?? (openPatience ? minLimitMs : readyTimeoutMs(plan.system, plan.environment));

@@ -11,6 +11,8 @@ export interface Streak {
   failures: number;
   /** All successes of the run before the first of these failures. */
   successesBefore: number;
+  /** When the first of them ended. */
+  sinceNs: number;
 }
 
 export class StalledOperations {
@@ -20,24 +22,32 @@ export class StalledOperations {
   #successes = 0;
 
   /** `node` is undefined if clients search for the node that serves them. */
-  record(f: string, node: string | undefined, isOk: boolean): void {
-    this.#extend(f, { f }, isOk);
+  record(f: string, node: string | undefined, isOk: boolean, nowNs = 0): void {
+    this.#extend(f, { f }, isOk, nowNs);
     if (node !== undefined) {
       const key = `${f} ${node}`;
       if (!isOk && !this.#streaks.has(key)) this.#notServedEverywhere.add(f);
-      this.#extend(key, { f, node }, isOk);
+      this.#extend(key, { f, node }, isOk, nowNs);
     }
     if (isOk) this.#successes++;
   }
 
-  #extend(key: string, subject: Pick<Streak, 'f' | 'node'>, isOk: boolean): void {
+  #extend(key: string, subject: Pick<Streak, 'f' | 'node'>, isOk: boolean, nowNs: number): void {
     let streak = this.#streaks.get(key);
     if (streak === undefined) {
-      streak = { ...subject, failures: 0, successesBefore: 0 };
+      streak = { ...subject, failures: 0, successesBefore: 0, sinceNs: 0 };
       this.#streaks.set(key, streak);
     }
-    if (streak.failures === 0) streak.successesBefore = this.#successes;
+    if (streak.failures === 0) Object.assign(streak, { successesBefore: this.#successes, sinceNs: nowNs });
     streak.failures = isOk ? 0 : streak.failures + 1;
+  }
+
+  /** Since when something has failed that may be expected to work. Infinite if nothing fails. */
+  get failingSinceNs(): number {
+    const failing = [...this.#streaks.values()].filter(
+      ({ f, node, failures }) => failures > 0 && (node === undefined || !this.#notServedEverywhere.has(f)),
+    );
+    return Math.min(...failing.map(({ sinceNs }) => sinceNs));
   }
 
   /** The streaks of these kinds of operation, however short. */

@@ -65,11 +65,14 @@ const overlapRemark = 'An outage counts for the faults that were active, even if
 const cutShort = (runs: readonly Availability[]): string =>
   `">": the fault or the load ended first. ${failoverAdvice(runs)}`;
 
-function remarksOn({ recoveryMs, withinMs, faults }: Availability): string[] {
+function remarksOn({ recoveryMs, lateRecoveryMs, withinMs, faults }: Availability): string[] {
   const unserved = faults.filter(({ fault, healthyMs }) => fault !== 'none' && healthyMs === 0).length;
   return [
     ...(withinMs === undefined ? [] : [`The declared bound is ${withinMs / 1000} s.`]),
-    ...(recoveryMs === undefined ? [] : [`All nodes had recovered ${formatMs(recoveryMs)} after the load.`]),
+    // A note has the time of a late recovery, which the statuses may not show.
+    ...(recoveryMs === undefined || lateRecoveryMs !== undefined
+      ? []
+      : [`All nodes had recovered ${formatMs(recoveryMs)} after the load.`]),
     ...(unserved === 0 ? [] : [`${counted(unserved, 'fault')} left too few nodes that were known to be healthy.`]),
   ];
 }

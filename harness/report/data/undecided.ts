@@ -27,6 +27,8 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ kind, cause }) => cause === 'errors' || cause === 'no effect' || blocking.includes(kind)))
     advice.delete(longer());
+  if (verdict?.vacuity.some(({ kind, weak }) => kind === 'recovered' && weak) && advice.delete(longer()))
+    advice.add("The system stopped before the run had tested enough. List the fault that stops it in 'excludeFaults'.");
   if (unmet.some(({ kind }) => kind === 'progress')) advice.delete(outageAdvice(availability));
   return {
     missing: [...unmet.map(({ what }) => what), ...undecided.map(({ checker, why }) => `${checker}: ${why}`)],

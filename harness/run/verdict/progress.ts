@@ -8,22 +8,22 @@ import type { Availability } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn, type NodeSighting, nodeByOperation, type Observations } from '../../store/observations.ts';
 import { setting } from '../../support/settings.ts';
-import { nsPerMs, nsPerSecond } from '../../support/time.ts';
+import { nsPerMs } from '../../support/time.ts';
 import { Attempts } from '../availability/attempts.ts';
 import { keyOutages } from '../availability/key-outages.ts';
-import { lastingFailure } from '../availability/lasting-failure.ts';
 import { availabilityByFault, joined, leaderChangesIn, toMs } from '../availability/measure.ts';
 import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts';
 import { failoverSeconds, groupsIn, type Requirement } from '../availability/needs.ts';
-import { describeOutage, minAttempts } from '../availability/outages.ts';
+import { describeOutage } from '../availability/outages.ts';
 import { type Interval, lengthOf, type Period, type PeriodInput, periodsOf } from '../availability/periods.ts';
 import { type ProgressFailure, stalled } from '../progress-test.ts';
+import { boundAfterLoad } from './bound-after-load.ts';
 import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';
-import { lostTimeIn } from './host-load.ts';
 import { stuckLock } from './leases.ts';
-import { phaseOf, type RecordedRun, requestTimeoutOf } from './recorded-run.ts';
+import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceIn } from './replicas.ts';
+import { overloadDuring, type Suspicion } from './suspicion.ts';
 import { makesProgress } from './witnesses.ts';
 
 export interface ProgressResult {
@@ -40,24 +40,18 @@ export interface ProgressResult {
   readonly notes: readonly string[];
 }
 
-/** A missed bound, and the reason that it is no violation, if any. */
-interface Suspicion {
-  readonly failure: ProgressFailure;
-  readonly doubt?: { readonly cause: 'busy' | 'unproven' | 'no bound'; readonly what: string } | undefined;
-}
-
 export function checkProgress(
   recordedRun: RecordedRun,
   facts: RunFacts,
   windows: readonly FaultWindow[],
 ): ProgressResult {
   const { observations } = recordedRun;
-  const { availability, missed = [], notes = [] } = measure(recordedRun, facts, windows) ?? {};
+  const { availability, missed = [], notes = [], lastPeriod } = measure(recordedRun, facts, windows) ?? {};
   const suspicions = [
     ...unexpiredLease(recordedRun, facts),
     ...missed.map((outage) => suspicionOf(outage, recordedRun, facts)),
     ...afterFaults(recordedRun),
-    ...stillFailing(recordedRun),
+    ...boundAfterLoad(recordedRun, lastPeriod),
   ];
   const failure = suspicions.find(({ doubt }) => doubt === undefined)?.failure;
   if (failure !== undefined)
@@ -98,22 +92,6 @@ export function checkProgress(
   const isRecoveryDelayed =
     slowRecovery(recordedRun)?.doubt?.cause === 'busy' && !incidentIn(observations, 'stayed-down', 'final-timeout');
   return { availability, checkers: [], checks, isRecoveryDelayed, notes: [] };
-}
-
-/** Nodes that hardly run miss their heartbeats and start over, so their work does not add up. */
-const starvedShare = 2 / 3;
-
-/** An overload explains a delay only if the bound would have held without the time that was lost. */
-function overloadDuring(
-  delay: Interval,
-  nodes: readonly string[],
-  { host, guarantees }: Observations,
-): Suspicion['doubt'] {
-  if (host === undefined || guarantees.progress === undefined) return undefined;
-  const { ms, cause } = lostTimeIn(host, delay, nodes);
-  const delayMs = lengthOf(delay) / nsPerMs;
-  const isExplained = ms > 0 && (delayMs - ms <= guarantees.progress.withinMs || ms >= starvedShare * delayMs);
-  return isExplained ? { cause: 'busy', what: `${cause} for ${(ms / 1000).toFixed(2)} s of that time` } : undefined;
 }
 
 /** On a real network, the node's connections would have failed during the cut. */
@@ -191,26 +169,6 @@ function afterFaults(recordedRun: RecordedRun): Suspicion[] {
   return failure === undefined ? [] : [{ failure }];
 }
 
-/** In real time, the operations after the load go on until the bound has passed. Those of a user may fail by design. */
-function stillFailing({ history, run, observations, workload, schedule }: RecordedRun): Suspicion[] {
-  const { guarantees, isVirtualTime, recoveredNs, crashes } = observations;
-  const { withinMs, isDeclared, hasShortTimeout } = guarantees.progress ?? {};
-  const healedNs = phaseOf(run, 'recover')?.fromNs;
-  const isExempt = isVirtualTime || hasShortTimeout || workload.isOwn || run.servedBy !== undefined;
-  const hasRecovered = recoveredNs !== undefined && crashes.length === 0 && schedule?.actions.length;
-  if (withinMs === undefined || healedNs === undefined || !isDeclared || isExempt || !hasRecovered) return [];
-  const { subject, attempts = [] } = lastingFailure(history, healedNs, withinMs * nsPerMs) ?? {};
-  const last = attempts.at(-1);
-  if (last === undefined) return [];
-  const outage = { fromNs: healedNs, toNs: history.invokedNs[last] ?? healedNs };
-  const seconds = (lengthOf(outage) / nsPerSecond).toFixed(1);
-  const why = `${subject} still failed ${seconds} s after the faults ended; the bound is ${withinMs / 1000} s`;
-  const operations = attempts.slice(-minAttempts).map((op) => history.index(op));
-  return [
-    { failure: { problem: 'no recovery', why, operations }, doubt: overloadDuring(outage, run.nodes, observations) },
-  ];
-}
-
 function slowRecovery({ run, observations }: RecordedRun): Suspicion | undefined {
   const slow = incidentIn(observations, 'slow-recovery');
   // A divergence or a crash may end the wait early, and is the better explanation.
@@ -263,6 +221,7 @@ function assumptionsOf({ missed, lock }: ProgressFailure, { host }: Observations
 interface Measurement {
   readonly availability: Availability;
   readonly missed?: readonly MissedBound[];
+  readonly lastPeriod?: Period | undefined;
   readonly notes?: readonly string[];
 }
 
@@ -284,7 +243,10 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
     ...(bound && { withinMs: bound.withinMs }),
     faults: availabilityByFault(attempts, periods, leaders),
     okDuringFaults: countOk(history, undefined, windows),
-    ...(recover && hasFaults && recoveredNs !== undefined && { recoveryMs: toMs(recoveredNs - recover.fromNs) }),
+    ...(recover &&
+      hasFaults &&
+      recoveredNs !== undefined &&
+      whyNotRecovered(observations) === undefined && { recoveryMs: toMs(recoveredNs - recover.fromNs) }),
     ...(lateRecoveryMs !== undefined && { lateRecoveryMs }),
     ...(convergenceMs !== undefined && { convergenceMs }),
     ...(leaders.length > 0 && { leaderChanges: leaderChangesIn(leaders).length }),
@@ -304,6 +266,7 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
   const isTestedLater = observations.minorityTest?.minority !== undefined;
   return {
     availability,
+    lastPeriod: periods.at(-1),
     missed: [
       ...missedBounds(attempts, periods, rules),
       ...(workload.isOwn ? [] : keyOutages(attempts, periods, rules)),

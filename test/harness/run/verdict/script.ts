@@ -3,6 +3,7 @@
  * as `2..12`. Words with `=` are fields.
  *
  *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings; also situations=true, lease= and allow=
+ *                                        end= is the end of the load, and recovered= the time at which all statuses were back
  *                                        old=true omits what earlier releases did not record about exits
  *     0..5 write ok                      an operation every 0.1 s; also fail and info; took=, every=, at=, key=, result=
  *                                        from= is the condition of a cas, and owner= asks for a lease of 1 s
@@ -139,6 +140,8 @@ export function evidenceOf(script: string): RecordedRun {
     lease,
     old,
     allow,
+    end,
+    recovered,
   } = run[0]?.fields ?? {};
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const events = eventsOf(Object.values(operations).flatMap((same) => same ?? []));
@@ -160,6 +163,7 @@ export function evidenceOf(script: string): RecordedRun {
     ),
     notes: [],
     ...(lease && { recoveredNs: events.at(-1)!.time }),
+    ...(recovered && { recoveredNs: ns(recovered) }),
     crashes: crash.map(({ from, words: [node, ...log], fields: { free } }) => ({
       node: node!,
       atNs: ns(from),
@@ -189,7 +193,7 @@ export function evidenceOf(script: string): RecordedRun {
       samples: host.flatMap((line) => hostSamplesOf(line, nodes)),
     },
   };
-  const phases = [{ name: 'load', startNs: 0, endNs: events.at(-1)!.time }];
+  const phases = [{ name: 'load', startNs: 0, endNs: end === undefined ? events.at(-1)!.time : ns(end) }];
   const actions = fault.map(
     ({ from, to, words: [kind, node], fields: { grace } }) =>
       ({ kind, node, atMs: 1000 * from, untilMs: 1000 * to, graceMs: grace && 1000 * grace }) as Action,

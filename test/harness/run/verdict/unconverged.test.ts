@@ -39,3 +39,31 @@ test.each([
   expect(verdictOn(reads, {})).toBe(withoutBound);
   expect(verdictOn(reads, { progress: { withinMs: 5000 } })).toBe(withBound);
 });
+
+/** The verdicts that are left after a long wait for replicas that stayed apart. */
+function afterWaiting(name: string, f: string, finalReads: unknown[]) {
+  const writes = [1, 2].flatMap((value) => ['invoke', 'ok'].map((type) => [0, type, f, { key: 'x', value }]));
+  const reads = finalReads.flatMap((value, at) => {
+    const fields = { key: 'x', node: `n${at + 1}`, phase: 'final' };
+    return [
+      [1, 'invoke', 'read', fields],
+      [1, 'ok', 'read', { ...fields, value }],
+    ];
+  });
+  const history = historyOf(eventsOf([...writes, ...reads] as never));
+  const workload = atReads(workloadNamed(name), 'eventual');
+  const finding = findingRecord(workload.checkers()[0]!.check(history, unlimited));
+  const observations = { guarantees: {}, incidents: [{ kind: 'unconverged', what: 'apart' }] };
+  const run = { history, workload, run: { reads: 'eventual' }, observations };
+  return unlessUnconverged(run as never, [finding]).map(({ verdict }) => verdict);
+}
+
+test.each([
+  ['set', 'add', [[1], [2]], []],
+  ['set', 'add', [[1], []], ['violation']],
+  ['register', 'write', [1, 2], []],
+  ['register', 'write', [1, null], ['violation']],
+  ['counter', 'add', [1, 2], []],
+])('in %s, after two calls of %s, replicas with %j leave %j', (name, f, finalReads, expected) => {
+  expect(afterWaiting(name, f, finalReads)).toEqual(expected);
+});
