@@ -91,19 +91,20 @@ function analysisOf(
   }
 }
 
-/** Also tells what a power loss just before it has discarded, if the defaults of ext4 would have kept that. */
+/** Also reports what a power loss just before it has discarded, if the defaults of ext4 would have kept that. */
 function explainSuspect(
-  { options, isVirtualTime, openPatience }: RunState,
+  { options, isVirtualTime, extensibleTimeout }: RunState,
   [first, ...others]: readonly [Doubt, ...Doubt[]],
-  { story: told, proof }: ReturnType<typeof suspectStory>,
+  { story: events, proof }: ReturnType<typeof suspectStory>,
 ): Pick<VerdictRecord, 'doubts' | 'suspect'> {
   const losses = (options.violationRecorder?.powerLosses ?? []).filter(({ atNs }) => atNs <= (proof?.toNs ?? 0));
   const loss = losses.findLast(({ weakerThanExt4 }) => weakerThanExt4 !== undefined);
   const ofLoss = loss && { atNs: loss.atNs, text: `${loss.node} loses ${loss.weakerThanExt4}` };
-  const story = [...told, ...(ofLoss ? [ofLoss] : [])].sort((a, b) => a.atNs - b.atNs);
+  const story = [...events, ...(ofLoss ? [ofLoss] : [])].sort((a, b) => a.atNs - b.atNs);
   const { kind, what: headline } = first;
   const isReplayable = doubtRules[kind].isLasting && !isVirtualTime;
-  const bound = isReplayable && openPatience && { boundSeconds: Math.ceil(openPatience.generousBoundMs / 1000) };
+  const bound = isReplayable &&
+    extensibleTimeout && { boundSeconds: Math.ceil(extensibleTimeout.generousBoundMs / 1000) };
   return {
     doubts: [{ ...first, ...(story.length > 0 && { story: formatStory(story) }), ...bound }, ...others],
     ...(isReplayable && { suspect: { kind, headline, story, messages: [headline], ...(proof && { proof }) } }),

@@ -7,7 +7,7 @@ import { count, counted } from '../support/format.ts';
 import { sleep } from '../support/time.ts';
 import { insist } from '../workloads/generator/combinators.ts';
 import { observed } from '../workloads/generator/observed.ts';
-import type { Patience } from './patience.ts';
+import type { RecoveryTimeout } from './recovery-timeout.ts';
 import type { RunState } from './run-state.ts';
 import { stateOf } from './verdict/disputed-keys.ts';
 
@@ -19,14 +19,14 @@ type Replicas = Map<string, string>;
 /** Its reads are not recorded, since the checkers hold each final read to be current. */
 export async function untilConverged(
   state: RunState,
-  patience: Patience,
+  recoveryTimeout: RecoveryTimeout,
   nodes: readonly string[],
   keys: readonly Value[],
 ): Promise<void> {
   const { plan, environment, signal } = state.options;
   const f = plan.workload.operations.includes('get') ? 'get' : 'read';
-  patience.forgetStartLimit();
-  using _ = state.waitFor('the replicas to converge', () => patience.leftMs);
+  recoveryTimeout.forgetStartLimit();
+  using _ = state.waitFor('the replicas to converge', () => recoveryTimeout.leftMs);
   const seen = new Map(keys.map((key): [Value, Replicas] => [key, new Map()]));
   const replicasOf = (key: Value): Replicas => defined(seen.get(key), 'only the given keys are read');
   const isDisputed = (key: Value): boolean => new Set(replicasOf(key).values()).size > 1;
@@ -38,9 +38,9 @@ export async function untilConverged(
       const { key = null, node = '' } = operation;
       if (type === 'ok' && replicasOf(key).get(node) !== stateOf(value)) {
         replicasOf(key).set(node, stateOf(value));
-        patience.improved();
+        recoveryTimeout.improved();
       }
-      if (patience.leftMs <= 0) over.abort();
+      if (recoveryTimeout.leftMs <= 0) over.abort();
     });
     await state.activeClients.probe(generator, over.signal);
   }
@@ -51,7 +51,7 @@ export async function untilConverged(
     if (round > 0) await sleep(environment.time, roundGapMs, signal);
     const unread = open.filter((key) => replicasOf(key).size < nodes.length);
     await readAll(open);
-    if (round > 0 && unread.some((key) => replicasOf(key).size === nodes.length)) patience.recovered();
+    if (round > 0 && unread.some((key) => replicasOf(key).size === nodes.length)) recoveryTimeout.recovered();
     hasDiffered ||= open.some(isDisputed);
     open = open.filter((key) => isDisputed(key) || replicasOf(key).size < nodes.length);
   }
@@ -59,13 +59,13 @@ export async function untilConverged(
   if (signal.aborted || !hasDiffered) return;
   const [first] = apart;
   if (first === undefined) {
-    state.observer.convergenceMs = Math.round(patience.waitedMs);
+    state.observer.convergenceMs = Math.round(recoveryTimeout.waitedMs);
     return;
   }
   const [one, other] = Array.from(Map.groupBy(replicasOf(first), ([, read]) => read).values(), ([side]) => side?.[0]);
   state.observer.report(
     'unconverged',
-    `the replicas still differed ${Math.round(patience.waitedMs / 1000)} s after the faults ended; ` +
+    `the replicas still differed ${Math.round(recoveryTimeout.waitedMs / 1000)} s after the faults ended; ` +
       `${count(apart.length)} of ${counted(keys.length, 'key')} stayed apart, such as ${brief(first)} on ${one} and ${other}`,
   );
 }

@@ -30,16 +30,16 @@ const minLastChanceMs = 5000;
 const minRecoveryMs = 2000;
 
 /** A node may report that it is ready before it serves again. */
-export function idleTimeoutOf({ options: { plan }, openPatience }: RunState): number {
-  if (openPatience !== undefined && openPatience.leftMs <= 0)
+export function idleTimeoutOf({ options: { plan }, extensibleTimeout }: RunState): number {
+  if (extensibleTimeout !== undefined && extensibleTimeout.leftMs <= 0)
     return Math.max(minLastChanceMs, 3 * plan.workload.timeoutMs);
   return Math.max(minFinalIdleTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
 }
 
 /** Lets the reads that keep failing wait for the system, and notices when it serves them again. */
-function patiently(state: RunState, generator: Generator): Generator {
-  const { patienceAfterLoad: patience, activeClients: clients } = state;
-  if (patience === undefined || !mayStillRecover(state)) return generator;
+function withRecoveryTimeout(state: RunState, generator: Generator): Generator {
+  const { timeoutAfterLoad: recoveryTimeout, activeClients: clients } = state;
+  if (recoveryTimeout === undefined || !mayStillRecover(state)) return generator;
   const { workload } = state.options.plan;
   const failingSinceMs = new Map<string, number>();
   function onCompleted({ operation: { f, key = null, node = '' }, type }: Completed): void {
@@ -48,10 +48,10 @@ function patiently(state: RunState, generator: Generator): Generator {
     const sinceMs = failingSinceMs.get(identity) ?? nowMs;
     if (type === 'ok') failingSinceMs.delete(identity);
     else failingSinceMs.set(identity, sinceMs);
-    if (type === 'ok' && nowMs - sinceMs >= minRecoveryMs) patience?.recovered();
+    if (type === 'ok' && nowMs - sinceMs >= minRecoveryMs) recoveryTimeout?.recovered();
   }
   const isAwaited = ({ f }: ClientOperation): boolean =>
-    patience.leftMs > 0 && clients.hasServed(f) && finalRequirement(workload, f) !== 'none';
+    recoveryTimeout.leftMs > 0 && clients.hasServed(f) && finalRequirement(workload, f) !== 'none';
   return observed(generator, onCompleted, { isAwaited });
 }
 
@@ -76,10 +76,11 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   const keys = plan.workload.finalSample ? state.keys.sample(randomFrom(plan.seed, 'final sample')) : state.keys.all;
   const nodes = clients.nodes.filter((node) => !lost.includes(node));
   if (lost.length > 0) clients.avoided = lost;
-  const patience = mayStillRecover(state) ? state.patienceAfterLoad : undefined;
+  const recoveryTimeout = mayStillRecover(state) ? state.timeoutAfterLoad : undefined;
   const hasServed = plan.workload.operations.every((f) => clients.hasServed(f));
   const mayDiffer = hasWeakChecks(plan.workload, plan.system.reads) && nodes.length > 1;
-  if (patience?.isOpenEnded && mayDiffer && hasServed) await untilConverged(state, patience, nodes, keys);
+  if (recoveryTimeout?.isExtensible && mayDiffer && hasServed)
+    await untilConverged(state, recoveryTimeout, nodes, keys);
   state.phase('final');
   const idleTimeoutMs = idleTimeoutOf(state);
   const limitMs = Math.max(finalLimitMs, idleTimeoutMs) + (finalDeadlineMs ?? 0);
@@ -91,7 +92,7 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   let timer = scheduleCheck(idleTimeoutMs);
   function leftMs(): number {
     const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
-    return Math.max(Math.min(idleTimeoutMs - idleMs, remainingMs()), hasServed ? (patience?.leftMs ?? 0) : 0);
+    return Math.max(Math.min(idleTimeoutMs - idleMs, remainingMs()), hasServed ? (recoveryTimeout?.leftMs ?? 0) : 0);
   }
   function checkDeadline(): void {
     if (leftMs() > 0) timer = scheduleCheck(leftMs());
@@ -99,7 +100,7 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   }
   using _ = state.waitFor('the final operations', leftMs);
   const generator = forLaterPhase(plan.workload, plan.workload.final(nodes, keys));
-  await clients.work('final', patiently(state, generator), late.signal);
+  await clients.work('final', withRecoveryTimeout(state, generator), late.signal);
   timer.cancel();
   // The state of an application is read by its invariants, and a lock has none that lasts.
   if (state.invariants === undefined && !plan.workload.finalIsLoad) observer.note(state.keys.notes());
@@ -107,8 +108,9 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
     observer.note([`the final operations omit ${lost.join(', ')}, which did not recover from damaged files`]);
   const stallMs = recorder.longestStallNs / nsPerMs;
   const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
-  const inSeconds = (fixedMs: number, takenMs: number): number => Math.round((patience ? takenMs : fixedMs) / 1000);
-  const waitedMs = state.openPatience?.waitedMs ?? 0;
+  const inSeconds = (fixedMs: number, takenMs: number): number =>
+    Math.round((recoveryTimeout ? takenMs : fixedMs) / 1000);
+  const waitedMs = state.extensibleTimeout?.waitedMs ?? 0;
   const waited = waitedMs > 2 * idleMs ? `, the last of a wait of ${Math.round(waitedMs / 1000)} s` : '';
   if (late.signal.aborted)
     observer.report(

@@ -14,15 +14,15 @@ import { lostTimeIn } from './verdict/host-load.ts';
 export async function recover(state: RunState, started: StartedSystem): Promise<void> {
   state.phase('recover');
   const { stopsAtCrash, observer, progressBound, nowNs: fromNs } = state;
-  const { patience, openPatience, unserved } = state;
+  const { recoveryTimeout, extensibleTimeout, unserved } = state;
   const { environment, plan } = state.options;
-  if (progressBound !== undefined) patience?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
-  else if (unserved === undefined) patience?.begin();
-  patience?.backdate(Math.max(state.recorder.lastNoteNs, state.activeClients.stalls.failingSinceNs) / nsPerMs);
+  if (progressBound !== undefined) recoveryTimeout?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
+  else if (unserved === undefined) recoveryTimeout?.begin();
+  recoveryTimeout?.backdate(Math.max(state.recorder.lastNoteNs, state.activeClients.stalls.failingSinceNs) / nsPerMs);
   const wait = { stopsAtCrash, onRequest: state.observeStatus };
   const limitMs =
-    progressBound?.withinMs ?? (openPatience ? minLimitMs : readyTimeoutMs(plan.system, plan.environment));
-  using _ = state.waitFor('the nodes to recover', openPatience ? () => openPatience.leftMs : limitMs);
+    progressBound?.withinMs ?? (extensibleTimeout ? minLimitMs : readyTimeoutMs(plan.system, plan.environment));
+  using _ = state.waitFor('the nodes to recover', extensibleTimeout ? () => extensibleTimeout.leftMs : limitMs);
   // Most systems recover before this, and so are spared the scans of all processes.
   const watch =
     (progressBound ?? environment.isVirtualTime)
@@ -38,7 +38,7 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const healErrors = state.nemesis?.healing.troubles ?? [];
   if (healErrors.length > 0) observer.report('heal-failed', `healing failed: ${healErrors.join('; ')}`);
   else if (missing === undefined) observer.recoveredNs = state.nowNs;
-  if (missing === undefined && state.nowNs - fromNs > usualRecoveryMs * nsPerMs) patience?.recovered();
+  if (missing === undefined && state.nowNs - fromNs > usualRecoveryMs * nsPerMs) recoveryTimeout?.recovered();
   // Without a bound, it is enough that the nodes recovered in the time that they really had.
   const isSlow = (progressBound === undefined ? missing : first.missing) !== undefined;
   if (isSlow && !observer.has('heal-failed')) {
@@ -62,8 +62,8 @@ const proofMsOf = ({ timeoutMs, attempts }: Workload): number => (minAttempts + 
 
 /** It is an improvement if another node responds, or if all do and the last replica of a group advances. */
 function whileImproving(state: RunState, running: RunningCluster): WaitOptions['goesOn'] {
-  const { openPatience: patience, nowNs: fromNs } = state;
-  if (patience === undefined) return undefined;
+  const { extensibleTimeout: recoveryTimeout, nowNs: fromNs } = state;
+  if (recoveryTimeout === undefined) return undefined;
   const { system, environment } = state.options.plan;
   let best: { readonly responding: number; readonly applied: number } | undefined;
   return (statuses) => {
@@ -74,12 +74,12 @@ function whileImproving(state: RunState, running: RunningCluster): WaitOptions['
     best ??= now;
     if (now.responding > best.responding || now.applied > best.applied) {
       best = now;
-      patience.improved();
+      recoveryTimeout.improved();
     }
     // A crashed node stays down, but the others still get the time to start.
     const hasCrashed = running.crashes().length > 0;
     if (hasCrashed) return state.nowNs - fromNs < readyTimeoutMs(system, environment) * nsPerMs;
-    return patience.leftMs > 0;
+    return recoveryTimeout.leftMs > 0;
   };
 }
 

@@ -19,7 +19,7 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   const { workload } = plan;
   // A user's generator may repeat its values in a second load.
   if (workload.isOwn || plan.rate === 0) return;
-  const { activeClients: clients, patienceAfterLoad: patience, nowNs: startNs } = state;
+  const { activeClients: clients, timeoutAfterLoad: recoveryTimeout, nowNs: startNs } = state;
   const lacking = kindsLackingAfterFaults(state);
   const streaks = new Set([...clients.stalls.stalled, ...clients.stalls.of([...(state.unserved ?? []), ...lacking])]);
   const stalled = [...streaks].filter(({ f }) => workload.operations.includes(f));
@@ -29,9 +29,9 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   const isUnbroken = (streak: Readonly<Streak>): boolean =>
     streak.failures > 0 && streak.successesBefore === atStart.get(streak)?.successesBefore;
   const limitMs = idleTimeoutOf(state);
-  const isPatient = stalled.some(({ f }) => clients.hasServed(f));
+  const mayRecover = stalled.some(({ f }) => clients.hasServed(f));
   const leftMs = (): number =>
-    Math.max(limitMs - (state.nowNs - startNs) / nsPerMs, isPatient ? (patience?.leftMs ?? 0) : 0);
+    Math.max(limitMs - (state.nowNs - startNs) / nsPerMs, mayRecover ? (recoveryTimeout?.leftMs ?? 0) : 0);
   const kinds = new Set([...stalled.map(({ f }) => f), ...lacking]);
   using _ = state.waitFor(`${[...kinds].join(' and ')} to succeed again`, leftMs);
 
@@ -44,7 +44,7 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   async function watch(): Promise<void> {
     while (waiting.length > 0 && leftMs() > 0 && !signal.aborted) {
       await sleep(environment.time, pollMs, signal);
-      if (!waiting.every(isUnbroken)) patience?.recovered();
+      if (!waiting.every(isUnbroken)) recoveryTimeout?.recovered();
       waiting = waiting.filter(isUnbroken);
     }
     const endNs = waiting.length > 0 ? 0 : state.nowNs + makeUpMsOf(state) * nsPerMs;
@@ -56,7 +56,7 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
 
   const failing = waiting.filter((streak) => streak.failures >= (atStart.get(streak)?.failures ?? 0) + minAttempts);
   if (failing.length === 0 || signal.aborted) return;
-  const seconds = Math.round((patience?.waitedMs ?? limitMs) / 1000);
+  const seconds = Math.round((recoveryTimeout?.waitedMs ?? limitMs) / 1000);
   state.observer.report(
     'stalled-operation',
     `after the faults ended, ${describe(failing)} kept failing for ${seconds} s, although the nodes were ready`,

@@ -15,9 +15,9 @@ import type { Clients } from './clients.ts';
 import type { InvariantChecks } from './invariant-checks.ts';
 import type { HostGauges } from './observe/host-monitor.ts';
 import { Observer } from './observe/observer.ts';
-import type { Patience } from './patience.ts';
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
+import type { RecoveryTimeout } from './recovery-timeout.ts';
 import { Redactor } from './redactor.ts';
 import type { StartedSystem } from './started-system.ts';
 import { UsedKeys } from './used-keys.ts';
@@ -114,7 +114,7 @@ export class RunState {
   roles: RoleTracker | undefined;
   variedLoad: VariedLoad | undefined;
   /** Only in real time, once the cluster is ready. A crash point has its own waits. */
-  patience: Patience | undefined;
+  recoveryTimeout: RecoveryTimeout | undefined;
   /** Set if the load ended because the cluster stopped serving: the kinds of operation that had stopped. */
   unserved: readonly string[] | undefined;
   /** By the end of the recovery. */
@@ -191,13 +191,13 @@ export class RunState {
   }
 
   /** For the operations after the load. Undefined for a reference system, whose bound holds only on virtual time. */
-  get patienceAfterLoad(): Patience | undefined {
-    return this.progressBound === undefined ? this.openPatience : this.patience;
+  get timeoutAfterLoad(): RecoveryTimeout | undefined {
+    return this.progressBound === undefined ? this.extensibleTimeout : this.recoveryTimeout;
   }
 
   /** Undefined if the system has a bound. */
-  get openPatience(): Patience | undefined {
-    return this.patience?.isOpenEnded ? this.patience : undefined;
+  get extensibleTimeout(): RecoveryTimeout | undefined {
+    return this.recoveryTimeout?.isExtensible ? this.recoveryTimeout : undefined;
   }
 
   /** See `Waits.begin`. */

@@ -37,11 +37,11 @@ import { HostMonitor } from './observe/host-monitor.ts';
 import { observationsOf } from './observe/observations-of.ts';
 import { findOldData } from './observe/old-data.ts';
 import { separateFromHost } from './on-virtual-time.ts';
-import { Patience } from './patience.ts';
 import { disrupted, type ProgressTestResult } from './progress-test.ts';
 import { leaderIn, serverIn } from './readiness.ts';
 import { recordOf } from './record-run.ts';
 import { recover, watchCpuWaits } from './recover.ts';
+import { RecoveryTimeout } from './recovery-timeout.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
 import { resumeStalledLoad } from './resume-load.ts';
 import { type RunOptions, RunState } from './run-state.ts';
@@ -189,7 +189,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   for (const [node, status] of statuses)
     observer.statusLog.record(health, node, status, { fromNs: state.nowNs, toNs: state.nowNs });
   if (!state.isVirtualTime && script === undefined)
-    state.patience = new Patience(plan, environment.time, state.nowNs / nsPerMs);
+    state.recoveryTimeout = new RecoveryTimeout(plan, environment.time, state.nowNs / nsPerMs);
   const served = clientNodes(topology, plan.nodes);
   const server = serverIn(health, new Map(served.map((node) => [node, statuses.get(node)])));
   await secure(state, started);

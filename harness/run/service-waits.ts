@@ -4,15 +4,15 @@ import type { NemesisOptions } from '../../nemesis/nemesis.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
-import { lateMs } from './patience.ts';
 import { untilReady } from './readiness.ts';
+import { lateMs } from './recovery-timeout.ts';
 import type { RunState } from './run-state.ts';
 
 const minRejoinMs = 5000;
 
 /** How long a node usually needs to be ready again. */
-export const rejoinMsOf = ({ options, openPatience }: RunState): number =>
-  minRejoinMs + 3 * Math.max(options.plan.failoverMs ?? 0, openPatience?.startMs ?? 0);
+export const rejoinMsOf = ({ options, extensibleTimeout }: RunState): number =>
+  minRejoinMs + 3 * Math.max(options.plan.failoverMs ?? 0, extensibleTimeout?.startMs ?? 0);
 
 export function serviceWaits(
   state: RunState,
@@ -20,13 +20,13 @@ export function serviceWaits(
   stop: AbortSignal,
   endLoad: () => void,
 ): Pick<NemesisOptions, 'untilReady' | 'untilServed'> {
-  const { patience, recorder } = state;
+  const { recoveryTimeout, recorder } = state;
   const { plan, environment } = state.options;
   const { failoverMs, nodes, system, request, workload } = plan;
   const wait = { running, health: system.health, nodes, time: environment.time, signal: stop, stopsAtCrash: true };
 
   async function untilServed(isServed: () => boolean | Promise<boolean>, signal = stop): Promise<void> {
-    const own = defined(patience, 'only a run in real time gives up');
+    const own = defined(recoveryTimeout, 'only a run in real time gives up');
     using _ = state.waitFor('the cluster to serve after a fault', () => own.leftMs);
     if ((await own.until(isServed, signal)) || (signal.aborted && own.waitedMs < lateMs)) return;
     // The wait goes on after the load. Other faults may have been active meanwhile.
@@ -45,9 +45,9 @@ export function serviceWaits(
   }
 
   function nodesReturn(): NemesisOptions['untilReady'] {
-    if (patience?.isOpenEnded && (request.hasDrawnFaults || failoverMs !== undefined))
+    if (recoveryTimeout?.isExtensible && (request.hasDrawnFaults || failoverMs !== undefined))
       return () => untilServed(isReady);
     return failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: rejoinMsOf(state) });
   }
-  return { untilReady: nodesReturn(), untilServed: patience && untilServed };
+  return { untilReady: nodesReturn(), untilServed: recoveryTimeout && untilServed };
 }

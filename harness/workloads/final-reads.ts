@@ -5,7 +5,7 @@ import type { Workload } from './workload.ts';
 
 /** Beyond this many keys, each node reads its share of them instead of all. */
 const keysOnEveryNode = 20;
-const retries = { attempts: 20, restMs: 100, isPatient: true } as const;
+const retries = { attempts: 20, restMs: 100, waitsForRecovery: true } as const;
 
 /**
  * Reads every key until that succeeds: the newest keys on every node, older ones on one. For the `final` operations of

@@ -35,7 +35,7 @@ const inSource = (): Record<string, number> => ({
   'one callback of a simulated node': constant('harness/simulator/runtime/runtime.ts', 'defaultCallbackTimeoutMs'),
   'time for `setUp`': constant('harness/run/set-up.ts', 'setUpLimitMs'),
   'time to make up for missing evidence': constant('harness/run/missing-evidence.ts', 'maxMakeUpMs'),
-  'wait without an improvement': constant('harness/run/patience.ts', 'usualQuietMs'),
+  'wait without an improvement': constant('harness/run/recovery-timeout.ts', 'usualQuietMs'),
   "block of a run's process": 1000 * constant('harness/campaign/work/run-watchdog.ts', 'maxSilentSeconds'),
   'time for a request of an application': evaluated('harness/workloads/requests.ts', /timeoutMs: (\w+)/),
   'time for an invariant': constant('harness/run/invariant-checks.ts', 'timeoutMs'),

@@ -2,7 +2,7 @@ import type { RunningCluster } from '../../cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
 import { networkNotes } from '../network.ts';
-import { lateMs } from '../patience.ts';
+import { lateMs } from '../recovery-timeout.ts';
 import type { RunState } from '../run-state.ts';
 import { timeDependentFindings } from '../speed/at-speed.ts';
 import { clockSkewNotes, tracingNotes } from '../tracing.ts';
@@ -45,8 +45,10 @@ export function observationsOf(
   };
 }
 
-const lateRecoveryMsOf = ({ patience }: RunState): number | undefined =>
-  patience !== undefined && patience.recoveryMs > lateMs ? Math.round(patience.recoveryMs) : undefined;
+const lateRecoveryMsOf = ({ recoveryTimeout }: RunState): number | undefined =>
+  recoveryTimeout !== undefined && recoveryTimeout.recoveryMs > lateMs
+    ? Math.round(recoveryTimeout.recoveryMs)
+    : undefined;
 
 function collectReports(state: RunState, running: RunningCluster | undefined): void {
   const { observer, clients, nemesis, roles } = state;

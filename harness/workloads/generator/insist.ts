@@ -7,10 +7,10 @@ interface InsistOptions {
   readonly restMs: number;
   readonly enough?: (completed: Completed) => boolean;
   /** After its attempts, an operation gets one more per second, while the run is waiting for it. @internal */
-  readonly isPatient?: true;
+  readonly waitsForRecovery?: true;
 }
 
-const patientRestMs = 1000;
+const recoveryRestMs = 1000;
 
 interface Attempt {
   readonly operation: ClientOperation;
@@ -26,7 +26,7 @@ interface State {
   readonly at: number;
   readonly retries: readonly Attempt[];
   readonly open: readonly Attempt[];
-  /** With `isPatient`: those that have had their attempts. */
+  /** With `waitsForRecovery`: those that have had their attempts. */
   readonly spent: readonly Attempt[];
   /** No attempt starts earlier, unless one succeeds first. */
   readonly notBeforeNs: number;
@@ -43,7 +43,7 @@ interface State {
  */
 export function insist(
   operations: readonly ClientOperation[],
-  { attempts, restMs, enough = () => true, isPatient }: InsistOptions,
+  { attempts, restMs, enough = () => true, waitsForRecovery }: InsistOptions,
 ): Generator {
   const unstarted = { left: attempts, startedNs: Number.NEGATIVE_INFINITY, wasRefused: false, isAlone: false };
   const all = operations.map((operation): Attempt => ({ operation, ...unstarted }));
@@ -57,7 +57,7 @@ export function insist(
         if (open.length > 0) return { kind: 'wait', rest: this };
         const again = spent.filter(({ operation }) => isAwaited?.(operation));
         if (again.length === 0) return { kind: 'done' };
-        const next = { retries: again, spent: [], notBeforeNs: nowNs + patientRestMs * nsPerMs };
+        const next = { retries: again, spent: [], notBeforeNs: nowNs + recoveryRestMs * nsPerMs };
         return go({ ...state, ...next }).next(context);
       }
       const isAlone = first.wasRefused && together === 0;
@@ -81,7 +81,7 @@ export function insist(
       const again = { ...ended, left: ended.left - 1, wasRefused: completed.type === 'fail' };
       const retries = again.left > 0 ? [...state.retries, again] : state.retries;
       const notBeforeNs = again.left > 0 ? Math.max(state.notBeforeNs, restEndOf(ended)) : state.notBeforeNs;
-      const spent = again.left > 0 || !isPatient ? state.spent : [...state.spent, again];
+      const spent = again.left > 0 || !waitsForRecovery ? state.spent : [...state.spent, again];
       return go({
         ...state,
         open,

@@ -28,9 +28,9 @@ function quietMsOf({ system, options, failoverMs = 0 }: RunPlan): number {
   return Math.max(leastMs, margin * failoverMs);
 }
 
-export class Patience {
+export class RecoveryTimeout {
   /** False if a bound says how long the system may take. */
-  readonly isOpenEnded: boolean;
+  readonly isExtensible: boolean;
   /** How long the cluster took to start. */
   readonly startMs: number;
   /** The longest time that the system needed to serve again. */
@@ -45,12 +45,12 @@ export class Patience {
   #outageBeganMs = 0;
 
   constructor(plan: RunPlan, time: Time, startMs: number) {
-    this.isOpenEnded = plan.system.health.progress?.withinMs === undefined;
+    this.isExtensible = plan.system.health.progress?.withinMs === undefined;
     this.startMs = startMs;
     this.#plan = plan;
     this.#time = time;
     this.#quietMs = Math.max(quietMsOf(plan), margin * startMs);
-    this.#startLimitMs = this.isOpenEnded ? readyTimeoutMs(plan.system, plan.environment) : 0;
+    this.#startLimitMs = this.isExtensible ? readyTimeoutMs(plan.system, plan.environment) : 0;
   }
 
   /** A bound on the nodes' clocks that the system would have kept so far with a margin. */
@@ -95,7 +95,7 @@ export class Patience {
   }
 
   improved(): void {
-    if (this.isOpenEnded) this.#improvedMs = nowMs(this.#time);
+    if (this.isExtensible) this.#improvedMs = nowMs(this.#time);
   }
 
   /** Something that had stopped works again. */
@@ -112,7 +112,7 @@ export class Patience {
       await sleep(this.#time, pollMs, signal);
     }
     this.recovered();
-    if (this.isOpenEnded) this.#quietMs = Math.max(this.#quietMs, margin * this.waitedMs);
+    if (this.isExtensible) this.#quietMs = Math.max(this.#quietMs, margin * this.waitedMs);
     return true;
   }
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Patience } from '../../../harness/run/patience.ts';
 import { defaults, plan, type RunRequest } from '../../../harness/run/plan.ts';
+import { RecoveryTimeout } from '../../../harness/run/recovery-timeout.ts';
 import { describeWait, Waits } from '../../../harness/run/waits.ts';
 import { sleep } from '../../../harness/support/time.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
@@ -8,10 +8,10 @@ import { VirtualTime } from '../../support/virtual-time.ts';
 beforeEach(() => void vi.stubEnv('FAULTLINE_RECOVERY_TIMEOUT', ''));
 afterEach(() => void vi.unstubAllEnvs());
 
-function patienceWith(more: Partial<RunRequest> = {}, startMs = 1000) {
+function timeoutWith(more: Partial<RunRequest> = {}, startMs = 1000) {
   const time = new VirtualTime();
   const request = { ...defaults, system: 'etcd', workload: 'register', seed: 1, bugs: [], options: {}, ...more };
-  return { time, patience: new Patience(plan(request), time, startMs) };
+  return { time, recoveryTimeout: new RecoveryTimeout(plan(request), time, startMs) };
 }
 
 test.each<[string, Partial<RunRequest>, number, number]>([
@@ -22,33 +22,33 @@ test.each<[string, Partial<RunRequest>, number, number]>([
   ['less on fast clocks', { speed: 3, readyWithin: '10s' }, 1000, 20_000],
   ['three bounds', { progressWithin: '10s' }, 1000, 30_000],
 ])('the quiet time is %s', (_, request, startMs, expected) => {
-  expect(patienceWith(request, startMs).patience.leftMs).toBe(expected);
+  expect(timeoutWith(request, startMs).recoveryTimeout.leftMs).toBe(expected);
 });
 
 test('each improvement renews the wait, up to five quiet times', async () => {
-  const { time, patience } = patienceWith();
+  const { time, recoveryTimeout } = timeoutWith();
   async function improveForever() {
-    for (; patience.leftMs > 0; patience.improved()) await sleep(time, 50_000);
+    for (; recoveryTimeout.leftMs > 0; recoveryTimeout.improved()) await sleep(time, 50_000);
   }
   await time.run(improveForever());
-  expect(patience.waitedMs).toBe(300_000);
+  expect(recoveryTimeout.waitedMs).toBe(300_000);
 });
 
 test('no improvement extends a bound', async () => {
-  const { time, patience } = patienceWith({ progressWithin: '10s' });
-  patience.beginStrictly(10_000);
+  const { time, recoveryTimeout } = timeoutWith({ progressWithin: '10s' });
+  recoveryTimeout.beginStrictly(10_000);
   await time.run(sleep(time, 9000));
-  patience.improved();
-  expect(patience.leftMs).toBe(1000);
+  recoveryTimeout.improved();
+  expect(recoveryTimeout.leftMs).toBe(1000);
 });
 
 test('a slow recovery during the load makes the later waits longer, and a dead system ends the wait', async () => {
-  const { time, patience } = patienceWith();
+  const { time, recoveryTimeout } = timeoutWith();
   const { signal } = new AbortController();
-  expect(await time.run(patience.until(() => time.nowNs() >= 50e9, signal))).toBe(true);
-  expect(patience.recoveryMs).toBe(50_000);
-  expect(await time.run(patience.until(() => false, signal))).toBe(false);
-  expect(patience.waitedMs).toBe(150_000);
+  expect(await time.run(recoveryTimeout.until(() => time.nowNs() >= 50e9, signal))).toBe(true);
+  expect(recoveryTimeout.recoveryMs).toBe(50_000);
+  expect(await time.run(recoveryTimeout.until(() => false, signal))).toBe(false);
+  expect(recoveryTimeout.waitedMs).toBe(150_000);
 });
 
 test('the progress line names the latest wait that has become slow', () => {
