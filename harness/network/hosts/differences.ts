@@ -51,18 +51,32 @@ export interface UnixSockets {
   readonly difference: string | undefined;
 }
 
+export interface UnixSocket {
+  readonly node: NodeName;
+  readonly path: string;
+  readonly listens: boolean;
+}
+
 /** The kernel lists an accepted connection, with its path, in the namespace of the client. */
-export function unixSocketsOf(namespaces: readonly NodeNamespace[]): UnixSockets {
-  const rows = namespaces.flatMap(({ node, pid }) =>
+export const readUnixSockets = (namespaces: readonly NodeNamespace[]): UnixSocket[] =>
+  namespaces.flatMap(({ node, pid }) =>
     Array.from(
       textOf(`/proc/${pid}/net/unix`).matchAll(/^\S+: \S+ \S+ (\S+) 000[15] \S+ +\d+ (.+)$/gm),
       ([, flags, path = '']) => ({ node, path, listens: flags === listening }),
     ),
   );
+
+/** `formerServers` are from earlier samples. A server that shuts down closes its listener before its connections. */
+export function describeUnixSockets(rows: readonly UnixSocket[], formerServers: Iterable<UnixSocket>): UnixSockets {
   const servers = rows.filter(({ listens }) => listens);
+  const former = [...formerServers];
   const calls = rows
     .filter(({ node, path }) => !servers.some((one) => one.node === node && one.path === path))
-    .map((row) => ({ ...row, to: servers.find(({ path }) => path === row.path)?.node }));
+    .map((row) => {
+      const server = [...servers, ...former].find(({ path }) => path === row.path);
+      return { ...row, to: server?.node };
+    })
+    .filter(({ node, to }) => to !== node);
   const between = calls.find(({ to }) => to !== undefined);
   const outside = calls.find(({ to, path }) => to === undefined && path.startsWith('/') && !systemSocket.test(path));
   const shared = servers.find(

@@ -9,7 +9,13 @@ import type { ProbeResult } from '../link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../proxy-control.ts';
 import { readSocketTable, tcpListeners } from '../socket-table.ts';
 import { ChangingPorts } from './changing-ports.ts';
-import { confinedTraffic, portOfTwoNodes, unixSocketsOf } from './differences.ts';
+import {
+  confinedTraffic,
+  describeUnixSockets,
+  portOfTwoNodes,
+  readUnixSockets,
+  type UnixSocket,
+} from './differences.ts';
 import {
   addressed,
   flags,
@@ -101,6 +107,8 @@ export class HostNetwork {
   readonly #reported = new Set<Sighting['kind']>();
   readonly #changes = new Map<number, { readonly isUp: boolean; readonly untilMs: number }>();
   #hasUnixServers = false;
+  /** By path, the last listener that was seen. */
+  readonly #unixServers = new Map<string, UnixSocket>();
   #inspectedMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -235,7 +243,9 @@ export class HostNetwork {
   }
 
   #inspectUnixSockets(): void {
-    const { server, bypass, difference } = unixSocketsOf(this.#nodeNamespaces);
+    const sockets = readUnixSockets(this.#nodeNamespaces);
+    const { server, bypass, difference } = describeUnixSockets(sockets, this.#unixServers.values());
+    for (const socket of sockets) if (socket.listens) this.#unixServers.set(socket.path, socket);
     this.#hasUnixServers = server !== undefined;
     this.#report('possible bypass', server);
     this.#report('bypass', bypass);
