@@ -31,7 +31,8 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const first = await started.untilRecovered({ ...wait, goesOn: whileImproving(state, started.running) }, limitMs);
   watch?.cancel();
   const firstEndNs = state.nowNs;
-  const extraMs = first.missing === undefined || state.endsEarly ? 0 : timeToMakeUp(state, fromNs);
+  const mayRecover = first.missing !== undefined && !state.endsEarly && started.running.crashes().length === 0;
+  const extraMs = mayRecover ? timeToMakeUp(state, fromNs) : 0;
   const { missing, statuses } = extraMs > 0 ? await started.untilRecovered(wait, extraMs) : first;
   state.statuses = statuses;
 
@@ -77,9 +78,10 @@ function whileImproving(state: RunState, running: RunningCluster): WaitOptions['
       recoveryTimeout.improved();
     }
     // A crashed node stays down, but the others still get the time to start.
-    const hasCrashed = running.crashes().length > 0;
-    if (hasCrashed) return state.nowNs - fromNs < readyTimeoutMs(system, environment) * nsPerMs;
-    return recoveryTimeout.leftMs > 0;
+    const crashed = running.crashes().map(({ node }) => node);
+    if (crashed.length === 0) return recoveryTimeout.leftMs > 0;
+    const isStarting = [...statuses].some(([node, status]) => status === undefined && !crashed.includes(node));
+    return isStarting && state.nowNs - fromNs < readyTimeoutMs(system, environment) * nsPerMs;
   };
 }
 
