@@ -29,8 +29,10 @@ function guaranteeOf({ checker, own, details }: Finding): string {
   return (Object.hasOwn(guarantees, checker) && guarantees[checker]) || checker;
 }
 
+/** A system that has only locks gives the check for lost updates nothing to read. */
+const hasEvidence = ({ verdict, details }: Finding): boolean =>
+  verdict !== 'undecided' && fieldsOf(details).updates !== 0;
+
 export const guaranteesIn = (findings: readonly Finding[]): string[] => [
-  ...new Set(
-    findings.filter(({ checker, verdict }) => verdict !== 'undecided' && !isWitness(checker)).map(guaranteeOf),
-  ),
+  ...new Set(findings.filter((finding) => hasEvidence(finding) && !isWitness(finding.checker)).map(guaranteeOf)),
 ];

@@ -131,3 +131,11 @@ test("the counts of a run's faults agree with the nemesis's own", async () => {
   expect([partition + kill, pause]).toEqual([injected.partition, injected.pause]);
   expect(guaranteesIn(verdict.findings)).toEqual(['linearizability']);
 });
+
+test.each([
+  [0, []],
+  [3, ['no lost updates']],
+])('with %i updates, the summary names the guarantees %j', (updates, expected) => {
+  const finding = { checker: 'lost-updates', verdict: 'pass' as const, why: '', operations: [], details: { updates } };
+  expect(guaranteesIn([finding])).toEqual(expected);
+});
