@@ -42,11 +42,17 @@ export function unlessTimeDependent(recorded: RecordedRun, findings: readonly Fi
   );
 }
 
-export function speedNotes({ run: { speed }, observations }: RecordedRun): string[] {
+const unconfirmedCrash =
+  'the crash was not repeated at normal speed, because the node failed at every start, too early for a timeout';
+
+export function speedNotes(recorded: RecordedRun): string[] {
+  const { run, observations } = recorded;
+  const { speed } = run;
   if (speed === undefined) return [];
   const distortion = incidentIn(observations, 'distortion');
   return [
     `the nodes' clocks ran ${speed} times as fast; times, leases and bounds are shown in real time, except inside logs and requests`,
     ...(distortion === undefined ? [] : [distortion.what]),
+    ...(distortion === undefined && neverRestarts(recorded) ? [unconfirmedCrash] : []),
   ];
 }
