@@ -4,7 +4,7 @@ import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
 import { replayWithoutInstruments } from '../campaign/replay/without-instruments.ts';
 import { isReplayable, overviewOf } from '../report/overview/overview.ts';
 import { UsageError } from '../support/errors.ts';
-import { warn } from './command.ts';
+import { logToStderr, warn } from './command.ts';
 
 /** Adds a line to the story of each group of findings, if a replay without proxies and tracer says something about it. */
 export async function checkInstruments(
@@ -18,7 +18,7 @@ export async function checkInstruments(
   const lines = new Map<string, string>();
   for (const { id } of groups.map(({ smallest }) => smallest)) {
     try {
-      const line = await replayWithoutInstruments(join(store, id), replayer, signal);
+      const line = await replayWithoutInstruments(join(store, id), replayer, signal, logToStderr);
       if (line !== undefined) lines.set(id, line);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;

@@ -33,6 +33,7 @@ export async function replayWithoutInstruments(
   directory: string,
   replayer: Replayer,
   signal: AbortSignal,
+  notify?: (line: string) => void,
 ): Promise<string | undefined> {
   const [run, verdict] = await Promise.all([readRunRecord(directory), readVerdictRecord(directory)]);
   const diagnosis = verdict.ok ? verdict.record.diagnosis : undefined;
@@ -48,6 +49,8 @@ export async function replayWithoutInstruments(
     return needsNoFault
       ? 'It was not replayed without proxies and tracer, which would take over two minutes.'
       : undefined;
+  const seconds = Math.ceil(limitMs(schedule) / 1000);
+  notify?.(`replaying ${seconds} s of load without faults, proxies and tracer, in case they caused a violation`);
   const attempt = await replayer.replay(schedule, signal);
   if (attempt.outcome === 'interrupted') return undefined;
   if (attempt.outcome === 'error')
