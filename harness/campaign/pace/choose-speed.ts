@@ -50,7 +50,8 @@ function timerOf({ failoverMs, startMs = 0, startCpuMs = Infinity }: TrialResult
 }
 
 /** Idle nodes spend their time on timers, so their usage grows with the speed. */
-const affordableSpeed = (trial: TrialResult): number => (trial.speed * maxIdleCores(trial)) / (trial.idleCores ?? 0);
+export const affordableSpeed = (trial: TrialResult): number =>
+  (trial.speed * maxIdleCores(trial)) / (trial.idleCores ?? 0);
 const isTooBusy = (trial: TrialResult): boolean => affordableSpeed(trial) < trial.speed;
 
 function objectionTo(fast: TrialResult, base: TrialResult, boundMs = Infinity): string | undefined {

@@ -4,14 +4,16 @@ import { walkBaseFaults, walkName } from '../../../nemesis/fault-list.ts';
 import { resizeName } from '../../../nemesis/faults/resize.ts';
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
 import { defaults } from '../../run/plan.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import { durationMs } from '../../support/units.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { exclusionOf } from '../../workloads/exclusions.ts';
 import { fitToSystem } from '../../workloads/fit-to-system.ts';
 import type { CampaignOverrides } from '../campaign-file.ts';
-import type { DefaultRun } from '../default-matrix.ts';
+import { type DefaultRun, setupOf } from '../default-matrix.ts';
 import { contextOf } from '../drawn-run.ts';
-import { isBlind, type Pace } from './pace.ts';
+import { affordableSpeed } from './choose-speed.ts';
+import { isBlind, type Pace, trialNodes } from './pace.ts';
 
 /** In real time. A client must be able to use a lock, and to renew it. */
 const minLeaseMs = 250;
@@ -24,11 +26,23 @@ const failoversPerRun = { walk: 16, other: 6 };
 
 const inSeconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
 
-function speedOf(run: DefaultRun, { base, fast }: Pace): number {
+/** Each node may exchange heartbeats with every other, so a larger cluster than the trial's cannot afford its speed. */
+function affordableSpeedOf(
+  { system, workload, nodes }: DefaultRun,
+  fast: TrialResult,
+  overrides: CampaignOverrides,
+): number {
+  const measured = setupOf(overrides, workload, trialNodes).nodes;
+  if (system.topology !== undefined || nodes <= measured) return Infinity;
+  return affordableSpeed(fast) * (measured / nodes) ** 2;
+}
+
+function speedOf(run: DefaultRun, { base, fast }: Pace, overrides: CampaignOverrides): number {
   if (fast === undefined || run.keepsSpeed) return base.speed;
   if (exclusionOf({ kind: 'fast-clocks' }, contextOf(run)) !== undefined) return base.speed;
   const { leaseMs = Infinity } = fitToSystem(run.system, workloadNamed(run.workload));
-  return Math.max(1, Math.min(fast.speed, Math.floor(leaseMs / minLeaseMs)));
+  const maxSpeed = Math.min(leaseMs / minLeaseMs, affordableSpeedOf(run, fast, overrides));
+  return Math.max(1, Math.min(fast.speed, Math.floor(maxSpeed)));
 }
 
 /** A duration is a wait, which shrinks with the speed, and work, which does not. Two trials determine both. */
@@ -49,11 +63,12 @@ function withoutBlindFaults(run: DefaultRun, { base: { blind = [] } }: Pace): De
   return { ...run, faults: rest.filter(({ name }) => canWalk || name !== walkName) };
 }
 
-export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, { settings }: CampaignOverrides): DefaultRun {
+export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, overrides: CampaignOverrides): DefaultRun {
   if (pace === undefined) return drawn;
+  const { settings } = overrides;
   const run = withoutBlindFaults(drawn, pace);
   const { system, environment = defaults.environment } = run;
-  const speed = speedOf(run, pace);
+  const speed = speedOf(run, pace, overrides);
   const failoverMs = durationAt(speed, 'failoverMs', pace);
   const restartMs = durationAt(speed, 'restartMs', pace);
   // Several runs share the machine, and an election can need several rounds.

@@ -16,7 +16,7 @@ import { contextOf, type RunSetup } from '../drawn-run.ts';
 import { searchedWorkloads } from '../search.ts';
 import type { Executor, RunUnit } from '../work/unit.ts';
 import { chooseSpeed } from './choose-speed.ts';
-import type { Pace } from './pace.ts';
+import { type Pace, trialNodes } from './pace.ts';
 
 /** The last three are not injected, but give the nodes the tracer that most runs have. */
 const trialFaults = ['partition', 'kill', 'pause', 'power', 'slow-disk', 'clock'];
@@ -25,7 +25,7 @@ const trialRequestTimeout = '5s';
 
 function trialSetup(overrides: CampaignOverrides): RunSetup {
   const workload = defined(searchedWorkloads(overrides)[0], 'a search has workloads');
-  return { ...setupOf(overrides, workload, 3), canSkipFaults: true };
+  return { ...setupOf(overrides, workload, trialNodes), canSkipFaults: true };
 }
 
 /** The search was made for the default timeouts of the reference systems, and virtual time costs nothing. */

@@ -12,6 +12,9 @@ export interface Pace {
   readonly whyNotFaster?: string;
 }
 
+/** The wanted size of a trial's cluster. */
+export const trialNodes = 3;
+
 /** Whether the fault, or a part of it, would miss the system. */
 export const isBlind = (fault: string, blind: readonly { readonly name: string }[]): boolean =>
   withParts(fault).some((part) => blind.some(({ name }) => name === faultNameIn(part)));

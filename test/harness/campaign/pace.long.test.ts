@@ -108,6 +108,18 @@ describe('a search at its pace', () => {
     expect(Math.min(...plans.map(({ workload }) => workload.leaseMs ?? Infinity))).toBe(250);
   });
 
+  test.each([
+    [0.1, { 3: 20, 4: 20, 5: 20 }],
+    [1.5, { 3: 20, 4: 11, 5: 7 }],
+  ])('with %d idle cores on fast clocks, the sizes get the speeds %j', (idleCores, expected) => {
+    const pace = { ...slow, fast: trial(20, 12_000, { idleCores }) };
+    const runs = planCampaign({ ...request, settings: { workloads: ['set'] } }, pace).endless();
+    const plans = [...Iterator.from(runs).take(40)]
+      .map((run) => run.plan as RunPlan)
+      .filter(({ request }) => request.speed);
+    expect(Object.fromEntries(plans.map(({ nodes, request }) => [nodes.length, request.speed]))).toEqual(expected);
+  });
+
   test('reserves the CPU time of nodes on fast clocks', () => {
     const limits = [1, 10].map((speed) => maxRunsAt({ base: trial(speed, 12_000, { idleCores: 1.2 }) }));
     expect(limits).toEqual([Infinity, 2]);
