@@ -57,6 +57,8 @@ export interface Stage {
   readonly needsRestart?: ((node: NodeName) => Promise<boolean>) | undefined;
   /** @internal */
   readonly untilServed?: ((isServed: () => boolean, signal: AbortSignal) => Promise<void>) | undefined;
+  /** @internal */
+  readonly untilCaughtUp?: ((signal: AbortSignal) => Promise<void>) | undefined;
 }
 
 /** The information available to a fault when it chooses its targets. */

@@ -57,6 +57,8 @@ export interface NemesisOptions {
   readonly untilReady?: (() => Promise<unknown>) | undefined;
   /** Waits after a healing until `isServed`. If that takes too long, it ends all faults. */
   readonly untilServed?: Stage['untilServed'];
+  /** The same, until each replica has applied what any has applied so far. */
+  readonly untilCaughtUp?: Stage['untilCaughtUp'];
   /** Repeats the faults that lack evidence after the schedule. */
   readonly makeUp?: MakeUp | undefined;
   /** Waits for a node whose disk has space again, and resolves to true if it stays unready. */
@@ -453,8 +455,8 @@ async function injectAndHold(
 ): Promise<Injection> {
   const { fault, context } = track;
   const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, steps, timeline } = context;
-  const { needsRestart, untilServed } = context;
-  const hooks = { journal, watchLoad, varyLoad, logs, steps, needsRestart, untilServed };
+  const { needsRestart, untilServed, untilCaughtUp } = context;
+  const hooks = { journal, watchLoad, varyLoad, logs, steps, needsRestart, untilServed, untilCaughtUp };
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;

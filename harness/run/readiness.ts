@@ -63,14 +63,18 @@ export async function queryStatuses(
   return new Map(nodes.map((node, i) => [node, responses[i]]));
 }
 
+/** Without the nodes that are outside the cluster, or stay down because their files were damaged. */
+export function currentMembers(running: RunningCluster, nodes: readonly string[]): string[] {
+  const lost = [...(running.lostToDamage?.() ?? []), ...(running.cluster.membership?.outsiders?.() ?? [])];
+  return nodes.filter((node) => !lost.includes(node));
+}
+
 async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string | undefined): Promise<WaitResult> {
   const { time, signal, health } = wait;
-  const { membership } = wait.running.cluster;
   const startNs = time.nowNs();
   const endNs = startNs + wait.limitMs * nsPerMs;
   for (;;) {
-    const lost = [...(wait.running.lostToDamage?.() ?? []), ...(membership?.outsiders?.() ?? [])];
-    const statuses = await queryStatuses({ ...wait, nodes: wait.nodes.filter((node) => !lost.includes(node)) });
+    const statuses = await queryStatuses({ ...wait, nodes: currentMembers(wait.running, wait.nodes) });
     const missing = missingIn(statuses);
     const failure = wait.running.infrastructureError();
     if (failure !== undefined) return { missing: failure, statuses };

@@ -1,15 +1,26 @@
 /** The waits between faults for a cluster to serve again. If it never does, the load ends, and the run turns to its recovery. */
 
 import type { NemesisOptions } from '../../nemesis/nemesis.ts';
+import type { Statuses } from '../../system-under-test/contract/health.ts';
+import { reportingNodes } from '../../system-under-test/contract/topology.ts';
+import { lagging } from '../../system-under-test/kit/client/consensus-health.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
-import { untilReady } from './readiness.ts';
+import { currentMembers, queryStatuses, untilReady } from './readiness.ts';
 import { lateMs } from './recovery-timeout.ts';
 import type { RunState } from './run-state.ts';
 
 const minRejoinMs = 5000;
 const pollMs = 50;
+
+interface Goal {
+  readonly awaited: string;
+  readonly missed: string;
+}
+
+const service: Goal = { awaited: 'the cluster to serve', missed: 'the cluster had stopped serving' };
+const replication: Goal = { awaited: 'the replicas to catch up', missed: 'a replica did not catch up' };
 
 /** How long a node usually needs to be ready again. */
 export const rejoinMsOf = ({ options, extensibleTimeout }: RunState): number =>
@@ -36,23 +47,41 @@ export function serviceWaits(
   running: RunningCluster,
   stop: AbortSignal,
   endLoad: () => void,
-): Pick<NemesisOptions, 'untilReady' | 'untilServed'> {
+): Pick<NemesisOptions, 'untilReady' | 'untilServed' | 'untilCaughtUp'> {
   const { recoveryTimeout, recorder } = state;
   const { plan, environment } = state.options;
   const { failoverMs, nodes, system, request, workload } = plan;
   const wait = { running, health: system.health, nodes, time: environment.time, signal: stop, stopsAtCrash: true };
 
-  async function untilServed(isServed: () => boolean | Promise<boolean>, signal = stop): Promise<void> {
+  async function until(goal: Goal, isReached: () => boolean | Promise<boolean>, signal: AbortSignal): Promise<void> {
     const own = defined(recoveryTimeout, 'only a run in real time gives up');
-    using _ = state.waitFor('the cluster to serve after a fault', () => own.leftMs);
-    if ((await own.until(isServed, signal)) || (signal.aborted && own.waitedMs < lateMs)) return;
+    using _ = state.waitFor(`${goal.awaited} after a fault`, () => own.leftMs);
+    if ((await own.until(isReached, signal)) || (signal.aborted && own.waitedMs < lateMs)) return;
     // The wait goes on after the load. Other faults may have been active meanwhile.
     own.begin(recorder.lastNoteNs / nsPerMs);
     state.unserved = state.activeClients.failingKinds;
     if (signal.aborted) return;
-    state.observer.note(['the load ended early, because the cluster had stopped serving']);
+    state.observer.note([`the load ended early, because ${goal.missed}`]);
     endLoad();
   }
+  const untilServed = (isServed: () => boolean | Promise<boolean>, signal = stop): Promise<void> =>
+    until(service, isServed, signal);
+
+  async function untilCaughtUp(signal: AbortSignal): Promise<void> {
+    let target: Statuses | undefined;
+    let lastLag: string | undefined;
+    async function hasCaughtUp(): Promise<boolean> {
+      const members = currentMembers(running, reportingNodes(system.topology, nodes));
+      const statuses = await queryStatuses({ running, system, nodes: members, onRequest: state.observeStatus });
+      target ??= statuses;
+      const lag = lagging(statuses, target);
+      if (lag !== lastLag) recoveryTimeout?.improved();
+      lastLag = lag;
+      return lag === undefined;
+    }
+    await until(replication, hasCaughtUp, signal);
+  }
+
   async function isReady(): Promise<boolean> {
     const { missing } = await untilReady({ ...wait, limitMs: 1000 });
     if (running.crashes().length > 0 || running.infrastructureError() !== undefined) return true;
@@ -69,5 +98,11 @@ export function serviceWaits(
       };
     return failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: rejoinMsOf(state) });
   }
-  return { untilReady: nodesReturn(), untilServed: recoveryTimeout && untilServed };
+  // The reference systems are tested with the same steps on virtual time, where status requests would change the run.
+  const comparesReplicas = state.observer.statusLog.hasIndexes && system.simulation === undefined;
+  return {
+    untilReady: nodesReturn(),
+    untilServed: recoveryTimeout && untilServed,
+    untilCaughtUp: recoveryTimeout && comparesReplicas ? untilCaughtUp : undefined,
+  };
 }

@@ -74,7 +74,7 @@ export class Episodes {
     });
   }
 
-  /** Takes no step before the cluster serves, so that the next restart does not cure one that is stuck. */
+  /** Takes no step before the cluster serves and has caught up, so that the next restart does not cure a stuck node. */
   async recover(used: readonly CapabilityName[]): Promise<void> {
     const walker = this.#walker;
     this.step = undefined;
@@ -92,6 +92,7 @@ export class Episodes {
       await this.#operator.restoreMembers(walker);
       await walker.until(isServed, serviceWait);
     }
+    await walker.stage.untilCaughtUp?.(walker.stage.signal);
     await walker.sleep(0.05, 0.5);
   }
 

@@ -28,7 +28,7 @@ function nonVoters(statuses: Statuses): string | undefined {
 }
 
 /** Describes the nodes that have not applied everything that some node had applied in `target`. */
-function lagging(statuses: Statuses, target = statuses): string | undefined {
+export function lagging(statuses: Statuses, target = statuses): string | undefined {
   const late = [...statuses].flatMap(([node, status]) => {
     const peers = [...target.values()].filter((peer) => peer?.group === status?.group);
     const highest = Math.max(...peers.map((peer) => peer?.applied ?? 0));

@@ -29,6 +29,7 @@ let replicas = new Map();
 let leader = null;
 let applied = 0;
 let electionAt = 0;
+let isStuck = false;
 
 function resetTimer() {
   electionAt = performance.now() + 300 + 300 * Math.random();
@@ -63,7 +64,7 @@ const call = (node, path, body, timeoutMs = 250) =>
 
 function standForElection() {
   resetTimer();
-  if (bug === 'no-failover' && name !== 'n1') return;
+  if (isStuck || (bug === 'no-failover' && name !== 'n1')) return;
   leader = null;
   const term = durable.term + 1;
   persist({ term, vote: name });
@@ -127,7 +128,7 @@ const routes = {
     if (log[from - 1]?.term !== previousTerm) return { term, next: from > log.length ? log.length : applied + 1 };
     const first = entries.findIndex((entry, at) => log[from + at]?.term !== entry.term);
     if (first >= 0) persist({ from: from + first, entries: entries.slice(first) });
-    commit(Math.min(committed, from - 1 + entries.length));
+    if (!isStuck) commit(Math.min(committed, from - 1 + entries.length));
     return { term, accepted: true, next: from + entries.length };
   },
   '/status'() {
@@ -144,6 +145,9 @@ const routes = {
     return (await call(leader, '/command', command, 1000)) ?? { timedOut: true };
   },
 };
+
+// A restart cures it.
+if (bug === 'stuck-after-pause') process.on('SIGCONT', () => (isStuck = true));
 
 resetTimer();
 setInterval(() => {

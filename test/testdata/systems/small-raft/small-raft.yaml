@@ -4,7 +4,7 @@ options:
   bug:
     summary: the planted bug
     default: none
-    values: [none, no-failover, no-catch-up, snapshot-stall, endless-elections, diverges, logs-panic]
+    values: [none, no-failover, no-catch-up, snapshot-stall, endless-elections, diverges, logs-panic, stuck-after-pause]
   followers:
     summary: what followers do with the requests of clients
     default: forward
