@@ -59,7 +59,12 @@ const factoryOf = (name: string): FaultFactory | undefined => {
   if (own !== undefined) return own;
   const scenario = scenarioNamed(name);
   if (scenario !== undefined)
-    return { name, variants: [], hasOwnTarget: true, make: () => ({ ...faultOf(scenario), name }) };
+    return {
+      name,
+      variants: [],
+      hasOwnTarget: true,
+      make: (_, { failoverMs }) => ({ ...faultOf(scenario, failoverMs), name }),
+    };
   return name === walkName ? walkFactory : faultKindNamed(name);
 };
 

@@ -24,7 +24,7 @@ import { contextOf, type DrawnRun, nemesisOf, type RunSetup } from './drawn-run.
 
 type Load = Pick<
   Matrix,
-  'concurrency' | 'rate' | 'time-limit' | 'speed' | 'failover' | 'ready-within' | 'request-timeout'
+  'concurrency' | 'rate' | 'time-limit' | 'network' | 'speed' | 'failover' | 'ready-within' | 'request-timeout'
 >;
 
 /** A run of the matrix or the search. */

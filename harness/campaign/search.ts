@@ -9,10 +9,12 @@ import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { resizeName } from '../../nemesis/faults/resize.ts';
 import { isOwnFault } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
+import { lingeringLeader } from '../../nemesis/scenarios/lingering-leader.ts';
 import { type Draw, shuffledChoices } from '../../nemesis/shuffled-choices.ts';
 import { optInFaults } from '../../system-under-test/contract/known-limit.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import { hasBuiltIn, type System } from '../../system-under-test/contract/system.ts';
+import { hasStockPorts } from '../config/networks.ts';
 import { systemNamed } from '../config/systems.ts';
 import { outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
@@ -90,7 +92,7 @@ function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<Search
   const basic = workloads.filter((workload) => basicWorkloads.includes(workload));
   const deal = decks(seed);
   const sizes = sizesOf(system);
-  const fixed = leaderRuns(overrides);
+  const fixed = [...leaderRuns(overrides), ...slowClockRuns(overrides)];
 
   // Each cluster size has its own scenarios, and each run continues about where the previous one will end.
   const scenarioRuns = new Map<number, number>();
@@ -221,6 +223,31 @@ function leaderRuns(overrides: CampaignOverrides): DefaultRun[] {
     if (limit !== undefined) return { ...run, load: { ...run.load, 'time-limit': limit } };
     return run.isFailover ? run : [];
   });
+}
+
+/**
+ * A slow clock voids a leader's lease, so this run reads only after its faults. It needs proxies, because in a namespace
+ * no connection opens over a link that works in one direction.
+ */
+function slowClockRuns(overrides: CampaignOverrides): DefaultRun[] {
+  if (!searchedWorkloads(overrides).includes('set') || workloadNamed('set').isOwn) return [];
+  const setup = { ...setupOf(overrides, 'set', 3), canSkipFaults: true };
+  const { system, nodes, options } = setup;
+  const context = contextOf(setup);
+  const hasProxies = context.cluster.hosting === 'processes' && !system.processes?.direct && !hasStockPorts(system);
+  const isOwnCluster = system.simulation === undefined && system.topology === undefined;
+  const isPossible = hasProxies && isOwnCluster && lingeringLeader.sizes.includes(nodes);
+  if (!isPossible || !hasLeaderAndFollowers(system, nodes) || !allowsFault(lingeringLeader.name, context)) return [];
+  if ((overrides.settings?.network ?? 'proxies') !== 'proxies') return [];
+  return [
+    {
+      ...setup,
+      options: { ...options, 'read-percent': '0' },
+      faults: [{ name: lingeringLeader.name }],
+      // Some clients must still be idle, and know only the old leader, when its successor is elected.
+      load: { concurrency: String(basicRate), rate: 15, 'time-limit': '90s', network: 'proxies' },
+    },
+  ];
 }
 
 const aborts: Readonly<Record<string, string>> = {

@@ -4,7 +4,7 @@ import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
-import { faultKindNamed, faultKinds } from '../../nemesis/faults/catalogue.ts';
+import { faultKindNamed, faultKinds, withParts } from '../../nemesis/faults/catalogue.ts';
 import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import { choose, defaultFaultSettings, parseNemesis } from '../../nemesis/parse-nemesis.ts';
@@ -96,14 +96,20 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   const { name } = fault;
   const reason = fault.possible(cluster);
   if (reason === true) return undefined;
-  const { needs, combines = [] } = defined(faultKindNamed(name), 'the fault is in the catalogue');
-  const parts = combines.map((part) =>
-    defined(faultKindNamed(part), 'the fault is in the catalogue').make(undefined, defaultFaultSettings),
+  const kind = faultKindNamed(name);
+  const parts = withParts(name)
+    .slice(1)
+    .map((part) =>
+      defined(faultKindNamed(part), 'the fault is in the catalogue').make(undefined, defaultFaultSettings),
+    );
+  // A scenario gives its reason in other words than its parts.
+  const missingPart = parts.find((part) =>
+    kind ? part.possible(cluster) === reason : part.possible(cluster) !== true,
   );
-  const missingPart = parts.find((part) => part.possible(cluster) === reason);
   if (missingPart !== undefined)
     return { ...defined(impossible(missingPart, plan, cluster, running), 'the missing part is impossible'), name };
-  if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2)
+  if (kind === undefined) return { name, reason, remedy: 'use a cluster that the scenario supports' };
+  if (['partitioning', 'linkQualities'].includes(kind.needs) && linkEndsIn(cluster).length < 2)
     return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
   const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);
   if (known !== undefined) return { name, reason: known.reason, remedy: known.remedy };

@@ -10,6 +10,7 @@ import type { Workload } from './workload.ts';
 const activeSets = 2;
 /** A read returns the whole set, so short-lived sets keep reads small. */
 const operationsPerSet = 120;
+const usualReadPercent = 30;
 
 export const set: Workload = {
   name: 'set',
@@ -22,22 +23,39 @@ export const set: Workload = {
   sessions: false,
   attempts: 1,
   timeoutMs: 1500,
-  load: (series = '') =>
-    withAdditionRaces(
-      perKey({ active: activeSets, operationsPerKey: operationsPerSet, start: (n) => setKey(`s${series}${n}`, 1) }),
-      `s${series}x`,
-    ),
+  load: loadWith(usualReadPercent),
+  options: {
+    'read-percent': {
+      summary: 'the share of reads in the steady load; with 0, sets are read only after the faults',
+      default: String(usualReadPercent),
+      format: { pattern: /^\d{1,2}$/, expected: 'a whole number from 0 to 99' },
+    },
+  },
+  configured(options) {
+    const readPercent = Number(options['read-percent'] ?? usualReadPercent);
+    return { load: loadWith(readPercent), ...(readPercent === 0 && { operations: ['add'], occasional: ['read'] }) };
+  },
   situations: [{ ...overlapping('concurrent additions to one set', ['add']), isMain: true }],
   final: finalReads,
   checkers: () => [setFull(), causalReverse()],
 };
 
-function setKey(key: string, next: number): Generator {
+function loadWith(readPercent: number): Workload['load'] {
+  return (series = '') => {
+    const start = (number: number): Generator => setKey(`s${series}${number}`, 1, readPercent / 100);
+    const steady = perKey({ active: activeSets, operationsPerKey: operationsPerSet, start });
+    // The races include reads.
+    return readPercent === 0 ? steady : withAdditionRaces(steady, `s${series}x`);
+  };
+}
+
+function setKey(key: string, next: number, readShare: number): Generator {
   return {
     next(context) {
       const worker = context.free[0]!;
-      if (context.random() < 0.3) return { kind: 'operation', worker, operation: { f: 'read', key }, rest: this };
-      return { kind: 'operation', worker, operation: { f: 'add', key, value: next }, rest: setKey(key, next + 1) };
+      if (context.random() < readShare) return { kind: 'operation', worker, operation: { f: 'read', key }, rest: this };
+      const rest = setKey(key, next + 1, readShare);
+      return { kind: 'operation', worker, operation: { f: 'add', key, value: next }, rest };
     },
     update() {
       return this;

@@ -19,7 +19,8 @@ export const lingeringLeader: Scenario = {
     "a leader with a slow clock gets only some of its successor's first messages, and then follows a third leader",
   sizes: [3],
   needs: ['partitioning', 'linkQualities', 'clocks'],
-  stepsMs: 4000,
+  combines: ['partition', 'link', 'clock'],
+  stepsMs: 7000,
   observeMs: 600,
 
   async steps(context) {
@@ -32,8 +33,8 @@ export const lingeringLeader: Scenario = {
     const third = successor === one ? other : one;
     await context.sleep(0.4 * jitterMs, 0.6 * jitterMs);
     await context.connectOnly(allLinks([one, other]));
-    // The successor's log must grow beyond the leader's.
-    await context.sleep(1000, 1500);
+    // The successor's log must grow beyond the leader's, which has taken writes throughout the election.
+    await context.sleep(4000, 5000);
     await context.unshape();
     await context.setClockRate(leader, 1);
     await context.connectOnly(allLinks([leader, third]));

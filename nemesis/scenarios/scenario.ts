@@ -30,6 +30,8 @@ export interface Scenario {
   /** The supported cluster sizes. */
   readonly sizes: readonly number[];
   readonly needs: readonly CapabilityName[];
+  /** See `FaultKind.combines`. Only a scenario that a search runs outside a walk needs it. */
+  readonly combines?: readonly string[];
   /** Requires duplicated or reordered messages, which byte streams cannot produce. */
   readonly needsReordering?: true;
   /** Its only membership commands are leadership transfers, which a user's system can also receive. */
@@ -55,7 +57,11 @@ export type ScenarioTarget = {
   readonly seed: number;
 };
 
-export const faultOf = (scenario: Scenario): Fault<ScenarioTarget> => ({
+/** The steps of a scenario allow for a failover of this length. */
+const slowFailoverMs = 2500;
+
+/** `failoverMs` is that of the system, if it is known. */
+export const faultOf = (scenario: Scenario, failoverMs = 0): Fault<ScenarioTarget> => ({
   name: scenario.name,
   summary: scenario.summary,
   rhythm: rhythmOf(scenario),
@@ -94,7 +100,8 @@ export const faultOf = (scenario: Scenario): Fault<ScenarioTarget> => ({
     ]),
 
   async inject(stage: Stage, { cast, seed }) {
-    const context = new ScenarioContext(stage, cast, stream(seed, scenario.name));
+    const adaptation = { timeScale: Math.max(1, failoverMs / slowFailoverMs), cutsPower: false };
+    const context = new ScenarioContext(stage, cast, stream(seed, scenario.name), adaptation);
     try {
       const reached = await scenario.steps(context);
       return proven(reached, { steps: context.stepLog });

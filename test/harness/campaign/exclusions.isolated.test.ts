@@ -8,7 +8,8 @@ import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
 import { describeUntested, untestedIn } from '../../../harness/campaign/untested.ts';
 import { checkSystems } from '../../../harness/cli/system-check.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
-import { plan, type RunRequest } from '../../../harness/run/plan.ts';
+import { plan, type RunPlan, type RunRequest } from '../../../harness/run/plan.ts';
+import { stream } from '../../../nemesis/random.ts';
 import { writeProject } from '../../support/project.ts';
 import { simulate } from '../environments/simulation.ts';
 
@@ -209,4 +210,40 @@ test('a write that a partition delays beyond its lease does not count against an
   const { verdict } = await simulate({ system, workload: 'unfenced-lock', nemesis: 'partition=3s..4s', ...load });
   expect(verdict.verdict, verdict.why).toBe('pass');
   expect(JSON.stringify(verdict)).toContain('undid later updates');
+});
+
+function slowClockRuns(fields: object, settings = {}) {
+  const sets = { 'set-add': post('/write', 'key', 'value'), 'set-read': post('/read', 'key') };
+  const runs = planned({
+    system: systemWith({ operations: { ...operations, ...sets }, ...fields }),
+    settings,
+  }).endless();
+  return [...Iterator.from(runs).take(40)]
+    .map((run) => run.plan as RunPlan)
+    .filter(({ nemesis }) => nemesis === 'lingering-leader');
+}
+
+test("a search slows a leader's clock only while no client reads", () => {
+  const { workload, request } = slowClockRuns({})[0]!;
+  expect(request).toMatchObject({ network: 'proxies', nodes: 3, hasDrawnFaults: true });
+  const invoked = new Set<string>();
+  const random = stream(1, 'load');
+  let load = workload.load();
+  for (let count = 0; count < 1000; count++) {
+    const next = load.next({ free: [0, 1, 2], workers: 3, nowNs: count, random } as never);
+    if (next.kind !== 'operation') throw new Error('a free client gets an operation');
+    invoked.add(next.operation.f);
+    load = next.rest;
+  }
+  expect([...invoked]).toEqual(['add']);
+});
+
+test.each([
+  [{ excludeFaults: ['clock'] }, {}],
+  [{ excludeFaults: ['link'] }, {}],
+  [{ start: { direct: true } }, {}],
+  [{ start: { sizes: [5] } }, {}],
+  [{}, { network: 'namespaces' }],
+])('it does not with %j and the flags %j', (fields, settings) => {
+  expect(slowClockRuns(fields, settings)).toEqual([]);
 });
