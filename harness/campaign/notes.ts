@@ -18,10 +18,17 @@ export function notesInCampaign({ runs, kept = [] }: Pick<CampaignRecord, 'runs'
   ];
 }
 
-/** The most frequent first. Those that differ only in their numbers, or in the details after a semicolon, are listed once. */
+/** Without its numbers, its paths, which have each run's own directory, and the details after a semicolon. */
+const gistOf = (note: string): string =>
+  note
+    .replace(/; .*/s, '')
+    .replaceAll(/ \/\S+/g, ' /')
+    .replaceAll(/\d[\d,.]*/g, '0');
+
+/** The most frequent first. Similar ones are listed once. */
 function notesOfRuns(runs: readonly Pick<CampaignRun, 'notes'>[]): string[] {
   const all = runs.flatMap((run) => (run.notes ?? []).map((note) => ({ run, note })));
-  return [...Map.groupBy(all, ({ note }) => note.replace(/; .*/s, '').replaceAll(/\d[\d,.]*/g, '0')).values()]
+  return [...Map.groupBy(all, ({ note }) => gistOf(note)).values()]
     .map((similar) => ({ example: similar[0]?.note, count: new Set(similar.map(({ run }) => run)).size }))
     .sort((a, b) => b.count - a.count)
     .map(({ example, count }) => `${example} (${counted(count, 'run')})`);

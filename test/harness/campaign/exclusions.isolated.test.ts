@@ -218,9 +218,9 @@ function slowClockRuns(fields: object, settings = {}) {
     system: systemWith({ operations: { ...operations, ...sets }, ...fields }),
     settings,
   }).endless();
-  return [...Iterator.from(runs).take(40)]
-    .map((run) => run.plan as RunPlan)
-    .filter(({ nemesis }) => nemesis === 'lingering-leader');
+  return Array.from({ length: 40 }, () => runs.next().value!.plan as RunPlan).filter(
+    ({ nemesis }) => nemesis === 'lingering-leader',
+  );
 }
 
 test("a search slows a leader's clock only while no client reads", () => {

@@ -114,9 +114,9 @@ describe('a search at its pace', () => {
   ])('with %d idle cores on fast clocks, the sizes get the speeds %j', (idleCores, expected) => {
     const pace = { ...slow, fast: trial(20, 12_000, { idleCores }) };
     const runs = planCampaign({ ...request, settings: { workloads: ['set'] } }, pace).endless();
-    const plans = [...Iterator.from(runs).take(40)]
-      .map((run) => run.plan as RunPlan)
-      .filter(({ request }) => request.speed);
+    const plans = Array.from({ length: 40 }, () => runs.next().value!.plan as RunPlan).filter(
+      ({ request }) => request.speed,
+    );
     expect(Object.fromEntries(plans.map(({ nodes, request }) => [nodes.length, request.speed]))).toEqual(expected);
   });
 

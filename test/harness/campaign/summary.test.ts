@@ -111,6 +111,11 @@ test('a note appears once, whatever details the runs add to it', () => {
   expect(notesInCampaign({ runs: notes.map((note) => run({ notes: [note] })) })).toEqual([`${notes[0]} (2 runs)`]);
 });
 
+test("a note appears once, although it names each run's own directory", () => {
+  const notes = ['5PtCwF', 'JkUyab'].map((name) => `n1 listens on the Unix socket /tmp/faultline-${name}/n1.sock`);
+  expect(notesInCampaign({ runs: notes.map((note) => run({ notes: [note] })) })).toEqual([`${notes[0]} (2 runs)`]);
+});
+
 test('the table of workloads and faults has a state for every pair', () => {
   const runs = [run({ skippedFaults: [noClock] }), run({ workload: 'register', verdict: 'undecided' })];
   const [table] = coverageOf(campaign(runs, { scope }));
