@@ -99,10 +99,17 @@ export function serviceWaits(
     return failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: rejoinMsOf(state) });
   }
   // The reference systems are tested with the same steps on virtual time, where status requests would change the run.
-  const comparesReplicas = state.observer.statusLog.hasIndexes && system.simulation === undefined;
+  const comparesReplicas =
+    recoveryTimeout !== undefined && state.observer.statusLog.hasIndexes && system.simulation === undefined;
+  const untilBack = nodesReturn();
+  /** A replica that is stuck would turn the next fault of a minority into an outage, which proves less. */
+  async function untilReplicated(): Promise<void> {
+    await untilBack?.();
+    if (!stop.aborted) await untilCaughtUp(stop);
+  }
   return {
-    untilReady: nodesReturn(),
+    untilReady: untilBack && comparesReplicas ? untilReplicated : untilBack,
     untilServed: recoveryTimeout && untilServed,
-    untilCaughtUp: recoveryTimeout && comparesReplicas ? untilCaughtUp : undefined,
+    untilCaughtUp: comparesReplicas ? untilCaughtUp : undefined,
   };
 }
