@@ -1,9 +1,11 @@
 import { defineConfig, defineSystem, didNotHappen, type Json } from 'faultline';
 import { type Connection, createConnection, type RowDataPacket } from 'mysql2/promise';
-import { memberState, rejoin } from './operator.ts';
+import { alert, memberState, rejoin } from './operator.ts';
 import { start } from './server.ts';
 
 type Step = readonly [kind: 'r' | 'w' | 'append' | 'add', key: string, value: Json];
+
+const serverOfflineMode = 3032;
 
 // Each statement takes the key and the value.
 const upsert = 'INSERT INTO items VALUES (?, CAST(? AS JSON)) AS new ON DUPLICATE KEY UPDATE value =';
@@ -68,7 +70,10 @@ const groupReplication = defineSystem({
   start,
   afterStart: (_, { nodes }) => rejoin(nodes),
   async connect({ host, port }) {
-    const client = await createConnection({ host, port, user: 'app', database: 'test' });
+    const client = await createConnection({ host, port, user: 'app', database: 'test' }).catch((error) => {
+      if (error.errno === serverOfflineMode) alert({ host, port });
+      throw error;
+    });
     await client.query("SET SESSION group_replication_consistency = 'BEFORE_AND_AFTER'");
     return client;
   },

@@ -8,6 +8,8 @@ const startReplication = "START GROUP_REPLICATION USER = 'recovery', PASSWORD = 
 
 // One repair at a time for each group. Runs can share a process, so a group is known by its addresses.
 const repairing = new Set<string>();
+const groupsByMember = new Map<string, readonly Address[]>();
+const nameOf = ({ host, port }: Address): string => `${host}:${port}`;
 
 export async function memberState(client: Connection): Promise<MemberState> {
   const [rows] = await client.query<RowDataPacket[]>(`
@@ -88,7 +90,8 @@ async function repair(members: readonly Address[]): Promise<boolean> {
 }
 
 export async function rejoin(members: readonly Address[]): Promise<boolean> {
-  const group = members.map(({ host, port }) => `${host}:${port}`).join();
+  const group = members.map(nameOf).join();
+  for (const member of members) groupsByMember.set(nameOf(member), members);
   if (repairing.has(group)) return false;
   repairing.add(group);
   try {
@@ -96,4 +99,11 @@ export async function rejoin(members: readonly Address[]): Promise<boolean> {
   } finally {
     repairing.delete(group);
   }
+}
+
+// An expelled member stays in offline mode until an operator ends it, even if it rejoins by itself.
+export function alert(member: Address): void {
+  const members = groupsByMember.get(nameOf(member));
+  // The next refused client repeats a repair that fails.
+  if (members !== undefined) rejoin(members).catch(() => undefined);
 }
