@@ -54,6 +54,12 @@ const scenarioNamed = (name: string): Scenario | undefined =>
 export const scenarioNeeds = (name: string, capability: CapabilityName): boolean =>
   scenarioNamed(name)?.needs.includes(capability) ?? false;
 
+/** The fault's name, and those of the faults that it combines. */
+export function withParts(name: string): string[] {
+  const { combines = [] } = faultKindNamed(name) ?? scenarioNamed(name) ?? {};
+  return [name, ...combines];
+}
+
 const factoryOf = (name: string): FaultFactory | undefined => {
   const own = ownFaults.find((known) => known.name === name);
   if (own !== undefined) return own;

@@ -47,8 +47,6 @@ group_replication_message_cache_size = 128M
 plugin_load_add = group_replication.so
 group_replication_group_name = 6f1c2a9e-52d4-4b7a-9c35-0e8d7b41a6f3
 group_replication_start_on_boot = OFF
-# The operator rejoins members. Offline mode can kill the server's own attempt, which then waits for five minutes.
-group_replication_autorejoin_tries = 0
 # The XCom stack would listen on every interface.
 group_replication_communication_stack = MYSQL
 group_replication_local_address = ${address}

@@ -1,9 +1,9 @@
 import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkName } from '../../nemesis/fault-list.ts';
-import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
+import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { maxDrift } from '../../nemesis/faults/clock.ts';
-import { scenarioNeeds } from '../../nemesis/parse-nemesis.ts';
+import { scenarioNeeds, withParts } from '../../nemesis/parse-nemesis.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { roleOf, routesOf } from '../../system-under-test/contract/topology.ts';
 

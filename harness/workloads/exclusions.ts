@@ -3,7 +3,7 @@
  * `system check`. They make their own draws, but have no rules. What the user names is never subject to these. Pure.
  */
 import { forbids, isolationNamed, isolationNames } from '../../checkers/transactions/isolation.ts';
-import { withParts } from '../../nemesis/faults/catalogue.ts';
+import { withParts } from '../../nemesis/parse-nemesis.ts';
 import type { KnownLimit } from '../../system-under-test/contract/known-limit.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';

@@ -1,8 +1,9 @@
 /** The part of `exclusionOf` that predicts, before a cluster exists, which faults it cannot have. */
 
-import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
+import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind } from '../../nemesis/faults/kind.ts';
 import { firstSizeOf } from '../../nemesis/faults/resize.ts';
+import { withParts } from '../../nemesis/parse-nemesis.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { mockRoles, unmanagedNodes } from '../../system-under-test/contract/topology.ts';

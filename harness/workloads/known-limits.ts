@@ -1,5 +1,4 @@
-import { withParts } from '../../nemesis/faults/catalogue.ts';
-import { nemesisNames } from '../../nemesis/parse-nemesis.ts';
+import { nemesisNames, withParts } from '../../nemesis/parse-nemesis.ts';
 import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { type KnownLimit, optInFaults } from '../../system-under-test/contract/known-limit.ts';
 import type { System } from '../../system-under-test/contract/system.ts';

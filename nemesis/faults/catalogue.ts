@@ -1,5 +1,4 @@
 import type { ActionKind } from '../actions/action.ts';
-import { scenarios } from '../scenarios/catalogue.ts';
 import { adminKind } from './admin.ts';
 import { clientPauseKind } from './client-pause.ts';
 import { clockKind } from './clock.ts';
@@ -49,12 +48,6 @@ export const faultKinds: readonly FaultKind[] = [
 
 /** Undefined for scenarios and user-defined faults. */
 export const faultKindNamed = (name: string): FaultKind | undefined => faultKinds.find((kind) => kind.name === name);
-
-/** The fault's name, and those of the faults that it combines. */
-export function withParts(name: string): string[] {
-  const { combines = [] } = faultKindNamed(name) ?? scenarios.find((scenario) => scenario.name === name) ?? {};
-  return [name, ...combines];
-}
 
 /** The kinds of action that a fault consists of. Empty for scenarios and user-defined faults, which may do anything. */
 export const kindsOf = (fault: string): readonly ActionKind[] => faultKindNamed(fault)?.actions ?? [];

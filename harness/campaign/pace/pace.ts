@@ -1,5 +1,5 @@
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
-import { withParts } from '../../../nemesis/faults/catalogue.ts';
+import { withParts } from '../../../nemesis/parse-nemesis.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 
 /** What a search knows about the timing of its system. */
