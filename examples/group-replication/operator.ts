@@ -101,7 +101,7 @@ export async function rejoin(members: readonly Address[]): Promise<boolean> {
   }
 }
 
-// An expelled member stays in offline mode until an operator ends it, even if it rejoins by itself.
+// An expelled member restarts by itself, and then stays in offline mode until an operator acts.
 export function alert(member: Address): void {
   const members = groupsByMember.get(nameOf(member));
   // The next refused client repeats a repair that fails.

@@ -1,7 +1,13 @@
 import type { Launch, LaunchResources, StartCommand } from 'faultline';
 
+// A member that leaves the group shuts down, and starts again as under systemd. Any other exit is a crash.
 const script = `[ -d "$2" ] || mysqld --no-defaults --initialize-insecure --datadir="$2" --init-file="$1/init.sql" || exit
-exec mysqld --defaults-file="$1/my.cnf" --datadir="$2"`;
+trap 'kill $server; wait; exit 0' TERM
+while :; do
+  mysqld --defaults-file="$1/my.cnf" --datadir="$2" &
+  server=$!
+  wait $server || exit
+done`;
 
 // The application has no administrative privileges, so offline mode locks it out.
 const init = `
@@ -47,6 +53,9 @@ group_replication_message_cache_size = 128M
 plugin_load_add = group_replication.so
 group_replication_group_name = 6f1c2a9e-52d4-4b7a-9c35-0e8d7b41a6f3
 group_replication_start_on_boot = OFF
+# Without a restart, an expelled member often cannot rejoin.
+group_replication_autorejoin_tries = 0
+group_replication_exit_state_action = ABORT_SERVER
 # The XCom stack would listen on every interface.
 group_replication_communication_stack = MYSQL
 group_replication_local_address = ${address}
