@@ -1,7 +1,11 @@
 /** The network that a run asks for, and what it stores about the one that it got. */
 import { definitionOf } from '../../nemesis/actions/action.ts';
+import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
+import { lingeringLeader } from '../../nemesis/scenarios/lingering-leader.ts';
 import type { NetworkRequest } from '../cluster/network-choice.ts';
 import type { Schedule } from '../schedule/schedule.ts';
+import { setting } from '../support/settings.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 
 const networkCapabilities: readonly string[] = ['partitioning', 'linkQualities', 'connections'];
@@ -21,7 +25,12 @@ export function withNetwork(schedule: Schedule, { network }: RunState): Schedule
   return { ...schedule, request: { ...schedule.request, network: network.name } };
 }
 
-export function networkNotes({ options: { namespaceTrial } }: RunState): string[] {
+export function networkNotes({ network, options: { plan, namespaceTrial } }: RunState): string[] {
   const obstacle = namespaceTrial?.obstacle;
-  return obstacle === undefined ? [] : [`the run was started again on proxies, because ${obstacle}`];
+  if (obstacle !== undefined) return [`the run was started again on proxies, because ${obstacle}`];
+  const needsProxies = splitFaults(plan.nemesis).map(faultNameIn).includes(lingeringLeader.name);
+  if (!needsProxies || network?.name !== 'namespaces') return [];
+  return [
+    `'${lingeringLeader.name}' may have delivered no message to the old leader, because in namespaces no TCP connection opens over a one-way link; use ${setting('network', 'proxies')}`,
+  ];
 }

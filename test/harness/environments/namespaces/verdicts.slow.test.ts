@@ -58,6 +58,17 @@ describe.runIf(hasNamespaces)('the choice of a network', () => {
     );
   });
 
+  test.each(['namespaces', 'proxies'])(
+    'a scenario that needs proxies says so only without them: %s',
+    async (network) => {
+      const { notes = [] } = await summaryOfRun(
+        ...['--system', 'raft-kv', '--store', store.path, '--network', network],
+        ...'--workload set --option read-percent=0 --nodes 3 --nemesis lingering-leader --time-limit 3s'.split(' '),
+      );
+      expect(notes.join().includes("'lingering-leader' may have delivered no message")).toBe(network === 'namespaces');
+    },
+  );
+
   test('a replay keeps its network, or says how to do without', async () => {
     const { dir } = await summaryOfRun(...flags('--nemesis partition:n3=1s --time-limit 3s'));
     const replay = (...more: string[]) => start(['replay', dir, '--store', store.path, ...more]).ended;
