@@ -11,6 +11,11 @@ const activeSets = 2;
 /** A read returns the whole set, so short-lived sets keep reads small. */
 const operationsPerSet = 120;
 const usualReadPercent = 30;
+const withoutReads: Partial<Workload> = {
+  operations: ['add'],
+  occasional: ['read'],
+  unchecked: 'stale reads were not checked, because with read-percent=0 the sets are read only after the faults',
+};
 
 export const set: Workload = {
   name: 'set',
@@ -33,7 +38,7 @@ export const set: Workload = {
   },
   configured(options) {
     const readPercent = Number(options['read-percent'] ?? usualReadPercent);
-    return { load: loadWith(readPercent), ...(readPercent === 0 && { operations: ['add'], occasional: ['read'] }) };
+    return { load: loadWith(readPercent), ...(readPercent === 0 && withoutReads) };
   },
   situations: [{ ...overlapping('concurrent additions to one set', ['add']), isMain: true }],
   final: finalReads,

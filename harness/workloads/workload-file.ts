@@ -64,7 +64,7 @@ const keepingReplacements =
       options,
       isKept('checkers') ? system : { ...system, hasOwnDelete: true },
     );
-    const followsLoad = ['situations', 'valueBytes'];
+    const followsLoad = ['situations', 'valueBytes', 'unchecked'];
     return Object.fromEntries(
       Object.entries(configured).filter(
         ([field]) => field === 'settleMs' || isKept(followsLoad.includes(field) ? 'load' : (field as keyof Workload)),
@@ -87,6 +87,7 @@ const rules: Readonly<Record<Field, Rule>> = {
   name: text,
   summary: text,
   object: text,
+  unchecked: text,
   operations: names,
   optional: names,
   occasional: names,

@@ -75,6 +75,8 @@ export interface Workload {
   readonly assumptions?: (system: Pick<System, 'operations' | 'application'>) => Assumptions;
   /** What the load exists to bring about. `configured` may select among them. @internal */
   readonly situations?: readonly Situation[];
+  /** What its options leave unchecked. A pass has this as a note. @internal */
+  readonly unchecked?: string;
   /** Its clients send each number as a string of up to this many bytes. @internal */
   readonly valueBytes?: number;
   /** The form of an operation in the history, with the guarantees of the system that its checkers need. @internal */

@@ -184,5 +184,6 @@ function notesOf({ run, observations, workload }: RecordedRun, { verdict }: Verd
     ...logNotes(observations),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
     ...(verdict === 'pass' ? [...uncomparedReplicas(statuses), ...weakReadNotes(workload, run.reads)] : []),
+    ...(verdict === 'pass' && workload.unchecked !== undefined ? [workload.unchecked] : []),
   ];
 }
