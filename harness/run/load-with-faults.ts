@@ -96,6 +96,7 @@ export async function loadWithFaults(
 
   state.roles = roleTrackerOf(state);
   const throttle = throttleOf(state);
+  state.throttle = throttle;
   state.variedLoad = variedLoadOf(state, faults);
   const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs);
   const load = clients.work('load', throttle?.limit(generator) ?? generator, stopLoad);
@@ -152,9 +153,10 @@ export async function loadWithFaults(
 }
 
 /** Only for a run that a campaign has drawn, in real time. */
-function throttleOf({ options: { plan, schedule }, observer: { host } }: RunState): LoadThrottle | undefined {
+function throttleOf({ options: { plan, schedule }, observer }: RunState): LoadThrottle | undefined {
+  const { host } = observer;
   if (host === undefined || schedule !== undefined || !plan.request.hasDrawnFaults) return undefined;
-  const throttle = new LoadThrottle(plan.rate);
+  const throttle = new LoadThrottle(plan.rate, (note) => observer.note([note]));
   host.onSample = (sample) => throttle.onSample(sample);
   return throttle;
 }

@@ -34,8 +34,10 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
     Math.max(limitMs - (state.nowNs - startNs) / nsPerMs, mayRecover ? (recoveryTimeout?.leftMs ?? 0) : 0);
   const kinds = new Set([...stalled.map(({ f }) => f), ...lacking]);
   using _ = state.waitFor(`${[...kinds].join(' and ')} to succeed again`, leftMs);
+  using _outage = state.throttle?.awaitService();
 
-  const generator = stagger(plan.rate, forLaterPhase(workload, workload.load('r', clients.nodes)));
+  const paced = stagger(plan.rate, forLaterPhase(workload, workload.load('r', clients.nodes)));
+  const generator = state.throttle?.limit(paced) ?? paced;
   const timed = state.isVirtualTime ? until(startNs + limitMs * nsPerMs, generator) : generator;
   const served = new AbortController();
   const unserved = clients.watch(minOkOverall);

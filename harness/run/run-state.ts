@@ -13,6 +13,7 @@ import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault,
 import { defined } from '../support/defined.ts';
 import type { Clients } from './clients.ts';
 import type { InvariantChecks } from './invariant-checks.ts';
+import type { LoadThrottle } from './load-throttle.ts';
 import type { HostGauges } from './observe/host-monitor.ts';
 import { Observer } from './observe/observer.ts';
 import type { RunPlan } from './plan.ts';
@@ -113,6 +114,7 @@ export class RunState {
   /** Only for a replay on real processes. */
   roles: RoleTracker | undefined;
   variedLoad: VariedLoad | undefined;
+  throttle: LoadThrottle | undefined;
   /** Only in real time, once the cluster is ready. A crash point has its own waits. */
   recoveryTimeout: RecoveryTimeout | undefined;
   /** Set if the load ended because the cluster stopped serving: the kinds of operation that had stopped. */

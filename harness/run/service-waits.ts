@@ -56,6 +56,7 @@ export function serviceWaits(
   async function until(goal: Goal, isReached: () => boolean | Promise<boolean>, signal: AbortSignal): Promise<void> {
     const own = defined(recoveryTimeout, 'only a run in real time gives up');
     using _ = state.waitFor(`${goal.awaited} after a fault`, () => own.leftMs);
+    using _outage = state.throttle?.awaitService();
     if ((await own.until(isReached, signal)) || (signal.aborted && own.waitedMs < lateMs)) return;
     // The wait goes on after the load. Other faults may have been active meanwhile.
     own.begin(recorder.lastNoteNs / nsPerMs);
