@@ -60,13 +60,18 @@ async function abort(client: Connection, { ops }: { ops: readonly Step[] }): Pro
 const groupReplication = defineSystem({
   name: 'group-replication',
   summary: 'MySQL Group Replication with a single primary',
-  sizes: [3],
+  nodes: 3,
   direct: true,
   hasLeader: true,
   user: 'nobody',
   readyWithinMs: 120_000,
   // SERIALIZABLE orders transactions, and BEFORE_AND_AFTER makes each wait for all earlier ones, on any member.
   isolation: 'strict-serializable',
+  options: {
+    'flush-method': { summary: 'innodb_flush_method', default: 'O_DIRECT', values: ['O_DIRECT', 'fsync'] },
+  },
+  // A server with such a page retries for minutes before it aborts.
+  logErrors: ['Database page corruption on disk'],
   start,
   afterStart: (_, { nodes }) => rejoin(nodes),
   async connect({ host, port }) {

@@ -22,7 +22,7 @@ GRANT REPLICATION SLAVE, CONNECTION_ADMIN, GROUP_REPLICATION_STREAM ON *.* TO re
 `;
 
 export function start(launch: Launch & LaunchResources): StartCommand {
-  const { node, host, port, address, nodes, directory, configDirectory } = launch;
+  const { node, host, port, address, nodes, directory, configDirectory, options } = launch;
   const settings = `[mysqld]
 server_id = ${node.slice(1)}
 bind_address = ${host}
@@ -38,6 +38,7 @@ enforce_gtid_consistency = ON
 
 transaction_isolation = SERIALIZABLE
 innodb_flush_log_at_trx_commit = 1
+innodb_flush_method = ${options['flush-method']}
 sync_binlog = 1
 sync_relay_log = 1
 
