@@ -26,19 +26,27 @@ export interface AlignmentRequest {
 export class NodeMapping {
   readonly #actions: readonly Action[];
   readonly #peersOf: (node: string) => readonly string[];
+  readonly #hasUserAdmin: boolean;
   readonly #actual = new Map<string, string>();
 
   /** `peersOf` lists the nodes that can replace a node, including itself. */
-  constructor(actions: readonly Action[], peersOf: (node: string) => readonly string[]) {
+  constructor(actions: readonly Action[], peersOf: (node: string) => readonly string[], hasUserAdmin: boolean) {
     this.#actions = actions;
     this.#peersOf = peersOf;
+    this.#hasUserAdmin = hasUserAdmin;
   }
 
   readonly actualOf = (recorded: string): string => this.#actual.get(recorded) ?? recorded;
 
   /** The action with its actual nodes. */
   apply(action: Action): Action {
-    return renameNodes(action, this.actualOf);
+    if (!this.#hasUserAdmin || action.kind !== 'administer' || action.outcome === undefined)
+      return renameNodes(action, this.actualOf);
+    // A user's admin action has no field for its node. Its choice is the node's position among its peers.
+    const peers = this.#peersOf(action.outcome.node);
+    const recorded = peers[Math.floor(action.choice * peers.length)] ?? action.outcome.node;
+    const choice = (peers.indexOf(this.actualOf(recorded)) + 0.5) / peers.length;
+    return renameNodes({ ...action, choice }, this.actualOf);
   }
 
   /** Maps the recorded leader to the actual one by swapping two nodes. All others keep their identity. */

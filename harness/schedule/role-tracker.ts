@@ -26,7 +26,7 @@ export const missedRolesNote = 'the replay could not give the nodes their record
 
 export interface RoleTrackerOptions {
   readonly schedule: Schedule;
-  readonly cluster: Pick<Cluster, 'leader' | 'groups'>;
+  readonly cluster: Pick<Cluster, 'leader' | 'groups' | 'administration'>;
   readonly steps?: StepRecorder | undefined;
   /** The leader at the start of the load. */
   readonly leader: string | undefined;
@@ -65,7 +65,7 @@ export class RoleTracker {
     this.#cluster = cluster;
     this.#steps = steps;
     this.#elections = electionsWithCause(schedule);
-    this.#mapping = new NodeMapping(this.actions, peersOf);
+    this.#mapping = new NodeMapping(this.actions, peersOf, cluster.administration?.isUserDefined?.() ?? false);
     this.#peersOf = schedule.leaders.length === 0 ? (node) => [node] : peersOf;
     this.#beganMs = time.nowMs();
     this.#leaders.set(undefined, leader);

@@ -351,3 +351,40 @@ describe('a stored schedule with the requested time limit', () => {
 
   test('keeps it if the load was complete', () => expect(limitAfter('recover')).toBe('60s'));
 });
+
+describe('an admin action at the recorded leader', () => {
+  const outcome = { node: 'n1', succeeded: true };
+  const schedule = scheduleOf({
+    kind: 'administer',
+    order: 'snapshot',
+    choice: 0.07,
+    outcome,
+    atMs: 1000,
+    untilMs: 1000,
+    leader: 'n1',
+  });
+
+  async function replayedChoices(leader: string, isUserDefined: boolean) {
+    const world = new ElectingCluster(1, leader);
+    const { time, nodes } = world;
+    const choices: number[] = [];
+    const administration = {
+      isUserDefined: () => isUserDefined,
+      orders: () => ['snapshot'],
+      carryOut: async (_: string, choice: number) => String(choices.push(choice)),
+    };
+    const cluster = { ...world.cluster, administration };
+    const roles = new RoleTracker({ schedule, cluster, leader, peersOf: () => nodes, time });
+    await time.run(playActions(schedule, { cluster, time, signal, note: () => undefined }, roles));
+    return choices;
+  }
+
+  test.each(['n1', 'n2', 'n5'])('runs at %s if that leads the replay', async (leader) => {
+    const choices = await replayedChoices(leader, true);
+    expect(choices.map((choice) => `n${1 + Math.floor(5 * choice)}`)).toEqual([leader]);
+  });
+
+  test('keeps its choice in a reference system, where that selects a variant', async () => {
+    expect(await replayedChoices('n4', false)).toEqual([0.07]);
+  });
+});
