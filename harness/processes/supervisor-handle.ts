@@ -7,7 +7,7 @@ import type { ProxyLogin } from '../../system-under-test/contract/service.ts';
 import type { Address } from '../client/http-transport.ts';
 import { monotonicNs } from '../databases/proxy/recorder.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
-import type { HostCalls, HostPids, Sighting } from '../network/hosts/host-network.ts';
+import type { HostCalls, HostPids, HostReport } from '../network/hosts/host-network.ts';
 import type { Links } from '../network/link-capabilities.ts';
 import { type ProbeRequest, type ProbeResult, sendProbe } from '../network/link-probe.ts';
 import type { ProxyControl } from '../network/proxy-control.ts';
@@ -31,7 +31,7 @@ const startTimeoutMs = 10_000;
 export class SupervisorHandle implements Links {
   /** Present in a run with namespaces. */
   hostPids: HostPids | undefined;
-  onSighting: (sighting: Sighting) => void = () => undefined;
+  onSighting: (sighting: HostReport) => void = () => undefined;
   readonly #child: ChildProcess;
   readonly #host: string;
   readonly #ports = new Map<string, number>();

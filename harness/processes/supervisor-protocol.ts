@@ -5,7 +5,7 @@ import type { ProxyLogin } from '../../system-under-test/contract/service.ts';
 import type { Address } from '../client/http-transport.ts';
 import type { Protocol } from '../databases/statements/exchange.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
-import type { HostCalls, HostNetworkConfig, HostPids, Sighting } from '../network/hosts/host-network.ts';
+import type { HostCalls, HostNetworkConfig, HostPids, HostReport } from '../network/hosts/host-network.ts';
 import type { PublishedPort } from '../network/hosts/published-ports.ts';
 import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
 
@@ -41,7 +41,7 @@ export interface SupervisorReady {
 
 /** Its other unsolicited messages. */
 export type SupervisorEvent =
-  | { readonly event: 'sighting'; readonly sighting: Sighting }
+  | { readonly event: 'sighting'; readonly sighting: HostReport }
   /** The harness replies with `BoundPort`. */
   | { readonly event: 'bind'; readonly binding: number; readonly port: PublishedPort };
 

@@ -69,7 +69,8 @@ export function assemble({
   const supervisor = new RunSupervisor({ plan, clusterId, data });
   const intercepted = new InterceptedRoutes();
   const addresses = new LocalAddresses(plan, network.name, intercepted, () => supervisor.handle);
-  const hosts = network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor });
+  const hosts =
+    network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor, onOutside: () => undefined });
   const assertions = new LocalAssertions(plan, time, data.root);
 
   const outside: OutsideServers = new OutsideServers({

@@ -7,7 +7,6 @@ import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { defined } from '../../support/defined.ts';
 import type { ProbeResult } from '../link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../proxy-control.ts';
-import { readSocketTable, tcpListeners } from '../socket-table.ts';
 import { ChangingPorts } from './changing-ports.ts';
 import {
   confinedTraffic,
@@ -27,13 +26,14 @@ import {
   senderOf,
   withChecksum,
 } from './frames.ts';
-import { accepts, HostSockets } from './host-sockets.ts';
-import { type HostLayout, hostsOf, isEphemeral, nodeHostsOf, supervisorHost, unknownHost } from './layout.ts';
+import { HostSockets } from './host-sockets.ts';
+import { type HostLayout, hostsOf, isEphemeral, nodeHostsOf, supervisorHost } from './layout.ts';
+import { MachineServers } from './machine-servers.ts';
 import { Namespace } from './namespace.ts';
 import { PacketSwitch } from './packet-switch.ts';
 import { PortRoutes } from './port-routes.ts';
 import { type BindOnMachine, type PublishedPort, PublishedPorts } from './published-ports.ts';
-import { hostScript, hubScript, smallSocketTables } from './scripts.ts';
+import { hostScript, hubScript, type Protocol, smallSocketTables } from './scripts.ts';
 import { Tunnel } from './tunnel.ts';
 
 export interface HostNetworkConfig extends HostLayout {
@@ -55,13 +55,26 @@ export interface Sighting {
   readonly isSampled: boolean;
 }
 
+/** A refused packet to an address outside the run. */
+export interface OutsideAttempt {
+  /** Undefined for the supervisor's host. */
+  readonly node: NodeName | undefined;
+  readonly protocol: Protocol;
+  readonly host: string;
+  readonly port: number;
+  /** A server of this machine listens there. */
+  readonly isOnMachine: boolean;
+}
+
+export type HostReport = Sighting | { readonly kind: 'outside'; readonly attempt: OutsideAttempt };
+
 export interface HostNetworkOptions {
   readonly config: HostNetworkConfig;
   readonly seed: number;
   /** A process in the machine's own namespace. */
   readonly machinePid: number;
   readonly bindOnMachine: BindOnMachine;
-  report(sighting: Sighting): void;
+  report(report: HostReport): void;
 }
 
 /** A process in each namespace. */
@@ -104,6 +117,8 @@ export class HostNetwork {
   readonly #routes: PortRoutes;
   readonly #published: PublishedPorts;
   readonly #changingPorts: ChangingPorts;
+  readonly #machine: MachineServers;
+  readonly #attempts = new Set<string>();
   readonly #reported = new Set<Sighting['kind']>();
   readonly #changes = new Map<number, { readonly isUp: boolean; readonly untilMs: number }>();
   #hasUnixServers = false;
@@ -132,6 +147,7 @@ export class HostNetwork {
     this.#switch = packets;
     this.#routes = new PortRoutes(config, (host) => this.#namespaceOf(host));
     this.#published = new PublishedPorts(config, bindOnMachine, (port, code) => this.#onUnpublished(port, code));
+    this.#machine = new MachineServers(options.machinePid);
     this.#changingPorts = new ChangingPorts(config);
     const andPoll = (change: Promise<void>): Promise<void> => change.then(() => this.#schedule());
     this.calls = {
@@ -153,7 +169,7 @@ export class HostNetwork {
   }
 
   static async open(options: HostNetworkOptions): Promise<HostNetwork> {
-    const { config, machinePid } = options;
+    const { config } = options;
     const own = new Namespace('current');
     await own.run(smallSocketTables);
     const hub = new Namespace('new');
@@ -167,10 +183,7 @@ export class HostNetwork {
     );
     await Promise.all(hosts.map((host, number) => host.run(hostScript(config, number))));
     const network = new HostNetwork(options, hub, hosts, await Tunnel.open());
-    // A packet to one of these servers of the machine must reach the switch, although its port is in a host's range.
-    const servers = tcpListeners(machinePid).filter(({ local }) => isEphemeral(local.port));
-    if (config.sharesLoopback)
-      await network.#routes.update(servers.map(({ local }) => ({ ...local, protocol: 'tcp', owner: unknownHost })));
+    await network.#routeMachineServers();
     return network;
   }
 
@@ -220,6 +233,7 @@ export class HostNetwork {
 
   async #publish(hosts: readonly number[]): Promise<void> {
     for (const host of hosts) this.#sockets.scan(host);
+    this.#machine.exclude(this.#sockets.listeners);
     if (this.#sockets.hasDatagrams) this.#report('datagrams', 'the nodes use UDP');
     if (this.#options.config.sharesLoopback) {
       const { listeners } = this.#sockets;
@@ -230,12 +244,16 @@ export class HostNetwork {
     await this.#published.update(this.#sockets.listeners);
   }
 
-  #inspect(): Promise<void> {
+  async #routeMachineServers(): Promise<void> {
+    if (this.#options.config.sharesLoopback) await this.#routes.update(this.#machine.inEphemeralRange());
+  }
+
+  async #inspect(): Promise<void> {
     const { config } = this.#options;
     this.#inspectedMs = performance.now();
     this.#inspectUnixSockets();
     if (config.sharesLoopback) for (const one of this.#nodeNamespaces) this.#report('difference', confinedTraffic(one));
-    return this.#publish(nodeHostsOf(config.nodes));
+    await Promise.all([this.#publish(nodeHostsOf(config.nodes)), this.#routeMachineServers()]);
   }
 
   get #nodeNamespaces(): { node: NodeName; pid: number }[] {
@@ -264,7 +282,7 @@ export class HostNetwork {
     const send = (to: number, sent: Buffer): void => this.#tunnel.send(to, withChecksum(addressed(sent, sender, to)));
     const packet = packetIn(frame);
     if (packet !== undefined && !isOnLoopback(packet.destination)) {
-      this.#onOutside(sender, packet);
+      this.#onOutside(sender, packet, this.#machine.listensAt(packet.protocol, packet.destination));
       send(sender, prohibitedFrame(frame, packet));
     } else {
       // Without a receiver, the sender's own kernel refuses the packet.
@@ -282,19 +300,18 @@ export class HostNetwork {
     const owner = this.#sockets.ownerAmong(hosts, packet.protocol, packet.destination);
     if (owner !== undefined && owner !== supervisorHost) this.#inBackground(this.#publish([owner]));
     const opens = packet.protocol === 'udp' || segmentIn(frame)?.flags === flags.syn;
-    if (owner === undefined && opens && this.#isServedByMachine(packet)) this.#onOutside(sender, packet);
+    if (owner === undefined && opens && this.#machine.listensAt(packet.protocol, packet.destination))
+      this.#onOutside(sender, packet, true);
     return owner;
   }
 
-  #isServedByMachine({ protocol, destination }: Packet): boolean {
-    const { machinePid } = this.#options;
-    if (this.#published.has({ protocol, ...destination })) return false;
-    const sockets = protocol === 'tcp' ? tcpListeners(machinePid) : readSocketTable('udp', undefined, machinePid);
-    return sockets.some(({ local }) => accepts(local, destination));
-  }
-
-  #onOutside(sender: number, { protocol, destination: { host, port } }: Packet): void {
+  #onOutside(sender: number, { protocol, destination: { host, port } }: Packet, isOnMachine: boolean): void {
     const node = this.#options.config.nodes[sender - 1];
+    const attempt = { node, protocol, host, port, isOnMachine };
+    const key = JSON.stringify(attempt);
+    if (this.#attempts.has(key)) return;
+    this.#attempts.add(key);
+    this.#options.report({ kind: 'outside', attempt });
     const verb = protocol === 'tcp' ? 'connects' : 'sends UDP';
     if (node !== undefined) this.#report('difference', `${node} ${verb} to ${host}:${port}, outside the run`);
   }

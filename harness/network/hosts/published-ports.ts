@@ -42,10 +42,6 @@ export class PublishedPorts {
     this.#onFailure = onFailure;
   }
 
-  has(port: PublishedPort): boolean {
-    return this.#open.has(keyOf(port));
-  }
-
   /** A port is open only while a node listens on it, so that the machine's kernel refuses connections otherwise. */
   async update(listeners: readonly HostListener[]): Promise<void> {
     const wanted = new Map(listeners.flatMap((one) => this.#portsOf(one)).map((port) => [keyOf(port), port]));

@@ -11,7 +11,7 @@ import { echoProbe } from '../../../../system-under-test/define/roles.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { linksOfTopology, routesBetween } from '../../../cluster/topology-links.ts';
 import type { ClientProxies } from '../../../network/client-proxies.ts';
-import type { HostPids, Sighting } from '../../../network/hosts/host-network.ts';
+import type { HostPids, OutsideAttempt, Sighting } from '../../../network/hosts/host-network.ts';
 import { counterOf } from '../../../network/hosts/layout.ts';
 import { type Links, linkCapabilities } from '../../../network/link-capabilities.ts';
 import { connectionCapability, type ProxyControl, type UsedLink } from '../../../network/proxy-control.ts';
@@ -34,6 +34,8 @@ export interface HostLinksOptions {
   readonly nodes: Pick<LocalNodes, 'state'>;
   readonly addresses: Pick<LocalAddresses, 'layout' | 'portsOf'>;
   readonly supervisor: Pick<RunSupervisor, 'start' | 'handle'>;
+  /** Called once for each sender and destination outside the run. */
+  onOutside(attempt: OutsideAttempt): void;
 }
 
 /** The network namespaces of the nodes, and the faults on their links and connections. */
@@ -54,7 +56,9 @@ export class HostLinks implements ClusterLinks {
     network.trial?.onChosen();
     await supervisor.start({ links: [], gates: [], hosts: { ...addresses.layout, passesHandshakes } });
     this.#pids = supervisor.handle.hostPids;
-    supervisor.handle.onSighting = ({ kind, what, isSampled }) => {
+    supervisor.handle.onSighting = (report) => {
+      if (report.kind === 'outside') return this.#options.onOutside(report.attempt);
+      const { kind, what, isSampled } = report;
       this.#sightings.set(kind, what);
       // Proxies examine Unix sockets more closely.
       if (kind === 'difference' || kind === 'bypass' || kind === 'failure')
