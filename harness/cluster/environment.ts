@@ -86,6 +86,13 @@ export interface ClusterPlan {
   readonly journal?: Journal | undefined;
 }
 
+/** A file outside the nodes' directories that was written or removed. */
+export interface ChangedFile {
+  readonly path: string;
+  /** On the machine's wall clock. */
+  readonly changedMs: number;
+}
+
 /** A directory of a node that has stopped. */
 export interface DataArchive {
   readonly node: string;

@@ -65,9 +65,15 @@ export class Tracer {
   #chunks: Buffer[] = [];
   #missingBytes = headerBytes;
 
-  /** `directory` is a real path. */
-  constructor(program: string, directory: string, interceptors: readonly Interceptor[], screen?: Screen) {
-    const sharedMemory = join(tmpdir(), `faultline-clocks-${randomUUID()}`);
+  /** `directory` is a real path. The traced processes must see the same files in `scratch` as this process. */
+  constructor(
+    program: string,
+    directory: string,
+    interceptors: readonly Interceptor[],
+    screen?: Screen,
+    scratch = tmpdir(),
+  ) {
+    const sharedMemory = join(scratch, `faultline-clocks-${randomUUID()}`);
     // In its own session, so that no signal for the node or the harness reaches it. It ends when its input closes.
     const child = spawn(program, ['serve', directory, sharedMemory], { detached: true });
     const errors: (Buffer | string)[] = [];

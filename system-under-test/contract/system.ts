@@ -56,8 +56,12 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly allowDoubts?: readonly ('needs-restart' | 'outside-server' | 'no-recovery' | 'no-convergence')[];
   /** Regular expressions for the lines that a run counts, by name. */
   readonly logEvents?: Readonly<Record<string, string>>;
-  /** Its local processes are stopped before they reach a database that is not the run's. */
+  /** False gives its local processes the machine's own files and servers. True also guards the command of `--record`. */
   readonly isGuarded?: boolean;
+  /** The servers outside the run that its local processes may reach: `host:port`, or the path of a Unix socket. */
+  readonly allowedServers?: readonly string[];
+  /** The paths at which its local processes change the machine's own files. */
+  readonly allowedWrites?: readonly string[];
   /** How long a client waits for a response. Default: the timeout of the workload. */
   readonly requestTimeoutMs?: number;
   /** In races, how long work without a hook must send no statement to count as ended. */

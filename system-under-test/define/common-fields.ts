@@ -279,7 +279,24 @@ export const commonFields = {
   guard: z
     .boolean()
     .optional()
-    .describe("stop a role's local process before it reaches a database that is not the run's (Linux); default: false"),
+    .describe('false gives local processes your own files, and every server that you can reach; default: true'),
+  allowServers: z
+    .array(
+      z
+        .string()
+        .regex(
+          /^(\/.+|([\w.-]+|\*|\[[\da-fA-F:]+\]):\d{1,5})$/,
+          'expected host:port, or the absolute path of a Unix socket',
+        ),
+    )
+    .optional()
+    .describe(
+      'servers outside the run that local processes may reach, and whose data they may change: host:port, *:port, or the path of a Unix socket',
+    ),
+  allowWrites: z
+    .array(z.string().min(1))
+    .optional()
+    .describe('files and directories whose changes stay after a run on local processes, such as a build cache'),
   requestTimeout: duration
     .optional()
     .describe('how long a client waits for a response, such as 5s; default: set by the workload'),

@@ -415,8 +415,12 @@ interface SystemParts<Client, Role extends string> {
   readonly excludeFaults?: readonly string[];
   /** Damage to files that the system claims to survive. The default campaign then injects it. */
   readonly includeFaults?: readonly ('disk:flip' | 'disk:truncate' | 'data-loss')[];
-  /** Stops a role's local process before it reaches a database that is not the run's. Needs Linux. Default: false. */
+  /** False gives local processes your own files, and every server that you can reach. Default: true. */
   readonly guard?: boolean;
+  /** Servers outside the run that local processes may reach: `host:port`, `*:port`, or the path of a Unix socket. */
+  readonly allowServers?: readonly string[];
+  /** Files and directories whose changes stay after a run on local processes, such as a build cache. */
+  readonly allowWrites?: readonly string[];
   /** For the lock workloads: the leases that the service grants. */
   readonly leases?: Leases;
   /** For the `listing` workload: what scans guarantee. */

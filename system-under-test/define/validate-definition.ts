@@ -119,6 +119,8 @@ const optionalFields = {
   excludeFaults: true,
   includeFaults: true,
   guard: true,
+  allowServers: true,
+  allowWrites: true,
   members: true,
   admin: true,
   direct: true,

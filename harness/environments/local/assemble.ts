@@ -30,6 +30,7 @@ import { ProcessTrees } from './parts/process-trees.ts';
 import { RunSupervisor } from './parts/supervisor.ts';
 import { SocketTracers } from './socket-tracers.ts';
 import { TracedNodes } from './traced-nodes.ts';
+import { RunFiles } from './view/run-files.ts';
 
 const readyCheckTimeoutMs = 2000;
 
@@ -63,6 +64,7 @@ export function assemble({
   const { system } = plan;
   const clusterId = `run-${randomUUID()}`;
   const data = new DataDirectories(clusterId, keepData);
+  const view = new RunFiles(plan, data.root);
   mkdirSync(plan.runDirectory, { recursive: true });
   const nodes = new LocalNodes(plan);
   const trees = new ProcessTrees(clusterId);
@@ -106,9 +108,10 @@ export function assemble({
         });
   const launchers = new Launchers({
     system,
+    view,
     hosts,
     traced,
-    sockets: new SocketTracers(plan, addresses, outside),
+    sockets: new SocketTracers(plan, addresses, outside, data.root),
     guard,
   });
   const commands = new NodeCommands({ plan, clusterId, addresses, data, outside, assertions });
@@ -130,6 +133,7 @@ export function assemble({
       plan,
       commands,
       launchers,
+      view,
       data,
       addresses,
       supervisor,
@@ -200,6 +204,7 @@ export function assemble({
 
   return {
     data,
+    view,
     nodes,
     trees,
     supervisor,

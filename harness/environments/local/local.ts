@@ -128,11 +128,13 @@ export class LocalCluster implements RunningCluster {
   }
 
   async #startParts(): Promise<void> {
-    const { guard, services, addresses, links, clients, nodes, trees, exits, control, isReady } = this.#parts;
+    const { guard, services, addresses, links, hosts, view, clients, nodes, trees, exits, control, isReady } =
+      this.#parts;
     await guard.prepare();
     await services.reach(this.#notify);
     await addresses.choosePorts();
     await links.open();
+    await view.open(hosts?.launcherOf('', undefined));
     await Promise.all([clients.start(), links.connectServices?.()]);
     await startNodes({
       plan: this.#plan,
@@ -185,7 +187,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   async #stopParts(): Promise<void> {
-    const { outside, nodes, launchers, hits, links, assertions, clients, control, supervisor, services, data } =
+    const { outside, nodes, launchers, hits, links, assertions, clients, control, supervisor, services, view, data } =
       this.#parts;
     this.#stopping.abort('stopped');
     outside.close();
@@ -200,6 +202,7 @@ export class LocalCluster implements RunningCluster {
     assertions.close();
     await Promise.all([clients.end(), control.close()]);
     await supervisor.shutDown(this.#time.nowNs());
+    await view.close();
     await services.dropDatabases();
     supervisor.removeRegistryEntry();
     this.#mockNotes = mockRoles(this.#plan.system.topology).flatMap((role) =>

@@ -17,9 +17,11 @@ export class SocketTracers {
   readonly #addresses: LocalAddresses;
   readonly #outside: OutsideServers;
   readonly #tracers = new Map<NodeName, Tracer>();
+  readonly #dataRoot: string;
   #program: Promise<string> | undefined;
 
-  constructor(plan: ClusterPlan, addresses: LocalAddresses, outside: OutsideServers) {
+  constructor(plan: ClusterPlan, addresses: LocalAddresses, outside: OutsideServers, dataRoot: string) {
+    this.#dataRoot = dataRoot;
     this.#plan = plan;
     this.#addresses = addresses;
     this.#outside = outside;
@@ -47,7 +49,7 @@ export class SocketTracers {
     this.#program ??= buildTracer().catch((cause: Error) => {
       throw new EnvironmentError(`'fixedPort' needs the tracer, but ${cause.message}`, { cause });
     });
-    const tracer = new Tracer(await this.#program, '/', interceptors, screen);
+    const tracer = new Tracer(await this.#program, '/', interceptors, screen, this.#dataRoot);
     this.#tracers.set(node, tracer);
     return tracer.launcher(user);
   }

@@ -87,7 +87,7 @@ export class TracedNodes {
       ...further,
     ].filter((one) => one !== undefined);
     if (interceptors.length === 0 && screen === undefined) return [];
-    const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors, screen);
+    const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors, screen, this.#directoryOf('.'));
     this.#tracers.set(node, tracer);
     return tracer.launcher(user);
   }

@@ -170,10 +170,10 @@ export class HostNetwork {
 
   static async open(options: HostNetworkOptions): Promise<HostNetwork> {
     const { config } = options;
-    const own = new Namespace('current');
+    const own = new Namespace([]);
     await own.run(smallSocketTables);
-    const hub = new Namespace('new');
-    const hosts = [own, ...config.nodes.map(() => new Namespace('new'))];
+    const hub = new Namespace(['unshare', '--net']);
+    const hosts = [own, ...config.nodes.map(() => new Namespace(['unshare', '--net']))];
     await Promise.all(hosts.map((host) => host.run(':')));
     await hub.run(
       hubScript(

@@ -10,10 +10,12 @@ import { listenersAt, type PortListeners } from '../../../network/socket-owners.
 import { ConfigFiles } from '../../../processes/config-files.ts';
 import { type LocalNode, NodeProcess, type NodeProcessOptions } from '../../../processes/node-process.ts';
 import { startNode } from '../../../processes/start-child.ts';
+import { commandInView, directoryInView } from '../../../processes/view-entry.ts';
 import { files } from '../../../store/names.ts';
 import { ServiceContainer, type ServiceContainerOptions } from '../../engine/service-container.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
 import type { OutsideServers } from '../outside-servers.ts';
+import type { FileView } from '../view/file-view.ts';
 import type { NodeCommands } from './commands.ts';
 import type { DataDirectories } from './data-directories.ts';
 import type { NodeExits } from './exits.ts';
@@ -26,6 +28,7 @@ export interface CreateNodeOptions {
   readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory' | 'onProcess'>;
   readonly commands: Pick<NodeCommands, 'of'>;
   readonly launchers: Omit<Launchers, 'close'>;
+  readonly view: Pick<FileView, 'entry'>;
   readonly data: Pick<DataDirectories, 'of' | 'create' | 'wipe'>;
   readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf' | 'hostOf'>;
   /** Present in namespaces. */
@@ -49,7 +52,7 @@ export function createNode(name: NodeName, index: number, options: CreateNodeOpt
 }
 
 function processOptionsOf(name: NodeName, index: number, options: CreateNodeOptions): NodeProcessOptions {
-  const { plan, commands, launchers, data, addresses, supervisor, trees, hosts, outside, exits } = options;
+  const { plan, commands, launchers, view, data, addresses, supervisor, trees, hosts, outside, exits } = options;
   const { system } = plan;
   const configFiles = new ConfigFiles();
   return {
@@ -73,12 +76,14 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       if (port !== undefined) await supervisor.handle.setTarget(name, { host: addresses.hostOf(name), port });
     },
     onStartingOnce: () => launchers.prepareOnce(name),
-    spawn: (command, logPath) => {
+    spawn: (given, logPath) => {
+      const command = commandInView(view.entry, given);
+      const folder = directoryInView(view.entry, system.processes?.folder);
       const user = launchers.userOf(name);
       data.create(name, user);
       configFiles.createDirectory(configDirectoryOf(data.of(name)), user);
       configFiles.write(command, user);
-      return startNode(command, logPath, system.processes?.folder, user, launchers.of(name));
+      return startNode(command, logPath, folder, user, launchers.of(name));
     },
     onSpawn: async (pid) => {
       if (pid === undefined) return supervisor.handle.setStarting(name, false);

@@ -66,15 +66,15 @@ export class HostLinks implements ClusterLinks {
     };
   }
 
-  /** A process in the node's namespace. Undefined for a role with `once`, which runs on the machine's network. */
+  /** A process in the node's namespace. Undefined for a role with `once`. */
   pidOf(node: NodeName): number | undefined {
     return this.#pids?.nodes[this.#options.plan.nodes.indexOf(node)];
   }
 
-  /** The words that start a command in the node's namespace. */
+  /** The words that start a command in the node's namespace. Any other name gets the supervisor's, as clients do. */
   launcherOf(node: NodeName, user: UserIds | undefined): string[] {
-    const pid = this.pidOf(node);
-    return pid === undefined ? [] : defined(this.#options.network.tools, 'namespaces have tools').launcher(pid, user);
+    const { network, supervisor } = this.#options;
+    return defined(network.tools, 'namespaces have tools').launcher(this.pidOf(node) ?? supervisor.handle.pid, user);
   }
 
   sighting(kind: Sighting['kind']): string | undefined {

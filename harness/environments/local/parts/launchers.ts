@@ -1,14 +1,17 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
+import { enteringWords } from '../../../processes/view-entry.ts';
 import { type UserIds, userIdsOf } from '../../../support/os-user.ts';
 import type { NodeGuard } from '../guard/node-guard.ts';
 import type { SocketTracers } from '../socket-tracers.ts';
 import type { TracedNodes } from '../traced-nodes.ts';
+import type { FileView } from '../view/file-view.ts';
 import type { HostLinks } from './host-links.ts';
 
 export interface LaunchersOptions {
   readonly system: System;
+  readonly view: Pick<FileView, 'entry'>;
   /** Present in namespaces. */
   readonly hosts: Pick<HostLinks, 'launcherOf'> | undefined;
   /** Present if faults need the tracer. A process can have only one, so it then also does the work of `sockets`. */
@@ -36,23 +39,31 @@ export class Launchers {
   }
 
   async prepare(node: NodeName): Promise<void> {
-    const { hosts, traced, sockets, guard } = this.#options;
+    const { traced, sockets, guard } = this.#options;
     const user = this.userOf(node);
     const screen = guard.screenOf(node);
     const launcher =
       traced === undefined
         ? await sockets.start(node, user, screen)
         : await traced.start(node, user, sockets.interceptorsOf(node), screen);
-    // The last launcher changes the user.
-    const entering = hosts?.launcherOf(node, launcher.length === 0 ? user : undefined) ?? [];
-    this.#launchers.set(node, [...entering, ...launcher]);
+    this.#launchers.set(node, this.#entering(node, user, launcher));
   }
 
   /** A role with `once` gets no faults, so it is traced only if it is guarded. */
   async prepareOnce(node: NodeName): Promise<void> {
     const { sockets, guard } = this.#options;
+    const user = this.userOf(node);
     const screen = guard.screenOf(node);
-    if (screen !== undefined) this.#launchers.set(node, await sockets.start(node, this.userOf(node), screen));
+    const launcher = screen === undefined ? [] : await sockets.start(node, user, screen);
+    this.#launchers.set(node, this.#entering(node, user, launcher));
+  }
+
+  /** Puts the namespaces before the words of the tracer. The last launcher changes the user. */
+  #entering(node: NodeName, user: UserIds | undefined, tracer: readonly string[]): string[] {
+    const { system, view, hosts } = this.#options;
+    const ofView = enteringWords(view.entry, system.processes?.folder, tracer.length === 0 ? user : undefined);
+    const ofNetwork = hosts?.launcherOf(node, ofView.length + tracer.length === 0 ? user : undefined) ?? [];
+    return [...ofNetwork, ...ofView, ...tracer];
   }
 
   afterExit(node: NodeName): Promise<void> | undefined {

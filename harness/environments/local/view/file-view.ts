@@ -1,0 +1,36 @@
+/** What the processes of a run see of the machine's files. Their changes end with the run. */
+import type { ChangedFile } from '../../../cluster/environment.ts';
+import type { ViewEntry } from '../../../processes/view-entry.ts';
+
+export interface FileView {
+  readonly entry: ViewEntry;
+  /** The path by which the harness opens what the nodes see at this real path. */
+  reach(path: string): string;
+  /** Whether a change at this real path, as the nodes see it, is discarded with the run. */
+  isPrivate(path: string): boolean;
+  /** Under the names that the files have on the machine. The nodes' own directories are left out. */
+  changedFiles(): ChangedFile[];
+  close(): Promise<void>;
+}
+
+/** All paths are real paths. */
+export interface ViewOptions {
+  /** The run's temporary directory. It holds the view's files, and the harness shares it with the nodes. */
+  readonly dataRoot: string;
+  /** The working directory of the commands. */
+  readonly folder: string;
+  /** What the system file allows the run to change, and the Unix sockets that it may use. */
+  readonly shared: readonly string[];
+}
+
+export const isWithin = (path: string, directory: string): boolean =>
+  path === directory || path.startsWith(directory.endsWith('/') ? directory : `${directory}/`);
+
+/** For a system that has turned the guard off, and for the reference systems, which use only their directories. */
+export const machineFiles = (dataRoot: string): FileView => ({
+  entry: {},
+  reach: (path) => path,
+  isPrivate: (path) => isWithin(path, dataRoot),
+  changedFiles: () => [],
+  close: async () => undefined,
+});

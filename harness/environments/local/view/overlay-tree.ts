@@ -1,0 +1,156 @@
+/**
+ * Prepares a second root directory, in which overlays cover the machine's files.
+ *
+ * An ordinary user cannot put an overlay on a directory that has mounts below it, since that would uncover what they
+ * hide. Such a directory is rebuilt from its entries, and each of its subdirectories is covered by itself.
+ */
+import {
+  accessSync,
+  chmodSync,
+  chownSync,
+  constants,
+  copyFileSync,
+  lstatSync,
+  mkdirSync,
+  readlinkSync,
+  type Stats,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { namesIn } from '../../../support/process-scan.ts';
+import { statsOf } from './changed-files.ts';
+import { isWithin } from './file-view.ts';
+import type { Mount, MountRequest } from './mount-table.ts';
+
+/** These hold no files of the user. */
+const kernelDirectories = ['/proc', '/sys', '/dev'];
+/** A larger file of a rebuilt directory is read-only. */
+const maxCopiedBytes = 16 * 2 ** 20;
+/** `volatile` omits syncs. Without it, unmounting would sync the machine's whole disk. */
+const overlayOptions = 'userxattr,volatile';
+
+export interface Layer {
+  /** The directory of the machine that it covers. */
+  readonly path: string;
+  /** Holds the changes. */
+  readonly upper: string;
+}
+
+export interface OverlayTreeOptions {
+  /** An empty directory, as the process that mounts sees it. */
+  readonly base: string;
+  /** The prefix under which this process sees that process's files. */
+  readonly prefix: string;
+  readonly mounts: readonly Mount[];
+  /** Directories that must take new files, although one of their parents may belong to another user. */
+  readonly writable: readonly string[];
+}
+
+export class OverlayTree {
+  /** The new root, as the process that mounts sees it. */
+  readonly root: string;
+  readonly requests: MountRequest[] = [];
+  readonly layers: Layer[] = [];
+  readonly #options: OverlayTreeOptions;
+
+  constructor(options: OverlayTreeOptions) {
+    this.#options = options;
+    this.root = join(options.base, 'root');
+    // The new root must be a mount point.
+    this.requests.push({ ...this.bind('/', 'bind'), source: this.root });
+    this.#cover('/');
+    const sharedMemory = lstatSync('/dev/shm', { throwIfNoEntry: false });
+    if (sharedMemory?.isDirectory()) this.#overlay('/dev/shm', sharedMemory);
+  }
+
+  /** Shows the machine's own file or directory. Later requests hide earlier ones. */
+  bind(path: string, options: string): MountRequest {
+    return { source: path, target: join(this.root, path), type: 'none', options };
+  }
+
+  #cover(path: string): void {
+    const { mounts, prefix } = this.#options;
+    const stats = statsOf(path);
+    if (stats === undefined) return;
+    const target = join(prefix, this.root, path);
+    if (stats.isSymbolicLink()) symlinkSync(readlinkSync(path), target);
+    else if (stats.isFile()) this.#copy(path, stats, target);
+    // A socket is left out, so that its server is out of reach.
+    if (!stats.isDirectory()) return;
+    mkdirSync(target);
+    if (kernelDirectories.includes(path)) this.requests.push(this.bind(path, 'rbind'));
+    else if (!mayAccess(path, constants.X_OK)) chmodSync(target, 0);
+    else if (mounts.some((mount) => mount.path !== path && isWithin(mount.path, path))) {
+      for (const name of this.#entriesOf(path)) this.#cover(join(path, name));
+      imitate(path, stats, target);
+    } else if (mounts.findLast((mount) => isWithin(path, mount.path))?.isReadOnly)
+      this.requests.push(this.bind(path, 'bind'));
+    else this.#overlay(path, stats);
+  }
+
+  /** A directory that cannot be listed still has the entries that lead to the run's own. */
+  #entriesOf(directory: string): Set<string> {
+    const below = this.#options.writable.filter((path) => path !== directory && isWithin(path, directory));
+    const firstName = (path: string): string[] => relative(directory, path).split('/', 1);
+    return new Set([...namesIn(directory), ...below.flatMap(firstName)]);
+  }
+
+  #copy(path: string, stats: Stats, target: string): void {
+    if (stats.size <= maxCopiedBytes && mayAccess(path, constants.R_OK)) {
+      copyFileSync(path, target);
+      imitate(path, stats, target);
+    } else {
+      writeFileSync(target, '');
+      this.requests.push(this.bind(path, 'bind,ro'));
+    }
+  }
+
+  /** The options name only relative paths that are chosen here, so no character needs an escape. */
+  #overlay(path: string, stats: Stats): void {
+    const { base, prefix, writable } = this.#options;
+    const name = String(this.layers.length);
+    const layer = join(prefix, base, name);
+    const upper = join(layer, 'upper');
+    mkdirSync(upper, { recursive: true });
+    mkdirSync(join(layer, 'work'));
+    symlinkSync(path, join(layer, 'lower'));
+    // The kernel cannot copy the directory of an unmapped user into the upper layer, so it must be there already.
+    const parents = new Set(writable.filter((one) => isWithin(one, path)).flatMap((one) => ancestry(one, path)));
+    for (const parent of parents) mkdirSync(join(upper, relative(path, parent)), { recursive: true });
+    for (const parent of parents) imitate(parent, lstatSync(parent), join(upper, relative(path, parent)));
+    imitate(path, stats, upper);
+    this.layers.push({ path, upper });
+    this.requests.push({
+      source: 'overlay',
+      target: join(this.root, path),
+      type: 'overlay',
+      options: `${overlayOptions},lowerdir=${name}/lower,upperdir=${name}/upper,workdir=${name}/work`,
+    });
+  }
+}
+
+/** The directory and its parents, without `top`. */
+const ancestry = (directory: string, top: string): string[] =>
+  directory === top ? [] : [directory, ...ancestry(dirname(directory), top)];
+
+/** Gives this user the same access to `target` as to the original. */
+function imitate(original: string, { mode, uid, gid }: Stats, target: string): void {
+  const isRoot = process.getuid?.() === 0;
+  const isOwnable = isRoot && (uid !== 0 || gid !== 0);
+  try {
+    if (isOwnable) chownSync(target, uid, gid);
+  } catch {
+    // The root of a container may lack that user.
+  }
+  chmodSync(target, mayAccess(original, constants.W_OK) ? mode | 0o200 : mode & ~0o222);
+}
+
+function mayAccess(path: string, mode: number): boolean {
+  try {
+    accessSync(path, mode);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,159 @@
+/**
+ * The view for a machine without namespaces: the commands run in a copy of the project. Around it, and as the home, they
+ * find directories of links, so that relative paths lead where they did and new files stay in the run.
+ */
+import {
+  chmodSync,
+  constants,
+  copyFileSync,
+  existsSync,
+  lchownSync,
+  mkdirSync,
+  readlinkSync,
+  realpathSync,
+  type Stats,
+  symlinkSync,
+  utimesSync,
+} from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { ChangedFile } from '../../../cluster/environment.ts';
+import { relocate, type ViewEntry } from '../../../processes/view-entry.ts';
+import { EnvironmentError } from '../../../support/errors.ts';
+import { removeTree } from '../../../support/locked-files.ts';
+import { namesIn } from '../../../support/process-scan.ts';
+import { listFiles, statsOf } from './changed-files.ts';
+import { type FileView, isWithin, type ViewOptions } from './file-view.ts';
+
+const maxBytes = 2 ** 30;
+const maxFiles = 50_000;
+
+export interface CopyOptions extends ViewOptions {
+  /** It is not copied. */
+  readonly store: string;
+}
+
+export class ProjectCopy implements FileView {
+  readonly entry: ViewEntry;
+  readonly #options: CopyOptions;
+  readonly #project: string;
+  readonly #home = existsSync(homedir()) ? realpathSync(homedir()) : homedir();
+  readonly #root: string;
+  readonly #temporary = [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].filter(existsSync).map((path) => realpathSync(path));
+  /** What the run has created in the machine's temporary directories. */
+  readonly #claimed = new Set<string>();
+  readonly #openedMs: number;
+  readonly #copied = { files: 0, bytes: 0 };
+
+  /** @throws EnvironmentError if the project is too large */
+  constructor(options: CopyOptions) {
+    const { dataRoot, folder } = options;
+    this.#options = options;
+    this.#project = this.#repositoryOf(folder) ?? folder;
+    this.#root = join(dataRoot, '.copy');
+    const temporary = join(dataRoot, '.tmp');
+    mkdirSync(temporary);
+    chmodSync(temporary, 0o1777);
+    this.entry = {
+      copy: { project: this.#project, root: this.#root },
+      // Python would write beside the modules of the machine.
+      environment: { HOME: join(this.#root, this.#home), TMPDIR: temporary, PYTHONDONTWRITEBYTECODE: '1' },
+    };
+    this.#add('/', 'link');
+    this.#openedMs = Date.now();
+  }
+
+  reach(path: string): string {
+    return path;
+  }
+
+  isPrivate(path: string): boolean {
+    const isClaimed = (one: string): boolean => one !== '/' && (this.#claimed.has(one) || isClaimed(dirname(one)));
+    return isWithin(path, this.#options.dataRoot) || isClaimed(path);
+  }
+
+  /** Makes a new name in a temporary directory the run's own. Returns false for any other path. */
+  claim(path: string): boolean {
+    const isOfUser = [this.#project, this.#home].some((one) => isWithin(path, one));
+    if (isOfUser || !this.#temporary.some((one) => isWithin(path, one)) || statsOf(path) !== undefined) return false;
+    this.#claimed.add(path);
+    return true;
+  }
+
+  changedFiles(): ChangedFile[] {
+    const inCopy = listFiles(this.#root, '/').filter(({ changedMs }) => changedMs > this.#openedMs);
+    const claimed = [...this.#claimed].flatMap((path) => {
+      const stats = statsOf(path);
+      return stats?.isFile() ? [{ path, changedMs: stats.ctimeMs }] : listFiles(path, path);
+    });
+    return [...inCopy, ...claimed];
+  }
+
+  async close(): Promise<void> {
+    for (const path of this.#claimed) removeTree(path);
+  }
+
+  #repositoryOf(directory: string): string | undefined {
+    // A home that is under version control is no project.
+    if (isWithin(this.#home, directory)) return undefined;
+    return existsSync(join(directory, '.git')) ? directory : this.#repositoryOf(dirname(directory));
+  }
+
+  #add(path: string, how: 'copy' | 'link'): void {
+    const { shared, store, folder } = this.#options;
+    const stats = statsOf(path);
+    const target = join(this.#root, path);
+    const leadsOn = [this.#project, this.#home, folder].some((one) => isWithin(one, path));
+    if (stats === undefined) return;
+    if (stats.isSymbolicLink()) symlinkSync(relocate(this.entry, readlinkSync(path)), target);
+    else if (shared.includes(path) || (!leadsOn && (how === 'link' || path === store))) symlinkSync(path, target);
+    else if (stats.isFile()) this.#copyFile(path, stats, target);
+    else if (stats.isDirectory()) this.#addDirectory(path, stats, target);
+  }
+
+  #addDirectory(path: string, stats: Stats, target: string): void {
+    const { dataRoot, folder } = this.#options;
+    mkdirSync(target);
+    const isInProject = isWithin(path, this.#project);
+    // A system file may lie directly in the home, or in a temporary directory.
+    const isTooWide = [this.#home, dataRoot].some((one) => isWithin(one, path));
+    const areLinked = !isInProject || (holdsDependencies(path) && !isWithin(folder, path));
+    for (const name of namesIn(path)) {
+      const entry = join(path, name);
+      if (isInProject && areLinked && name === '.cache') continue;
+      this.#add(entry, areLinked || (isTooWide && !statsOf(entry)?.isFile()) ? 'link' : 'copy');
+    }
+    keepOwner(target, stats);
+    chmodSync(target, stats.mode | 0o700);
+  }
+
+  #copyFile(path: string, stats: Stats, target: string): void {
+    const copied = this.#copied;
+    copied.files++;
+    copied.bytes += stats.size;
+    if (copied.files > maxFiles || copied.bytes > maxBytes)
+      throw new EnvironmentError(
+        `without namespaces, the nodes run in a copy of ${this.#project}, but it exceeds ${maxBytes / 2 ** 30} GiB or ${maxFiles} files at ${path}; list large directories in 'allowWrites', which are not copied`,
+      );
+    try {
+      copyFileSync(path, target, constants.COPYFILE_FICLONE);
+    } catch (error) {
+      // A node could not read it either.
+      if (['EACCES', 'ENOENT'].includes(String((error as NodeJS.ErrnoException).code))) return;
+      throw error;
+    }
+    keepOwner(target, stats);
+    // Build tools compare these.
+    utimesSync(target, stats.atime, stats.mtime);
+  }
+}
+
+/** Packages, a repository's objects, a virtual environment, or a build directory that declares itself a cache. */
+const holdsDependencies = (directory: string): boolean =>
+  /\/(node_modules|\.git)$/.test(directory) ||
+  ['pyvenv.cfg', 'CACHEDIR.TAG'].some((marker) => existsSync(join(directory, marker)));
+
+/** A node of root's run may have another user. */
+function keepOwner(target: string, { uid, gid }: Stats): void {
+  if (process.getuid?.() === 0 && uid + gid > 0) lchownSync(target, uid, gid);
+}

@@ -1,0 +1,95 @@
+/** Chooses and holds the view of one run. Parts get it before it is open. */
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
+import type { ChangedFile, ClusterPlan } from '../../../cluster/environment.ts';
+import { needsGuard } from '../../../config/guarded-systems.ts';
+import type { ViewEntry } from '../../../processes/view-entry.ts';
+import { EnvironmentError } from '../../../support/errors.ts';
+import { type FileView, isWithin, machineFiles, type ViewOptions } from './file-view.ts';
+import { OverlayView } from './overlay-view.ts';
+import { ProjectCopy } from './project-copy.ts';
+
+type Plan = Pick<ClusterPlan, 'system' | 'storeDirectory'>;
+
+export class RunFiles implements FileView {
+  readonly #plan: Plan;
+  readonly #dataRoot: string;
+  #view: FileView;
+  #shared: readonly string[] = [];
+  /** Kept after the view has ended. */
+  #changed: ChangedFile[] | undefined;
+
+  constructor(plan: Plan, dataRoot: string) {
+    this.#plan = plan;
+    this.#dataRoot = realpathSync(dataRoot);
+    this.#view = machineFiles(this.#dataRoot);
+  }
+
+  /** See `OverlayOptions.parent`. @throws EnvironmentError */
+  async open(parent: readonly string[] = []): Promise<void> {
+    const { system, storeDirectory } = this.#plan;
+    if (!needsGuard(system)) return;
+    const folder = realPath(system.processes?.folder ?? '.');
+    const sockets = (system.allowedServers ?? []).filter((server) => server.startsWith('/') && existsSync(server));
+    this.#shared = [...(system.allowedWrites ?? []).map((path) => created(folder, path)), ...sockets.map(realPath)];
+    const options = { dataRoot: this.#dataRoot, folder, shared: this.#shared };
+    const overlay = await openOverlay(options, parent);
+    this.#view =
+      typeof overlay === 'string' ? new ProjectCopy({ ...options, store: realPath(storeDirectory) }) : overlay;
+  }
+
+  /** Present without namespaces. Only the tracer then keeps the nodes from the other files. */
+  get copy(): ProjectCopy | undefined {
+    return this.#view instanceof ProjectCopy ? this.#view : undefined;
+  }
+
+  get entry(): ViewEntry {
+    return this.#view.entry;
+  }
+
+  reach(path: string): string {
+    return this.#view.reach(path);
+  }
+
+  isPrivate(path: string): boolean {
+    return this.#view.isPrivate(path);
+  }
+
+  /** Whether the system file lets the run change the machine's own file. */
+  isShared(path: string): boolean {
+    return this.#shared.some((one) => isWithin(path, one));
+  }
+
+  changedFiles(): ChangedFile[] {
+    return this.#changed ?? this.#view.changedFiles();
+  }
+
+  /** No process of the run may be left. */
+  async close(): Promise<void> {
+    this.#changed = this.changedFiles();
+    await this.#view.close();
+  }
+}
+
+/** Resolves to the reason if this machine does not allow it. */
+export async function openOverlay(options: ViewOptions, parent: readonly string[]): Promise<OverlayView | string> {
+  if (process.platform !== 'linux') return 'this is not Linux';
+  if (process.env.FAULTLINE_NAMESPACES === 'off') return 'FAULTLINE_NAMESPACES is off';
+  return OverlayView.open({ ...options, parent }).catch(({ message }: Error) => message);
+}
+
+const realPath = (path: string): string => (existsSync(path) ? realpathSync(path) : resolve(path));
+
+/** A path of `allowWrites` that is missing becomes a directory. */
+function created(folder: string, given: string): string {
+  const path = resolve(folder, given.replace(/^~(?=\/|$)/, homedir()));
+  try {
+    if (!existsSync(path)) mkdirSync(path, { recursive: true });
+  } catch (cause) {
+    throw new EnvironmentError(`allowWrites: cannot create the directory ${path}: ${(cause as Error).message}`, {
+      cause,
+    });
+  }
+  return realpathSync(path);
+}
