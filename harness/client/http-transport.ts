@@ -8,6 +8,7 @@ import type {
   Tls,
 } from '../../system-under-test/contract/http.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import type { ViewEntry } from '../support/view-entry.ts';
 import { type AddressBook, locate } from './address-book.ts';
 import { connectorWith } from './connector.ts';
 import { OpenConnections, refusalDelay } from './open-connections.ts';
@@ -29,6 +30,8 @@ export interface Address {
   readonly port: number;
   /** Set for HTTPS. */
   readonly tls?: Tls;
+  /** For a client program: the files that it sees. */
+  readonly view?: ViewEntry;
   /** Path prefix for every request. */
   readonly base?: string;
   /** 0 for none. Default: undici's 10 s. */

@@ -55,7 +55,7 @@ export interface ClusterPlan {
   readonly damagesFiles?: boolean;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
   readonly intercept?: (link: Link, client: Duplex, server: Upstream) => void;
-  /** For local processes. One that starts while `isBlocked` is set cannot open TCP connections that leave the system. */
+  /** For local processes. While `isBlocked` is set, they are guarded in any case, and the caller reports the refusals. */
   readonly outside?: { readonly isBlocked: boolean; onRefused(address: string): void };
   readonly nodes: readonly string[];
   /** Only in a run that resizes its cluster: the `nodes` that are not members at the start. */
@@ -191,7 +191,9 @@ export interface RunningCluster {
   distortion?(): string | undefined;
   /** Describes a node that relies on timeouts of TCP, which do not expire in this environment's cuts. Read after `stop`. */
   hiddenTimeouts?(): string | undefined;
-  /** The servers outside the run to which nodes have connected, such as "127.0.0.1:9200 (java)". Also after `stop`. */
+  /** What the run has changed in its private view of the files. Also after `stop`. */
+  changedFiles?(): readonly ChangedFile[];
+  /** The servers of `allowServers` to which nodes have connected, such as "127.0.0.1:9200". Also after `stop`. */
   outsideServers?(): readonly string[];
   /** Describes a server on this machine that a faulted node uses, and that belongs to no node. Read after `stop`. */
   unreachedServer?(): string | undefined;

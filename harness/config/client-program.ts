@@ -8,6 +8,7 @@ import type { ClientAddress, SystemDefinition } from '../../system-under-test/de
 import { didNotHappen } from '../../system-under-test/define/did-not-happen.ts';
 import type { DefinedOperations } from '../../system-under-test/define/operations.ts';
 import { warnOnce } from '../../system-under-test/define/warn-once.ts';
+import { directoryInView, enteringWords, environmentInView, relocate, type ViewEntry } from '../support/view-entry.ts';
 import { type ProcessTree, startTree } from './process-tree.ts';
 
 /** Options of `clientProgram`. */
@@ -60,8 +61,8 @@ export const clientsByProgram = ({
   readonly directory?: string;
 }): ClientsByProgram => ({
   connect: Object.assign<ClientsByProgram['connect'], Pick<System, 'clientCommand'>>(
-    async ({ host, port }, attempt) =>
-      ClientProgram.start([...(await command()), host, String(port)], directory, attempt?.signal),
+    async ({ host, port, view = {} }: ClientAddress & { readonly view?: ViewEntry }, attempt) =>
+      ClientProgram.start({ words: [...(await command()), host, String(port)], directory, view }, attempt?.signal),
     { clientCommand: async () => ({ words: await command(), directory }) },
   ),
   close: (program) => program.end(),
@@ -93,6 +94,12 @@ const lineFeed = 10;
 /** The time for a subscribed program to unsubscribe and exit after its standard input has closed. */
 const stopTimeoutMs = 200;
 
+interface ClientCommand {
+  readonly words: readonly string[];
+  readonly directory: string | undefined;
+  readonly view: ViewEntry;
+}
+
 class ClientProgram {
   readonly #tree: ProcessTree;
   /** The incomplete last line of standard output. */
@@ -106,8 +113,10 @@ class ClientProgram {
   #backlog: string[] | undefined;
   #isStopping = false;
 
-  private constructor([program, ...args]: readonly string[], directory: string | undefined) {
-    this.#tree = startTree(program!, args, directory);
+  private constructor({ words, directory, view }: ClientCommand) {
+    const [program] = words;
+    const [file = '', ...args] = [...enteringWords(view, directory), ...words.map((word) => relocate(view, word))];
+    this.#tree = startTree(file, args, directoryInView(view, directory), environmentInView(view));
     const { child } = this.#tree;
     child.on('error', (error) => this.#end(error));
     child.stdout.on('data', (chunk: Buffer) => this.#read(chunk)).on('end', () => this.#endLine());
@@ -123,9 +132,9 @@ class ClientProgram {
   }
 
   /** Resolves when the program is connected to its node. */
-  static async start(command: readonly string[], directory?: string, signal?: AbortSignal): Promise<ClientProgram> {
+  static async start(command: ClientCommand, signal?: AbortSignal): Promise<ClientProgram> {
     signal?.throwIfAborted();
-    const program = new ClientProgram(command, directory);
+    const program = new ClientProgram(command);
     signal?.addEventListener('abort', () => program.#end(new Error('the client was stopped before it was ready')));
     try {
       const { type, error } = await program.#next();

@@ -28,13 +28,18 @@ export interface ProcessTree {
   end(): void;
 }
 
-export function startTree(program: string, args: readonly string[], cwd: string | undefined): ProcessTree {
+export function startTree(
+  program: string,
+  args: readonly string[],
+  cwd: string | undefined,
+  environment: Readonly<Record<string, string>> = {},
+): ProcessTree {
   if (started === 0) process.once('exit', endAll);
   const name = String(++started);
   const child = spawn(program, args, {
     cwd,
     detached: ownGroups,
-    env: { ...process.env, ...environmentMarkerOf(owner, name) },
+    env: { ...process.env, ...environment, ...environmentMarkerOf(owner, name) },
   });
   running.set(name, child);
   updateWatchdog();

@@ -1,7 +1,6 @@
 /** Runs a role with `once`, such as a migration, to completion. */
 import { join } from 'node:path';
-import type { Link } from '../../nemesis/cluster.ts';
-import { type Role, serviceRoles, type Topology } from '../../system-under-test/contract/topology.ts';
+import { type Role, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../cluster/environment.ts';
 import { databaseError, describeTail, quoteLog, readLog } from '../cluster/node-log.ts';
 import { readyWithinField } from '../cluster/ready-within.ts';
@@ -21,17 +20,6 @@ export interface OnceOptions {
   logTail?(): string;
   /** Aborted when the cluster is stopped, which also ends the process. */
   readonly signal: AbortSignal;
-}
-
-/** A short connection to another server can fall between two scans, and this is its only trace. */
-export function unusedServiceNotes(topology: Topology, used: readonly Link[]): string[] {
-  return (topology.onceRoles ?? []).flatMap(({ name, nodes, dependsOn }) => {
-    const service = serviceRoles(topology).find((role) => dependsOn.includes(role.name));
-    if (service === undefined || used.some(({ from }) => nodes.includes(from))) return [];
-    return [
-      `role '${name}' never connected to '${service.name}'; check that it did not use a database outside the run`,
-    ];
-  });
 }
 
 /** @throws EnvironmentError unless the process exits with 0 in time */

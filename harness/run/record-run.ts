@@ -1,6 +1,7 @@
 import { relative, resolve } from 'node:path';
 import type { FaultReport, NemesisReport } from '../../nemesis/nemesis.ts';
 import { servingRole, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
+import type { ChangedFile } from '../cluster/environment.ts';
 import { withoutSecrets } from '../config/secret-options.ts';
 import type { FaultRecord, Phase, RunRecord, ScheduleStep, SkippedFault } from '../store/run-record.ts';
 import { isModulePath } from '../support/module-file.ts';
@@ -36,6 +37,7 @@ export function recordOf(state: RunState): RunRecord {
     nemesis: plan.nemesis,
     environment: plan.environment,
     ...(state.network && { network: state.network.name }),
+    ...(state.changedFiles.length > 0 && { changedFiles: listed(state.changedFiles) }),
     nodes: [...plan.nodes, ...unmanagedNodes(topology)],
     concurrency: plan.concurrency,
     rate: plan.rate,
@@ -114,3 +116,14 @@ function opsPerSecond({ phases, clients }: Pick<RunState, 'phases' | 'clients'>)
   const completed = counts.reduce((sum, { ok, failed, unknown }) => sum + ok + failed + unknown, 0);
   return Math.round((completed * nsPerSecond * 10) / Math.max(1, load.endNs - load.startNs)) / 10;
 }
+
+const maxListedFiles = 100;
+
+/** The latest changes come first, since those of the start are mostly caches. */
+const listed = (files: readonly ChangedFile[]): NonNullable<RunRecord['changedFiles']> => ({
+  count: files.length,
+  paths: files
+    .toSorted((a, b) => b.changedMs - a.changedMs)
+    .slice(0, maxListedFiles)
+    .map(({ path }) => path),
+});

@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
-import type { Crash, Environment } from '../cluster/environment.ts';
+import type { ChangedFile, Crash, Environment } from '../cluster/environment.ts';
 import type { NamespaceTrial, UsedNetwork } from '../cluster/network-choice.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { RoleTracker } from '../schedule/role-tracker.ts';
@@ -133,6 +133,7 @@ export class RunState {
   statuses: Statuses = new Map();
   tested: readonly Tested[] = [];
   network: UsedNetwork | undefined;
+  changedFiles: readonly ChangedFile[] = [];
   messages: MessageCounts | undefined;
 
   constructor(options: RunOptions) {

@@ -109,6 +109,8 @@ export const runRecordSchema = z.object({
   environment: z.string(),
   /** How local nodes reached each other. Absent for a single node. Earlier releases had only proxies. */
   network: z.string().exactOptional(),
+  /** What local processes changed outside their directories, in the run's private view. It names only the first. */
+  changedFiles: z.object({ count: z.number(), paths: z.array(z.string()) }).exactOptional(),
   nodes: z.array(z.string()),
   /** The number of concurrent clients. */
   concurrency: z.number(),

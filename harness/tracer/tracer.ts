@@ -43,7 +43,7 @@ export interface Screen {
   readonly rules: readonly Rule[];
   /** If it returns false, it must answer the call itself. */
   admits(event: TraceEvent, tracer: Tracer): boolean;
-  onEnd(): void;
+  onEnd?(): void;
 }
 
 export class Tracer {
@@ -95,7 +95,7 @@ export class Tracer {
         this.problem ??= `it ended with ${child.signalCode ?? `exit code ${exitCode}`} ${errors.join('')}`.trim();
       for (const resolve of this.#clockReaders.splice(0)) resolve();
       for (const one of interceptors) this.#guard(() => one.onEnd?.());
-      screen?.onEnd();
+      screen?.onEnd?.();
     });
     this.setGated(screen?.rules ?? [], false);
     for (const owner of interceptors) {

@@ -160,6 +160,10 @@ export interface LinkProbeBytes {
 
 /** Connects the clients of a non-HTTP system. Each client has its own connection to each node. */
 export interface Connections<Connection> {
-  open(address: Endpoint & { readonly node: string; readonly tls?: Tls }, signal: AbortSignal): Promise<Connection>;
+  /** The harness adds `view` for a client program, and reads it again when it starts that program. */
+  open(
+    address: Endpoint & { readonly node: string; readonly tls?: Tls; readonly view?: object },
+    signal: AbortSignal,
+  ): Promise<Connection>;
   close(connection: Connection): void | Promise<void>;
 }

@@ -35,8 +35,16 @@ export function clientSide<Client>(
       ...Object.entries(ownOperations).map(([name, call]) => [name, adaptCustomOperation(name, call, setting)]),
     ]),
     connections: {
-      open: async ({ node, host, port, tls }) =>
-        new ClientSlot(definition, { node, host, port, options, ...(secrets && { secrets }), ...(tls && { tls }) }),
+      open: async ({ node, host, port, tls, view }) =>
+        new ClientSlot(definition, {
+          node,
+          host,
+          port,
+          options,
+          ...(secrets && { secrets }),
+          ...(tls && { tls }),
+          ...(view && { view }),
+        }),
       close: (slot) => slot.close(),
     },
     health: {

@@ -109,6 +109,6 @@ export function noteOtherVariables(project: Project, variables: readonly Variabl
   const others = variables.filter((one) => isExample(one.from) && !set.includes(one.name) && !meaningOf(one));
   if (others.length === 0) return;
   project.notes.warnings.push(
-    `not set: ${[...new Set(others.map(({ name }) => name))].join(', ')} (${others[0]!.from}). The application gets them from your shell or its .env, so it may call real outside services`,
+    `not set: ${[...new Set(others.map(({ name }) => name))].join(', ')} (${others[0]!.from}). The application gets them from your shell or its .env, and reaches no outside service unless 'allowServers' names it`,
   );
 }

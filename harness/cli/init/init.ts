@@ -47,7 +47,7 @@ export const init: Command = {
       findings.notes.hazards.push(
         `the guard needs the tracer, but ${obstacle}; make sure that the application takes its database from this file`,
       );
-    writeDraft(path, systemFile(findings, obstacle === undefined));
+    writeDraft(path, systemFile(findings));
     print(guesses(findings));
     const whyNoTrial = args.trial === false ? '--no-trial was given' : whyNotStartable(findings);
     print(whyNoTrial === undefined ? await trialStart(path) : [`No trial start: ${whyNoTrial}.`]);

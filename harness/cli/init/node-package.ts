@@ -21,15 +21,6 @@ const lockFiles = {
 const runners = { npm: ['npx', '--no', '--'], pnpm: ['pnpm', 'exec'], yarn: ['yarn', 'run'], bun: ['bun', 'run'] };
 type Manager = keyof typeof runners;
 
-/** To the guard, their connections look like calls of any other web API. */
-const httpDrivers = [
-  '@neondatabase/serverless',
-  '@planetscale/database',
-  '@prisma/extension-accelerate',
-  '@upstash/redis',
-  '@vercel/postgres',
-];
-
 export interface NodePackage {
   readonly content: Readonly<Record<string, unknown>>;
   readonly manager: Manager;
@@ -56,10 +47,6 @@ export function readNodePackage(project: Project): NodePackage | undefined {
   }
   if (content.workspaces !== undefined || project.has('pnpm-workspace.yaml'))
     project.notes.warnings.push("this is the root of a workspace; init guesses better in the application's directory");
-  for (const driver of dependencies.filter((name) => httpDrivers.includes(name)))
-    project.notes.hazards.push(
-      `${driver} (${from}) reaches its database over HTTPS, which the guard allows; make sure that it gets no real address`,
-    );
   const [manager, source] = managerOf(project, string(content.packageManager));
   project.guess(`package manager: ${manager}`, source);
   return { content, manager, dependencies, scripts: scriptsIn(content.scripts), runner: runners[manager] };

@@ -3,8 +3,7 @@ import type { Json } from '../../../system-under-test/contract/json.ts';
 import { type Findings, isSql, type Program, placeholder } from './findings.ts';
 import { comment, flow } from './yaml-text.ts';
 
-/** `canGuard` is whether this machine has the guard. */
-export function systemFile(findings: Findings, canGuard: boolean): string {
+export function systemFile(findings: Findings): string {
   const { hazards, warnings } = findings.notes;
   const lines = [
     '# Written by faultline init from guesses: check each line. Commands run in the directory of this file.',
@@ -15,7 +14,7 @@ export function systemFile(findings: Findings, canGuard: boolean): string {
       : [comment(`Run '${findings.build}' after each change, or you test the old code.`)]),
     `name: ${flow(systemName(findings.name))}`,
     'summary: an application under faults',
-    `guard: ${canGuard} # whether a role is stopped before it reaches a database that is not the run's`,
+    'guard: true # keeps the roles, and the tests of --record, from your own files and databases',
     '',
     'roles:',
     ...indented(roles(findings)),

@@ -6,14 +6,17 @@ import type { NodeName } from '../../../nemesis/cluster.ts';
 import { onceNodes } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { defined } from '../../support/defined.ts';
+import { findNodeProcesses } from '../../support/process-scan.ts';
 import type { Time } from '../../support/time.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { LocalAssertions } from './assertions/local-assertions.ts';
 import type { LocalNetwork } from './choose-network.ts';
 import { NodeGuard } from './guard/node-guard.ts';
+import { OutsideServers } from './guard/outside-servers.ts';
+import { RunSockets } from './guard/run-sockets.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
 import { LocalAddresses } from './local-addresses.ts';
-import { OutsideServers } from './outside-servers.ts';
+import { addressOf } from './machine-servers.ts';
 import { ClusterClients } from './parts/clients.ts';
 import { NodeCommands } from './parts/commands.ts';
 import { createNode } from './parts/create-node.ts';
@@ -22,7 +25,7 @@ import { LocalDisks } from './parts/disks.ts';
 import { ExistingServices } from './parts/existing-services.ts';
 import { NodeExits } from './parts/exits.ts';
 import { HitObservers } from './parts/hits.ts';
-import { HostLinks } from './parts/host-links.ts';
+import { HostLinks, type HostLinksOptions } from './parts/host-links.ts';
 import { Launchers } from './parts/launchers.ts';
 import { type ClusterLinks, ProxyLinks } from './parts/links.ts';
 import { LocalNodes } from './parts/nodes.ts';
@@ -43,6 +46,7 @@ export interface AssemblyOptions {
   readonly tracerProgram: string | undefined;
   /** Aborting it ends a start in progress. */
   readonly stopping: AbortController;
+  isStarting(): boolean;
   /** Whether `stop` has been called. */
   isStopped(): boolean;
   notify(line: string): void;
@@ -58,6 +62,7 @@ export function assemble({
   keepData,
   tracerProgram,
   stopping,
+  isStarting,
   isStopped,
   notify,
 }: AssemblyOptions) {
@@ -71,24 +76,32 @@ export function assemble({
   const supervisor = new RunSupervisor({ plan, clusterId, data });
   const intercepted = new InterceptedRoutes();
   const addresses = new LocalAddresses(plan, network.name, intercepted, () => supervisor.handle);
-  const hosts =
-    network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor, onOutside: () => undefined });
+  const outside = new OutsideServers(plan, (node) => {
+    // After the start, the caller reads the error and stops its requests.
+    if (!isStarting()) return;
+    if (node !== undefined) trees.killGroup(node);
+    stopping.abort('stopped');
+  });
+  const onOutside: HostLinksOptions['onOutside'] = ({ node, protocol, isOnMachine, ...to }) =>
+    outside.onRefused({
+      node,
+      address: addressOf(to),
+      kind: protocol === 'tcp' ? 'connection' : 'datagram',
+      isOnMachine,
+    });
+  const hosts = network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor, onOutside });
   const assertions = new LocalAssertions(plan, time, data.root);
 
-  const outside: OutsideServers = new OutsideServers({
-    topology: system.topology,
-    isBrief: plan.crash !== undefined && plan.crash.targets.length > 0,
-    processes: () => nodes.names.flatMap((node) => trees.processesOf(node)),
-    harnessPids: () => [process.pid, supervisor.pid],
+  const sockets = new RunSockets({
     hasPort: (port) => addresses.hasPort(port) || supervisor.hasRelayAt(port),
-    onError: (node) => {
-      // After the start, the caller reads the error and stops its requests.
-      if (!outside.isStarting) return;
-      trees.killGroup(node);
-      stopping.abort('stopped');
-    },
+    pids: () => [
+      process.pid,
+      supervisor.handle.pid,
+      ...nodes.names.flatMap((node) => trees.pidsOf(node)),
+      ...findNodeProcesses(clusterId, []).map(({ pid }) => pid),
+    ],
   });
-  const guard = new NodeGuard(plan, outside, data.root);
+  const guard = new NodeGuard({ plan, isOnMachineNetwork: hosts === undefined, outside, sockets, view });
   const services = new ExistingServices(system.topology, outside);
 
   const traced =
@@ -108,19 +121,20 @@ export function assemble({
         });
   const launchers = new Launchers({
     system,
+    clusterId,
     view,
     hosts,
     traced,
-    sockets: new SocketTracers(plan, addresses, outside, data.root),
+    sockets: new SocketTracers(plan, addresses, data.root),
     guard,
   });
-  const commands = new NodeCommands({ plan, clusterId, addresses, data, outside, assertions });
+  const commands = new NodeCommands({ plan, clusterId, addresses, data, assertions });
   const exits: NodeExits = new NodeExits({
     time,
     nodes,
     directories: [data.root, plan.runDirectory],
     // An exit after the guard's refusal is no bug of the system.
-    isOver: () => isStopped() || (system.isGuarded === true && outside.hasError),
+    isOver: () => isStopped() || outside.error !== undefined,
     faultsAtExit: (node) => {
       const faults = control.membershipFaults(node);
       if (disks.damaged?.recordExit(node) || disks.hasFlippedLog(node)) faults.push({ kind: 'damaged-files' });
@@ -139,7 +153,6 @@ export function assemble({
       supervisor,
       trees,
       hosts,
-      outside,
       exits,
       container: { cluster: clusterId, notify, signal: stopping.signal },
       onStarted: (started) => control.steps.started(started),
@@ -177,6 +190,7 @@ export function assemble({
     nodes,
     addresses,
     supervisor,
+    view,
     isQuarantined: (node) => disks.damaged?.isQuarantined(node) ?? false,
   });
   const control = new NodeControl({
@@ -188,6 +202,7 @@ export function assemble({
     wallMs: () => Date.now(),
     samples: 3,
     transport: () => clients.transport(),
+    runCommand: (command, signal) => launchers.runCommand(command, signal),
     addressOf: (node) => nodes.address(node),
     state: (node) => nodes.state(node),
     restartWithoutData: (node) => nodes.processOf(node).restartWithoutData(),

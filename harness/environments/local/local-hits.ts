@@ -23,7 +23,7 @@ import { defined } from '../../support/defined.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
 import { setting } from '../../support/settings.ts';
 import { type DirectRoute, DirectRoutes } from './direct-routes.ts';
-import type { OutsideServers } from './outside-servers.ts';
+import type { OutsideServers } from './guard/outside-servers.ts';
 import type { TracedNetwork } from './traced-network.ts';
 
 export interface LocalHitsOptions {
@@ -91,24 +91,20 @@ export class LocalHits {
 
   /** It may be a dependency that is meant to stay up, or the real server behind a wrapper. */
   get unreachedServer(): string | undefined {
-    for (const { node, endpoint } of this.#options.outside.connections)
-      if (endpoint !== undefined && isLoopback(endpoint.host) && this.#targets.has(node))
+    for (const { node, endpoint } of this.#options.outside.uses)
+      if (node !== undefined && isLoopback(endpoint.host) && this.#targets.has(node))
         return `${node} uses a server on port ${endpoint.port} that belongs to no node, so no fault reached that server`;
     return undefined;
   }
 
   readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
     this.#sourcePorts ??= new SourcePorts();
-    this.#scanForOutsideServer();
     // Later injections rely on the scans during their faults.
     if (this.#scan === undefined) await this.#scanRoutes();
     return this.#observeLinks(links, effect);
   };
 
-  readonly stop = (nodes: readonly NodeName[]): Promise<HitCheck> => {
-    this.#scanForOutsideServer();
-    return this.#observeStop(nodes);
-  };
+  readonly stop = (nodes: readonly NodeName[]): Promise<HitCheck> => this.#observeStop(nodes);
 
   /** A scan takes tens of milliseconds. These rely on the periodic scans, and on those during the fault. */
   readonly urgent: Pick<HitObserver, 'links' | 'stop'> = {
@@ -218,10 +214,6 @@ export class LocalHits {
       }
     }
     return undefined;
-  }
-
-  #scanForOutsideServer(): void {
-    if (this.unreachedServer === undefined) this.#options.outside.scan();
   }
 }
 

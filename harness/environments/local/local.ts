@@ -15,7 +15,14 @@ import type { Address } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { AssertionReport } from '../../cluster/assertions/tally.ts';
-import type { ClusterPlan, Crash, Environment, RunningCluster, StatusListener } from '../../cluster/environment.ts';
+import type {
+  ChangedFile,
+  ClusterPlan,
+  Crash,
+  Environment,
+  RunningCluster,
+  StatusListener,
+} from '../../cluster/environment.ts';
 import type { UsedNetwork } from '../../cluster/network-choice.ts';
 import type { NodeLog } from '../../cluster/node-log.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
@@ -34,6 +41,7 @@ import { whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { assemble, type Parts } from './assemble.ts';
 import { chooseNetwork, type LocalNetwork } from './choose-network.ts';
 import type { CrashPoints } from './crash-points.ts';
+import { addressOf } from './machine-servers.ts';
 import { clockCapabilities } from './parts/clocks.ts';
 import { startNodes } from './parts/first-start.ts';
 import { processCapabilities } from './parts/processes.ts';
@@ -89,6 +97,7 @@ export class LocalCluster implements RunningCluster {
   readonly #stopping = new AbortController();
   #mockNotes: readonly string[] = [];
   #cluster: Cluster | undefined;
+  #isStarting = true;
   #starting: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
@@ -114,27 +123,34 @@ export class LocalCluster implements RunningCluster {
       notify,
       tracerProgram: tracer.program,
       stopping: this.#stopping,
+      isStarting: () => this.#isStarting,
       isStopped: () => this.#stopped !== undefined,
     });
   }
 
   start(): Promise<void> {
-    this.#starting ??= this.#startParts().finally(() => {
-      this.#parts.outside.isStarting = false;
-      // It explains any other failure of the start.
-      this.#assertContained();
-    });
+    this.#starting ??= this.#startParts()
+      .catch((error: Error) => {
+        for (const refusal of this.#refusals) error.message += `\n${refusal}`;
+        throw error;
+      })
+      .finally(() => {
+        this.#isStarting = false;
+        // It explains any other failure of the start.
+        this.#assertContained();
+      });
     return this.#starting;
   }
 
   async #startParts(): Promise<void> {
-    const { guard, services, addresses, links, hosts, view, clients, nodes, trees, exits, control, isReady } =
+    const { outside, guard, services, addresses, links, hosts, view, clients, nodes, trees, exits, control, isReady } =
       this.#parts;
-    await guard.prepare();
+    await outside.prepare();
     await services.reach(this.#notify);
     await addresses.choosePorts();
     await links.open();
-    await view.open(hosts?.launcherOf('', undefined));
+    await view.open(hosts?.launcherOf());
+    await guard.prepare();
     await Promise.all([clients.start(), links.connectServices?.()]);
     await startNodes({
       plan: this.#plan,
@@ -151,7 +167,6 @@ export class LocalCluster implements RunningCluster {
       afterOnceRole: () => this.#assertContained(),
       notify: this.#notify,
     });
-    await links.noteUnusedServices?.();
     this.#cluster = this.#capabilities();
   }
 
@@ -187,10 +202,9 @@ export class LocalCluster implements RunningCluster {
   }
 
   async #stopParts(): Promise<void> {
-    const { outside, nodes, launchers, hits, links, assertions, clients, control, supervisor, services, view, data } =
+    const { nodes, launchers, hits, links, assertions, clients, control, supervisor, services, view, data } =
       this.#parts;
     this.#stopping.abort('stopped');
-    outside.close();
     await links.beforeStop();
     await nodes.halt();
     // A start in progress settles soon, since the nodes are halted. Wait for it, so that what it created is stopped
@@ -231,6 +245,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   beginLoad(signal?: AbortSignal): Promise<void> {
+    this.#parts.guard.beginLoad();
     return this.#parts.disks.beginLoad(signal);
   }
 
@@ -271,23 +286,24 @@ export class LocalCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    const { control, hits, outside, guard, services, links, disks, traced, exits } = this.#parts;
+    const { control, hits, services, links, disks, traced, exits } = this.#parts;
     return [
       ...exits.notes,
       ...control.steps.notes,
       ...this.#mockNotes,
       ...hits.notes,
-      ...outside.notes,
-      ...guard.notes,
+      ...this.#refusals,
       ...services.notes,
-      ...links.notes,
+      ...(links.notes ?? []),
       ...(disks.damaged?.notes ?? []),
       ...(traced?.notes ?? []),
     ];
   }
 
   distortion(): string | undefined {
-    return this.#parts.traced?.distortion;
+    const { traced, outside, guard, exits } = this.#parts;
+    const [beforeCrash] = exits.crashes.flatMap(({ node }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? []);
+    return traced?.distortion ?? guard.distortion ?? beforeCrash;
   }
 
   hiddenTimeouts(): string | undefined {
@@ -295,7 +311,11 @@ export class LocalCluster implements RunningCluster {
   }
 
   outsideServers(): readonly string[] {
-    return this.#parts.outside.descriptions;
+    return [...new Set(this.#parts.outside.uses.map(({ endpoint }) => addressOf(endpoint)))];
+  }
+
+  changedFiles(): readonly ChangedFile[] {
+    return this.#parts.view.changedFiles();
   }
 
   unreachedServer(): string | undefined {
@@ -323,9 +343,9 @@ export class LocalCluster implements RunningCluster {
   }
 
   infrastructureError(): string | undefined {
-    const { supervisor, hosts, traced } = this.#parts;
+    const { supervisor, hosts, traced, launchers } = this.#parts;
     const supervisorExit = this.#stopped === undefined ? supervisor.exit : undefined;
-    return supervisorExit ?? hosts?.sighting('failure') ?? this.#trespass ?? traced?.failure;
+    return supervisorExit ?? hosts?.sighting('failure') ?? this.#trespass ?? traced?.failure ?? launchers.failure;
   }
 
   optionalTracer(): TracedNodes | undefined {
@@ -346,9 +366,13 @@ export class LocalCluster implements RunningCluster {
     );
   }
 
-  /** Describes the first use of a database that is not the run's. */
+  get #refusals(): string[] {
+    return [...this.#parts.outside.notes, ...this.#parts.guard.notes];
+  }
+
+  /** Describes the first attempt to use a server or a database that is not the run's. */
   get #trespass(): string | undefined {
-    return this.#parts.outside.check() ?? this.#parts.services.error;
+    return this.#parts.outside.error ?? this.#parts.services.error;
   }
 
   #assertContained(): void {

@@ -1,44 +1,32 @@
-/** The uses of the tracer that are no faults: `Role.fixedPort`, `ClusterPlan.outside` and `System.isGuarded`. */
+/** The uses of the tracer that are no faults: `Role.fixedPort` and the guard. */
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { UserIds } from '../../support/os-user.ts';
+import { setting } from '../../support/settings.ts';
 import { buildTracer } from '../../tracer/build.ts';
 import { MovedPort } from '../../tracer/network/moved-port.ts';
-import { connectionFilter } from '../../tracer/network/traced-sockets.ts';
 import { type Interceptor, type Screen, Tracer } from '../../tracer/tracer.ts';
 import type { LocalAddresses } from './local-addresses.ts';
-import { addressOf } from './outside-connections.ts';
-import type { OutsideServers } from './outside-servers.ts';
 
 export class SocketTracers {
   readonly #plan: ClusterPlan;
   readonly #addresses: LocalAddresses;
-  readonly #outside: OutsideServers;
   readonly #tracers = new Map<NodeName, Tracer>();
   readonly #dataRoot: string;
   #program: Promise<string> | undefined;
 
-  constructor(plan: ClusterPlan, addresses: LocalAddresses, outside: OutsideServers, dataRoot: string) {
+  constructor(plan: ClusterPlan, addresses: LocalAddresses, dataRoot: string) {
     this.#dataRoot = dataRoot;
     this.#plan = plan;
     this.#addresses = addresses;
-    this.#outside = outside;
   }
 
   interceptorsOf(node: NodeName): Interceptor[] {
-    const { system, outside } = this.#plan;
-    const { fixedPort, service, recordedCalls } = roleOf(system.topology, node) ?? {};
+    const { fixedPort } = roleOf(this.#plan.system.topology, node) ?? {};
     const port = this.#addresses.ports.get(node)?.clientPort;
-    const moved = fixedPort === undefined || port === undefined ? [] : [new MovedPort(new Map([[fixedPort, port]]))];
-    if (!outside?.isBlocked || (service ?? recordedCalls) !== undefined) return moved;
-    const filter = connectionFilter((to) => {
-      const isAllowed = this.#outside.belongsToSystem(to);
-      if (!isAllowed) outside.onRefused(addressOf(to));
-      return isAllowed;
-    });
-    return [...moved, filter];
+    return fixedPort === undefined || port === undefined ? [] : [new MovedPort(new Map([[fixedPort, port]]))];
   }
 
   /** For a node that no fault traces. Resolves to the launcher of its next process. @throws EnvironmentError */
@@ -46,12 +34,26 @@ export class SocketTracers {
     await this.#tracers.get(node)?.end();
     const interceptors = this.interceptorsOf(node);
     if (interceptors.length === 0 && screen === undefined) return [];
+    const tracer = await this.create(interceptors, screen);
+    this.#tracers.set(node, tracer);
+    return tracer.launcher(user);
+  }
+
+  /** The caller ends it. */
+  async create(interceptors: readonly Interceptor[], screen: Screen | undefined): Promise<Tracer> {
     this.#program ??= buildTracer().catch((cause: Error) => {
       throw new EnvironmentError(`'fixedPort' needs the tracer, but ${cause.message}`, { cause });
     });
-    const tracer = new Tracer(await this.#program, '/', interceptors, screen, this.#dataRoot);
-    this.#tracers.set(node, tracer);
-    return tracer.launcher(user);
+    return new Tracer(await this.#program, '/', interceptors, screen, this.#dataRoot);
+  }
+
+  /** Describes the first tracer that has ended its node. */
+  get failure(): string | undefined {
+    const [node, tracer] = [...this.#tracers].find(([, { problem }]) => problem !== undefined) ?? [];
+    return (
+      tracer &&
+      `tracing ${node} failed: ${tracer.problem}; use ${setting('network', 'namespaces')}, or set 'guard: false'`
+    );
   }
 
   async close(): Promise<void> {

@@ -14,7 +14,7 @@ import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
 import { type Redirection, TracedSockets } from '../../tracer/network/traced-sockets.ts';
 import { connectedUdpRoute, type DirectRoute } from './direct-routes.ts';
-import { addressOf, isThisHost } from './outside-connections.ts';
+import { addressOf, isGroup, isThisHost } from './machine-servers.ts';
 import { PortOwners } from './port-owners.ts';
 
 export interface TracedNetworkOptions {
@@ -24,8 +24,6 @@ export interface TracedNetworkOptions {
 }
 
 const isLocal = (to: Endpoint): boolean => isWildcard(to) || isThisHost(to.host);
-/** Multicast and broadcast addresses. */
-const isGroup = ({ host }: Endpoint): boolean => /^(22[4-9]|23\d)\.|^ff..:|\.255$/.test(host);
 
 export class TracedNetwork implements Links {
   /** Unless the system has a probe of its own, the protocol of its peer port does not matter. */

@@ -1,7 +1,6 @@
 /** Finds changed files by their times, which needs no earlier scan to compare with. */
-import { fstatSync, lstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { fstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { namesIn } from '../../support/process-scan.ts';
 
 export interface Scan {
   /** Files, and directories with a trailing slash. Shallow ones first. */
@@ -19,6 +18,10 @@ export interface ScanOptions {
 /** Dependencies, and what tools and compilers keep for themselves. */
 const toolDirectory = /^(node_modules|vendor|\.?venv|__pycache__|bootsnap|\.(git|hg|idea|next|nuxt|turbo|\w+_cache))$/;
 const log = /^(logs?|log\.txt|nohup\.out)$|\.log([.-][\d.-]+)?$/;
+
+/** SQLite's readers also write to its shared memory. */
+export const isToolFile = (path: string): boolean =>
+  path.endsWith('-shm') || path.split('/').some((name) => log.test(name) || toolDirectory.test(name));
 
 /** A file may vanish at any time. */
 function attempt<Result>(read: () => Result): Result | undefined {
@@ -61,10 +64,3 @@ export function changedFiles(root: string, { excluded, isChanged, maxEntries = 2
   }
   return { changed: [...changed], isComplete };
 }
-
-/** The permissions of a link in /proc/PID/fd show how the file was opened; see proc(5). */
-export const filesOpenForWriting = (pid: number): string[] =>
-  namesIn(`/proc/${pid}/fd`)
-    .map((descriptor) => `/proc/${pid}/fd/${descriptor}`)
-    .filter((link) => attempt(() => statSync(link).isFile() && lstatSync(link).mode & 0o200))
-    .flatMap((link) => realPath(link) ?? []);

@@ -38,7 +38,10 @@ export class Scope {
     if (processes.started === undefined) return result;
     const redact = (text: string): string => redactor.text(text);
     const list = listing(redact);
-    const files = this.#files.take([...servers, ...processes.helpers.filter((node) => traffic.nodes.has(node))]);
+    const files = this.#files.take(
+      [...servers, ...processes.helpers.filter((node) => traffic.nodes.has(node))],
+      processes.running.changedFiles?.() ?? [],
+    );
     const jobs = this.#jobs.take(list, files !== undefined, traffic.queues);
     if (result.verdict === 'violation') return result;
     const outside = canIdentifySocketOwners ? processes.running.outsideServers?.() : undefined;

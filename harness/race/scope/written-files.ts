@@ -1,10 +1,9 @@
 /** Finds the files that changed while local processes served requests. */
-import { homedir, tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { findNodeProcesses } from '../../support/process-scan.ts';
-import { changedFiles, filesOpenForWriting, isWithin, realPath } from './file-scan.ts';
+import type { ChangedFile } from '../../cluster/environment.ts';
+import { changedFiles, isToolFile, isWithin, realPath } from './file-scan.ts';
 
 export type Launch = NodeLaunch & { readonly command: Command };
 
@@ -45,45 +44,39 @@ export class WrittenFiles {
   }
 
   /** The changes since the last call, and the directories that were searched in part. Undefined for containers. */
-  take(nodes: readonly string[]): { changed: string[]; incomplete: string[] } | undefined {
+  take(
+    nodes: readonly string[],
+    inView: readonly ChangedFile[],
+  ): { changed: string[]; incomplete: string[] } | undefined {
     const periods = this.#periods.splice(0);
     const launches = nodes.flatMap((node) => this.launches.get(node) ?? []);
     if (launches.length === 0) return undefined;
     const real = (paths: readonly string[]): string[] => paths.flatMap((path) => realPath(path) ?? []);
-    const { cluster, dataDirectory } = launches[0]!;
+    const { dataDirectory } = launches[0]!;
     const folder = realPath(this.system.processes!.folder ?? '.') ?? '.';
     const own = real(launches.map((launch) => launch.dataDirectory));
     const excluded = real([this.#store, dirname(dataDirectory)]);
-    const shared = real([tmpdir(), homedir(), folder]);
-    const named = real(launches.flatMap(({ command }) => pathsIn(command).map((path) => resolve(folder, path))));
-    const open = findNodeProcesses(cluster, [])
-      .filter(({ name }) => nodes.includes(name))
-      .flatMap(({ pid }) => filesOpenForWriting(pid))
-      .filter((path) => !/\/logs?\/[^/]+$/.test(path));
-    const others = [...open, ...named].filter(
-      (path) => !excluded.some((one) => isWithin(path, one)) && !shared.some((one) => isWithin(one, path)),
-    );
     function shown(path: string): string {
       const directory = own.find((one) => isWithin(path, one));
       if (directory !== undefined) return `{{directory}}${path.slice(directory.length)}`;
       return isWithin(path, folder) ? path.slice(join(folder, '/').length) || './' : path;
     }
-    const scans = [...new Set([...others, ...own, folder])].map((root) => {
+    const scans = [...new Set([...own, folder])].map((root) => {
       // The recorded command runs in the first period, and may write its own reports into the project.
       const counted = root === folder && this.#recordsCommand ? periods.slice(1) : periods;
-      const isChanged = (atMs: number): boolean =>
-        counted.some(({ startMs, endMs }) => startMs <= atMs && atMs < endMs);
+      const isChanged = (atMs: number): boolean => isIn(counted, atMs);
       return { root, ...changedFiles(root, { excluded, isChanged }) };
     });
+    // A database keeps its own state in shared memory.
+    const elsewhere = inView
+      .filter(({ path, changedMs }) => isIn(periods, changedMs) && !isToolFile(path) && !path.startsWith('/dev/'))
+      .map(({ path }) => path.replace(/-(wal|journal)$/, ''));
     return {
-      changed: scans.flatMap(({ changed }) => changed.map(shown)),
+      changed: [...new Set([...elsewhere, ...scans.flatMap(({ changed }) => changed)])].map(shown),
       incomplete: scans.flatMap(({ root, isComplete }) => (isComplete ? [] : shown(root))),
     };
   }
 }
 
-/** As in `/srv/uploads`, `--data=../data` or `sqlite:////srv/shop.db?mode=rwc`. */
-const pathsIn = ({ arguments: given, environment = {} }: Command): string[] =>
-  [...given, ...Object.values(environment)].flatMap(
-    (value) => /^(?:--[\w-]+=)?(?:file:|sqlite3?:)?(\.{0,2}\/[^?]*)/.exec(value)?.[1] ?? [],
-  );
+const isIn = (periods: readonly Period[], atMs: number): boolean =>
+  periods.some(({ startMs, endMs }) => startMs <= atMs && atMs < endMs);

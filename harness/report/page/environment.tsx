@@ -42,6 +42,7 @@ export function Environment({ report }: { readonly report: Report }) {
             text !== undefined && text !== '' && [<dt key={`${name}?`}>{name}</dt>, <dd key={name}>{text}</dd>],
         )}
       </dl>
+      {run.changedFiles !== undefined && <ChangedFiles files={run.changedFiles} />}
       {run.clocks !== undefined && run.clocks.length > 0 && <ClockRange clocks={run.clocks} />}
       {run.nodeInfo !== undefined && Object.keys(run.nodeInfo).length > 0 && (
         <details>
@@ -51,6 +52,18 @@ export function Environment({ report }: { readonly report: Report }) {
           </Scroll>
         </details>
       )}
+    </details>
+  );
+}
+
+function ChangedFiles({ files }: { readonly files: NonNullable<NonNullable<Report['run']>['changedFiles']> }) {
+  const unlisted = files.count - files.paths.length;
+  return (
+    <details>
+      <summary>Files changed outside the nodes' directories, and discarded: {count(files.count)}</summary>
+      <Scroll label="Changed files">
+        <pre>{[...files.paths, ...(unlisted > 0 ? [`and ${count(unlisted)} more`] : [])].join('\n')}</pre>
+      </Scroll>
     </details>
   );
 }

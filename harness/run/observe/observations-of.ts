@@ -54,7 +54,7 @@ const lateRecoveryMsOf = ({ recoveryTimeout }: RunState): number | undefined =>
 
 function collectReports(state: RunState, running: RunningCluster | undefined): void {
   const { observer, clients, nemesis, roles } = state;
-  // A cluster that watches its connections scans them once more when it stops.
+  // A guard may have stopped a node since the last look.
   if (running?.outsideServers !== undefined && !observer.has('infrastructure-error', 'failed-start'))
     observer.report('infrastructure-error', running.infrastructureError());
   const { speed, clientsReadClock } = state.options.plan.system;

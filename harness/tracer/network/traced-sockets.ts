@@ -22,7 +22,7 @@ export interface Router {
 export const connectRule: Rule = { name: 'connect', call: calls.connect, action: 'socket' };
 const peerNameRule: Rule = { name: 'getpeername', call: calls.getpeername, action: 'peer-name' };
 const hasAddress = { argument: 5 };
-const sendRules: readonly Rule[] = [
+export const sendRules: readonly Rule[] = [
   { name: 'sendto', call: calls.sendto, action: 'datagram', when: [hasAddress] },
   { name: 'sendmsg', call: calls.sendmsg, action: 'datagram' },
   { name: 'sendmmsg', call: calls.sendmmsg, action: 'datagram' },

@@ -1,14 +1,20 @@
-/** Implements `System.isGuarded` for local processes. */
+/** Does with the tracer what a run's namespaces do not: keeps its processes from the machine's servers, or its files. */
+import { dirname } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
-import { roleOf } from '../../../../system-under-test/contract/topology.ts';
+import { roleOf, serviceRoles } from '../../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
+import { needsGuard } from '../../../config/guarded-systems.ts';
+import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { buildTracer } from '../../../tracer/build.ts';
-import { addressOf } from '../outside-connections.ts';
-import type { OutsideServers } from '../outside-servers.ts';
+import type { Screen } from '../../../tracer/tracer.ts';
+import { isWithin } from '../view/file-view.ts';
+import type { RunFiles } from '../view/run-files.ts';
 import { consent, isOutsideAllowed } from './consent.ts';
-import { DatabaseFiles } from './database-files.ts';
-import { DatabaseScreen } from './database-screen.ts';
+import { FileScreen } from './file-screen.ts';
+import type { OutsideServers } from './outside-servers.ts';
+import { type RunSockets, realPathOf } from './run-sockets.ts';
+import { ServerScreen } from './server-screen.ts';
 
 /** Resolves to the reason that this machine cannot guard a process, if any. */
 export const guardObstacle = (): Promise<string | undefined> =>
@@ -17,47 +23,100 @@ export const guardObstacle = (): Promise<string | undefined> =>
     ({ message }: Error) => message,
   );
 
+export interface NodeGuardOptions {
+  readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory' | 'outside'>;
+  /** False in network namespaces, from which no packet gets out. */
+  readonly isOnMachineNetwork: boolean;
+  readonly outside: OutsideServers;
+  readonly sockets: RunSockets;
+  readonly view: RunFiles;
+}
+
+const maxNotes = 3;
+
 export class NodeGuard {
-  readonly #plan: ClusterPlan;
-  readonly #outside: OutsideServers;
-  readonly #dataDirectory: string;
+  /** Describes a write that was refused only once the load had begun, and so may explain a violation. */
+  distortion: string | undefined;
+  readonly #options: NodeGuardOptions;
+  /** The first refused write in each directory. */
+  readonly #refused = new Map<string, { readonly node: NodeName | undefined; readonly what: string }>();
   #obstacle: string | undefined;
+  #hasLoad = false;
 
-  constructor(plan: ClusterPlan, outside: OutsideServers, dataDirectory: string) {
-    this.#plan = plan;
-    this.#outside = outside;
-    this.#dataDirectory = dataDirectory;
+  constructor(options: NodeGuardOptions) {
+    this.#options = options;
   }
 
-  get notes(): string[] {
-    return this.#obstacle === undefined ? [] : [`the roles were not guarded, because ${this.#obstacle}`];
-  }
-
-  /** Before any node starts. @throws EnvironmentError if they would run unguarded without consent */
+  /** After the view is open, and before any node starts. @throws EnvironmentError if a database would be at risk */
   async prepare(): Promise<void> {
-    if (!this.#plan.system.isGuarded) return;
+    const { plan, isOnMachineNetwork, view } = this.#options;
+    const { system } = plan;
+    if (!needsGuard(system) || (!isOnMachineNetwork && view.copy === undefined)) return;
     this.#obstacle = await guardObstacle();
-    if (this.#obstacle === undefined || isOutsideAllowed()) return;
+    const hasDatabase = serviceRoles(system.topology).length > 0;
+    if (this.#obstacle === undefined || !hasDatabase || isOutsideAllowed()) return;
     throw new EnvironmentError(
-      `'guard' needs the tracer, but ${this.#obstacle}; make sure that the application uses only the run's databases, and set ${consent}`,
+      `keeping the roles from your own databases needs the tracer, but ${this.#obstacle}; make sure that the application uses only the run's databases, and set ${consent}`,
     );
   }
 
-  /** For the next process of the node. */
-  screenOf(node: NodeName): DatabaseScreen | undefined {
-    const { system, outside: blocking } = this.#plan;
-    const { service, recordedCalls } = roleOf(system.topology, node) ?? {};
-    if (!system.isGuarded || (this.#obstacle ?? service ?? recordedCalls) !== undefined) return undefined;
-    return new DatabaseScreen({
-      files: new DatabaseFiles(system.processes?.folder ?? '.', this.#dataDirectory),
-      isAllowed: (to) => this.#outside.belongsToSystem(to),
-      isOwn: (pid) => this.#outside.includes(pid),
-      allowsHttp(to) {
-        if (blocking?.isBlocked) blocking.onRefused(addressOf(to));
-        return !blocking?.isBlocked;
+  beginLoad(): void {
+    this.#hasLoad = true;
+  }
+
+  /** For the next process of the node, or for a command that is no node. */
+  screenOf(node: NodeName | undefined): Screen | undefined {
+    const { plan, isOnMachineNetwork, outside, sockets, view } = this.#options;
+    const { service, recordedCalls } = (node === undefined ? undefined : roleOf(plan.system.topology, node)) ?? {};
+    // faultline writes the commands of services and mocks itself.
+    const isGuarded = needsGuard(plan.system) || plan.outside?.isBlocked === true;
+    if (!isGuarded || (this.#obstacle ?? service ?? recordedCalls) !== undefined) return undefined;
+    const ofServers = isOnMachineNetwork ? [new ServerScreen({ node, outside, sockets, view })] : [];
+    const ofFiles = view.copy === undefined ? [] : [this.#fileScreen(node)];
+    return combined([...ofServers, ...ofFiles]);
+  }
+
+  get notes(): string[] {
+    const { isOnMachineNetwork, view } = this.#options;
+    if (this.#obstacle === undefined) return Array.from(this.#refused.values(), ({ what }) => what).slice(0, maxNotes);
+    const open = [
+      ...(isOnMachineNetwork ? ['other servers'] : []),
+      ...(view.copy ? ['files outside the project'] : []),
+    ];
+    return [`the nodes were not kept from ${open.join(' or ')}, because ${this.#obstacle}`];
+  }
+
+  /** Describes a refusal that may have made this node fail. */
+  refusalOf(node: NodeName): string | undefined {
+    return [...this.#refused.values()].find((one) => one.node === node)?.what;
+  }
+
+  #fileScreen(node: NodeName | undefined): FileScreen {
+    const { plan, view } = this.#options;
+    const logs = realPathOf(plan.runDirectory);
+    return new FileScreen({
+      mayChange: (path) =>
+        view.isPrivate(path) || view.isShared(path) || isWithin(path, logs) || view.copy?.claim(path) === true,
+      onRefused: (path) => {
+        const directory = dirname(path);
+        if (this.#refused.has(directory)) return;
+        const what = `${node ?? 'a command'} was kept from changing ${path}, of which a run without namespaces has no copy; if the run may change it, add allowWrites: ['${path}'] to the system`;
+        this.#refused.set(directory, { node, what });
+        if (this.#hasLoad) this.distortion ??= what;
       },
-      onStopped: (trespass) => this.#outside.onStopped(node, trespass),
-      onRefused: (address) => this.#outside.onRefused(node, address),
     });
   }
+}
+
+function combined(screens: readonly Screen[]): Screen | undefined {
+  if (screens.length <= 1) return screens[0];
+  const ownerOf = (call: number): Screen =>
+    defined(
+      screens.find(({ rules }) => rules.some((rule) => rule.call === call)),
+      'only calls with a rule are screened',
+    );
+  return {
+    rules: screens.flatMap(({ rules }) => rules),
+    admits: (event, tracer) => ownerOf(event.call).admits(event, tracer),
+  };
 }

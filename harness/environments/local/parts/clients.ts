@@ -1,6 +1,6 @@
 import type { Cluster, NodeName } from '../../../../nemesis/cluster.ts';
 import { addressBookOf } from '../../../client/address-book.ts';
-import { HttpTransport } from '../../../client/http-transport.ts';
+import { type Address, HttpTransport } from '../../../client/http-transport.ts';
 import type { Performer } from '../../../client/performer.ts';
 import type { Transport } from '../../../client/transport.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
@@ -9,6 +9,7 @@ import { LocalClients } from '../../../processes/clients.ts';
 import { defined } from '../../../support/defined.ts';
 import type { Time } from '../../../support/time.ts';
 import type { LocalAddresses } from '../local-addresses.ts';
+import type { FileView } from '../view/file-view.ts';
 import type { LocalNodes } from './nodes.ts';
 import type { RunSupervisor } from './supervisor.ts';
 
@@ -19,6 +20,7 @@ export interface ClusterClientsOptions {
   readonly nodes: Pick<LocalNodes, 'address'>;
   readonly addresses: Pick<LocalAddresses, 'allOf'>;
   readonly supervisor: Pick<RunSupervisor, 'handle'>;
+  readonly view: Pick<FileView, 'entry'>;
   /** Clients must not reach such a node, but the harness's own requests do. */
   isQuarantined(node: NodeName): boolean;
 }
@@ -36,13 +38,13 @@ export class ClusterClients {
 
   /** The supervisor must be running, because it tracks the client processes. */
   async start(): Promise<void> {
-    const { plan, time, nodes, supervisor, isQuarantined } = this.#options;
+    const { plan, time, supervisor, isQuarantined } = this.#options;
     this.#clients = new LocalClients({
       plan,
       time,
       headers: this.#headers,
       addressBook: this.#addressBook,
-      addressOf: (node) => (isQuarantined(node) ? undefined : nodes.address(node)),
+      addressOf: (node) => (isQuarantined(node) ? undefined : this.#addressOf(node)),
     });
     await Promise.all([
       this.#clients.start(),
@@ -56,8 +58,13 @@ export class ClusterClients {
 
   /** For the harness's own requests. */
   transport(): Transport {
-    const { plan, nodes } = this.#options;
-    return new HttpTransport((node) => nodes.address(node), this.#headers, plan.system.connections, this.#addressBook);
+    const { plan } = this.#options;
+    return new HttpTransport(
+      (node) => this.#addressOf(node),
+      this.#headers,
+      plan.system.connections,
+      this.#addressBook,
+    );
   }
 
   get proxies(): ClientProxies {
@@ -70,6 +77,12 @@ export class ClusterClients {
 
   async end(): Promise<void> {
     await this.#clients?.end();
+  }
+
+  #addressOf(node: NodeName): Address | undefined {
+    const { plan, nodes, view } = this.#options;
+    const address = nodes.address(node);
+    return address && plan.system.clientCommand ? { ...address, view: view.entry } : address;
   }
 
   get #started(): LocalClients {

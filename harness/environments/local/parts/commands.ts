@@ -8,7 +8,6 @@ import { defined } from '../../../support/defined.ts';
 import { environmentMarkerOf } from '../../../support/process-scan.ts';
 import type { LocalAssertions } from '../assertions/local-assertions.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
-import type { OutsideServers } from '../outside-servers.ts';
 import type { DataDirectories } from './data-directories.ts';
 
 export interface NodeCommandsOptions {
@@ -16,7 +15,6 @@ export interface NodeCommandsOptions {
   readonly clusterId: string;
   readonly addresses: Pick<LocalAddresses, 'hostOf' | 'assignedTo' | 'peersOf' | 'furtherAddresses' | 'privateAddress'>;
   readonly data: Pick<DataDirectories, 'of'>;
-  readonly outside: Pick<OutsideServers, 'checkCommand'>;
   readonly assertions: Pick<LocalAssertions, 'environmentFor'>;
 }
 
@@ -34,7 +32,7 @@ export class NodeCommands {
 
   /** `index` is the node's position among all nodes. See `NodeProcessOptions.command` for the counters. */
   async of(name: NodeName, index: number, incarnation: number, generation: number): Promise<Command> {
-    const { plan, clusterId, addresses, data, outside, assertions } = this.#options;
+    const { plan, clusterId, addresses, data, assertions } = this.#options;
     const { system, nodes, seed, bugs, basePort } = plan;
     const version = this.upgraded.has(name) ? defined(plan.upgraded, 'a run that upgrades has a second version') : plan;
     const { options, npmPackage } = version;
@@ -63,7 +61,6 @@ export class NodeCommands {
       bugs,
       testHooks: system.disks !== undefined || system.clocks?.hooks !== undefined,
     });
-    outside.checkCommand(name, command, Object.values(dependencies).flat());
     const environment = { ...command.environment, ...(await assertions.environmentFor(name, command)) };
     return { ...command, environment: { ...environment, ...environmentMarkerOf(clusterId, name) } };
   }

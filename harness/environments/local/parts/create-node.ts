@@ -10,11 +10,10 @@ import { listenersAt, type PortListeners } from '../../../network/socket-owners.
 import { ConfigFiles } from '../../../processes/config-files.ts';
 import { type LocalNode, NodeProcess, type NodeProcessOptions } from '../../../processes/node-process.ts';
 import { startNode } from '../../../processes/start-child.ts';
-import { commandInView, directoryInView } from '../../../processes/view-entry.ts';
 import { files } from '../../../store/names.ts';
+import { commandInView, directoryInView } from '../../../support/view-entry.ts';
 import { ServiceContainer, type ServiceContainerOptions } from '../../engine/service-container.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
-import type { OutsideServers } from '../outside-servers.ts';
 import type { FileView } from '../view/file-view.ts';
 import type { NodeCommands } from './commands.ts';
 import type { DataDirectories } from './data-directories.ts';
@@ -35,7 +34,6 @@ export interface CreateNodeOptions {
   readonly hosts: Pick<HostLinks, 'pidOf'> | undefined;
   readonly supervisor: Pick<RunSupervisor, 'handle'>;
   readonly trees: Pick<ProcessTrees, 'onSpawn' | 'descendantsOf' | 'assertFaultsCanReach'>;
-  readonly outside: Pick<OutsideServers, 'watch'>;
   readonly exits: Pick<NodeExits, 'onUnexpectedExit' | 'onZombies'>;
   /** For a service that runs in a container. */
   readonly container: Omit<ServiceContainerOptions, 'service'>;
@@ -52,7 +50,7 @@ export function createNode(name: NodeName, index: number, options: CreateNodeOpt
 }
 
 function processOptionsOf(name: NodeName, index: number, options: CreateNodeOptions): NodeProcessOptions {
-  const { plan, commands, launchers, view, data, addresses, supervisor, trees, hosts, outside, exits } = options;
+  const { plan, commands, launchers, view, data, addresses, supervisor, trees, exits } = options;
   const { system } = plan;
   const configFiles = new ConfigFiles();
   return {
@@ -89,8 +87,6 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       if (pid === undefined) return supervisor.handle.setStarting(name, false);
       plan.onProcess?.(name, 'start');
       trees.onSpawn({ name, pid });
-      // In namespaces, the supervisor sees what leaves the run.
-      if (addresses.ports.size > 0 && hosts === undefined) outside.watch({ name, pid });
       await supervisor.handle.register(name, pid);
     },
     onAddressChange: async (peerAddress) => {

@@ -4,8 +4,8 @@ import { type Endpoint, roleOf, type Topology } from '../../../../system-under-t
 import { acceptsConnections } from '../../../processes/node-process.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
+import type { OutsideServers } from '../guard/outside-servers.ts';
 import { host } from '../local-addresses.ts';
-import type { OutsideServers } from '../outside-servers.ts';
 
 const connectTimeoutMs = 2000;
 

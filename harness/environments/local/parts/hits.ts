@@ -1,10 +1,10 @@
 import type { Cluster, NodeName } from '../../../../nemesis/cluster.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { observeUpgrades } from '../../control/upgrades.ts';
+import type { OutsideServers } from '../guard/outside-servers.ts';
 import { HostHits } from '../host-hits.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
 import { LocalHits } from '../local-hits.ts';
-import type { OutsideServers } from '../outside-servers.ts';
 import type { TracedNodes } from '../traced-nodes.ts';
 import type { HostLinks } from './host-links.ts';
 import type { LocalNodes } from './nodes.ts';

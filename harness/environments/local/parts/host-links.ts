@@ -67,12 +67,12 @@ export class HostLinks implements ClusterLinks {
   }
 
   /** A process in the node's namespace. Undefined for a role with `once`. */
-  pidOf(node: NodeName): number | undefined {
-    return this.#pids?.nodes[this.#options.plan.nodes.indexOf(node)];
+  pidOf(node: NodeName | undefined): number | undefined {
+    return node === undefined ? undefined : this.#pids?.nodes[this.#options.plan.nodes.indexOf(node)];
   }
 
-  /** The words that start a command in the node's namespace. Any other name gets the supervisor's, as clients do. */
-  launcherOf(node: NodeName, user: UserIds | undefined): string[] {
+  /** The words that start a command in the node's namespace. Any other command gets the supervisor's, as clients do. */
+  launcherOf(node?: NodeName, user?: UserIds): string[] {
     const { network, supervisor } = this.#options;
     return defined(network.tools, 'namespaces have tools').launcher(this.pidOf(node) ?? supervisor.handle.pid, user);
   }

@@ -1,8 +1,11 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
+import type { CommandResult, HostCommand } from '../../../../system-under-test/contract/operator.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
-import { enteringWords } from '../../../processes/view-entry.ts';
+import { runHostCommand } from '../../../processes/host-command.ts';
 import { type UserIds, userIdsOf } from '../../../support/os-user.ts';
+import { environmentMarkerOf } from '../../../support/process-scan.ts';
+import { directoryInView, enteringWords, environmentInView, relocate } from '../../../support/view-entry.ts';
 import type { NodeGuard } from '../guard/node-guard.ts';
 import type { SocketTracers } from '../socket-tracers.ts';
 import type { TracedNodes } from '../traced-nodes.ts';
@@ -11,6 +14,7 @@ import type { HostLinks } from './host-links.ts';
 
 export interface LaunchersOptions {
   readonly system: System;
+  readonly clusterId: string;
   readonly view: Pick<FileView, 'entry'>;
   /** Present in namespaces. */
   readonly hosts: Pick<HostLinks, 'launcherOf'> | undefined;
@@ -58,10 +62,37 @@ export class Launchers {
     this.#launchers.set(node, this.#entering(node, user, launcher));
   }
 
+  /** Runs a command of the system file, such as an admin command, with the same access as the nodes. */
+  async runCommand({ words, environment, directory }: HostCommand, signal: AbortSignal): Promise<CommandResult> {
+    const { clusterId, view, sockets, guard } = this.#options;
+    const screen = guard.screenOf(undefined);
+    const tracer = screen && (await sockets.create([], screen));
+    try {
+      const launcher = this.#entering(undefined, undefined, (await tracer?.launcher()) ?? [], directory ?? '.');
+      const command = {
+        words: [...launcher, ...words.map((word) => relocate(view.entry, word))],
+        environment: { ...environmentInView(view.entry, environment), ...environmentMarkerOf(clusterId, '.command') },
+        directory: directoryInView(view.entry, directory),
+      };
+      return await runHostCommand(command, signal);
+    } finally {
+      await tracer?.end();
+    }
+  }
+
+  get failure(): string | undefined {
+    return this.#options.sockets.failure;
+  }
+
   /** Puts the namespaces before the words of the tracer. The last launcher changes the user. */
-  #entering(node: NodeName, user: UserIds | undefined, tracer: readonly string[]): string[] {
-    const { system, view, hosts } = this.#options;
-    const ofView = enteringWords(view.entry, system.processes?.folder, tracer.length === 0 ? user : undefined);
+  #entering(
+    node: NodeName | undefined,
+    user: UserIds | undefined,
+    tracer: readonly string[],
+    directory = this.#options.system.processes?.folder,
+  ): string[] {
+    const { view, hosts } = this.#options;
+    const ofView = enteringWords(view.entry, directory, tracer.length === 0 ? user : undefined);
     const ofNetwork = hosts?.launcherOf(node, ofView.length + tracer.length === 0 ? user : undefined) ?? [];
     return [...ofNetwork, ...ofView, ...tracer];
   }

@@ -17,7 +17,6 @@ import type { ClientProxies } from '../../../network/client-proxies.ts';
 import { linkCapabilities, linkName } from '../../../network/link-capabilities.ts';
 import { connectionCapability, trafficOf } from '../../../network/proxy-control.ts';
 import { canIdentifySocketOwners } from '../../../network/socket-owners.ts';
-import { unusedServiceNotes } from '../../../processes/once-role.ts';
 import { userIdsOf } from '../../../support/os-user.ts';
 import type { InterceptedRoutes } from '../intercepted-routes.ts';
 import { KernelTimeouts } from '../kernel-timeouts.ts';
@@ -48,14 +47,12 @@ export interface ClusterLinks {
   open(): Promise<void>;
   /** Points the proxies at the existing services. A node's proxies get their target whenever it starts. */
   connectServices?(): Promise<void>;
-  /** Call it once the roles with `once` have run. */
-  noteUnusedServices?(): Promise<void>;
   /** The port at which a node or an existing service accepts clients. */
   portOf(node: NodeName): number;
   used(): Promise<readonly Link[]>;
   traffic(): Promise<readonly ActivityCounter[]>;
   capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'>;
-  readonly notes: readonly string[];
+  readonly notes?: readonly string[];
   /** See `RunningCluster.hiddenTimeouts`. */
   readonly hiddenTimeouts?: string | undefined;
   /** Called while the nodes still run. */
@@ -68,7 +65,6 @@ export interface ClusterLinks {
 export class ProxyLinks implements ClusterLinks {
   readonly #options: ProxyLinksOptions;
   #timeouts: KernelTimeouts | undefined;
-  #notes: readonly string[] = [];
 
   constructor(options: ProxyLinksOptions) {
     this.#options = options;
@@ -117,16 +113,6 @@ export class ProxyLinks implements ClusterLinks {
 
   async traffic(): Promise<readonly ActivityCounter[]> {
     return trafficOf([this.#options.supervisor.handle.control]);
-  }
-
-  async noteUnusedServices(): Promise<void> {
-    const { topology } = this.#options.plan.system;
-    if (topology === undefined || routesOfOnceRoles(topology).length === 0) return;
-    this.#notes = unusedServiceNotes(topology, await this.used());
-  }
-
-  get notes(): readonly string[] {
-    return this.#notes;
   }
 
   capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'> {

@@ -55,10 +55,6 @@ export class RunSupervisor {
     return this.#handle?.hasRelayAt(port) ?? false;
   }
 
-  get pid(): number | undefined {
-    return this.#handle?.pid;
-  }
-
   /** Describes its exit, which is a failure unless the cluster is being stopped. */
   get exit(): string | undefined {
     const status = this.#handle?.exitStatus;

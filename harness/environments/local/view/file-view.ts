@@ -1,6 +1,6 @@
 /** What the processes of a run see of the machine's files. Their changes end with the run. */
 import type { ChangedFile } from '../../../cluster/environment.ts';
-import type { ViewEntry } from '../../../processes/view-entry.ts';
+import type { ViewEntry } from '../../../support/view-entry.ts';
 
 export interface FileView {
   readonly entry: ViewEntry;

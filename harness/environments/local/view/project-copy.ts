@@ -18,10 +18,10 @@ import {
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { ChangedFile } from '../../../cluster/environment.ts';
-import { relocate, type ViewEntry } from '../../../processes/view-entry.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { removeTree } from '../../../support/locked-files.ts';
 import { namesIn } from '../../../support/process-scan.ts';
+import { relocate, type ViewEntry } from '../../../support/view-entry.ts';
 import { listFiles, statsOf } from './changed-files.ts';
 import { type FileView, isWithin, type ViewOptions } from './file-view.ts';
 

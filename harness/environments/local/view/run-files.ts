@@ -4,8 +4,8 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import type { ChangedFile, ClusterPlan } from '../../../cluster/environment.ts';
 import { needsGuard } from '../../../config/guarded-systems.ts';
-import type { ViewEntry } from '../../../processes/view-entry.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
+import type { ViewEntry } from '../../../support/view-entry.ts';
 import { type FileView, isWithin, machineFiles, type ViewOptions } from './file-view.ts';
 import { OverlayView } from './overlay-view.ts';
 import { ProjectCopy } from './project-copy.ts';
@@ -54,6 +54,11 @@ export class RunFiles implements FileView {
 
   isPrivate(path: string): boolean {
     return this.#view.isPrivate(path);
+  }
+
+  /** Whether the machine's own file at this path is the run's. */
+  isOwn(path: string): boolean {
+    return isWithin(path, this.#dataRoot) || this.copy?.isPrivate(path) === true;
   }
 
   /** Whether the system file lets the run change the machine's own file. */

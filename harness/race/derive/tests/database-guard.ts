@@ -2,10 +2,8 @@
 import { lookup } from 'node:dns/promises';
 import { type Endpoint, serviceRoles, type Topology } from '../../../../system-under-test/contract/topology.ts';
 import { consent, isOutsideAllowed } from '../../../environments/local/guard/consent.ts';
-import { DatabaseFiles } from '../../../environments/local/guard/database-files.ts';
-import { DatabaseScreen } from '../../../environments/local/guard/database-screen.ts';
 import { databaseAtPort } from '../../../environments/local/known-databases.ts';
-import { addressOf, isThisHost, listeningDatabases } from '../../../environments/local/outside-connections.ts';
+import { addressOf, isThisHost, listeningDatabases } from '../../../environments/local/machine-servers.ts';
 import { socketsOf } from '../../../network/socket-owners.ts';
 import { tcpListeners } from '../../../network/socket-table.ts';
 import { UsageError } from '../../../support/errors.ts';
@@ -14,6 +12,8 @@ import { buildTracer } from '../../../tracer/build.ts';
 import { connectionFilter } from '../../../tracer/network/traced-sockets.ts';
 import { type Screen, Tracer } from '../../../tracer/tracer.ts';
 import type { FixedPorts } from './fixed-ports.ts';
+import { DatabaseFiles } from './guard/database-files.ts';
+import { DatabaseScreen } from './guard/database-screen.ts';
 
 export interface GuardOptions {
   readonly command: string;

@@ -4,7 +4,7 @@
  */
 import type { Endpoint, Topology } from '../../../../system-under-test/contract/topology.ts';
 import { consent, isOutsideAllowed } from '../../../environments/local/guard/consent.ts';
-import { isThisHost } from '../../../environments/local/outside-connections.ts';
+import { isThisHost } from '../../../environments/local/machine-servers.ts';
 import { freePorts } from '../../../network/free-ports.ts';
 import { isWildcard, tcpListenerAt } from '../../../network/socket-table.ts';
 import { UsageError } from '../../../support/errors.ts';

@@ -35,7 +35,7 @@ export function projectWith(files: Files): string {
 export async function initialized(files: Files, options: Partial<Inspection> = {}) {
   const directory = projectWith(files);
   const findings = await inspect({ directory, shell: {}, ...options });
-  const text = systemFile(findings, true);
+  const text = systemFile(findings);
   writeFileSync(join(directory, 'faultline.yaml'), text);
   systemNamed(join(directory, 'faultline.yaml'));
   return { ...(LocatedYaml.parse(text, 'faultline.yaml').content as Written), ...findings.notes, text };

@@ -58,7 +58,6 @@ test.each<[string, Files]>([
   ['calls docker-compose', withStart({ start: 'node .', prestart: 'npm run up', up: 'docker-compose up -d' })],
   ['calls pm2', withStart({ start: 'pm2 start server.js' })],
   ["the script 'migrate'", packageJson({ scripts: { migrate: 'ssh build migrate' }, dependencies: { pg: '8' } })],
-  ['over HTTPS', packageJson({ dependencies: { '@neondatabase/serverless': '1' } })],
 ])("starts none of the project's programs: %s", async (reason, files) => {
   const { roles, hazards } = await initialized(files);
   expect(hazards.join()).toContain(reason);

@@ -1,13 +1,13 @@
 /** Refuses the system calls with which a process tree would reach a database that is not the run's. */
 import { constants } from 'node:os';
-import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
-import { isWildcard } from '../../../network/socket-table.ts';
-import { loopbackLike, readAddress, readSocketPath } from '../../../tracer/network/socket-address.ts';
-import { connectRule } from '../../../tracer/network/traced-sockets.ts';
-import type { TraceEvent } from '../../../tracer/protocol.ts';
-import type { Screen, Tracer } from '../../../tracer/tracer.ts';
-import { databaseAtPort, type KnownDatabase } from '../known-databases.ts';
-import { addressOf, isThisHost, serverAt, serverAtPath } from '../outside-connections.ts';
+import type { Endpoint } from '../../../../../system-under-test/contract/topology.ts';
+import { databaseAtPort, type KnownDatabase } from '../../../../environments/local/known-databases.ts';
+import { addressOf, isThisHost, serverAt, serverAtPath } from '../../../../environments/local/machine-servers.ts';
+import { isWildcard } from '../../../../network/socket-table.ts';
+import { loopbackLike, readAddress, readSocketPath } from '../../../../tracer/network/socket-address.ts';
+import { connectRule } from '../../../../tracer/network/traced-sockets.ts';
+import type { TraceEvent } from '../../../../tracer/protocol.ts';
+import type { Screen, Tracer } from '../../../../tracer/tracer.ts';
 import { type DatabaseFiles, fileRules } from './database-files.ts';
 import { HttpRelays } from './http-relays.ts';
 

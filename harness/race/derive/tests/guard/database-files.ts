@@ -2,10 +2,10 @@
 import { closeSync, constants, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { defined } from '../../../support/defined.ts';
-import { type StorageRule, storageRules } from '../../../tracer/disk/calls.ts';
-import { openFlagsOf, pathOf } from '../../../tracer/disk/changes.ts';
-import type { TraceEvent } from '../../../tracer/protocol.ts';
+import { defined } from '../../../../support/defined.ts';
+import { type StorageRule, storageRules } from '../../../../tracer/disk/calls.ts';
+import { openFlagsOf, pathOf } from '../../../../tracer/disk/changes.ts';
+import type { TraceEvent } from '../../../../tracer/protocol.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_EXCL, O_APPEND, O_NOFOLLOW } = constants;
 const writes = O_WRONLY | O_RDWR | O_CREAT | O_TRUNC;

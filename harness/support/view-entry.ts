@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from '../../system-under-test/contract/nodes.ts';
-import type { UserIds } from '../support/os-user.ts';
+import type { UserIds } from './os-user.ts';
 
 /** Plain data, because client processes get it too. Without any field, commands see the machine's own files. */
 export interface ViewEntry {

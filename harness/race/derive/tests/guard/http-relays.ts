@@ -1,8 +1,8 @@
 /** Accepts connections in place of unknown servers, and passes on only those whose client speaks HTTP. */
 import { once } from 'node:events';
 import net from 'node:net';
-import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
-import { addressOf } from '../outside-connections.ts';
+import type { Endpoint } from '../../../../../system-under-test/contract/topology.ts';
+import { addressOf } from '../../../../environments/local/machine-servers.ts';
 
 /** A client of MySQL waits for the server's greeting, by default for 10 s. */
 const maxSilenceMs = 5000;

@@ -1,0 +1,73 @@
+/** Tells the sockets of a run on the machine's network from those of other programs. Linux only. */
+import { realpathSync, statSync } from 'node:fs';
+import { isIPv4 } from 'node:net';
+import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
+import { socketsOf } from '../../../network/socket-owners.ts';
+import { isWildcard, readSocketTable, tcpListeners } from '../../../network/socket-table.ts';
+import { textOf } from '../../../support/process-scan.ts';
+
+export interface RunSocketsOptions {
+  /** Whether the harness has chosen this port, for a node or a proxy. */
+  hasPort(port: number): boolean;
+  /** Those of the nodes, the commands and the harness. It scans the machine. */
+  pids(): readonly number[];
+}
+
+export class RunSockets {
+  readonly #options: RunSocketsOptions;
+  /** The inodes of the servers that have been found to be the run's. */
+  readonly #own = new Set<string>();
+
+  constructor(options: RunSocketsOptions) {
+    this.#options = options;
+  }
+
+  /** Whether another program would receive what is sent to this address of the machine. */
+  isForeign(protocol: 'tcp' | 'udp', to: Endpoint): boolean {
+    if (this.#options.hasPort(to.port)) return false;
+    const accepts = (local: Endpoint): boolean =>
+      local.host === to.host || isWildcard(to) || local.host === '::' || (isWildcard(local) && isIPv4(to.host));
+    const sockets = () =>
+      protocol === 'tcp' ? tcpListeners() : readSocketTable('udp', ({ localPort }) => localPort === to.port);
+    const servers = (): string[] =>
+      sockets()
+        .filter(({ local }) => local.port === to.port && accepts(local))
+        .map(({ inode }) => inode);
+    const found = servers();
+    // A server may close its socket, or exit, while its owner is looked for.
+    return found.length > 0 && !this.#hasAny(found) && servers().some((inode) => found.includes(inode));
+  }
+
+  /** `name` is a real path, or an abstract name. The server of a path may be in another network namespace. */
+  isForeignUnix(name: string): boolean {
+    const isAbstract = name.startsWith('@');
+    if (!isAbstract && !isSocket(name)) return false;
+    const rows = textOf('/proc/net/unix').matchAll(/^(?:\S+ +){6}(\d+) (.+)$/gm);
+    const found = [...rows].filter(([, , bound = '']) => bound === name || realPathOf(bound) === name);
+    return !(isAbstract && found.length === 0) && !this.#hasAny(found.map(([, inode = '']) => inode));
+  }
+
+  #hasAny(inodes: readonly string[]): boolean {
+    if (inodes.some((inode) => this.#own.has(inode))) return true;
+    const open = new Set(this.#options.pids().flatMap(socketsOf));
+    for (const inode of inodes) if (open.has(inode)) this.#own.add(inode);
+    return inodes.some((inode) => open.has(inode));
+  }
+}
+
+function isSocket(path: string): boolean {
+  try {
+    return statSync(path).isSocket();
+  } catch {
+    return false;
+  }
+}
+
+/** The path itself if the machine lacks it, as it does a socket in the run's view. */
+export function realPathOf(path: string): string {
+  try {
+    return path.startsWith('/') ? realpathSync(path) : path;
+  } catch {
+    return path;
+  }
+}
