@@ -35,6 +35,7 @@ import { networkRequestOf, withNetwork } from './network.ts';
 import { type Exits, observeExits } from './observe/exits.ts';
 import { HostMonitor } from './observe/host-monitor.ts';
 import { observationsOf } from './observe/observations-of.ts';
+import { findOldData } from './observe/old-data.ts';
 import { separateFromHost } from './on-virtual-time.ts';
 import { disrupted, type ProgressTestResult } from './progress-test.ts';
 import { leaderIn, serverIn } from './readiness.ts';
@@ -210,6 +211,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   if (state.progressBound !== undefined) watchCpuWaits(state, running);
   if (running.beginLoad !== undefined) await running.beginLoad(signal);
   const clients = startClients(state, running);
+  if (!state.isVirtualTime) observer.report('old-data', await findOldData(plan, clients, server));
 
   const { valueBytes } = plan.workload;
   if (valueBytes !== undefined)

@@ -10,6 +10,7 @@ import { systemNamed } from '../../config/systems.ts';
 import { serviceProvider } from '../../databases/services/provide.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { createEnvironment, environmentNamed } from '../../environments/catalogue.ts';
+import { isToolFile } from '../../race/scope/file-scan.ts';
 import { StartedSystem } from '../../run/started-system.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
@@ -19,6 +20,7 @@ import { nowMs, sleep } from '../../support/time.ts';
 /** How long the roles are watched once they are ready. A worker is ready before it connects. */
 const connectMs = 2000;
 const pollMs = 50;
+const maxListed = 3;
 
 /** Resolves to the lines that report the result. A failed start is a result too, since the draft may need edits. */
 export async function trialStart(path: string): Promise<string[]> {
@@ -73,6 +75,8 @@ async function usedLinks(plan: ClusterPlan, notes: string[], signal: AbortSignal
     }
   } finally {
     await running.stop();
+    const changed = (running.changedFiles?.() ?? []).map(({ path }) => path).filter((path) => !isToolFile(path));
+    if (changed.length > 0) notes.push(`the trial discarded changes to ${formatList(changed.slice(0, maxListed))}`);
     notes.push(...defined(running.notes?.(), 'a local cluster has notes'));
   }
 }

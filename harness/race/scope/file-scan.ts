@@ -19,9 +19,9 @@ export interface ScanOptions {
 const toolDirectory = /^(node_modules|vendor|\.?venv|__pycache__|bootsnap|\.(git|hg|idea|next|nuxt|turbo|\w+_cache))$/;
 const log = /^(logs?|log\.txt|nohup\.out)$|\.log([.-][\d.-]+)?$/;
 
-/** SQLite's readers also write to its shared memory. */
+/** Databases also write to their shared memory for a reader. */
 export const isToolFile = (path: string): boolean =>
-  path.endsWith('-shm') || path.split('/').some((name) => log.test(name) || toolDirectory.test(name));
+  /^\/dev\/shm\/|-shm$/.test(path) || path.split('/').some((name) => log.test(name) || toolDirectory.test(name));
 
 /** A file may vanish at any time. */
 function attempt<Result>(read: () => Result): Result | undefined {

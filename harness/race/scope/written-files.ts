@@ -67,9 +67,8 @@ export class WrittenFiles {
       const isChanged = (atMs: number): boolean => isIn(counted, atMs);
       return { root, ...changedFiles(root, { excluded, isChanged }) };
     });
-    // A database keeps its own state in shared memory.
     const elsewhere = inView
-      .filter(({ path, changedMs }) => isIn(periods, changedMs) && !isToolFile(path) && !path.startsWith('/dev/'))
+      .filter(({ path, changedMs }) => isIn(periods, changedMs) && !isToolFile(path))
       .map(({ path }) => path.replace(/-(wal|journal)$/, ''));
     return {
       changed: [...new Set([...elsewhere, ...scans.flatMap(({ changed }) => changed)])].map(shown),

@@ -1,8 +1,8 @@
 /** Roles that use a Redis outside the run, on a port and a path that do not reveal what it is. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '../../../../harness/network/free-ports.ts';
 import { acceptsConnections } from '../../../../harness/processes/node-process.ts';
 import { faultline } from '../../../support/command-line.ts';
@@ -32,54 +32,95 @@ beforeEach(async (context) => {
 
 const connectTo = (to: number): string => `net.connect(${to}, '127.0.0.1').on('error', () => {})`;
 
-function startMigration(program: string, environment = {}) {
+function startMigration(program: string, fields = {}) {
   const command = ['sh', '-c', '"$@"; exit', 'sh', process.execPath, '-e', program];
-  const migrate = { once: true, dependsOn: ['db'], start: () => ({ command, environment }) };
-  return startRoles(onTestFinished, { db, migrate });
+  const migrate = { once: true, dependsOn: ['db'], start: () => ({ command }) };
+  return startRoles(onTestFinished, { db, migrate }, '', fields);
 }
 
-test('stops a migration that connects to another database server', async () => {
-  await expect(startMigration(connectTo(port))).rejects.toThrow(
-    `role 'migrate' connected to the Redis server at 127.0.0.1:${port}`,
+const redis = async (...words: string[]): Promise<string> =>
+  (await execa('redis-cli', ['-p', `${port}`, ...words])).stdout;
+const flushing = (target: string): string =>
+  `net.connect(${target}).on('error', () => {}).end('FLUSHALL\\r\\n').resume()`;
+
+describe.each(['on', 'off'])('with namespaces %s', (namespaces) => {
+  beforeEach(() => {
+    vi.stubEnv('FAULTLINE_NAMESPACES', namespaces);
+    return () => void vi.unstubAllEnvs();
+  });
+
+  test.for(['TCP', 'a Unix socket'])(
+    'a migration reaches another server over %s only with the printed line',
+    async (way) => {
+      const path = join(directory, 'socket');
+      const [address, target] = way === 'TCP' ? [`127.0.0.1:${port}`, `${port}, '127.0.0.1'`] : [path, `'${path}'`];
+      await redis('set', 'customer', 'Alice');
+      const { message } = await startMigration(flushing(target)).catch((error) => error);
+      expect(message).toContain(`role 'migrate' was stopped before it connected to the Redis server at ${address},`);
+      expect(message).toContain(`allowServers: ['${address}']`);
+      expect(await redis('get', 'customer')).toBe('Alice');
+      await startMigration(flushing(target), { allowServers: [address] });
+      expect(await redis('get', 'customer')).toBe('');
+    },
   );
 });
 
-test('also over a Unix socket', async (context) => {
-  context.skip((await execa('ss', ['--version'], { reject: false })).failed, 'needs ss (iproute2)');
-  const path = join(directory, 'socket');
-  await expect(startMigration(`net.connect('${path}')`)).rejects.toThrow(`the Redis server at ${path}`);
-});
-
-test('does not start a role whose environment names another server', async () => {
-  const url = `redis://:hidden@127.0.0.1:${port}`;
-  const trace = join(directory, 'started');
-  const program = `fs.writeFileSync('${trace}', '')`;
-  await expect(startMigration(program, { CACHE: url })).rejects.toThrow(
-    `CACHE names the Redis server at 127.0.0.1:${port},`,
-  );
-  vi.stubEnv('DATABASE_URL', url);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  await expect(startMigration(program)).rejects.toThrow('the inherited DATABASE_URL names');
-  expect(existsSync(trace)).toBe(false);
-  const { running } = await startMigration(program, { DATABASE_URL: '' });
-  expect(running.notes!()).toContainEqual(expect.stringContaining("role 'migrate' never connected to 'db'"));
-});
-
-test('allows a declared server, and lists one that is no database', async () => {
-  const other = await serve(process.execPath, (free) => [
-    '-e',
-    `process.title = 'search'; net.createServer().listen(${free}, '127.0.0.1')`,
-  ]);
+test('allows the server of a role, and lists those of allowServers that were used', async () => {
+  const other = await serve(process.execPath, (free) => ['-e', `net.createServer().listen(${free}, '127.0.0.1')`]);
   const roles = { db, shared: { address: `127.0.0.1:${port}` } };
-  const { running } = await startRoles(onTestFinished, roles, `${connectTo(port)}; ${connectTo(other)}`);
-  await expect.poll(() => running.outsideServers!(), patiently).toEqual([`127.0.0.1:${other} (search)`]);
+  const allowServers = [`localhost:${other}`, '127.0.0.1:1'];
+  const { running } = await startRoles(onTestFinished, roles, `${connectTo(port)}; ${connectTo(other)}`, {
+    allowServers,
+  });
+  await expect.poll(() => running.outsideServers!(), patiently).toEqual([`127.0.0.1:${other}`]);
   expect(running.infrastructureError()).toBeUndefined();
 });
 
-test('only notes the database of a system without services', async () => {
-  const { running } = await startRoles(onTestFinished, {}, connectTo(port));
-  await expect.poll(() => running.notes!(), patiently).toEqual([expect.stringContaining(`127.0.0.1:${port}`)]);
+test('a refused datagram is only noted', async () => {
+  const receive = (free: number) =>
+    `dgram.createSocket('udp4').bind(${free}, '127.0.0.1', () => net.createServer().listen(${free}, '127.0.0.1'))`;
+  const other = await serve(process.execPath, (free) => ['-e', receive(free)]);
+  const { running } = await startRoles(
+    onTestFinished,
+    {},
+    `dgram.createSocket('udp4').send('x', ${other}, '127.0.0.1', () => {})`,
+  );
+  await expect
+    .poll(() => running.notes!(), patiently)
+    .toEqual([expect.stringContaining(`kept from 127.0.0.1:${other},`)]);
   expect(running.infrastructureError()).toBeUndefined();
+});
+
+test('a cluster in namespaces is stopped too', async () => {
+  const program = `${flushing(`${port}, '127.0.0.1'`)}; http.createServer((_, response) => response.end()).listen(process.argv[1])`;
+  const read = { request: { path: '/' }, answers: [{ when: 'status = 200', ok: 'null' }] };
+  const start = { command: [process.execPath, '-e', program, '{{clientPort}}'], nodes: 2 };
+  const file = join(directory, 'cluster.yaml');
+  writeFileSync(file, JSON.stringify({ name: 'cluster', summary: 'strays', start, operations: { read, write: read } }));
+  await redis('set', 'customer', 'Alice');
+  const flags = [
+    '--workload',
+    'register',
+    '--nemesis',
+    'none',
+    '--time-limit',
+    '1h',
+    '--store',
+    join(directory, 'store'),
+  ];
+  const { code, stdout, stderr } = await faultline('run', '--system', file, ...flags);
+  expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain(`allowServers: ['127.0.0.1:${port}']`);
+  expect([2, 3]).toContain(code);
+  expect(await redis('get', 'customer')).toBe('Alice');
+});
+
+test('without the tracer, a system with a database needs consent', async () => {
+  vi.stubEnv('FAULTLINE_TRACER', 'off');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(startMigration('')).rejects.toThrow('set FAULTLINE_ALLOW_OUTSIDE=all');
+  vi.stubEnv('FAULTLINE_ALLOW_OUTSIDE', 'all');
+  const { running } = await startMigration('');
+  expect(running.notes!()).toContainEqual(expect.stringContaining('not kept from other servers'));
 });
 
 test.for([
@@ -104,7 +145,7 @@ test.for([
   writeFileSync(file, JSON.stringify(system));
   const { code, stdout, stderr } = await faultline(...words, '--system', file, '--store', join(directory, 'store'));
   expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain(
-    `role 'app' connected to the Redis server at 127.0.0.1:${port}`,
+    `role 'app' was stopped before it connected to the Redis server at 127.0.0.1:${port}`,
   );
   expect([2, 3]).toContain(code);
 });

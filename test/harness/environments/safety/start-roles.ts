@@ -15,7 +15,7 @@ export function scratchDirectory(defer: Defer): string {
 }
 
 /** Starts the roles, and then an application that runs `program`. Its `url` of `db` leads through the proxies. */
-export async function startRoles(defer: Defer, roles: Record<string, object>, program = '') {
+export async function startRoles(defer: Defer, roles: Record<string, object>, program = '', fields = {}) {
   const directory = scratchDirectory(defer);
   let url = '';
   const app = {
@@ -27,7 +27,9 @@ export async function startRoles(defer: Defer, roles: Record<string, object>, pr
     },
   };
   const definition = { name: 'shop', connect: () => 1, operations: {}, clientsUse: 'app', roles: { ...roles, app } };
-  const system = serviceProvider({ nodes: 'processes' })(defineSystem(definition as never) as unknown as System);
+  const system = serviceProvider({ nodes: 'processes' })(
+    defineSystem({ ...definition, ...fields } as never) as unknown as System,
+  );
   const topology = system.topology!;
   const plan = { system, nodes: managedNodes(topology), options: {}, bugs: [], seed: 1, clientProcesses: 0 };
   const where = { runDirectory: directory, storeDirectory: directory };
