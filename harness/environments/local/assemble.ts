@@ -94,8 +94,9 @@ export function assemble({
 
   const sockets = new RunSockets({
     hasPort: (port) => addresses.hasPort(port) || supervisor.hasRelayAt(port),
+    // After in-process tests, the servers of the test runner stand for outside services.
+    ownsHarness: () => plan.outside?.isBlocked !== true,
     pids: () => [
-      process.pid,
       supervisor.handle.pid,
       ...nodes.names.flatMap((node) => trees.pidsOf(node)),
       ...findNodeProcesses(clusterId, []).map(({ pid }) => pid),

@@ -71,7 +71,7 @@ export class WrittenFiles {
       .filter(({ path, changedMs }) => isIn(periods, changedMs) && !isToolFile(path))
       .map(({ path }) => path.replace(/-(wal|journal)$/, ''));
     return {
-      changed: [...new Set([...elsewhere, ...scans.flatMap(({ changed }) => changed)])].map(shown),
+      changed: [...new Set([...elsewhere, ...scans.flatMap(({ changed }) => changed)])].map(shown).sort(),
       incomplete: scans.flatMap(({ root, isComplete }) => (isComplete ? [] : shown(root))),
     };
   }

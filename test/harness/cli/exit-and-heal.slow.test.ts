@@ -134,7 +134,7 @@ describe('the exit code', () => {
   }) => {
     const { at, config, read, start } = project;
     config(`export default defineConfig({
-      systems: [defineSystem({ name: 'slow', nodes: 1, start: () => ['sh', '-c', 'touch started; exec sleep 100'],
+      systems: [defineSystem({ name: 'slow', nodes: 1, allowWrites: ['.'], start: () => ['sh', '-c', 'touch started; exec sleep 100'],
         connect: () => ({}), operations: { read: () => null, write: () => {} } })],
       campaign: { workloads: 'register', nemeses: 'none', repeat: 3, jobs: 1 } });`);
     const { child, ended } = start('campaign --junit junit.xml');
@@ -241,7 +241,7 @@ describe.concurrent('a client process', () => {
   const runWith = ({ at, config, start }: Project, script: string, timeLimit = '1s') => {
     writeFileSync(at('client.sh'), `echo '{"type":"ready"}'\nread line\n${script}\n`);
     config(`const listen = (port) => 'require("net").createServer((c) => c.on("error", () => {})).listen(' + port + ', "127.0.0.1")';
-      export default defineConfig({ systems: [defineSystem({ name: 'wrapped', nodes: 1,
+      export default defineConfig({ systems: [defineSystem({ name: 'wrapped', nodes: 1, allowWrites: ['.'],
         start: ({ port }) => [process.execPath, '-e', listen(port)],
         ...clientProgram({ command: ['sh', 'client.sh'], operations: ['read', 'write'] }) })] });`);
     return start(`run --system wrapped --workload register --concurrency 1 --rate 5 --time-limit ${timeLimit}`);

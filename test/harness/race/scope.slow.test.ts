@@ -61,7 +61,7 @@ describe.runIf(process.platform === 'linux' && canRun(groups.redis!))('a pass', 
       'background work inside app, on cache/reminders',
       'jobs enqueued in cache/queue:mail',
       'webhook POST /send/done, which was always rejected; see the logs',
-      expect.stringMatching(/requests: \S+\/shop.db, \{\{directory}}\/upload.txt and export.csv$/),
+      expect.stringMatching(/requests: \S+\/shop.db, export.csv and \{\{directory}}\/upload.txt$/),
       "any data in the role search, which has no 'service'",
     ]);
     expect(plain.notRaced.join()).not.toMatch(/enqueued|webhook|files/);

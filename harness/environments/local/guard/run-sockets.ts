@@ -9,8 +9,10 @@ import { textOf } from '../../../support/process-scan.ts';
 export interface RunSocketsOptions {
   /** Whether the harness has chosen this port, for a node or a proxy. */
   hasPort(port: number): boolean;
-  /** Those of the nodes, the commands and the harness. It scans the machine. */
+  /** Those of the nodes, the commands and the supervisor. It scans the machine. */
   pids(): readonly number[];
+  /** Whether the TCP and UDP servers in this process, such as those of a config file, belong to the run. */
+  ownsHarness(): boolean;
 }
 
 export class RunSockets {
@@ -34,8 +36,9 @@ export class RunSockets {
         .filter(({ local }) => local.port === to.port && accepts(local))
         .map(({ inode }) => inode);
     const found = servers();
+    if (found.length === 0 || this.#hasAny(found)) return false;
     // A server may close its socket, or exit, while its owner is looked for.
-    return found.length > 0 && !this.#hasAny(found) && servers().some((inode) => found.includes(inode));
+    return !(this.#options.ownsHarness() && isOfHarness(found)) && servers().some((inode) => found.includes(inode));
   }
 
   /** `name` is a real path, or an abstract name. The server of a path may be in another network namespace. */
@@ -44,7 +47,8 @@ export class RunSockets {
     if (!isAbstract && !isSocket(name)) return false;
     const rows = textOf('/proc/net/unix').matchAll(/^(?:\S+ +){6}(\d+) (.+)$/gm);
     const found = [...rows].filter(([, , bound = '']) => bound === name || realPathOf(bound) === name);
-    return !(isAbstract && found.length === 0) && !this.#hasAny(found.map(([, inode = '']) => inode));
+    const inodes = found.map(([, inode = '']) => inode);
+    return !(isAbstract && inodes.length === 0) && !isOfHarness(inodes) && !this.#hasAny(inodes);
   }
 
   #hasAny(inodes: readonly string[]): boolean {
@@ -54,6 +58,8 @@ export class RunSockets {
     return inodes.some((inode) => open.has(inode));
   }
 }
+
+const isOfHarness = (inodes: readonly string[]): boolean => socketsOf(process.pid).some((one) => inodes.includes(one));
 
 function isSocket(path: string): boolean {
   try {

@@ -64,6 +64,10 @@ test('a server that the kill does not reach prevents a pass, unless it is declar
   const { port } = outside.address() as AddressInfo;
   const project = checkout('');
   appendFileSync(join(project, 'tags.mjs'), `(await import('node:net')).connect(${port}, '127.0.0.1');\n`);
+  const refused = await inProject(project)('test');
+  expect([refused.code, refused.stdout]).toEqual([3, expect.stringContaining(`['127.0.0.1:${port}']`)]);
+
+  appendFileSync(join(project, 'tags.yaml'), `allowServers: ['127.0.0.1:${port}']\n`);
   const blind = await inProject(project)('test');
   expect([blind.code, blind.stdout]).toEqual([2, expect.stringContaining(`${port} that belongs to no node`)]);
 

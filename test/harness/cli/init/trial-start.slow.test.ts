@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
@@ -89,9 +89,9 @@ describe.runIf(platformObstacle() === undefined)('the trial start', () => {
   });
 
   test.runIf(hasPython && hasNodeSqlite).each([
-    ['app', 'data', inNode],
-    ['migrate', 'new', inPython],
-  ])('stops %s before it changes the SQLite file %s', async (role, file, application) => {
+    ['data', inNode],
+    ['new', inPython],
+  ])('discards a change to the SQLite file %s', async (file, application) => {
     const { cwd, faultline } = project(application(file));
     const create =
       "import sqlite3; sqlite3.connect('data').executescript('pragma journal_mode=wal; create table a (a)')";
@@ -99,41 +99,45 @@ describe.runIf(platformObstacle() === undefined)('the trial start', () => {
     const names = readdirSync(cwd);
     const bytes = readFileSync(join(cwd, 'data'));
     const { stdout } = await faultline(['init']);
-    expect(stdout).toContain(`role '${role}' was stopped before it changed the database file ${file}:`);
+    expect(stdout).toContain(`the trial discarded changes to ${join(cwd, file)}`);
     expect(readdirSync(cwd).filter((name) => !names.includes(name))).toEqual(['faultline.yaml']);
     expect(readFileSync(join(cwd, 'data'))).toEqual(bytes);
   });
 
-  test('does not happen without the tracer, and a guarded file does not start', async () => {
-    const { faultline, draft } = project({ 'server.js': serving() });
+  test('does not happen without the tracer, and a file with a database does not start', async () => {
+    const { faultline, draft } = project({ 'server.js': serving(), '.env.example': 'REDIS_URL=' });
     await faultline(['init', 'guarded.yaml', '--no-trial']);
     const env = { FAULTLINE_TRACER: 'off' };
     expect((await faultline(['init'], env)).stdout).toContain('No trial start: the commands cannot be guarded');
-    expect(draft()).toMatch(/UNSAFE: the guard needs the tracer.*guard: false.*command: \[FILL-IN\]/s);
-    expect((await faultline(['system', 'check', 'guarded.yaml'], env)).all).toContain("'guard' needs the tracer");
+    expect(draft()).toMatch(/UNSAFE: the guard needs the tracer.*guard: true.*command: \[FILL-IN\]/s);
+    expect((await faultline(['system', 'check', 'guarded.yaml'], env)).all).toContain('databases needs the tracer');
   });
 
-  test.runIf(canRun(groups.redis!))('leaves a guard that holds at a request, and lets HTTP pass', async () => {
-    const database = await outsideServer();
-    const api = await outsideServer(createHttpServer((_, response) => response.end()));
-    const { cwd, faultline } = project({
-      ...withPg(
-        serving(`if (request.method === 'POST') {
+  test.runIf(canRun(groups.redis!))(
+    'leaves a guard that holds at a request, and lets an allowed server be',
+    async () => {
+      const database = await outsideServer();
+      const api = await outsideServer(createHttpServer((_, response) => response.end()));
+      const { cwd, faultline } = project({
+        ...withPg(
+          serving(`if (request.method === 'POST') {
           await fetch('http://127.0.0.1:${api.port}/');
           await new pg.Client({ host: '127.0.0.1', port: ${database.port} }).connect().catch(() => {});
         }`),
-      ),
-      '.env.example': 'REDIS_URL=',
-    });
-    writeFileSync(join(cwd, 'send.mjs'), "await fetch(process.env.BASE_URL + '/a', { method: 'POST' });");
-    await faultline(['init', '--no-trial']);
-    const { all, exitCode } = await faultline(['race', '--record', 'node send.mjs']);
-    expect(all).toContain(`role 'app' was stopped before it connected to the server at 127.0.0.1:${database.port}`);
-    expect(exitCode).toBe(exitCodes.undecided);
-    expect(database.onConnection).not.toHaveBeenCalled();
-    expect(api.onConnection).toHaveBeenCalled();
-    const tests = await faultline(['race', '--record', 'touch test.sqlite']);
-    expect(tests.all).toContain('the command was stopped before it changed the database file test.sqlite');
-    expect(readdirSync(cwd)).not.toContain('test.sqlite');
-  });
+        ),
+        '.env.example': 'REDIS_URL=',
+      });
+      writeFileSync(join(cwd, 'send.mjs'), "await fetch(process.env.BASE_URL + '/a', { method: 'POST' });");
+      await faultline(['init', '--no-trial']);
+      appendFileSync(join(cwd, 'faultline.yaml'), `allowServers: ['127.0.0.1:${api.port}']\n`);
+      const { all, exitCode } = await faultline(['race', '--record', 'node send.mjs']);
+      expect(all).toContain(`role 'app' was stopped before it connected to the server at 127.0.0.1:${database.port}`);
+      expect(exitCode).toBe(exitCodes.undecided);
+      expect(database.onConnection).not.toHaveBeenCalled();
+      expect(api.onConnection).toHaveBeenCalled();
+      const tests = await faultline(['race', '--record', 'touch test.sqlite']);
+      expect(tests.all).toContain('the command was stopped before it changed the database file test.sqlite');
+      expect(readdirSync(cwd)).not.toContain('test.sqlite');
+    },
+  );
 });

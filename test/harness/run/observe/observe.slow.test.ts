@@ -1,5 +1,5 @@
 /** Each kind of observation reaches the verdict of a real run. The rules themselves have scripts. */
-import { cpSync, globSync, readFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
@@ -51,9 +51,12 @@ test('a node that an upgrade stops need not serve, and its waits for a CPU are m
   expect(samples).toContainEqual(expect.objectContaining({ cpuWaitMs: { n1: expect.any(Number) } }));
 });
 
-test('the data of an earlier run is no violation', async () => {
+test('data that the project already has is no violation', async () => {
   const flags = '--nodes 1 --option mode=shared-file --time-limit 3s';
-  expect((await run(flags)).verdict).toBe('pass');
+  const { dir, verdict: first } = await run(flags);
+  expect([first, (await run(flags)).verdict]).toEqual(['pass', 'pass']);
+  const keys = readFileSync(join(dir, 'history.jsonl'), 'utf8').matchAll(/"key":"([^"]+)"/g);
+  writeFileSync(join(project.path, 'data'), Array.from(keys, ([, key]) => `${key} 77\n`).join(''));
   const { verdict, notes } = await run(flags);
   expect(verdict).not.toBe('violation');
   expect(notes).toContainEqual(expect.stringMatching(/^the store was not empty/));

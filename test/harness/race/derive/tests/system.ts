@@ -17,6 +17,9 @@ export function writeSystem(directory: string, { service = 'postgres', roles = {
     ...app,
   };
   const all = { db: { service }, ...roles, app: own };
-  writeFileSync(path, stringify({ name: 'cards', summary: 'cards', roles: all, clientsUse: 'app' }));
+  writeFileSync(
+    path,
+    stringify({ name: 'cards', summary: 'cards', roles: all, clientsUse: 'app', allowWrites: ['.'] }),
+  );
   return path;
 }
