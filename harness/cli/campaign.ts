@@ -151,6 +151,8 @@ export const campaign: Command = {
       return await measurePace(request, { executor, signal, campaign: writer.id, onFinding });
     };
     const pace = isMeasured ? await measure() : undefined;
+    if (pace?.base.whyProxies !== undefined && !json)
+      logToStderr(`network: ${describeNetwork({ name: 'proxies', why: pace.base.whyProxies })}`);
     if (scope !== undefined && pace?.base.blind?.length) {
       const narrowed = withoutBlindFaults(scope, pace.base.blind);
       writer.update({ planned: writer.record.planned, scope: narrowed });

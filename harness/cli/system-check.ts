@@ -28,6 +28,7 @@ export const checkable = environments.filter(({ nodes, hasOnlyOwnFaults }) => no
 
 export interface CheckSettings {
   readonly environment: string | undefined;
+  readonly network?: SystemCheck['network'];
   readonly workload: string | undefined;
   readonly requestTimeout: string | undefined;
   readonly json: boolean;
@@ -120,7 +121,7 @@ function inEnvironment(system: System, name: string): Pick<SystemCheck, 'system'
 
 async function check(
   subject: Subject,
-  { environment = defaultEnvironmentFor(subject.system) }: CheckSettings,
+  { environment = defaultEnvironmentFor(subject.system), network }: CheckSettings,
   signal: AbortSignal,
   onFinding: SystemCheck['onFinding'],
 ): Promise<CheckedSystem> {
@@ -131,6 +132,7 @@ async function check(
     const gaps = await checkSystem({
       ...subject,
       environment: await createEnvironment(environment),
+      network,
       where: { runDirectory: join(directory, 'run'), storeDirectory: directory },
       signal,
       series: randomUUID().slice(0, 8),

@@ -1,7 +1,9 @@
 import { defaultSystemFile } from '../config/find.ts';
+import { networks } from '../config/request.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { type Command, flag, requiredText, text, warnIgnored } from './command.ts';
 import { clusterOptions, initCluster } from './init/cluster.ts';
+import { givenNetwork, networkOption } from './run-options.ts';
 import { checkable, checkSystems } from './system-check.ts';
 
 /** `faultline system check FILE`. The released `system init`, which `init` replaces, still works, but the help omits it. */
@@ -21,6 +23,7 @@ export const system: Command = {
         choices: checkable.map(({ name }) => name),
         describe: 'where nodes run; it kills and pauses them',
       })
+      .option('network', { ...networkOption, choices: networks })
       .option('workload', {
         type: 'string',
         describe: 'also try the operations of this workload',
@@ -41,12 +44,13 @@ export const system: Command = {
     const file = text(args, 'file');
     const workload = text(args, 'workload');
     if (action === 'init') {
-      warnIgnored(args, ['environment', 'request-timeout', 'json'], 'it applies only to check');
+      warnIgnored(args, ['environment', 'network', 'request-timeout', 'json'], 'it applies only to check');
       return initCluster(args, file ?? (fromCompose ? 'system.yaml' : defaultSystemFile));
     }
     warnIgnored(args, ['command', 'image'], 'it applies only to init');
     return checkSystems(file, {
       environment: text(args, 'environment'),
+      network: givenNetwork(args),
       workload,
       requestTimeout: text(args, 'request-timeout'),
       json: flag(args, 'json'),

@@ -50,7 +50,7 @@ export interface EnvironmentDescriptor {
   prepare?(plan: Pick<RunPlan, 'system' | 'upgraded'>, notify: Notify, signal?: AbortSignal): Promise<unknown>;
   /** The number of CPUs that the nodes share, if they may run in a virtual machine. */
   cores?(): Promise<number>;
-  /** The network that such a run tries first, if there is a choice. @throws UsageError */
+  /** The network that such a run gets, if there is a choice. @throws UsageError */
   expectedNetwork?(plan: Pick<RunPlan, 'system' | 'nodes' | 'request'>): Promise<UsedNetwork | undefined>;
   create(notify: Notify): Promise<Environment>;
   /** For `doctor`: the programs that the environment needs. */

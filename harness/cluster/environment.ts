@@ -198,7 +198,7 @@ export interface RunningCluster {
   infrastructureError(): string | undefined;
   /** Defined if the nodes are traced and the run could do without. */
   optionalTracer?(): OptionalTracer | undefined;
-  /** Defined if the run needs the tracer, and the nodes may be started again without it. Also after `stop`. */
+  /** Defined if the run needs the tracer, and it could explain a failed start. Also after `stop`. */
   requiredTracer?(): TracerSuspicion | undefined;
   /** Explains why the cluster lacks a fault, where the environment knows more than the fault does. */
   whySkipped?(fault: string): SkipReason | undefined;

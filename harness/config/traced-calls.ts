@@ -24,8 +24,6 @@ export interface TracedCalls {
   readonly network: boolean;
   /** The run can do without: `all` skips the faults that are impossible, and links also have proxies. */
   readonly isOptional: boolean;
-  /** Why an earlier attempt at this run failed under the tracer. The nodes then run without it. */
-  readonly obstacle?: string | undefined;
 }
 
 export const slowestDrawnRate = 1 - maxDrift;

@@ -174,6 +174,8 @@ const incident = z.discriminatedUnion('kind', [
       'unconverged',
       // See `RunningCluster.distortion`.
       'distortion',
+      // See `blameOfNamespaces`.
+      'unfit-network',
       // See `RunningCluster.hiddenTimeouts`.
       'hidden-timeouts',
       // A node stayed unready after a full disk, until the harness restarted it.

@@ -11,6 +11,8 @@ export const trialResultSchema = z.object({
   problem: z.string().optional(),
   /** The kind of a suspect that lasted. It says nothing about the pace. */
   suspect: z.string().optional(),
+  /** Why the trial was made on proxies instead of namespaces. The runs then use proxies too. */
+  whyProxies: z.string().optional(),
   startMs: amount.optional(),
   restartMs: amount.optional(),
   failoverMs: amount.optional(),

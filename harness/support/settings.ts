@@ -46,7 +46,7 @@ export const flagsOf: Readonly<Record<string, readonly SettingName[]>> = {
   test: ['network'],
   race: ['nemesis', 'environment', 'time-limit', 'option', 'preemptions', 'all-orders'],
   maelstrom: [...ofLoad, 'nemesis', 'environment'],
-  system: ['workload', 'environment'],
+  system: ['workload', 'environment', 'network'],
   scorecard: ['environment'],
   doctor: ['environment'],
 };

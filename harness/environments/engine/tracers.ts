@@ -51,10 +51,10 @@ export class ContainerTracers {
   /** Decides whether the nodes are traced. @throws UsageError if they must be, and cannot */
   async prepare(findObstacle: () => Promise<string | undefined>): Promise<boolean> {
     const { plan, directoryField, remedy } = this.#options;
-    const { clock = false, obstacle } = plan.traced ?? {};
+    const { clock = false } = plan.traced ?? {};
     const storage = plan.traced?.storage === true && directoryField !== undefined;
     if (!clock && !storage) return false;
-    this.#obstacle = obstacle ?? settingObstacle() ?? (await findObstacle());
+    this.#obstacle = settingObstacle() ?? (await findObstacle());
     if (this.#obstacle === undefined) this.#traces = { clock, storage };
     else if (plan.traced?.fast !== undefined) throw withoutFastClocks(this.#obstacle);
     else if (!this.#isOptional)

@@ -70,7 +70,7 @@ export function assemble({
   const intercepted = new InterceptedRoutes();
   const addresses = new LocalAddresses(plan, network.name, intercepted, () => supervisor.handle);
   const hosts =
-    network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor, onOutside: () => undefined });
+    network.tools && new HostLinks({ plan, network, nodes, addresses, supervisor, onOutside: () => undefined });
   const assertions = new LocalAssertions(plan, time, data.root);
 
   const outside: OutsideServers = new OutsideServers({

@@ -14,11 +14,10 @@ export const local: EnvironmentDescriptor = {
   ],
   async expectedNetwork({ system, nodes, request }) {
     if (system.maelstrom !== undefined || nodes.length < 2) return undefined;
-    const trial = { onChosen: () => undefined, onDifference: () => undefined };
     return (await import('./choose-network.ts')).chooseNetwork({
       system,
       nodes,
-      network: { name: request.network, trial },
+      network: { name: request.network, prefersNamespaces: true },
     });
   },
   async clean(store) {

@@ -100,8 +100,8 @@ export class LocalCluster implements RunningCluster {
     tracer: TracerChoice = {},
     network: LocalNetwork = { name: 'proxies' },
   ) {
-    const { name, why } = network;
-    this.network = plan.nodes.length > 1 || name === 'namespaces' ? { name, why } : undefined;
+    const { name, why, mayNeedSharing } = network;
+    this.network = plan.nodes.length > 1 || name === 'namespaces' ? { name, why, mayNeedSharing } : undefined;
     this.#plan = plan;
     this.#time = time;
     this.#notify = notify;
@@ -284,7 +284,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   distortion(): string | undefined {
-    return this.#parts.traced?.distortion;
+    return this.#parts.traced?.distortion ?? this.#parts.hosts?.sighting('unpublished');
   }
 
   hiddenTimeouts(): string | undefined {

@@ -52,7 +52,7 @@ export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   const { traced, system } = plan;
   if (!traced?.clock && !traced?.storage && !traced?.network) return { obstacle: platformObstacle() };
   const needsAllNodes = traced.storage || traced.fast !== undefined || traceableNodes(plan).length === 0;
-  const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
+  const obstacle = needsAllNodes ? containerObstacle(system) : undefined;
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };
   if (choice.obstacle === undefined || traced.isOptional) return choice;
   if (traced.fast !== undefined) throw withoutFastClocks(choice.obstacle);

@@ -6,7 +6,7 @@ import { lateMs } from '../recovery-timeout.ts';
 import { idMemoryMs } from '../repeated-requests.ts';
 import type { RunState } from '../run-state.ts';
 import { timeDependentFindings } from '../speed/at-speed.ts';
-import { clockSkewNotes, tracingNotes } from '../tracing.ts';
+import { clockSkewNotes } from '../tracing.ts';
 import { describeMiss } from '../verdict/coverage.ts';
 
 /** Completes the observations of a run whose nodes have stopped. They are not redacted yet. */
@@ -68,12 +68,7 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   observer.report('outside-server', running?.unreachedServer?.());
   observer.report('missed-roles', roles?.notes[0]);
   observer.note(clockSkewNotes(state), ['violation']);
-  observer.note([
-    ...shortTimeoutNotes(state),
-    ...networkNotes(state),
-    ...tracingNotes(state, running),
-    ...changedServers(state),
-  ]);
+  observer.note([...shortTimeoutNotes(state), ...networkNotes(state), ...changedServers(state)]);
 }
 
 /** Clients that give up early would make a correct system seem to stall. */

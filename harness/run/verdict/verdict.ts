@@ -105,7 +105,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   checks.push(...unread.map(({ why: what }) => asPermitted({ ...condition('recovered'), ok: false, what })));
   // On fast clocks, a replay at normal speed decides.
   const distortion = run.speed === undefined ? incidentIn(observations, 'distortion') : undefined;
-  const findings = excusing(distortion?.what, [
+  const findings = excusing((incidentIn(observations, 'unfit-network') ?? distortion)?.what, [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
     ...excusing(incidentIn(observations, 'old-data')?.what, checked),
@@ -175,11 +175,12 @@ function nodeCheckers(
   ];
 }
 
-function notesOf({ run, observations, workload }: RecordedRun, { verdict }: VerdictRecord): string[] {
+function notesOf({ run, observations, workload }: RecordedRun, { verdict, why }: VerdictRecord): string[] {
   const { notes, incidents, statuses } = observations;
   return [
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
+    ...incidents.filter(({ kind, what }) => kind === 'unfit-network' && !why.includes(what)).map(({ what }) => what),
     ...oomNotes(observations),
     ...logNotes(observations),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
