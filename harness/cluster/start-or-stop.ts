@@ -1,14 +1,8 @@
 import { EnvironmentError, UsageError } from '../support/errors.ts';
-import {
-  type MaybeTraced,
-  obstacleAtStart,
-  SuspectedTracerError,
-  suspicionAtStart,
-  TracedStartError,
-} from './tracing.ts';
+import { type FailedCluster, withAdvice } from './failure-advice.ts';
 
 /** Starts the whole cluster, or stops all of it on failure or if `signal` aborts first. @throws EnvironmentError */
-export async function startOrStop<Cluster extends MaybeTraced & { start(): Promise<void>; stop(): Promise<void> }>(
+export async function startOrStop<Cluster extends FailedCluster & { start(): Promise<void>; stop(): Promise<void> }>(
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<Cluster> {
@@ -21,12 +15,11 @@ export async function startOrStop<Cluster extends MaybeTraced & { start(): Promi
     return cluster;
   } catch (error) {
     await cluster.stop();
-    const obstacle = obstacleAtStart(cluster);
-    if (obstacle !== undefined) throw new TracedStartError(obstacle, { cause: error });
-    const suspicion = signal.aborted || error instanceof UsageError ? undefined : suspicionAtStart(cluster);
-    if (suspicion !== undefined && error instanceof Error) throw new SuspectedTracerError(suspicion, { cause: error });
-    if (error instanceof EnvironmentError || error instanceof UsageError) throw error;
-    throw new EnvironmentError(error instanceof Error ? error.message : String(error), { cause: error });
+    if (error instanceof UsageError) throw error;
+    const message = error instanceof Error ? error.message : String(error);
+    const failure = error instanceof EnvironmentError ? error : new EnvironmentError(message, { cause: error });
+    if (!signal.aborted) failure.message = withAdvice(message, cluster);
+    throw failure;
   } finally {
     signal.removeEventListener('abort', interrupt);
   }

@@ -1,8 +1,7 @@
-/** How a run does without a tracer that it does not need. */
+/** What a run reports about a tracer that is missing, or that may have kept its nodes from starting. */
 import type { SkippedFault } from '../store/run-record.ts';
-import { EnvironmentError, UsageError } from '../support/errors.ts';
+import { UsageError } from '../support/errors.ts';
 import { setting } from '../support/settings.ts';
-import { describeTail } from './node-log.ts';
 
 export type SkipReason = Omit<SkippedFault, 'name'>;
 
@@ -11,16 +10,6 @@ export const notInAll = (): SkipReason => ({ reason: "it is not part of 'all' fo
 
 export const withoutFastClocks = (obstacle: string): UsageError =>
   new UsageError(`fast clocks need the tracer, but ${obstacle}`);
-
-/** A failed start that may succeed without the tracer. */
-export class TracedStartError extends EnvironmentError {
-  readonly obstacle: string;
-
-  constructor(obstacle: string, options: ErrorOptions = {}) {
-    super(options.cause instanceof Error ? options.cause.message : obstacle, options);
-    this.obstacle = obstacle;
-  }
-}
 
 export interface TracerSuspicion {
   /** The facilities that the tracer has denied the nodes, such as io_uring. */
@@ -32,38 +21,23 @@ export interface OptionalTracer extends Partial<TracerSuspicion> {
   readonly obstacle: string | undefined;
 }
 
-/** A failed start under a tracer that the run needs. */
-export class SuspectedTracerError extends EnvironmentError {
-  readonly suspicion: TracerSuspicion;
-
-  constructor(suspicion: TracerSuspicion, options: { readonly cause: Error }) {
-    super(options.cause.message, options);
-    this.suspicion = suspicion;
-  }
-}
-
 /** See `RunningCluster`. */
 export interface MaybeTraced {
   optionalTracer?(): OptionalTracer | undefined;
   requiredTracer?(): TracerSuspicion | undefined;
-  crashes?(): readonly Record<'node' | 'how' | 'logTail', string>[];
+  crashes?(): readonly { readonly how: string }[];
 }
 
-/**
- * The reason to start again without the tracer. A node that cannot use setuid or ptrace just exits. A timeout alone is no
- * reason, because every misconfigured system would then take twice as long to fail.
- */
-export function obstacleAtStart(cluster: MaybeTraced): string | undefined {
-  const tracer = cluster.optionalTracer?.();
-  if (tracer === undefined) return undefined;
-  const [crash] = cluster.crashes?.() ?? [];
-  if (tracer.obstacle !== undefined || crash === undefined) return tracer.obstacle;
-  const denial = tracer.denied?.length ? `, after the tracer had denied ${tracer.denied.join(' and ')}` : '';
-  return `${crash.node} terminated under it with ${crash.how}${denial}; ${describeTail(crash.logTail)}`;
-}
+export const withoutTracer = 'FAULTLINE_TRACER=off';
 
-/** Defined if a start has failed in a way that a required tracer could explain. As above, a timeout alone is not enough. */
-export function suspicionAtStart(cluster: MaybeTraced): TracerSuspicion | undefined {
-  const tracer = cluster.requiredTracer?.();
-  return tracer?.denied.length || cluster.crashes?.().length ? tracer : undefined;
+/** For a failed start. A node that cannot use setuid or ptrace just exits. */
+export function tracerAdvice(cluster: MaybeTraced, hasTimedOut: boolean): string | undefined {
+  const optional = cluster.optionalTracer?.();
+  const tracer = optional ?? cluster.requiredTracer?.();
+  const denied = tracer?.denied ?? [];
+  const isSuspect = hasTimedOut || denied.length > 0 || Boolean(cluster.crashes?.().length);
+  if (tracer === undefined || !isSuspect) return undefined;
+  const limit = denied.length > 0 ? `denied them ${denied.join(' and ')}` : 'rules out sudo, setuid and debuggers';
+  const otherFaults = optional === undefined ? ', and choose faults that do not need it' : '';
+  return `The nodes ran under the tracer, which ${limit}. If they start only without it, set ${withoutTracer}${otherFaults}`;
 }

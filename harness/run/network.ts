@@ -4,20 +4,23 @@ import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { lingeringLeader } from '../../nemesis/scenarios/lingering-leader.ts';
 import type { NetworkRequest } from '../cluster/network-choice.ts';
+import { capabilitiesUsedBy } from '../config/fault-settings.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { setting } from '../support/settings.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 
 const networkCapabilities: readonly string[] = ['partitioning', 'linkQualities', 'connections'];
 
-/** A replay keeps its network. A schedule that names none is from proxies, or from another environment. */
-export function networkRequestOf({ plan, schedule, namespaceTrial }: RunOptions): NetworkRequest {
+/**
+ * A replay or a recipe keeps its network, unless the machine lacks it and no fault needs it. A schedule that names none
+ * is from proxies, or from another environment.
+ */
+export function networkRequestOf({ plan, schedule, prefersNamespaces, isRepetition }: RunOptions): NetworkRequest {
   const name = plan.request.network;
-  if (schedule === undefined) return { name, trial: namespaceTrial };
-  const hasNetworkFaults = schedule.actions.some(({ kind }) =>
-    networkCapabilities.includes(definitionOf(kind).capability),
-  );
-  return { name, isOptional: !hasNetworkFaults };
+  if (schedule === undefined && !isRepetition) return { name, prefersNamespaces };
+  const used = schedule?.actions.map(({ kind }) => definitionOf(kind).capability) ?? capabilitiesUsedBy(plan.nemesis);
+  const isOptional = used?.every((capability) => !networkCapabilities.includes(capability)) ?? false;
+  return { name, isOptional, prefersNamespaces: prefersNamespaces && schedule === undefined };
 }
 
 export function withNetwork(schedule: Schedule, { network }: RunState): Schedule {
@@ -25,9 +28,7 @@ export function withNetwork(schedule: Schedule, { network }: RunState): Schedule
   return { ...schedule, request: { ...schedule.request, network: network.name } };
 }
 
-export function networkNotes({ network, options: { plan, namespaceTrial } }: RunState): string[] {
-  const obstacle = namespaceTrial?.obstacle;
-  if (obstacle !== undefined) return [`the run was started again on proxies, because ${obstacle}`];
+export function networkNotes({ network, options: { plan } }: RunState): string[] {
   const needsProxies = splitFaults(plan.nemesis).map(faultNameIn).includes(lingeringLeader.name);
   if (!needsProxies || network?.name !== 'namespaces') return [];
   return [

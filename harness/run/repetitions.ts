@@ -1,18 +1,12 @@
 /** Every reason to repeat a run with one changed setting. Each applies at most once. */
 import type { Crash } from '../cluster/environment.ts';
-import type { AttemptReview, NamespaceWatch } from '../cluster/network-choice.ts';
-import { TracedStartError } from '../cluster/tracing.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { loopAmong } from './endless-loop.ts';
 
 /** What an attempt has shown. */
 export interface Symptoms {
-  readonly violation?: AttemptReview['violation'];
-  /** Why the nodes need the machine's own network. */
-  readonly namespaceObstacle?: string | undefined;
-  /** The failure of a tracer that the run could do without. */
-  readonly tracerObstacle?: string | undefined;
+  readonly hasViolation?: boolean;
   readonly crashes?: readonly Crash[];
   /** Why the cluster did not start. */
   readonly failedStart?: string | undefined;
@@ -25,8 +19,6 @@ export interface Symptoms {
 
 /** How an attempt differs from the run as it was requested. */
 export interface Changes {
-  readonly namespaceObstacle?: string;
-  readonly tracerObstacle?: string;
   /** See `RunOptions.earlierLoop`. */
   readonly earlierLoop?: Crash;
   readonly speed?: number;
@@ -39,13 +31,6 @@ const slowdown = 3;
 
 /** Each returns undefined if the attempt stands. */
 export const repetitions = {
-  /** Nothing shows beforehand whether a system works in namespaces. */
-  onProxies: ({ namespaceObstacle }) => (namespaceObstacle === undefined ? undefined : { namespaceObstacle }),
-
-  /** A system that is broken in any case fails again, with its usual error. */
-  untraced: ({ tracerObstacle, violation }) =>
-    tracerObstacle === undefined || violation !== undefined ? undefined : { tracerObstacle },
-
   /** An endless loop is detected by a limit in real time, so one run alone does not prove it. */
   forSameLoop({ crashes = [] }) {
     const earlierLoop = loopAmong(crashes);
@@ -53,8 +38,8 @@ export const repetitions = {
   },
 
   /** A start can be mostly work, such as copying a database, which fast timeouts cut short again and again. */
-  slower({ failedStart, speed = 1, violation }) {
-    if (failedStart === undefined || speed === 1 || violation !== undefined) return undefined;
+  slower({ failedStart, speed = 1, hasViolation }) {
+    if (failedStart === undefined || speed === 1 || hasViolation) return undefined;
     const lower = Math.ceil(speed / slowdown);
     const notes = [
       `the cluster did not start at speed ${speed}, so the run was repeated at speed ${lower}`,
@@ -86,19 +71,13 @@ export interface Attempt<Result> {
 export function attemptOf<Result>(
   result: Promise<Result>,
   symptomsOf: (result: Result) => Symptoms,
-  { speed, namespaces }: { readonly speed?: number | undefined; readonly namespaces?: NamespaceWatch } = {},
+  speed?: number,
 ): Attempt<Result> {
-  const symptoms = result.then(symptomsOf, symptomsOfError).then((own): Symptoms => {
-    const review = { hasStarted: own.failedStart === undefined, violation: own.violation };
-    return { ...own, speed, namespaceObstacle: namespaces?.obstacleAfter(review) };
-  });
-  return { result, symptoms };
+  return { result, symptoms: result.then(symptomsOf, symptomsOfError).then((own) => ({ ...own, speed })) };
 }
 
-const symptomsOfError = (error: unknown): Symptoms => ({
-  ...(error instanceof EnvironmentError && { failedStart: error.message }),
-  ...(error instanceof TracedStartError && { tracerObstacle: error.obstacle }),
-});
+const symptomsOfError = (error: unknown): Symptoms =>
+  error instanceof EnvironmentError ? { failedStart: error.message } : {};
 
 /**
  * Resolves to the last attempt. The repetitions are tried in the given order, and each takes back the changes of those

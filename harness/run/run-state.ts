@@ -3,7 +3,7 @@ import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
 import type { Crash, Environment } from '../cluster/environment.ts';
-import type { NamespaceTrial, UsedNetwork } from '../cluster/network-choice.ts';
+import type { UsedNetwork } from '../cluster/network-choice.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { RoleTracker } from '../schedule/role-tracker.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -68,10 +68,10 @@ export interface RunOptions {
   readonly watchesLeader?: true | undefined;
   /** The endless loop of an earlier attempt at this run. A loop is a violation only if it repeats this one. */
   readonly earlierLoop?: Crash | undefined;
-  /** See `TracedCalls.obstacle`. */
-  readonly tracerObstacle?: string | undefined;
   /** Without it, local nodes get namespaces only if the request or the system needs them. */
-  readonly namespaceTrial?: NamespaceTrial | undefined;
+  readonly prefersNamespaces?: boolean;
+  /** The run repeats a finding, whose request names the network that it happened to have. */
+  readonly isRepetition?: boolean;
   /** Called once the nodes have started, if there was a choice. */
   readonly onNetwork?: (network: UsedNetwork) => void;
   /** The monotonic clock for the checkers' budget, milliseconds. */

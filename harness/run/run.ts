@@ -2,7 +2,7 @@ import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { watchWarnings } from '../../system-under-test/define/warn-once.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
-import { obstacleAtStart, SuspectedTracerError, suspicionAtStart, TracedStartError } from '../cluster/tracing.ts';
+import { withAdvice } from '../cluster/failure-advice.ts';
 import {
   capabilitiesUsedBy,
   damagesFiles,
@@ -52,7 +52,6 @@ import { sparesOf } from './spare-nodes.ts';
 import { StartedSystem } from './started-system.ts';
 import { stayedDown } from './stayed-down.ts';
 import { tracedCallsOf } from './tracing.ts';
-import { blameOfTracer } from './untraced-start.ts';
 import { crashesIn, infrastructureErrorIn } from './verdict/crashes.ts';
 import { whyNotRecovered } from './verdict/recorded-run.ts';
 import { loggingPowerLosses } from './violation/power-log.ts';
@@ -66,14 +65,10 @@ export interface RunOutcome {
   readonly crashes: readonly Crash[];
   /** A failure of the environment or host, not of the system under test. */
   readonly infrastructureError?: string;
-  /** The failure of a tracer that the run could do without. */
-  readonly tracerObstacle?: string | undefined;
 }
 
 /** A run whose nodes have stopped. Nothing in it is redacted yet. */
-export interface UncheckedRun
-  extends Pick<RunOutcome, 'observations' | 'tracerObstacle'>,
-    Pick<RunningCluster, 'whyShared'> {
+export interface UncheckedRun extends Pick<RunOutcome, 'observations'>, Pick<RunningCluster, 'whyShared'> {
   readonly state: RunState;
   readonly statements: readonly RecordedStatement[] | undefined;
 }
@@ -101,7 +96,6 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
   state.phase('start');
   let running: RunningCluster | undefined;
   let started: StartedSystem | undefined;
-  let tracerObstacle: string | undefined;
   let exits: Exits;
   let logs: LogSearch | undefined;
   const searchLogs = options.watchLogs?.();
@@ -141,16 +135,11 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
     const statuses = continues ? await waitUntilReady(state, started) : undefined;
     if (statuses !== undefined) await exercise(state, started, { statuses, selection, script });
     observer.report('infrastructure-error', running.infrastructureError());
-    tracerObstacle = running.optionalTracer?.()?.obstacle;
   } catch (error) {
-    if (error instanceof SuspectedTracerError)
-      error.message += await blameOfTracer(error.suspicion, environment, clusterPlan(options), options.signal);
     if (error instanceof EnvironmentError) error.message = redactor.text(error.message);
-    const mayRestart = state.clients === undefined && !options.signal.aborted;
-    const obstacle = running && mayRestart ? obstacleAtStart(running) : undefined;
-    if (obstacle !== undefined) throw new TracedStartError(obstacle, { cause: error });
     const cause = error instanceof EnvironmentError ? running?.infrastructureError() : undefined;
-    if (cause !== undefined) throw new EnvironmentError(redactor.text(cause), { cause: error });
+    if (running !== undefined && cause !== undefined)
+      throw new EnvironmentError(redactor.text(withAdvice(cause, running)), { cause: error });
     // An interrupt makes the start or the set-up fail. Such a run is undecided, like any other interrupted run.
     const isInterruptedStart = options.signal.aborted && state.clients === undefined;
     if (!isInterruptedStart || !(error instanceof EnvironmentError)) throw error;
@@ -169,9 +158,9 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
     state.end();
   }
   observer.note([...warnings(), ...(started?.notes ?? [])]);
-  if (running !== undefined) await addBlameOfTracer(state, running);
+  if (running !== undefined) addAdvice(state, running);
   const observations = observationsOf(state, running, { ...exits, logs });
-  return { state, observations, tracerObstacle, whyShared: running?.whyShared, statements: running?.statements?.() };
+  return { state, observations, whyShared: running?.whyShared, statements: running?.statements?.() };
 }
 
 interface ReadyCluster {
@@ -261,12 +250,12 @@ function startNoteOf({ options, activeClients }: RunState, running: RunningClust
   return hasServed ? separateCopiesNote(system, nodes, running) : notListeningNote(running, system, environment);
 }
 
-/** For nodes that were started, but never became ready. They must have been stopped. */
-async function addBlameOfTracer({ options, observer }: RunState, running: RunningCluster): Promise<void> {
-  const suspicion = observer.has('not-ready') ? suspicionAtStart(running) : undefined;
+/** For nodes that never became ready, or whose tracer has failed. A start may also fail at its injected crash. */
+function addAdvice({ options, observer }: RunState, running: RunningCluster): void {
   const failure = incidentIn(observer, 'infrastructure-error', 'failed-start', 'not-ready');
-  if (suspicion === undefined || failure === undefined || options.signal.aborted) return;
-  failure.what += await blameOfTracer(suspicion, options.environment, clusterPlan(options), options.signal);
+  const isExplicable = observer.has('not-ready') || running.infrastructureError() !== undefined;
+  if (failure === undefined || !isExplicable || options.signal.aborted || options.plan.crash?.targets.length) return;
+  failure.what = withAdvice(failure.what, running, { hasTimedOut: failure.kind === 'not-ready' });
 }
 
 function crashScriptOf(state: RunState, started: StartedSystem): CrashScript | undefined {
@@ -289,7 +278,7 @@ const appliesRowSecurity = ({ schedule }: RunOptions): boolean =>
   schedule?.servers === undefined || schedule.appliesRowSecurity === true;
 
 /** Checks a finished run. */
-export function outcomeOf({ state, observations: observed, tracerObstacle, statements }: UncheckedRun): RunOutcome {
+export function outcomeOf({ state, observations: observed, statements }: UncheckedRun): RunOutcome {
   const { recording, tested, redactor, interrupted } = state;
   const servers = state.isVirtualTime && tested.length > 0 && { servers: tested };
   const security = servers && appliesRowSecurity(state.options) && { appliesRowSecurity: true as const };
@@ -302,7 +291,7 @@ export function outcomeOf({ state, observations: observed, tracerObstacle, state
   const verdict = redactor.record(checkRun(state, { run: record, observations, schedule }, statements));
   const outcome = { record, verdict, schedule, observations, crashes: crashesIn(observations) };
   const infrastructureError = infrastructureErrorIn(observations);
-  return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError, tracerObstacle };
+  return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError };
 }
 
 /** Heals faults that the nemesis could not, such as a user-defined fault on a node that was paused at the time. */
@@ -353,11 +342,7 @@ function clusterPlan(run: RunOptions): ClusterPlan {
 async function waitUntilReady(state: RunState, started: StartedSystem): Promise<Statuses | undefined> {
   const { system, environment } = state.options.plan;
   using _ = state.waitFor('the nodes to become ready', readyTimeoutMs(system, environment));
-  const { missing, statuses } = await started.untilReady({
-    stopsAtCrash: started.running.optionalTracer?.() !== undefined,
-  });
-  const obstacle = obstacleAtStart(started.running);
-  if (obstacle !== undefined) throw new TracedStartError(obstacle);
+  const { missing, statuses } = await started.untilReady();
   if (missing === undefined) return statuses;
   state.observer.report('not-ready', state.interrupted ?? `the cluster never became ready: ${missing}`);
   return undefined;

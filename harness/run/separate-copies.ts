@@ -16,7 +16,7 @@ export async function separateCopiesNote(
   if (running.outsideServers?.().length || (await running.mayBypassLinks?.())) return undefined;
   const lock =
     running.network?.name === 'namespaces' && processes?.stockPorts === undefined
-      ? ` If they share files, and bind a socket as their lock, use ${setting('network', 'proxies')}.`
+      ? ` If they need one shared network, as for abstract Unix sockets or a lock on a port, use ${setting('network', 'proxies')}.`
       : '';
   return `no connection between the ${nodes.length} nodes was seen, so each may have its own data. For a cluster, pass each node its peers.${lock} For a single server, set nodes: 1; see ${describeField(['start', 'nodes'])}`;
 }

@@ -2,7 +2,7 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { Crash } from '../cluster/environment.ts';
 import { watchLogFiles } from '../cluster/log-errors.ts';
-import { describeNetwork, type NamespaceTrial, NamespaceWatch } from '../cluster/network-choice.ts';
+import { describeNetwork } from '../cluster/network-choice.ts';
 import { redactLogFiles } from '../cluster/redact-logs.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
@@ -13,7 +13,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { retryStalled, StalledSimulation } from '../simulator/core/stalled.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
-import { incidentIn, writeObservations } from '../store/observations.ts';
+import { incidentIn, type Observations, writeObservations } from '../store/observations.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';
@@ -26,16 +26,10 @@ import { checkLimits } from './check-run.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
+import { blameOfNamespaces, type ControlOutcome, needsControl } from './network-control.ts';
 import { hostGauges } from './observe/host-gauges.ts';
-import { plan as planOf, type RunPlan, type RunRequest } from './plan.ts';
-import {
-  attemptOf,
-  type Changes,
-  type Repetition,
-  repetitions,
-  type Symptoms,
-  withRepetitions,
-} from './repetitions.ts';
+import { isValidRequest, plan as planOf, type RunPlan, type RunRequest } from './plan.ts';
+import { attemptOf, type Changes, repetitions, type Symptoms, withRepetitions } from './repetitions.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
 import type { RunOptions } from './run-state.ts';
@@ -60,12 +54,12 @@ interface StoredRunOptions {
   readonly notes?: readonly string[];
   readonly trial?: RunOptions['trial'];
   readonly waits?: Waits;
+  /** Whether a finding in namespaces gets control runs. By default, it does if the run has chosen its network. */
+  readonly doubtsNetwork?: boolean;
 }
 
 interface Attempt extends StoredRunOptions {
   readonly earlierLoop: Crash | undefined;
-  readonly tracerObstacle: string | undefined;
-  readonly namespaceTrial: NamespaceTrial;
 }
 
 interface Outcome extends RunOutcome {
@@ -97,7 +91,7 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   ): Promise<StoredRun> {
     const plan = planOf(request);
     using _ = work.waits?.begin('a run at normal speed to confirm its finding', plan.timeLimitMs);
-    return await runOnce({ ...work, ...changes, plan, stopOnViolation: true });
+    return await runOnce({ ...work, ...changes, plan, stopOnViolation: true, doubtsNetwork: doubtsNetwork(work) });
   }
   const second = await confirm(change.schedule.request, change);
   if (second.verdict.verdict === 'violation') return second;
@@ -122,6 +116,9 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   return finish(work, first.directory, work.signal.aborted ? first : noted);
 }
 
+const doubtsNetwork = ({ doubtsNetwork: given, plan, schedule, isProvisional }: StoredRunOptions): boolean =>
+  given ?? (plan.request.network === undefined && schedule === undefined && !isProvisional);
+
 /** `runAndStore` without the replay at normal speed. */
 export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   const { system, workload, at } = work.plan.request;
@@ -145,25 +142,21 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
 }
 
 function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Outcome> {
-  function start({ namespaceObstacle, tracerObstacle, earlierLoop, speed, notes }: Changes) {
-    const namespaces = new NamespaceWatch(namespaceObstacle, work.signal);
+  function start({ earlierLoop, speed, notes }: Changes) {
     const { speed: _, ...request } = work.plan.request;
     const plan = speed === undefined ? work.plan : planOf(speed === 1 ? request : { ...request, speed });
-    const changed = { plan, earlierLoop, tracerObstacle, namespaceTrial: namespaces, ...(notes && { notes }) };
-    const outcome = retryStalled(() => inDirectory(directory, { ...work, ...changed, signal: namespaces.signal }));
-    return attemptOf(outcome, symptomsOf, { speed: plan.request.speed, namespaces });
+    const outcome = retryStalled(() => inDirectory(directory, { ...work, plan, earlierLoop, ...(notes && { notes }) }));
+    return attemptOf(outcome, symptomsOf, plan.request.speed);
   }
   // A single run, a replay and a trial keep the speed that they were asked for.
   const keepsSpeed = work.campaign === undefined || (work.schedule ?? work.trial) !== undefined;
-  const allowed: Repetition[] = ['onProxies', 'untraced', 'forSameLoop'];
-  return withRepetitions(keepsSpeed ? allowed : [...allowed, 'slower'], start, work.signal);
+  return withRepetitions(keepsSpeed ? ['forSameLoop'] : ['forSameLoop', 'slower'], start, work.signal);
 }
 
-const symptomsOf = ({ observations, verdict: { diagnosis }, crashes, tracerObstacle }: Outcome): Symptoms => ({
-  violation: diagnosis && { headline: diagnosis.headline, atNs: diagnosis.story.at(-1)?.atNs ?? Infinity },
+const symptomsOf = ({ observations, verdict: { diagnosis }, crashes }: Outcome): Symptoms => ({
+  hasViolation: diagnosis !== undefined,
   failedStart: incidentIn(observations, 'failed-start', 'not-ready')?.what,
   crashes,
-  tracerObstacle,
 });
 
 async function finish(work: StoredRunOptions, directory: string, outcome: Outcome): Promise<StoredRun> {
@@ -241,7 +234,7 @@ async function execute(
   stopEarly: AbortSignal | undefined,
 ): Promise<Outcome> {
   const { plan, schedule, store, basePort, campaign, signal, trial, notes: given = [] } = attempt;
-  const { earlierLoop, tracerObstacle, namespaceTrial, waits } = attempt;
+  const { earlierLoop, isProvisional, waits } = attempt;
   let pendingWrite: Promise<void> | undefined;
   const commit = await projectCommit();
   using violationRecorder = new ViolationRecorder(plan, store);
@@ -270,8 +263,8 @@ async function execute(
     signal,
     ...(stopEarly === undefined ? {} : { stopEarly }),
     earlierLoop,
-    tracerObstacle,
-    namespaceTrial,
+    prefersNamespaces: true,
+    isRepetition: isProvisional === true && trial === undefined,
     waits,
     onNetwork: (network) => progress?.print(`network  ${describeNetwork(network)}`),
     nowMs: monotonicMs,
@@ -304,8 +297,14 @@ async function execute(
   const { state } = unchecked;
   const notes = [...unchecked.observations.notes, ...[...given, ...programs.warnings].map((text) => ({ text }))];
   const observations = { ...unchecked.observations, notes };
-  waits?.block('the checkers', checkLimits.timeMs);
-  const outcome = await checkInterruptibly(() => outcomeOf({ ...unchecked, observations }), signal);
+  function check(observations: Observations): Promise<RunOutcome> {
+    waits?.block('the checkers', checkLimits.timeMs);
+    return checkInterruptibly(() => outcomeOf({ ...unchecked, observations }), signal);
+  }
+  let outcome = await check(observations);
+  const what = state.network?.mayNeedSharing ? await controlNetwork(attempt, outcome) : undefined;
+  if (what !== undefined)
+    outcome = await check({ ...observations, incidents: [...observations.incidents, { kind: 'unfit-network', what }] });
   try {
     if (outcome.verdict.verdict === 'violation')
       await violationRecorder.store(directory, state.options.plan.system, outcome.verdict);
@@ -318,6 +317,32 @@ async function execute(
     if (infrastructureError === undefined) throw error;
     return { ...outcome, infrastructureError };
   }
+}
+
+/** The control runs are not stored. */
+async function controlNetwork(attempt: Attempt, finding: RunOutcome): Promise<string | undefined> {
+  const { plan, store, basePort, signal, campaign, quiet, waits = new Waits(monotonicMs) } = attempt;
+  if (signal.aborted || !doubtsNetwork(attempt) || !needsControl(plan, finding)) return undefined;
+  if (!quiet) process.stderr.write('running briefly without faults, in case the namespaces caused the finding\n');
+  const common = { store, basePort, signal, campaign, waits, quiet: true, stopOnViolation: true };
+  async function run(request: RunRequest): Promise<ControlOutcome | undefined> {
+    if (signal.aborted || !isValidRequest(request)) return undefined;
+    const control = planOf(request);
+    using _ = waits.begin(`a run without faults on ${request.network}`, control.timeLimitMs);
+    const directory = await newDirectory(store, control);
+    try {
+      return await inDirectory(directory, { ...common, plan: control, earlierLoop: undefined });
+    } finally {
+      removeTree(directory);
+    }
+  }
+  return await blameOfNamespaces(plan, finding, (request) =>
+    run(request).catch((error: unknown) => {
+      if (error instanceof EnvironmentError || error instanceof UsageError || describeDiskError(error))
+        return undefined;
+      throw error;
+    }),
+  );
 }
 
 async function journalOf(

@@ -2,14 +2,13 @@
 
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { clockKind } from '../../nemesis/faults/clock.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
 import { slowestDrawnRate, type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
 import { defined } from '../support/defined.ts';
 import { setting } from '../support/settings.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 import { excludedFrom } from './select-faults.ts';
 
-type TracedRun = Pick<RunOptions, 'plan' | 'schedule' | 'tracerObstacle'>;
+type TracedRun = Pick<RunOptions, 'plan' | 'schedule'>;
 
 export function tracedCallsOf(options: TracedRun & Partial<Pick<RunOptions, 'startedAt'>>): TracedCalls {
   const { speed } = options.plan.system;
@@ -18,8 +17,8 @@ export function tracedCallsOf(options: TracedRun & Partial<Pick<RunOptions, 'sta
   return { ...callsOfFaults(options), clock: true, fast: { speed, originMs }, isOptional: false };
 }
 
-function callsOfFaults({ plan, schedule, tracerObstacle }: TracedRun): TracedCalls {
-  const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes), obstacle: tracerObstacle };
+function callsOfFaults({ plan, schedule }: TracedRun): TracedCalls {
+  const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes) };
   if (plan.crash !== undefined) return { ...calls, storage: true, reads: false, isOptional: false };
   if (plan.request.hasDrawnFaults) calls.isOptional = true;
   if (schedule === undefined) {
@@ -30,13 +29,6 @@ function callsOfFaults({ plan, schedule, tracerObstacle }: TracedRun): TracedCal
   const rates = schedule.actions.flatMap((action) => (action.kind === 'bend-clocks' ? [action.rate] : []));
   const slowestRate = rates.length > 0 ? Math.min(slowestDrawnRate, ...rates) : undefined;
   return { ...calls, clock, slowestRate, isOptional: calls.isOptional && !clock };
-}
-
-export function tracingNotes({ options, observer }: RunState, running: RunningCluster | undefined): string[] {
-  if (options.tracerObstacle !== undefined)
-    return [`the run was started again without the tracer: ${options.tracerObstacle}`];
-  if (!observer.has('not-ready') || options.signal.aborted || running?.optionalTracer?.() === undefined) return [];
-  return ['the nodes ran under the tracer; if they start only without it, set FAULTLINE_TRACER=off'];
 }
 
 /** For a violation, since the user has not asked for clock faults by name. */

@@ -4,18 +4,18 @@ import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../cluster/environment.ts';
-import { type NamespaceTrial, NamespaceWatch } from '../cluster/network-choice.ts';
+import { withAdvice } from '../cluster/failure-advice.ts';
 import { describeTail } from '../cluster/node-log.ts';
-import { TracedStartError } from '../cluster/tracing.ts';
+import type { Network } from '../config/request.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { tracerFor, whySkipped } from '../environments/local/tracer-choice.ts';
 import { notListeningNote } from '../run/failed-start.ts';
-import { type Attempt, attemptOf, type Changes, type Symptoms, withRepetitions } from '../run/repetitions.ts';
 import { setUp } from '../run/set-up.ts';
 import { StartedSystem } from '../run/started-system.ts';
 import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
+import { setting } from '../support/settings.ts';
 import type { Time } from '../support/time.ts';
 import { knownWorkloads, operationNames, requiredOperations, workloads } from '../workloads/catalogue.ts';
 import { exclusionOf } from '../workloads/exclusions.ts';
@@ -56,6 +56,8 @@ export interface SystemCheck {
   /** A workload whose operations are tried too. The system must support it. */
   readonly workload?: Workload | undefined;
   readonly environment: Environment;
+  /** By default, that of a run. */
+  readonly network?: Network | undefined;
   readonly compose?: ClusterPlan['compose'];
   readonly where: Pick<ClusterPlan, 'runDirectory' | 'storeDirectory'>;
   readonly signal: AbortSignal;
@@ -68,42 +70,45 @@ export interface SystemCheck {
  * system file describes. Resolves to what cannot be tried on this system.
  */
 export async function checkSystem(options: SystemCheck): Promise<Gap[]> {
-  const shown = new Set<string>();
-  function show(finding: Finding): void {
-    if (!shown.has(finding.shows)) options.onFinding(finding);
-    shown.add(finding.shows);
+  const { gaps, doubtsNetwork } = await checkOnce(options);
+  if (doubtsNetwork && options.network === undefined && (await passesOnProxies(options))) {
+    const message = `the same checks passed on the machine's network. If the nodes need one shared network, pass ${setting('network', 'proxies')} to this check and to each run`;
+    options.onFinding({
+      shows: 'the nodes work in separate network namespaces',
+      mistake: new SystemFileError(placeIn(options.system, options.system.topology ? 'roles' : 'start'), message),
+    });
   }
-  async function attempt(namespaces: NamespaceWatch): Promise<CheckAttempt> {
-    const { signal } = namespaces;
-    // A mistake in namespaces may only show that the system needs the machine's network.
-    const withheld: Finding[] = [];
-    const onFinding = (finding: Finding): void => {
-      if (withheld.length > 0 || (namespaces.isChosen && (finding.mistake !== undefined || signal.aborted)))
-        withheld.push(finding);
-      else show(finding);
-    };
-    return { ...(await checkOnce({ ...options, signal, onFinding }, namespaces)), withheld };
-  }
-  function start({ namespaceObstacle }: Changes): Attempt<CheckAttempt> {
-    const namespaces = new NamespaceWatch(namespaceObstacle, options.signal);
-    const symptomsOf = ({ isReady }: CheckAttempt): Symptoms => (isReady ? {} : { failedStart: 'not ready' });
-    return attemptOf(attempt(namespaces), symptomsOf, { namespaces });
-  }
-  const { gaps, withheld } = await withRepetitions(['onProxies'], start, options.signal);
-  for (const finding of withheld) show(finding);
   return gaps;
 }
 
-interface CheckAttempt {
-  readonly gaps: Gap[];
-  readonly isReady: boolean;
-  readonly withheld: readonly Finding[];
+/** Repeats the checks silently, up to their first mistake. The logs of the first start stay as they are. */
+async function passesOnProxies(options: SystemCheck): Promise<boolean> {
+  if (options.signal.aborted) return false;
+  const failed = new AbortController();
+  const signal = AbortSignal.any([options.signal, failed.signal]);
+  const where = { ...options.where, runDirectory: `${options.where.runDirectory}-on-proxies` };
+  function onFinding({ mistake }: Finding): void {
+    if (mistake === undefined) return;
+    failed.abort();
+    throw mistake;
+  }
+  return checkOnce({ ...options, network: 'proxies', where, signal, onFinding }).then(
+    () => !signal.aborted,
+    (error: unknown) => {
+      if (error instanceof SystemFileError || error instanceof EnvironmentError) return false;
+      throw error;
+    },
+  );
 }
 
-async function checkOnce(
-  { system, workload, environment, compose, where, signal, series, ...options }: SystemCheck,
-  trial: NamespaceTrial,
-): Promise<Omit<CheckAttempt, 'withheld'>> {
+interface CheckResult {
+  readonly gaps: Gap[];
+  /** The nodes were in namespaces, which may have caused a mistake. */
+  readonly doubtsNetwork: boolean;
+}
+
+async function checkOnce(options: SystemCheck): Promise<CheckResult> {
+  const { system, workload, environment, compose, where, signal, series } = options;
   let hasMistake = false;
   function onFinding(finding: Finding): void {
     hasMistake ||= finding.mistake !== undefined;
@@ -131,20 +136,22 @@ async function checkOnce(
     seed: 1,
     clientProcesses: 0,
     compose,
-    network: { trial },
+    network: { name: options.network, prefersNamespaces: true },
     ...where,
   };
+  // As in a run with partitions, which the check of the links predicts.
+  const traced = tracedCallsFor('partition', system, nodes);
   let running: RunningCluster | undefined;
   try {
     await check(starts, async () => {
-      running = await startMaybeTraced(environment, plan, signal).catch((error: unknown) => {
+      running = await environment.start({ ...plan, traced }, signal).catch((error: unknown) => {
         if (!(error instanceof EnvironmentError)) throw error;
         const message = system.redact?.(error.message) ?? error.message;
         const place = isExisting ? placeIn(system, environment.name) : placeOfStartError(system, error);
         throw new SystemFileError(place, message, { cause: error });
       });
     });
-    if (running === undefined) return { gaps: guaranteeGaps(system), isReady: false };
+    if (running === undefined) return { gaps: guaranteeGaps(system), doubtsNetwork: false };
     const started: RunningCluster = running;
     const elects = system.health.hasLeader && served.length > 1 ? ' and one is the leader' : '';
     const isReady = await check(
@@ -192,13 +199,15 @@ async function checkOnce(
       });
     const [crash] = isReady ? started.crashes() : [];
     if (crash !== undefined) onFinding({ shows: 'the nodes stay up', mistake: mistakeOfCrash(system, crash) });
+    // The mistake of a failed start already names the other network.
+    const doubtsNetwork = isReady && hasMistake && started.network?.mayNeedSharing === true;
     if (isSetUp && !hasMistake && !signal.aborted && environmentNamed(environment.name).nodes === 'processes') {
       const network = { name: started.network?.name, isOptional: true };
       running = undefined;
       await started.stop();
       gaps.push(...(await outsideDataGaps(environment, { ...plan, network }, series, signal)));
     }
-    return { gaps: [...guaranteeGaps(system), ...gaps], isReady };
+    return { gaps: [...guaranteeGaps(system), ...gaps], doubtsNetwork };
   } finally {
     await running?.stop();
   }
@@ -209,16 +218,6 @@ const exitReportMs = 2000;
 function mistakeOfCrash(system: System, { node, how, logTail }: Crash): SystemFileError {
   const error = new Error(`${node} crashed with ${how}; ${describeTail(logTail)}`);
   return new SystemFileError(placeOfStartError(system, error), system.redact?.(error.message) ?? error.message);
-}
-
-/** Starts the nodes as a run with partitions does, since the check of the links predicts such a run. */
-function startMaybeTraced(environment: Environment, plan: ClusterPlan, signal: AbortSignal): Promise<RunningCluster> {
-  const traced = tracedCallsFor('partition', plan.system, plan.nodes);
-  return environment.start({ ...plan, traced }, signal).catch((error: unknown) => {
-    if (error instanceof TracedStartError)
-      return environment.start({ ...plan, traced: { ...traced, obstacle: error.obstacle } }, signal);
-    throw error;
-  });
 }
 
 /** A campaign is planned before any `status` function has been called. */
@@ -375,12 +374,17 @@ async function becomesReady(
 ): Promise<string | undefined> {
   const { nodes } = running.cluster;
   const { time } = environment;
-  const { missing, statuses } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady({
+  const { missing: unmet, statuses } = await new StartedSystem(
+    running,
+    environment,
+    { system, nodes },
+    signal,
+  ).untilReady({
     // An existing cluster may restart its nodes by itself.
     stopsAtCrash: !outlivesRun(environment.name),
     explainsCrash: true,
   });
-  if (missing === undefined) {
+  if (unmet === undefined) {
     const leading = [...statuses.values()].flatMap((status) => (status?.role === 'leader' ? [status] : []));
     const rivals = [...Map.groupBy(leading, ({ group }) => group).values()].find(({ length }) => length > 1);
     if (rivals === undefined) return notListeningNote(running, system, environment.name);
@@ -389,6 +393,7 @@ async function becomesReady(
       `${rivals.map(({ id }) => id).join(' and ')} are all leaders according to this expression; if each leads its own shard, report its 'group'`,
     );
   }
+  const missing = signal.aborted ? unmet : withAdvice(unmet, running, { hasTimedOut: true });
   const allResponded = [...statuses.values()].every((status) => status !== undefined);
   if (allResponded)
     throw new SystemFileError(placeIn(system, 'status', 'leads'), `according to this expression, ${missing}`);

@@ -22,6 +22,16 @@ async function writeAndRead(trial: Trial, value: Json): Promise<void> {
   await trial.expectElsewhere(['read', trial.key('x')], { value }, why);
 }
 
+/** Nodes that share a counter need a lock, which may work only on one network. */
+async function addConcurrently(trial: Trial): Promise<void> {
+  const key = trial.key('contended-counter');
+  const results = await trial.performConcurrently(Array.from({ length: 12 }, (): Step => ['counter-add', key, 1]));
+  const kinds = results.map(({ outcome }) => outcome.kind);
+  if (kinds.includes('unknown')) return;
+  const total = kinds.filter((kind) => kind === 'ok').length;
+  await trial.expectElsewhere(['counter-read', key], { value: total }, `${total} concurrent clients each added 1`);
+}
+
 export const experiments: readonly Experiment[] = [
   {
     needs: ['read'],
@@ -141,6 +151,7 @@ export const experiments: readonly Experiment[] = [
       await trial.expect(['counter-add', trial.key('counter'), 5], { result: 5 }, 'the total is 0 + 5');
       await trial.expect(['counter-add', trial.key('counter'), -2], { result: 3 }, 'the total is 5 - 2');
       await trial.expectElsewhere(['counter-read', trial.key('counter')], { value: 3 }, 'the total is 3');
+      if (trial.nodes.length > 1) await addConcurrently(trial);
     },
   },
   {

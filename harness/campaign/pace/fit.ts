@@ -13,7 +13,7 @@ import type { CampaignOverrides } from '../campaign-file.ts';
 import { type DefaultRun, setupOf } from '../default-matrix.ts';
 import { contextOf } from '../drawn-run.ts';
 import { affordableSpeed } from './choose-speed.ts';
-import { isBlind, type Pace, trialNodes } from './pace.ts';
+import { isBlind, networkOf, type Pace, trialNodes } from './pace.ts';
 
 /** In real time. A client must be able to use a lock, and to renew it. */
 const minLeaseMs = 250;
@@ -100,6 +100,7 @@ export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, overrides: 
   const load = {
     ...sized.load,
     ...timing,
+    ...networkOf(pace.base),
     ...(isStretched && { 'time-limit': inSeconds(neededMs) }),
     ...run.clientsFor?.(rate),
     rate,

@@ -16,7 +16,7 @@ import { contextOf, type RunSetup } from '../drawn-run.ts';
 import { searchedWorkloads } from '../search.ts';
 import type { Executor, RunUnit } from '../work/unit.ts';
 import { chooseSpeed } from './choose-speed.ts';
-import { type Pace, trialNodes } from './pace.ts';
+import { networkOf, type Pace, trialNodes } from './pace.ts';
 
 /** The last three are not injected, but give the nodes the tracer that most runs have. */
 const trialFaults = ['partition', 'kill', 'pause', 'power', 'slow-disk', 'clock'];
@@ -74,7 +74,8 @@ export async function measurePace(
   // A cluster that needs longer than at normal speed gains nothing.
   const { failover: _, ...common } = request;
   const limits = { timeLimit: inMs(base.failoverMs ?? 1000), readyWithin: inMs(2 * (base.startMs ?? 0) + 5000) };
-  return chooseSpeed(base, boundMs, (speed) => execute({ ...common, ...limits, speed }, { triesSpeed: true }));
+  const faster = { ...common, ...limits, ...networkOf(base) };
+  return chooseSpeed(base, boundMs, (speed) => execute({ ...faster, speed }, { triesSpeed: true }));
 }
 
 const inMs = (ms: number): string => `${Math.ceil(ms)}ms`;

@@ -12,6 +12,10 @@ export interface Pace {
   readonly whyNotFaster?: string;
 }
 
+/** The setting for everything that follows this trial. */
+export const networkOf = ({ whyProxies }: TrialResult): { network?: 'proxies' } =>
+  whyProxies === undefined ? {} : { network: 'proxies' };
+
 /** The wanted size of a trial's cluster. */
 export const trialNodes = 3;
 

@@ -1,7 +1,7 @@
 /** Chooses how local nodes reach each other. */
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import type { NamespaceTrial, UsedNetwork } from '../../cluster/network-choice.ts';
+import type { UsedNetwork } from '../../cluster/network-choice.ts';
 import { hasStockPorts, whyNotDirect, whyNotNamespaces } from '../../config/networks.ts';
 import { maxHosts } from '../../network/hosts/layout.ts';
 import { findNamespaceTools, NamespaceTools } from '../../processes/namespace-tools.ts';
@@ -11,27 +11,24 @@ import { setting } from '../../support/settings.ts';
 export interface LocalNetwork extends UsedNetwork {
   /** Present for namespaces. */
   readonly tools?: NamespaceTools;
-  /** Present if the run gives up namespaces when they make a difference. */
-  readonly trial?: NamespaceTrial;
 }
 
 type Plan = Pick<ClusterPlan, 'system' | 'nodes' | 'crash' | 'network' | 'basePort'>;
 
 /** @throws UsageError if the requested network is impossible */
 export async function chooseNetwork(plan: Plan): Promise<LocalNetwork> {
-  const { system, nodes, crash, network: { name, isOptional, trial } = {} } = plan;
+  const { system, nodes, crash, network: { name, isOptional, prefersNamespaces } = {} } = plan;
   if (hasStockPorts(system)) return forStockPorts(plan);
   if (name === 'direct' && whyNotDirect(system) !== undefined)
     throw new UsageError(`--network direct: system '${system.name}' needs proxies, because ${whyNotDirect(system)}`);
   if (name === 'direct' || name === 'proxies') return { name };
   // A crash at one point involves no link.
-  if (name === undefined && (trial === undefined || nodes.length < 2 || crash !== undefined))
-    return { name: 'proxies' };
-  const ofSystem = nodes.length > maxHosts ? `it has more than ${maxHosts} nodes` : whyNotNamespaces(system);
-  const unfit = ofSystem ?? (name === undefined ? trial?.obstacle : undefined);
+  if (name === undefined && (!prefersNamespaces || nodes.length < 2 || crash !== undefined)) return { name: 'proxies' };
+  const unfit = nodes.length > maxHosts ? `it has more than ${maxHosts} nodes` : whyNotNamespaces(system);
   const tools = unfit === undefined ? await findNamespaceTools() : { why: unfit };
+  const isUsersProgram = system.processes?.fixedPorts !== undefined;
   if (tools instanceof NamespaceTools)
-    return { name: 'namespaces', tools, ...(name === undefined && trial && { trial }) };
+    return { name: 'namespaces', tools, mayNeedSharing: isUsersProgram && nodes.length > 1 };
   if (name === undefined || isOptional) return { name: 'proxies', why: tools.why };
   const remedies = [tools.remedy ?? [], `use ${setting('network', 'proxies')}`].flat().join(', or ');
   throw new UsageError(`the run needs network namespaces, but ${tools.why}; ${remedies}`);

@@ -7,14 +7,6 @@ import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { defined } from '../../support/defined.ts';
 import type { ProbeResult } from '../link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../proxy-control.ts';
-import { ChangingPorts } from './changing-ports.ts';
-import {
-  confinedTraffic,
-  describeUnixSockets,
-  portOfTwoNodes,
-  readUnixSockets,
-  type UnixSocket,
-} from './differences.ts';
 import {
   addressed,
   flags,
@@ -35,6 +27,7 @@ import { PortRoutes } from './port-routes.ts';
 import { type BindOnMachine, type PublishedPort, PublishedPorts } from './published-ports.ts';
 import { hostScript, hubScript, type Protocol, smallSocketTables } from './scripts.ts';
 import { Tunnel } from './tunnel.ts';
+import { describeUnixSockets, readUnixSockets, type UnixSocket } from './unix-sockets.ts';
 
 export interface HostNetworkConfig extends HostLayout {
   /** See `PacketLinkOptions`. */
@@ -44,15 +37,13 @@ export interface HostNetworkConfig extends HostLayout {
 /** Only the first of each kind is reported. */
 export interface Sighting {
   /**
-   * - `difference`: the nodes do something that would work, or mean something else, on the machine's own network;
-   * - `bypass`: they use a route that no link fault affects. `possible bypass`: they could;
+   * - `bypass`: the nodes use a route that no link fault affects. `possible bypass`: they could;
    * - `datagrams`: they use UDP;
+   * - `unpublished`: another program has a node's address on the machine, and gets its clients;
    * - `failure`: the network itself is broken.
    */
-  readonly kind: 'difference' | 'bypass' | 'possible bypass' | 'datagrams' | 'failure';
+  readonly kind: 'bypass' | 'possible bypass' | 'datagrams' | 'unpublished' | 'failure';
   readonly what: string;
-  /** Polling may have missed it any number of times before. */
-  readonly isSampled: boolean;
 }
 
 /** A refused packet to an address outside the run. */
@@ -116,7 +107,6 @@ export class HostNetwork {
   readonly #switch: PacketSwitch;
   readonly #routes: PortRoutes;
   readonly #published: PublishedPorts;
-  readonly #changingPorts: ChangingPorts;
   readonly #machine: MachineServers;
   readonly #attempts = new Set<string>();
   readonly #reported = new Set<Sighting['kind']>();
@@ -148,7 +138,6 @@ export class HostNetwork {
     this.#routes = new PortRoutes(config, (host) => this.#namespaceOf(host));
     this.#published = new PublishedPorts(config, bindOnMachine, (port, code) => this.#onUnpublished(port, code));
     this.#machine = new MachineServers(options.machinePid);
-    this.#changingPorts = new ChangingPorts(config);
     const andPoll = (change: Promise<void>): Promise<void> => change.then(() => this.#schedule());
     this.calls = {
       cut: (links) => andPoll(packets.cut(links)),
@@ -161,7 +150,6 @@ export class HostNetwork {
       publish: (node, isUp) => {
         const host = config.nodes.indexOf(node) + 1;
         this.#changes.set(host, { isUp, untilMs: performance.now() + changingMs });
-        this.#changingPorts.forget(host);
         return andPoll(this.#publish([host]));
       },
       inspect: () => this.#inspect(),
@@ -235,12 +223,7 @@ export class HostNetwork {
     for (const host of hosts) this.#sockets.scan(host);
     this.#machine.exclude(this.#sockets.listeners);
     if (this.#sockets.hasDatagrams) this.#report('datagrams', 'the nodes use UDP');
-    if (this.#options.config.sharesLoopback) {
-      const { listeners } = this.#sockets;
-      const changing = this.#changingPorts.update(listeners);
-      this.#report('difference', portOfTwoNodes(listeners, this.#options.config.nodes) ?? changing, true);
-      await this.#routes.update(listeners);
-    }
+    if (this.#options.config.sharesLoopback) await this.#routes.update(this.#sockets.listeners);
     await this.#published.update(this.#sockets.listeners);
   }
 
@@ -252,7 +235,6 @@ export class HostNetwork {
     const { config } = this.#options;
     this.#inspectedMs = performance.now();
     this.#inspectUnixSockets();
-    if (config.sharesLoopback) for (const one of this.#nodeNamespaces) this.#report('difference', confinedTraffic(one));
     await Promise.all([this.#publish(nodeHostsOf(config.nodes)), this.#routeMachineServers()]);
   }
 
@@ -262,19 +244,18 @@ export class HostNetwork {
 
   #inspectUnixSockets(): void {
     const sockets = readUnixSockets(this.#nodeNamespaces);
-    const { server, bypass, difference } = describeUnixSockets(sockets, this.#unixServers.values());
+    const { server, bypass } = describeUnixSockets(sockets, this.#unixServers.values());
     for (const socket of sockets) if (socket.listens) this.#unixServers.set(socket.path, socket);
     this.#hasUnixServers = server !== undefined;
     this.#report('possible bypass', server);
     this.#report('bypass', bypass);
-    if (this.#options.config.sharesLoopback) this.#report('difference', difference, true);
   }
 
   /** Another run may have the same fixed port, for its metrics. A port that a node was given or drew must be its own. */
   #onUnpublished({ protocol, host, port }: PublishedPort, code: string): void {
     const { ports, sharesLoopback } = this.#options.config;
     if (protocol === 'tcp' && sharesLoopback && (isEphemeral(port) || ports.flat().includes(port)))
-      this.#report('difference', `a node listens at ${host}:${port}, which the machine cannot (${code})`);
+      this.#report('unpublished', `clients could not reach a node at ${host}:${port}, which is in use (${code})`);
   }
 
   #route(frame: Buffer): void {
@@ -312,13 +293,11 @@ export class HostNetwork {
     if (this.#attempts.has(key)) return;
     this.#attempts.add(key);
     this.#options.report({ kind: 'outside', attempt });
-    const verb = protocol === 'tcp' ? 'connects' : 'sends UDP';
-    if (node !== undefined) this.#report('difference', `${node} ${verb} to ${host}:${port}, outside the run`);
   }
 
-  #report(kind: Sighting['kind'], what: string | undefined, isSampled = false): void {
+  #report(kind: Sighting['kind'], what: string | undefined): void {
     if (what === undefined || this.#reported.has(kind)) return;
     this.#reported.add(kind);
-    this.#options.report({ kind, what, isSampled });
+    this.#options.report({ kind, what });
   }
 }

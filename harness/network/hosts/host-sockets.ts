@@ -1,7 +1,7 @@
 /** The sockets in the namespaces of the nodes, as the kernel lists them. */
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { isWildcard, readSocketTable, type SocketRow, tcpListeners } from '../socket-table.ts';
-import { type HostLayout, isEphemeral, nodeHostsOf } from './layout.ts';
+import { type HostLayout, mayBeDrawn, nodeHostsOf } from './layout.ts';
 import type { HostPair, Protocol } from './scripts.ts';
 
 /** A TCP listener, or a UDP socket that is not connected. */
@@ -36,7 +36,7 @@ export class HostSockets {
     this.hasDatagrams ||= udp.length > 0;
     // The others only send, and get their replies by their range.
     const isServer = ({ local, remote }: SocketRow): boolean =>
-      remote.port === 0 && !(this.#layout.sharesLoopback ? isEphemeral(local.port) : local.port >= 32_768);
+      remote.port === 0 && !mayBeDrawn(this.#layout, owner, local.port);
     this.#listeners.set(owner, [
       ...tcpListeners(pid).map(({ local }) => ({ ...local, protocol: 'tcp' as const, owner })),
       ...udp.filter(isServer).map(({ local }) => ({ ...local, protocol: 'udp' as const, owner })),

@@ -47,3 +47,9 @@ export function ephemeralPortsOf({ nodes }: HostLayout, host: number): readonly 
   const each = Math.floor(ephemeral.count / (nodes.length + 1));
   return [ephemeral.first + host * each, ephemeral.first + (host + 1) * each - 1];
 }
+
+/** Whether the kernel of this host may have chosen the port for a socket. */
+export function mayBeDrawn(layout: HostLayout, host: number, port: number): boolean {
+  const [first, last] = layout.sharesLoopback ? ephemeralPortsOf(layout, host) : [32_768, 65_535];
+  return port >= first && port <= last;
+}

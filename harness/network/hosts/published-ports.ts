@@ -8,7 +8,7 @@ import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { Flow } from '../flow.ts';
 import { dialPlainly } from '../link-proxy.ts';
 import type { LinkView } from '../pipe.ts';
-import { isWildcard } from '../socket-table.ts';
+import { isLoopback, isWildcard } from '../socket-table.ts';
 import { proxyServerOptions } from '../switched-listener.ts';
 import type { HostListener } from './host-sockets.ts';
 import { addressOfHost, type HostLayout } from './layout.ts';
@@ -21,7 +21,12 @@ export interface PublishedPort extends Endpoint {
 /** A socket stays in the namespace in which it was created. Resolves to one of the machine, or to the error's code. */
 export type BindOnMachine = (port: PublishedPort) => Promise<net.Server | UdpSocket | string>;
 
+const anyAddress = '0.0.0.0';
+/** Debian and Ubuntu give the second one to the machine's name. */
+const usualAddresses = ['127.0.0.1', '127.0.1.1'];
 const udpIdleMs = 30_000;
+
+const ignore = (): undefined => undefined;
 
 const perfectLink: LinkView = {
   isCut: () => false,
@@ -44,18 +49,26 @@ export class PublishedPorts {
 
   /** A port is open only while a node listens on it, so that the machine's kernel refuses connections otherwise. */
   async update(listeners: readonly HostListener[]): Promise<void> {
-    const wanted = new Map(listeners.flatMap((one) => this.#portsOf(one)).map((port) => [keyOf(port), port]));
+    const wanted = new Map(
+      listeners.flatMap((one) => this.#portsOf(one, listeners)).map((port) => [keyOf(port), port]),
+    );
     const closing = [...this.#open].filter(([key]) => !wanted.has(key));
     for (const [key] of closing) this.#open.delete(key);
     for (const [key, port] of wanted) if (!this.#open.has(key)) this.#open.set(key, this.#publish(port));
     await Promise.all([...closing.map(async ([, socket]) => (await socket)?.close()), ...this.#open.values()]);
   }
 
-  #portsOf(listener: HostListener): PublishedPort[] {
+  #portsOf(listener: HostListener, all: readonly HostListener[]): PublishedPort[] {
     const { protocol, host, port, owner } = listener;
+    const { sharesLoopback, ports } = this.#layout;
+    // No other node or run has an assigned port, so one socket can serve every local address.
+    const isAssigned = sharesLoopback && protocol === 'tcp' && ports[owner - 1]?.includes(port);
+    const isAtAll = (one: HostListener): boolean =>
+      one.protocol === protocol && one.owner === owner && one.port === port && isWildcard(one);
+    if (isAssigned && all.some(isAtAll)) return [{ protocol, host: anyAddress, port }];
     const own = addressOfHost(this.#layout, owner);
-    const isShared = (address: string): boolean => this.#layout.sharesLoopback && address.startsWith('127.');
-    const addresses = isWildcard(listener) ? [own, '127.0.0.1'] : [host];
+    const isShared = (address: string): boolean => sharesLoopback && address.startsWith('127.');
+    const addresses = isWildcard(listener) ? [own, ...usualAddresses] : [host];
     return addresses.filter((one) => one === own || isShared(one)).map((one) => ({ protocol, host: one, port }));
   }
 
@@ -74,23 +87,28 @@ export class PublishedPorts {
 
 const keyOf = ({ protocol, host, port }: PublishedPort): string => `${protocol} ${host}:${port}`;
 
-function relayConnections(received: net.Server, target: Endpoint): net.Server {
-  const route = {
-    forward: perfectLink,
-    reverse: perfectLink,
-    tap: undefined,
-    dial: dialPlainly,
-    target: () => target,
-    onReply: () => undefined,
-    ended: () => undefined,
-  };
+function relayConnections(received: net.Server, { port }: Endpoint): net.Server {
+  function relay(client: net.Socket): void {
+    const { localAddress = '', remoteAddress = '' } = client;
+    const isFromMachine = isLoopback(remoteAddress) || remoteAddress === localAddress;
+    if (!isFromMachine) return void client.on('error', ignore).resetAndDestroy();
+    const target = { host: isLoopback(localAddress) ? localAddress : '127.0.0.1', port };
+    new Flow(client, {
+      forward: perfectLink,
+      reverse: perfectLink,
+      tap: undefined,
+      dial: dialPlainly,
+      target: () => target,
+      onReply: ignore,
+      ended: ignore,
+    }).connect();
+  }
   // The server that arrives over IPC has the default options.
-  return net.createServer(proxyServerOptions, (client) => new Flow(client, route).connect()).listen(received);
+  return net.createServer(proxyServerOptions, relay).listen(received);
 }
 
 function relayDatagrams(outer: UdpSocket, target: Endpoint): { close(): void } {
   const clients = new Map<string, { readonly inner: UdpSocket; readonly idle: NodeJS.Timeout }>();
-  const ignore = (): void => undefined;
   function remove(key: string): void {
     const client = clients.get(key);
     clearTimeout(client?.idle);

@@ -3,6 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { sep } from 'node:path';
+import { environmentNamed } from '../../environments/catalogue.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import { incidentIn } from '../../store/observations.ts';
 import { doubtsOf } from '../../store/run-doubts.ts';
@@ -10,7 +11,7 @@ import type { TrialResult } from '../../store/trial-result.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { nowMs } from '../../support/time.ts';
-import type { RunPlan } from '../plan.ts';
+import { plan as planOf, type RunPlan } from '../plan.ts';
 import type { RunState } from '../run-state.ts';
 import type { StartedSystem } from '../started-system.ts';
 import { publish, runOnce, type StoredRun } from '../stored-run.ts';
@@ -26,17 +27,59 @@ interface TrialOptions {
   readonly triesSpeed: boolean;
 }
 
+interface Trial {
+  readonly result: TrialResult;
+  /** Absent if it failed with an error. */
+  readonly run?: StoredRun;
+}
+
 /** The plan's faults are those that the trial may use, and its time limit is the wait for a failover. */
 export async function runTrial(
   plan: RunPlan,
   options: TrialOptions,
 ): Promise<{ result: TrialResult; finding?: StoredRun }> {
-  const { store, triesSpeed } = options;
+  const { result, run } = await onFittingNetwork(plan, options);
+  if (run === undefined) return { result };
+  const { directory, verdict } = run;
+  if (verdict.verdict === 'violation' || (doubtsOf(verdict).some(isSuspect) && !options.triesSpeed))
+    return { result, finding: { ...run, reportPath: await publish(options.store, directory) } };
+  await discard(run);
+  return { result };
+}
+
+/** The first trial chooses the network of its campaign, unless the user has. */
+async function onFittingNetwork(plan: RunPlan, options: TrialOptions): Promise<Trial> {
+  const choosesNetwork = plan.request.network === undefined && !options.triesSpeed;
+  const first = await tryOnce(plan, options, choosesNetwork);
+  const whyProxies = choosesNetwork && !options.signal.aborted ? await whyUnfit(plan, first) : undefined;
+  if (whyProxies === undefined) return first;
+  const second = await tryOnce(planOf({ ...plan.request, network: 'proxies' }), options, false);
+  const fits = second.result.startMs !== undefined;
+  await discard((fits ? first : second).run);
+  return fits ? { ...second, result: { ...second.result, whyProxies } } : first;
+}
+
+async function whyUnfit(plan: RunPlan, { result, run }: Trial): Promise<string | undefined> {
+  if (run !== undefined && incidentIn(run.observations, 'unfit-network') !== undefined)
+    return "short runs without faults failed in namespaces, and passed on the machine's network";
+  if (result.startMs !== undefined) return undefined;
+  const network = await environmentNamed(plan.environment)
+    .expectedNetwork?.(plan)
+    .catch(() => undefined);
+  return network?.mayNeedSharing ? 'the nodes did not start in namespaces' : undefined;
+}
+
+async function discard(run: StoredRun | undefined): Promise<void> {
+  if (run !== undefined) await rm(run.directory, { recursive: true });
+}
+
+async function tryOnce(plan: RunPlan, options: TrialOptions, doubtsNetwork: boolean): Promise<Trial> {
+  const { triesSpeed } = options;
   const machine = { speed: plan.system.speed ?? 1, cores: availableParallelism() };
   let result: TrialResult = { ...machine };
   let loadEndMs: number | undefined;
   async function trial(state: RunState, started: StartedSystem): Promise<void> {
-    // A run may start over, as it does without its tracer.
+    // A run may start over, as it does after an endless loop.
     result = { ...machine };
     await measure(state, started, result);
     if (result.problem !== undefined && triesSpeed) state.observer.report('stopped-early', result.problem);
@@ -48,7 +91,7 @@ export async function runTrial(
   }
   let run: StoredRun;
   try {
-    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true });
+    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true, doubtsNetwork });
   } catch (error) {
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
     return { result: { ...result, problem: error.message } };
@@ -63,8 +106,5 @@ export async function runTrial(
     : (incident?.what ?? result.problem ?? (verdict.suspect === undefined ? suspect?.what : undefined));
   result.suspect = verdict.suspect?.kind;
   result.problem = problem?.replaceAll(directory + sep, '');
-  if (verdict.verdict === 'violation' || (suspect !== undefined && !triesSpeed))
-    return { result, finding: { ...run, reportPath: await publish(store, directory) } };
-  await rm(directory, { recursive: true });
-  return { result };
+  return { result, run };
 }

@@ -2,7 +2,6 @@ import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import type { History } from '../../../checkers/history/history.ts';
 import { pass, violation } from '../../../checkers/verdict.ts';
-import { obstacleAtStart } from '../../../harness/cluster/tracing.ts';
 import { TracedNodes } from '../../../harness/environments/local/traced-nodes.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { tracedCallsOf } from '../../../harness/run/tracing.ts';
@@ -66,10 +65,6 @@ test('a violation that the tracer may have caused is undecided, and a pass stays
     { verdict: 'undecided', why: 'a timer was early, which may explain: a stale read' },
     { verdict: 'pass' },
   ]);
-});
-
-test('a start that only timed out is not repeated', () => {
-  expect(obstacleAtStart({ optionalTracer: () => ({ obstacle: undefined }), crashes: () => [] })).toBeUndefined();
 });
 
 test.each([

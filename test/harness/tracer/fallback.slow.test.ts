@@ -1,12 +1,11 @@
-/** A system that cannot be traced still runs under `all`. */
+/** A system that cannot be traced fails with the remedy, and is never started again without the tracer. */
 
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
-import type { RunSummary } from '../../../harness/store/run-summary.ts';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { platformObstacle } from '../../../harness/tracer/build.ts';
 import { calls } from '../../../harness/tracer/system-calls.ts';
-import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { faultline, temporaryStore } from '../../support/command-line.ts';
 import { engineFor } from '../environments/engine/need-engine.ts';
 
 const store = temporaryStore();
@@ -33,44 +32,47 @@ function wrapped(name: string, wrapper: readonly string[], nemesis = 'all'): str
 const after = (script: string): string[] => ['sh', '-c', `${script}; exec "$@"`, 'sh'];
 const refusal = after(`${isUntraced} || { echo already traced; exit 3; }`);
 
-describe.runIf(platformObstacle() === undefined)('an optional tracer', () => {
-  test.for(['local', 'docker'])('is dropped for a node that exits under it: %s', async (environment, context) => {
+describe.runIf(platformObstacle() === undefined)('the tracer', () => {
+  test.for(['local', 'docker'])('is named if a node exits under it: %s', async (environment, context) => {
     if (environment === 'docker') await engineFor(context);
-    const { stdout } = await faultline('run', ...wrapped(environment, refusal), '--environment', environment, '--json');
-    const summary: RunSummary = JSON.parse(stdout);
-    // The run may be too short for all the faults of containers, so it need not pass.
-    expect(summary.faults.find(({ name }) => name === 'kill')!.proven).toBeGreaterThan(0);
-    expect(summary.skippedFaults!.find(({ name }) => name === 'clock')!.reason).toMatch(/exit code 3.*already traced/);
-  });
-
-  test('is dropped if it dies during the load', async () => {
-    const killTracer = 'kill -9 $(awk "/^TracerPid/ { print \\$2 }" /proc/$$/status)';
-    const atRestart = after(`${isUntraced} || mkdir started || ${killTracer}`);
-    const { verdict, why, skippedFaults } = await summaryOfRun(...wrapped('dying', atRestart));
-    expect(verdict, why).toBe('pass');
-    expect(skippedFaults!.find(({ name }) => name === 'clock')!.reason).toMatch(/tracing n1 failed: .*SIGKILL/);
-  });
-
-  test('is kept if clock is named', async () => {
-    const { stderr } = await faultline('run', ...wrapped('named', refusal, 'clock'));
-    expect(stderr).toMatch(/n1 did not start: .*exit code 3.*already traced\. A second start succeeded without the/);
-  });
-
-  test('is named, with the call that it denied, if a node starts only without it', async () => {
-    // io_setup with invalid arguments fails with another error than ENOSYS, which is 38.
-    const needsAio = after(`perl -e 'syscall(${calls.io_setup}, 0, 0); exit($! == 38)' || exit 4`);
-    const { stderr, code } = await faultline('run', ...wrapped('aio', needsAio, 'power'));
-    expect(stderr).toMatch(/exit code 4.* succeeded without the tracer.* denied the program Linux AIO/);
+    const { stdout, stderr, code } = await faultline(
+      'run',
+      ...wrapped(environment, refusal),
+      '--environment',
+      environment,
+    );
+    expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toMatch(/exit code 3.*already traced.* set FAULTLINE_TRACER=off/);
     expect(code).toBe(3);
   });
 
-  test('is not blamed for a node that exits in any case', async () => {
-    const { stderr } = await faultline('run', ...wrapped('broken', after('echo no key; exit 5'), 'power'));
-    expect(stderr).toMatch(/exit code 5; its log \S+ ends with: no key\n/);
+  test('can be turned off for such a node', async () => {
+    vi.stubEnv('FAULTLINE_TRACER', 'off');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { stdout } = await faultline('run', ...wrapped('off', refusal), '--json');
+    expect(JSON.parse(stdout).skippedFaults).toContainEqual(
+      expect.objectContaining({ name: 'clock', reason: expect.stringContaining('FAULTLINE_TRACER is off') }),
+    );
+  });
+
+  test('is named if it dies during the load', async () => {
+    const killTracer = 'kill -9 $(awk "/^TracerPid/ { print \\$2 }" /proc/$$/status)';
+    const atRestart = after(`${isUntraced} || mkdir started || ${killTracer}`);
+    const { stderr, code } = await faultline('run', ...wrapped('dying', atRestart));
+    expect(stderr).toMatch(/tracing n1 failed: .*SIGKILL.* set FAULTLINE_TRACER=off/);
+    expect(code).toBe(3);
+  });
+
+  test('is named with the call that it denied, if a fault needs it', async () => {
+    // io_setup with invalid arguments fails with another error than ENOSYS, which is 38.
+    const needsAio = after(`perl -e 'syscall(${calls.io_setup}, 0, 0); exit($! == 38)' || exit 4`);
+    const { stderr, code } = await faultline('run', ...wrapped('aio', needsAio, 'power'));
+    expect(stderr).toMatch(/exit code 4.* denied them Linux AIO.*FAULTLINE_TRACER=off, and choose faults/);
+    expect(code).toBe(3);
   });
 
   test('does not change the error of a missing program', async () => {
     const { stderr } = await faultline('run', ...wrapped('missing', ['no-such-program']));
     expect(stderr).toContain("node n1 did not start: program 'no-such-program' not found");
+    expect(stderr).not.toContain('FAULTLINE_TRACER');
   });
 });

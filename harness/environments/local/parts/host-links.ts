@@ -19,18 +19,16 @@ import type { SupervisorHandle } from '../../../processes/supervisor-handle.ts';
 import { defined } from '../../../support/defined.ts';
 import type { UserIds } from '../../../support/os-user.ts';
 import { textOf } from '../../../support/process-scan.ts';
-import { setting } from '../../../support/settings.ts';
-import type { Time } from '../../../support/time.ts';
 import type { LocalNetwork } from '../choose-network.ts';
 import type { LocalAddresses } from '../local-addresses.ts';
 import type { ClusterLinks } from './links.ts';
 import type { LocalNodes } from './nodes.ts';
+import { isRelayOfOtherRun } from './other-runs.ts';
 import type { RunSupervisor } from './supervisor.ts';
 
 export interface HostLinksOptions {
   readonly plan: ClusterPlan;
   readonly network: LocalNetwork;
-  readonly time: Pick<Time, 'nowNs'>;
   readonly nodes: Pick<LocalNodes, 'state'>;
   readonly addresses: Pick<LocalAddresses, 'layout' | 'portsOf'>;
   readonly supervisor: Pick<RunSupervisor, 'start' | 'handle'>;
@@ -51,18 +49,13 @@ export class HostLinks implements ClusterLinks {
   }
 
   async open(): Promise<void> {
-    const { plan, network, time, addresses, supervisor } = this.#options;
+    const { plan, addresses, supervisor } = this.#options;
     const passesHandshakes = plan.system.processes?.fixedPorts === undefined;
-    network.trial?.onChosen();
     await supervisor.start({ links: [], gates: [], hosts: { ...addresses.layout, passesHandshakes } });
     this.#pids = supervisor.handle.hostPids;
     supervisor.handle.onSighting = (report) => {
-      if (report.kind === 'outside') return this.#options.onOutside(report.attempt);
-      const { kind, what, isSampled } = report;
-      this.#sightings.set(kind, what);
-      // Proxies examine Unix sockets more closely.
-      if (kind === 'difference' || kind === 'bypass' || kind === 'failure')
-        network.trial?.onDifference(what, isSampled ? 0 : time.nowNs());
+      if (report.kind !== 'outside') this.#sightings.set(report.kind, report.what);
+      else if (!isRelayOfOtherRun(report.attempt)) this.#options.onOutside(report.attempt);
     };
   }
 
@@ -107,13 +100,7 @@ export class HostLinks implements ClusterLinks {
 
   get notes(): readonly string[] {
     const bypass = this.sighting('bypass');
-    const difference = this.sighting('difference');
-    const hasProxies = difference !== undefined && this.#options.addresses.layout.sharesLoopback;
-    const remedy = hasProxies ? `; if they need it, use ${setting('network', 'proxies')}` : '';
-    return [
-      ...(bypass === undefined ? [] : [`${bypass}: the nodes share the machine's files, which no link fault affects`]),
-      ...(difference === undefined ? [] : [`${difference}, but the nodes did not have the machine's network${remedy}`]),
-    ];
+    return bypass === undefined ? [] : [`${bypass}: the nodes share the machine's files, which no link fault affects`];
   }
 
   capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'> {

@@ -22,12 +22,10 @@ export async function startAgents(fields: object = {}) {
     file,
     JSON.stringify({ name: 'agents', summary: 'agents', start: { command, ...fields }, operations: { read } }),
   );
-  const differences: string[] = [];
-  const trial = { onChosen: () => undefined, onDifference: (what: string) => void differences.push(what) };
   const plan = { system: systemNamed(file), nodes: ['n1', 'n2', 'n3'], options: {}, bugs: [], seed: 1 };
   const where = { runDirectory: directory, storeDirectory: directory };
   const running = await localEnvironment().start(
-    { ...plan, ...where, clientProcesses: 0, network: { trial } },
+    { ...plan, ...where, clientProcesses: 0, network: { prefersNamespaces: true } },
     new AbortController().signal,
   );
   onTestFinished(() => running.stop());
@@ -35,5 +33,5 @@ export async function startAgents(fields: object = {}) {
   async function on(node: string, code: string) {
     return JSON.parse(await text(connect(addressOf(node)).end(code)));
   }
-  return { running, cluster: running.cluster, differences, addressOf, on, directory };
+  return { running, cluster: running.cluster, addressOf, on, directory };
 }

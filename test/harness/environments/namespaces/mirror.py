@@ -8,7 +8,7 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-port, node, detector, outside, *peers = sys.argv[1:]
+port, node, detector, *peers = sys.argv[1:]
 values = {}
 lock = threading.Lock()
 links = {}
@@ -58,8 +58,6 @@ class Handler(BaseHTTPRequestHandler):
         if key and node != "n1":
             return self.reply(f"307 Elsewhere\r\nLocation: http://{peers[0]}{self.path}", None)
         if value:
-            if outside != "1":
-                socket.create_connection(("127.0.0.1", int(outside))).close()
             with lock:
                 replicate()
                 values[key] = int(value[0])

@@ -2,9 +2,8 @@ name: mirror
 summary: a primary that waits for its backups
 options:
   detector: { summary: how n1 notices a lost backup, default: keepalive, values: [keepalive, connect, none] }
-  outside: { summary: the port of a server that each write needs or 1, default: '1' }
 start:
-  command: [python3, -BS, mirror.py, '{{clientPort}}', '{{node}}', '{{options.detector}}', '{{options.outside}}', '{{nodes.peer}}']
+  command: [python3, -BS, mirror.py, '{{clientPort}}', '{{node}}', '{{options.detector}}', '{{nodes.peer}}']
   nodes: 3
 status: { request: { path: / }, leads: body.leads }
 progress: { needs: leader, within: 3s }

@@ -1,8 +1,11 @@
 /** What programs see of the network of namespaces. The oracle is the kernel's own TCP and UDP. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { isRelayOfOtherRun } from '../../../../harness/environments/local/parts/other-runs.ts';
 import { assertStockPortsAvailable, freePorts } from '../../../../harness/network/free-ports.ts';
 import { acceptsConnections } from '../../../../harness/processes/node-process.ts';
 import { hasNamespaces, startAgents } from './agents.ts';
@@ -10,8 +13,6 @@ import { hasNamespaces, startAgents } from './agents.ts';
 const forth = { from: 'n1', to: 'n2' };
 const back = { from: 'n2', to: 'n1' };
 const eventually = <T>(check: () => T) => vi.waitFor(check, { timeout: 30_000, interval: 20 });
-const repeatedly = (code: string) =>
-  `ports = []\ndef again():\n  while True: ${code}; threading.Event().wait(0.3)\nthreading.Thread(target=again, daemon=True).start()`;
 const freePort = async () => (await freePorts(1))[0]!;
 
 describe.runIf(hasNamespaces)('a partition', () => {
@@ -65,7 +66,7 @@ describe.runIf(hasNamespaces)('a partition', () => {
   });
 
   test('keeps multicast from only the nodes behind it', async () => {
-    const { cluster, on, differences } = await startAgents();
+    const { cluster, on } = await startAgents();
     const port = await freePort();
     for (const node of ['n2', 'n3']) await on(node, `u = udp(${port}, "239.1.2.3")`);
     const send = (text: string) =>
@@ -77,7 +78,6 @@ describe.runIf(hasNamespaces)('a partition', () => {
     await send('end');
     expect(await on('n2', 'result = receive_until(u, "end")')).toEqual([]);
     expect(await on('n3', 'result = receive_until(u, "end")')).toEqual(['during']);
-    expect(differences).toEqual([]);
   });
 
   test('counts only if the nodes send something, whatever the probes do', async () => {
@@ -165,7 +165,7 @@ describe.runIf(hasNamespaces)('connection faults', () => {
 
 describe.runIf(hasNamespaces)('addresses', () => {
   test('a port that a node has just chosen is reached by its peers, by itself and from the machine', async () => {
-    const { on, differences } = await startAgents();
+    const { on } = await startAgents();
     const port = await freePort();
     const datagrams = await freePort();
     expect(await on('n2', `result = echoes(dial(echo_server(${port})), 9)`)).toBe(true);
@@ -177,11 +177,32 @@ describe.runIf(hasNamespaces)('addresses', () => {
     const sending = setInterval(() => client.send('x', datagrams, '127.0.0.1'), 50);
     const [reply] = await once(client, 'message').finally(() => clearInterval(sending));
     client.close();
-    expect([String(reply), differences]).toEqual(['x', []]);
+    expect(String(reply)).toBe('x');
+  });
+
+  test.each([10_001, 12_501, 15_001, 19_999])('the fixed UDP port %d gets datagrams', async (port) => {
+    const { on } = await startAgents();
+    await on('n2', `u = udp(${port}); u.settimeout(0.1)`);
+    await eventually(async () => {
+      for (const node of ['n1', 'n3']) await on(node, `udp().sendto(b"${node}", (host, ${port}))`);
+      expect(await on('n2', 'result = sorted(u.recv(9).decode() for _ in range(2))')).toEqual(['n1', 'n3']);
+    });
+  });
+
+  test('a listener at all addresses is reached at other loopback addresses', async () => {
+    const command = ['python3', '-BS', join(import.meta.dirname, 'agent.py'), '0.0.0.0', '{{clientPort}}'];
+    const { on, addressOf } = await startAgents({ command });
+    const { port } = addressOf('n2');
+    for (const host of ['127.0.1.1', '127.0.0.2']) {
+      expect(await text(connect({ host, port }).end('result = port'))).toBe(String(port));
+      expect(await on('n1', `dial(${port}, 30, "${host}").close()`)).toBeNull();
+    }
+    const chosen = await on('n2', `result = echo_server(${await freePort()})`);
+    await eventually(async () => expect(await acceptsConnections({ host: '127.0.1.1', port: chosen })).toBe(true));
   });
 
   test('a killed node and an unused port refuse', async () => {
-    const { cluster, on, addressOf, differences } = await startAgents();
+    const { cluster, on, addressOf } = await startAgents();
     const address = addressOf('n2');
     await cluster.processes!.kill('n2');
     for (const port of [address.port, await freePort()]) {
@@ -192,7 +213,7 @@ describe.runIf(hasNamespaces)('addresses', () => {
     }
     await eventually(async () => expect(await acceptsConnections(address)).toBe(false));
     await cluster.processes!.start('n2');
-    expect([await on('n2', 'result = 1'), differences]).toEqual([1, []]);
+    expect(await on('n2', 'result = 1')).toBe(1);
   });
 
   test('two runs have the same stock port on every node', async () => {
@@ -218,36 +239,20 @@ describe.runIf(hasNamespaces)('addresses', () => {
   });
 });
 
-describe.runIf(hasNamespaces)("a difference from the machine's network is reported", () => {
-  test.each([0, 10_000])('a server of the machine, from port %d on', async (from) => {
-    const server = createServer();
-    for (let port = from; !server.listening; port++)
-      await once(server.listen(port, '127.0.0.1'), 'listening').catch(() => {});
+describe.runIf(hasNamespaces)('what is outside the links', () => {
+  test("a server of the machine is not reached, and another run's relay is no such server", async () => {
+    const server = createServer().listen(0, '127.0.0.1');
     onTestFinished(() => void server.close());
+    await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
-    const { on, differences } = await startAgents();
+    const { on, addressOf } = await startAgents();
+    const attempt = { node: 'n1', protocol: 'tcp', host: '127.0.0.1', isOnMachine: true } as const;
+    expect(isRelayOfOtherRun({ ...attempt, port })).toBe(false);
+    expect(isRelayOfOtherRun({ ...attempt, port: addressOf('n2').port })).toBe(true);
     expect(await on('n1', `dial(${port})`)).toBe('ECONNREFUSED');
-    await eventually(() => expect(differences).toEqual([`n1 connects to 127.0.0.1:${port}, outside the run`]));
   });
 
   test.each([
-    ['an address outside', { n1: 'dial(80, 30, "192.0.2.1")' }, /n1 connects to 192.0.2.1:80/],
-    ['one port on two nodes', { n1: 's = listen(PORT)', n3: 's = listen(PORT)' }, /n1 and n3 both listen on port/],
-    [
-      'a port that serves as a lock',
-      { n1: repeatedly('s = listen(PORT); threading.Event().wait(0.3); s.close()') },
-      /n1 holds TCP port \d+ only briefly/,
-    ],
-    ['a port for each request', { n2: repeatedly('ports.append(listen())') }, /n2 keeps opening new TCP ports/],
-    ['IPv6', { n2: 'dial(PORT, 30, "::1")' }, /n2 uses IPv6/],
-    ['an abstract socket', { n1: 's = socket.socket(socket.AF_UNIX); s.bind("\\0x")' }, /abstract Unix socket @x/],
-    [
-      'multicast on the loopback device',
-      {
-        n1: 'u = udp(); u.setsockopt(0, socket.IP_ADD_MEMBERSHIP, socket.inet_aton("239.1.2.3") + socket.inet_aton(host))',
-      },
-      /n1 uses multicast on the loopback device/,
-    ],
     [
       'one path for the Unix sockets of two nodes',
       {
@@ -264,11 +269,9 @@ describe.runIf(hasNamespaces)("a difference from the machine's network is report
       },
       /n2 connects to the Unix socket .* of n1/,
     ],
-  ])('%s', async (_, programs, difference) => {
-    const { on, differences, directory } = await startAgents();
-    const port = String(await freePort());
-    for (const [node, code] of Object.entries(programs))
-      await on(node, code.replace('PORT', port).replace('DIRECTORY', directory));
-    await eventually(() => expect(differences).toEqual([expect.stringMatching(difference)]));
+  ])('%s is noted', async (_, programs, note) => {
+    const { on, running, directory } = await startAgents();
+    for (const [node, code] of Object.entries(programs)) await on(node, code.replace('DIRECTORY', directory));
+    await eventually(() => expect(running.notes?.()).toContainEqual(expect.stringMatching(note)));
   });
 });

@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { chmodSync, readFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -46,18 +44,6 @@ describe.runIf(hasNamespaces).concurrent('a failure detector that relies on TCP'
 });
 
 describe.runIf(hasNamespaces)('the choice of a network', () => {
-  test('a system that uses a server of the machine is started again on proxies', async () => {
-    const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
-    onTestFinished(() => void server.close());
-    await once(server, 'listening');
-    const { port } = server.address() as AddressInfo;
-    const { verdict, why, notes, dir } = await summaryOfRun(...flags(`--time-limit 2s --option outside=${port}`));
-    expect([verdict, networkOf(dir)], why).toEqual(['pass', 'proxies']);
-    expect(notes).toContain(
-      `the run was started again on proxies, because n1 connects to 127.0.0.1:${port}, outside the run`,
-    );
-  });
-
   test.each(['namespaces', 'proxies'])(
     'a scenario that needs proxies says so only without them: %s',
     async (network) => {
