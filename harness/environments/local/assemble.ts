@@ -89,7 +89,7 @@ export function assemble({
       kind: protocol === 'tcp' ? 'connection' : 'datagram',
       isOnMachine,
     });
-  const hosts = network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor, onOutside });
+  const hosts = network.tools && new HostLinks({ plan, network, nodes, addresses, supervisor, onOutside });
   const assertions = new LocalAssertions(plan, time, data.root);
 
   const sockets = new RunSockets({
