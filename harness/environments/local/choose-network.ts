@@ -2,11 +2,13 @@
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { UsedNetwork } from '../../cluster/network-choice.ts';
+import { needsGuard } from '../../config/guarded-systems.ts';
 import { hasStockPorts, whyNotDirect, whyNotNamespaces } from '../../config/networks.ts';
 import { maxHosts } from '../../network/hosts/layout.ts';
 import { findNamespaceTools, NamespaceTools } from '../../processes/namespace-tools.ts';
 import { UsageError } from '../../support/errors.ts';
 import { setting } from '../../support/settings.ts';
+import { guardObstacle } from './guard/node-guard.ts';
 
 export interface LocalNetwork extends UsedNetwork {
   /** Present for namespaces. */
@@ -23,7 +25,8 @@ export async function chooseNetwork(plan: Plan): Promise<LocalNetwork> {
     throw new UsageError(`--network direct: system '${system.name}' needs proxies, because ${whyNotDirect(system)}`);
   if (name === 'direct' || name === 'proxies') return { name };
   // A crash at one point involves no link.
-  if (name === undefined && (!prefersNamespaces || nodes.length < 2 || crash !== undefined)) return { name: 'proxies' };
+  const needsNoHosts = !prefersNamespaces || nodes.length < 2 || crash !== undefined;
+  if (name === undefined && needsNoHosts && !(await needsHostAsGuard(plan))) return { name: 'proxies' };
   const unfit = nodes.length > maxHosts ? `it has more than ${maxHosts} nodes` : whyNotNamespaces(system);
   const tools = unfit === undefined ? await findNamespaceTools() : { why: unfit };
   const isUsersProgram = system.processes?.fixedPorts !== undefined;
@@ -33,6 +36,10 @@ export async function chooseNetwork(plan: Plan): Promise<LocalNetwork> {
   const remedies = [tools.remedy ?? [], `use ${setting('network', 'proxies')}`].flat().join(', or ');
   throw new UsageError(`the run needs network namespaces, but ${tools.why}; ${remedies}`);
 }
+
+/** Without the tracer, only a namespace keeps a single node from the machine's servers. */
+const needsHostAsGuard = async ({ system, nodes, crash }: Plan): Promise<boolean> =>
+  nodes.length === 1 && crash === undefined && needsGuard(system) && (await guardObstacle()) !== undefined;
 
 async function forStockPorts({ system, network, basePort }: Plan): Promise<LocalNetwork> {
   const need = `every node of '${system.name}' has the same ports, which needs network namespaces`;
