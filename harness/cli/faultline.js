@@ -4,7 +4,7 @@
 import { closeSync, existsSync } from 'node:fs';
 import module from 'node:module';
 import { isatty } from 'node:tty';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /** @param {string} path */
 const at = (path) => fileURLToPath(new URL(path, import.meta.url));
@@ -22,7 +22,7 @@ process.once('exit', () => {
 if (!existsSync(sources)) {
   if (major > 20 || (major === 20 && minor >= 19)) {
     enableCompileCache();
-    await import(at('../../dist/main.js'));
+    await load(async () => at('../../dist/main.js'));
   } else fail(`faultline needs Node 20.19 or later (this is ${process.version})`);
 } else if (major >= 24) {
   if (process.channel) {
@@ -30,9 +30,11 @@ if (!existsSync(sources)) {
     process.channel.unref();
   }
   enableCompileCache();
-  const { currentBundle } = await import('../support/clone-bundle.ts');
-  const bundle = await currentBundle();
-  await import(bundle === undefined ? sources : `${bundle}/main.js`);
+  await load(async () => {
+    const { currentBundle } = await import('../support/clone-bundle.ts');
+    const bundle = await currentBundle();
+    return bundle === undefined ? sources : `${bundle}/main.js`;
+  });
 } else if (!existsSync(pinned)) {
   fail(`a clone of faultline needs Node 24 (this is ${process.version}): run npm ci in its directory first`);
 } else {
@@ -48,6 +50,18 @@ if (!existsSync(sources)) {
   child.on('exit', (code, signal) => {
     process.exitCode = code ?? (signal === null ? 3 : 128);
   });
+}
+
+/**
+ * Node's own exit code for a failed import is 1, which means a violation.
+ * @param {() => Promise<string>} pathOfProgram
+ */
+async function load(pathOfProgram) {
+  try {
+    await import(pathToFileURL(await pathOfProgram()).href);
+  } catch (error) {
+    fail(`faultline cannot be loaded; install it again: ${error instanceof Error ? error.message : error}`);
+  }
 }
 
 /** Compilation takes half the time of a short command. Node 20 has no compile cache. */
