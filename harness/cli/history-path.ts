@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { latestIn } from '../store/latest.ts';
 import { files, latest } from '../store/names.ts';
 import { kindOf } from '../store/stored-directory.ts';
 import { UsageError } from '../support/errors.ts';
@@ -31,7 +32,7 @@ export function historyPath(argument: string, store: string): string {
 
 /** @throws UsageError for races */
 export function inStoreOrAsGiven(argument: string, store: string): string {
-  const inStore = join(store, argument);
+  const inStore = argument === latest ? latestIn(store) : join(store, argument);
   const path = !existsSync(argument) && existsSync(inStore) ? inStore : argument;
   if (kindOf(path) !== 'races') return path;
   const command = (name: string): string => shellCommand(['faultline', name, path]);

@@ -10,6 +10,7 @@ import { endingWithRun } from '../schedule/early-stop.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { readSchedule } from '../schedule/schedule-file.ts';
 import { withSpeed } from '../schedule/with-speed.ts';
+import { inStore } from '../store/latest.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { readViolationRecord } from '../store/violation-record.ts';
@@ -40,7 +41,7 @@ async function recordedSchedule(given: string, args: Args): Promise<Schedule> {
     const { environment } = seeded.request;
     return { ...seeded, request: { ...seeded.request, environment: text(args, 'environment') ?? environment } };
   }
-  const path = [resolve(given), resolve(requiredText(args, 'store'), given)].find((path) => existsSync(path));
+  const path = [resolve(given), inStore(requiredText(args, 'store'), given)].find((path) => existsSync(path));
   if (path === undefined) throw new UsageError(`'${given}' is not a run, a schedule or a seed`);
   const file = statSync(path).isDirectory() ? join(path, files.schedule) : path;
   if (!existsSync(file)) throw new UsageError(`the run at '${given}' cannot be replayed: it has no ${files.schedule}`);

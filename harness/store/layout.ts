@@ -1,9 +1,10 @@
-import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { walkIn } from '../../nemesis/fault-list.ts';
 import { withoutSecretOptions } from '../config/secret-options.ts';
 import { type Schedule, serialiseSchedule } from '../schedule/schedule.ts';
-import { temporaryBeside, writeFileAtomic } from './atomic-file.ts';
+import { writeFileAtomic } from './atomic-file.ts';
+import { replaceLink } from './latest.ts';
 import { compactTime, fileName, files, latest } from './names.ts';
 import {
   parseRunRecord,
@@ -73,17 +74,3 @@ export async function readRecord<T>(path: string, parse: (text: string) => ReadR
 
 const groupName = (run: RunName): string =>
   [run.system, run.workload, walkIn(run.nemesis) ?? run.nemesis].map(fileName).join('-');
-
-/**
- * Never throws. The link is only a convenience, so a file system without symlinks, or a user's directory with the same
- * name, must not fail the run.
- */
-export async function replaceLink(link: string, target: string): Promise<void> {
-  const temporary = temporaryBeside(link);
-  try {
-    await symlink(target, temporary, 'dir');
-    await rename(temporary, link);
-  } catch {
-    await rm(temporary, { force: true }).catch(() => undefined);
-  }
-}

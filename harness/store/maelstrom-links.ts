@@ -10,7 +10,7 @@
 import { existsSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { mkdir, symlink } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import { replaceLink } from './layout.ts';
+import { replaceLink } from './latest.ts';
 import { compactTime, fileName, latest } from './names.ts';
 import type { RunRecord } from './run-record.ts';
 

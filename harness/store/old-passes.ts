@@ -1,6 +1,18 @@
-import { lstatSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { files, maelstromFiles } from './names.ts';
+import { latestIn } from './latest.ts';
+import { maelstromFiles } from './names.ts';
+import { contents, isOwnFile } from './own-files.ts';
 import { readHead } from './record-heads.ts';
 
 /** A passing run that may be deleted. */
@@ -14,36 +26,6 @@ export interface OldPass {
 
 /** Matches the run directory names that `layout.ts` creates. Other directories are never touched. */
 const runName = /^\d{8}T\d{6}\.\d{3}Z-\d+(-\d+)?$/;
-
-const runFiles: readonly string[] = [
-  files.run,
-  files.history,
-  files.verdict,
-  files.schedule,
-  files.observations,
-  files.report,
-  files.messages,
-  ...Object.values(maelstromFiles),
-];
-/** Logs of nodes, client processes and their supervisor, and temporary files left by a killed run. */
-const auxiliaryFile = /^((n|c)\d+|keeper)\.log$|^\..*\.tmp$/;
-
-/** The record does not list the nodes, whose logs are named by role. A log that was written later is the user's. */
-function isOwnFile(name: string, directory: string, { verdictFile, ownFiles }: Contents): boolean {
-  if (ownFiles.includes(name) || auxiliaryFile.test(name)) return true;
-  const writtenMs = (file: string): number => lstatSync(join(directory, file)).mtimeMs;
-  return /(\d|-keeper)\.log$/.test(name) && writtenMs(name) <= writtenMs(verdictFile);
-}
-
-interface Contents {
-  readonly verdictFile: string;
-  readonly ownFiles: readonly string[];
-}
-
-const contents = {
-  run: { verdictFile: files.verdict, ownFiles: runFiles },
-  races: { verdictFile: files.races, ownFiles: [files.races, files.report] },
-};
 
 /** A run writes its report after its verdict, so a run with a more recent verdict may still be writing. */
 const reportWithinMs = 60_000;
@@ -88,7 +70,12 @@ export function removeRuns(store: string, runs: readonly Pick<OldPass, 'director
   finishRemoving(store);
 }
 
-export const finishRemoving = (store: string): void => rmSync(trashDirectory(store), { recursive: true, force: true });
+export function finishRemoving(store: string): void {
+  const trash = trashDirectory(store);
+  if (!existsSync(join(trash, 'runs'))) return;
+  rmSync(join(trash, 'runs'), { recursive: true, force: true });
+  if (readdirSync(trash).length === 0) rmdirSync(trash);
+}
 
 /** Does not follow symlinks. */
 const directoriesIn = (path: string): string[] =>
@@ -98,7 +85,7 @@ const directoriesIn = (path: string): string[] =>
 
 function latestOf(path: string): string[] {
   try {
-    return [realpathSync(join(path, 'latest'))];
+    return [realpathSync(latestIn(path))];
   } catch {
     return [];
   }

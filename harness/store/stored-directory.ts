@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { StoredHead } from './head.ts';
+import { inStore } from './latest.ts';
 import { files } from './names.ts';
 import { unfinishedRaces } from './race-head.ts';
 
@@ -16,7 +17,7 @@ export function kindOf(directory: string): StoredKind | undefined {
 
 /** Takes a directory or its `races.json`, as a path or relative to the store, such as `latest`. */
 export function findStored(given: string, store: string): { kind: StoredKind; directory: string } | undefined {
-  for (const path of [resolve(given), resolve(store, given)]) {
+  for (const path of [resolve(given), inStore(store, given)]) {
     if (basename(path) === files.races && existsSync(path)) return { kind: 'races', directory: dirname(path) };
     const kind = kindOf(path);
     if (kind !== undefined) return { kind, directory: path };

@@ -5,7 +5,7 @@ import Tinypool from 'tinypool';
 import { configPath } from '../../config/in-use.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { replayCommand } from '../../run/stored-run.ts';
-import { latest } from '../../store/names.ts';
+import { latestIn } from '../../store/latest.ts';
 import { removeRuns } from '../../store/old-passes.ts';
 import { type ScheduleSize, shrinkFailure } from '../simulate/shrink-failure.ts';
 import { threadOptions } from '../simulate/simulators.ts';
@@ -69,8 +69,8 @@ export function removeExample(store: string, run: string): void {
   const parent = join(store, dirname(run));
   const unlink = (link: string, target: string) => () => readlinkSync(link) === target && rmSync(link);
   for (const step of [
-    unlink(join(store, latest), run),
-    unlink(join(parent, latest), basename(run)),
+    unlink(latestIn(store), run),
+    unlink(latestIn(parent), basename(run)),
     () => removeRuns(store, [{ directory }]),
     () => rmdirSync(parent),
   ]) {

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, readlink, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import fc from 'fast-check';
@@ -13,6 +13,9 @@ import {
   writeVerdictRecord,
 } from '../../../harness/store/layout.ts';
 import { fileName, files } from '../../../harness/store/names.ts';
+import { finishRemoving } from '../../../harness/store/old-passes.ts';
+import { prunePass } from '../../../harness/store/prune-pass.ts';
+import { findStored } from '../../../harness/store/stored-directory.ts';
 import { sampleRun, sampleVerdict } from './sample-run.ts';
 
 let store: string;
@@ -74,6 +77,37 @@ describe('latest', () => {
     await markLatest(store, await createRunDirectory(store, name));
     expect(await readdir(join(store, 'latest'))).toEqual(['mine']);
     expect((await readdir(store)).filter((entry) => entry.endsWith('.tmp'))).toEqual([]);
+  });
+});
+
+describe("a user's store folder", () => {
+  test.each([
+    ['file', (path: string) => writeFile(path, 'mine')],
+    ['link', (path: string) => symlink('v2', path)],
+  ])('keeps its %s named latest, and latest still names the run', async (_, create) => {
+    await writeFile(join(store, 'v2'), 'mine');
+    await create(join(store, 'latest'));
+    for (const seed of [1, 2]) {
+      const run = await createRunDirectory(store, { ...name, seed });
+      await writeRunRecord(run, sampleRun());
+      await markLatest(store, run);
+      expect(await realpath(findStored('latest', store)!.directory)).toBe(await realpath(run));
+    }
+    expect(await readFile(join(store, 'latest'), 'utf8')).toBe('mine');
+  });
+
+  test('keeps its files when a pass is pruned', async () => {
+    const run = await createRunDirectory(store, name);
+    await mkdir(join(run, 'charts'));
+    await mkdir(join(store, '.pruned'));
+    for (const file of ['n1.log', files.history, files.report, 'notes.txt', '../../.pruned/mine'])
+      await writeFile(join(run, file), '');
+    await writeRunRecord(run, sampleRun());
+    await writeVerdictRecord(run, sampleVerdict());
+    await prunePass(run);
+    expect((await readdir(run)).sort()).toEqual(['charts', 'notes.txt', files.run, files.verdict]);
+    finishRemoving(store);
+    expect(await readdir(join(store, '.pruned'))).toEqual(['mine']);
   });
 });
 
