@@ -26,7 +26,8 @@ export class Budget {
   }
 
   checkDeadline(): void {
-    if (this.limits.now() > this.deadlineMs) throw new LimitExceeded(`out of time after ${this.limits.timeMs} ms`);
+    if (this.limits.now() > this.deadlineMs)
+      throw new LimitExceeded(`out of time after ${Math.round(this.limits.timeMs)} ms`);
   }
 
   /** Call before allocating tables of this size. */

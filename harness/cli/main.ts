@@ -125,6 +125,7 @@ function reportError(error: unknown): number {
   const refusal = describeDiskError(error);
   if (refusal !== undefined) return printError(refusal, exitCodes.error);
   const { code, path } = (error ?? {}) as NodeJS.ErrnoException;
+  if (code === 'EMFILE') return printError("too many open files; raise 'ulimit -n'", exitCodes.error);
   if (code === 'EACCES' && path !== undefined) return printError(`permission denied (${path})`, exitCodes.error);
   // An unexpected error: a maintainer needs the stack trace.
   return printError(error instanceof Error ? (error.stack ?? message) : message, exitCodes.error);

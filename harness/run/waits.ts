@@ -24,7 +24,7 @@ export class Waits {
   readonly #open = new Set<OpenWait>();
 
   readonly #onBlocking: (() => void) | undefined;
-  #blocking: OpenWait | undefined;
+  #isBlocking = false;
 
   constructor(nowMs: () => number, onBlocking?: () => void) {
     this.#nowMs = nowMs;
@@ -32,18 +32,23 @@ export class Waits {
   }
 
   get isBlocking(): boolean {
-    return this.#blocking !== undefined;
+    return this.#isBlocking;
   }
 
-  /** For work during which no timer runs, so that it is announced at once. It lasts until the next wait. */
-  block(what: string, limitMs: number): void {
-    this.#blocking = { what, beganMs: -Infinity, leftMs: () => limitMs };
+  /**
+   * For work during which no timer runs. Until the next wait, the process counts as blocking. Like any other wait, it is
+   * shown only if the work is slow, and then lets the timers run.
+   */
+  block(what: string, limitMs: number): Disposable {
+    const wait = this.begin(what, limitMs);
+    this.#isBlocking = true;
     this.#onBlocking?.();
+    return wait;
   }
 
   /** The wait lasts until the result is disposed. `limit` is its length, or returns the time that is left. */
   begin(what: string, limit: number | (() => number)): Disposable {
-    this.#blocking = undefined;
+    this.#isBlocking = false;
     const beganMs = this.#nowMs();
     const leftMs = typeof limit === 'number' ? () => beganMs + limit - this.#nowMs() : limit;
     const wait = { what, beganMs, leftMs };
@@ -53,7 +58,7 @@ export class Waits {
 
   /** The latest of the slow ones, which is usually the most specific. */
   get current(): Wait | undefined {
-    const wait = this.#blocking ?? [...this.#open].findLast(({ beganMs }) => this.#nowMs() - beganMs >= minShownMs);
+    const wait = [...this.#open].findLast(({ beganMs }) => this.#nowMs() - beganMs >= minShownMs);
     return wait && { what: wait.what, leftMs: Math.max(0, wait.leftMs()) };
   }
 }

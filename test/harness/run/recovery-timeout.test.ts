@@ -64,3 +64,18 @@ test('the progress line names the latest wait that has become slow', () => {
   inner[Symbol.dispose]();
   expect(waits.current?.what).toBe('the load');
 });
+
+test('a blocking wait is announced at once, but shown only while it is slow', () => {
+  let nowMs = 0;
+  const announced: unknown[] = [];
+  const waits: Waits = new Waits(
+    () => nowMs,
+    () => announced.push([waits.isBlocking, waits.current]),
+  );
+  const check = waits.block('the checkers', 60_000);
+  expect(announced).toEqual([[true, undefined]]);
+  nowMs = 3000;
+  expect(describeWait(waits.current!)).toBe('waiting for the checkers, up to 57 s more');
+  check[Symbol.dispose]();
+  expect([waits.isBlocking, waits.current]).toEqual([true, undefined]);
+});
