@@ -14,7 +14,7 @@ import { retryStalled, StalledSimulation } from '../simulator/core/stalled.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { incidentIn, writeObservations } from '../store/observations.ts';
-import { describeDiskError } from '../support/disk-errors.ts';
+import { describeDiskErrorOfRun, hasNoSpace } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';
 import { monotonicMs, now, watchLoopLag } from '../support/host.ts';
@@ -128,10 +128,10 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   // The process of a campaign's run is started as `faultline run`.
   const parent = work.campaign !== undefined && { command: at === undefined ? 'campaign' : 'crash' };
   using _ = adviseFor({ system, workload, ...parent });
-  const directory = await newDirectory(work.store, work.plan).catch(rethrowStoreError);
+  const directory = await newDirectory(work.store, work.plan).catch(rethrowDiskError(work.store));
   let outcome: Outcome;
   try {
-    outcome = await untilLastAttempt(directory, work).catch(rethrowStoreError);
+    outcome = await untilLastAttempt(directory, work).catch(rethrowDiskError(work.store));
   } catch (error) {
     // Remove the directory of a run that failed before recording anything. Keep that of a run that failed later,
     // and one with a log that the message names.
@@ -172,22 +172,21 @@ async function finish(work: StoredRunOptions, directory: string, outcome: Outcom
     const reportPath = work.isProvisional ? undefined : await publish(work.store, directory);
     return { ...outcome, directory, reportPath };
   } catch (error) {
-    const infrastructureError = outcome.infrastructureError ?? storeErrorMessage(error);
+    const infrastructureError = outcome.infrastructureError ?? describeDiskErrorOfRun(error, work.store);
     if (infrastructureError === undefined) throw error;
     return { ...outcome, directory, reportPath: undefined, infrastructureError };
   }
 }
 
-function storeErrorMessage(error: unknown): string | undefined {
-  const diskError = describeDiskError(error);
-  return diskError && `store: ${diskError}`;
-}
-
 /** @throws EnvironmentError for a disk error, and any other error unchanged. */
-function rethrowStoreError(error: unknown): never {
-  const infrastructureError = storeErrorMessage(error);
-  throw infrastructureError === undefined ? error : new EnvironmentError(infrastructureError);
-}
+const rethrowDiskError =
+  (store: string) =>
+  (error: unknown): never => {
+    // A process that cannot write its log fails without a message.
+    const isFull = error instanceof EnvironmentError && hasNoSpace(store);
+    const message = isFull ? `store: no space left on the disk (${store})` : describeDiskErrorOfRun(error, store);
+    throw message === undefined ? error : new EnvironmentError(message);
+  };
 
 const newDirectory = (store: string, { system, workload, nemesis, seed }: RunPlan): Promise<string> =>
   createRunDirectory(store, { system: system.name, workload: workload.name, nemesis, seed, startedAt: now() });
@@ -199,7 +198,7 @@ async function inDirectory(directory: string, given: Attempt): Promise<Outcome> 
   for (const name of await readdir(directory)) removeTree(join(directory, name));
   const full = new AbortController();
   const history = new HistoryFile(join(directory, files.history), (error) =>
-    full.abort(storeErrorMessage(error) ?? `store: ${String(error)}`),
+    full.abort(describeDiskErrorOfRun(error, given.store) ?? `store: ${String(error)}`),
   );
   const work = { ...given, signal: AbortSignal.any([given.signal, full.signal]) };
   const outcome = await runWithWatch(directory, work, history).catch((error: unknown) => {
@@ -304,7 +303,7 @@ async function execute(
   const { state } = unchecked;
   const notes = [...unchecked.observations.notes, ...[...given, ...programs.warnings].map((text) => ({ text }))];
   const observations = { ...unchecked.observations, notes };
-  waits?.block('the checkers', checkLimits.timeMs);
+  using _ = waits?.block('the checkers', checkLimits.timeMs);
   const outcome = await checkInterruptibly(() => outcomeOf({ ...unchecked, observations }), signal);
   try {
     if (outcome.verdict.verdict === 'violation')
@@ -314,7 +313,7 @@ async function execute(
     return schedule === undefined ? { ...outcome, confirmation: confirmationOf(unchecked, outcome) } : outcome;
   } catch (error) {
     // A full disk must not hide the verdict.
-    const infrastructureError = outcome.infrastructureError ?? storeErrorMessage(error);
+    const infrastructureError = outcome.infrastructureError ?? describeDiskErrorOfRun(error, store);
     if (infrastructureError === undefined) throw error;
     return { ...outcome, infrastructureError };
   }
