@@ -131,8 +131,9 @@ export class Checkpoint {
     if (this.#state !== 'new' || ownMs >= firstWriteAfterMs) this.save();
   }
 
-  /** Returns false if the store cannot be written. The command continues without a checkpoint then. */
+  /** Returns false if there is no checkpoint, because the store cannot be written. The command continues then. */
   save(): boolean {
+    const wasStored = this.#state === 'stored';
     try {
       if (this.#state === 'new') {
         const { id, startedAt, choices } = this;
@@ -143,8 +144,13 @@ export class Checkpoint {
         appendFileSync(this.#path, text);
       } else if (this.#state === 'stored') appendToExisting(this.#path, this.#stateLine() + this.#unwritten);
     } catch (error) {
-      this.#state = 'failed';
-      this.#options.onUnwritable(describeDiskError(error) ?? (error as Error).message);
+      const diskError = describeDiskError(error);
+      // The earlier results remain valid. The next write ends the torn line, and repeats the state of the code.
+      if (wasStored && diskError !== undefined) this.#savedRevision = undefined;
+      else {
+        this.#state = 'failed';
+        this.#options.onUnwritable(diskError ?? (error as Error).message);
+      }
     }
     this.#unwritten = '';
     return this.#state === 'stored';

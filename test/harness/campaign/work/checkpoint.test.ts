@@ -1,4 +1,13 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
@@ -77,4 +86,20 @@ test('a store that cannot be written is reported once', () => {
   const checkpoint = new Checkpoint(options);
   expect([checkpoint.save(), checkpoint.save()]).toEqual([false, false]);
   expect(notes).toEqual([expect.stringContaining('.resume')]);
+});
+
+test.runIf(existsSync('/dev/full'))('a full disk costs only the results that it rejects', async () => {
+  const options = optionsIn('full');
+  const checkpoint = new Checkpoint(options);
+  checkpoint.add('u1', 1);
+  checkpoint.save();
+  const directory = join(options.store, '.resume');
+  const path = join(directory, readdirSync(directory)[0]!);
+  renameSync(path, join(folder.path, 'saved'));
+  symlinkSync('/dev/full', path);
+  checkpoint.add('u2', 2);
+  expect(checkpoint.save()).toBe(true);
+  renameSync(join(folder.path, 'saved'), path);
+  checkpoint.add('u3', 3);
+  expect([...(await Checkpoint.resume(options))!.earlier.keys()]).toEqual(['u1', 'u3']);
 });
