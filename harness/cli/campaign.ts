@@ -239,7 +239,8 @@ export const campaign: Command = {
       record = await investigateSuspects(record, { store, ...local, signal: interrupt.signal, notify: logToStderr });
     if (record !== written) await writeCampaignRecord(store, record);
     let done = await finishCampaign(store, record);
-    endExecution(checkpoint, executor, interrupt.signal.aborted);
+    const isUnsaved = (infrastructureError ?? done.pageError) !== undefined;
+    endExecution(checkpoint, executor, interrupt.signal.aborted || isUnsaved);
     if (shrinkMs !== undefined && infrastructureError === undefined) {
       const onResult = (result: object, original: string): void => {
         if (json) process.stdout.write(`${printable(JSON.stringify({ original, ...result }))}\n`);

@@ -84,7 +84,7 @@ export const crash: Command = {
         ? `${printable(JSON.stringify({ ...result, page: done.page }))}\n`
         : formatCampaign(done, { colour: wantsColour(process.stdout) }),
     );
-    endExecution(checkpoint, executor, signal.aborted);
+    endExecution(checkpoint, executor, signal.aborted || (infrastructureError ?? done.pageError) !== undefined);
     const ciOutcome = await ci.report(resultsOf(done), 'case');
     interrupt.done();
     return exitCodes[mostSevere([result.verdict, ciOutcome, infrastructureError === undefined ? 'pass' : 'error'])];

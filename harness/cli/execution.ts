@@ -4,12 +4,14 @@ import type { Argv } from 'yargs';
 import { Checkpoint, type CheckpointOptions } from '../campaign/work/checkpoint.ts';
 import type { CodeWatch } from '../campaign/work/code-watch.ts';
 import { commandCode } from '../campaign/work/command-code.ts';
+import { watchingDisk } from '../campaign/work/disk-watch.ts';
 import { LocalExecutor, type LocalExecutorOptions } from '../campaign/work/local-executor.ts';
 import { resumingExecutor } from '../campaign/work/resuming-executor.ts';
 import type { Executor, MachineFailure } from '../campaign/work/unit.ts';
 import { watchingLocally, watchingQueue } from '../campaign/work/watching-executor.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
+import { interruptAll } from '../support/interrupt.ts';
 import { oneLine } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
 import { type Args, flag, logToStderr, requiredText, text, warn } from './command.ts';
@@ -74,13 +76,21 @@ export async function selectedExecutor(
   return watchingQueue(queue, watch, logToStderr);
 }
 
+/** A disk error interrupts the command, which therefore keeps its checkpoint. */
 export async function openResumable(
   args: Args,
   checkpoint: Checkpoint,
   local: Omit<LocalExecutorOptions, 'store'>,
   signal: AbortSignal,
 ): Promise<Executor> {
-  const executor = await selectedExecutor(args, checkpoint.id, local, signal, checkpoint.code.watch);
+  const selected = await selectedExecutor(args, checkpoint.id, local, signal, checkpoint.code.watch);
+  const executor = watchingDisk(selected, resolve(requiredText(args, 'store')), (why) => {
+    if (!signal.aborted)
+      logToStderr(
+        oneLine(`faultline: ${why}; starting no more runs. Free some space or repair the disk, then use --resume`),
+      );
+    interruptAll('stopped by a disk error');
+  });
   // A submitter that is killed finds its jobs again by this id.
   if (queueUrl(args) !== undefined) checkpoint.save();
   return resumingExecutor(executor, checkpoint);

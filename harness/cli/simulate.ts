@@ -16,6 +16,7 @@ import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { threadProgramFor } from '../campaign/work/local-executor.ts';
 import type { Executor } from '../campaign/work/unit.ts';
 import { defaults, plan, type RunRequest } from '../run/plan.ts';
+import { describeDiskError, namesDiskError } from '../support/disk-errors.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { counted } from '../support/format.ts';
@@ -111,6 +112,11 @@ export const simulate: Command = {
     const { startedAt } = checkpoint;
     const jobs = Math.min(threadsOf(args), to - from + 1);
     await using executor = await openResumable(args, checkpoint, { jobs, simulators }, interrupt.signal);
+    let isUnsaved = false;
+    const onError = (error: unknown): void => {
+      isUnsaved ||= error instanceof Error && namesDiskError(describeDiskError(error) ?? error.message);
+      logError(error);
+    };
     const { reports, summary, shrunk } = await sweep({
       requestOf,
       from,
@@ -124,14 +130,13 @@ export const simulate: Command = {
       shrinkRuns,
       store,
       signal: interrupt.signal,
-      onError: logError,
+      onError,
       onReport: progress(json, from, to, queueUrl(args) === undefined ? undefined : executor),
       ...(!json && {
         notify: logToStderr,
         onSummary: (summary) => process.stdout.write(printable(formatSeedsSummary(summary))),
       }),
     });
-    endExecution(checkpoint, executor, interrupt.signal.aborted);
     const { machineFailures } = executor;
     const extras = { ...(shrunk && { shrunk }), ...(machineFailures.length > 0 && { machineFailures }) };
     if (json) process.stdout.write(`${printable(JSON.stringify({ ...summary, ...extras }))}\n`);
@@ -147,8 +152,9 @@ export const simulate: Command = {
         requestOf,
       }).catch((error: unknown) => {
         if (summary.verdict !== 'violation') throw error;
-        logError(error);
+        onError(error);
       });
+    endExecution(checkpoint, executor, interrupt.signal.aborted || isUnsaved);
     const ciOutcome = await ci.report(resultsOfSeeds(seeds), 'simulation');
     interrupt.done();
     return exitCodes[mostSevere([summary.verdict, ciOutcome])];

@@ -1,0 +1,29 @@
+import { tmpdir } from 'node:os';
+import { expect, test } from 'vitest';
+import { watchingDisk } from '../../../../harness/campaign/work/disk-watch.ts';
+import type { Executor, RunUnit } from '../../../../harness/campaign/work/unit.ts';
+import { describeDiskErrorOfRun } from '../../../../harness/support/disk-errors.ts';
+
+const full = 'store: no space left on the disk';
+
+test.each([
+  [full, [], true],
+  ['n1 exited: write failed: No space left on device', [], false],
+  [`no result: ${full}`, [{ unit: 'seed 1', worker: 'w1', why: full, isFinal: true }], false],
+])('the error "%s" with the machine failures %j stops the command: %s', async (why, machineFailures, stops) => {
+  const inner = { machineFailures, run: async () => ({ result: { kind: 'error', why } }) } as unknown as Executor;
+  const reported: string[] = [];
+  const executor = watchingDisk(inner, tmpdir(), (message) => reported.push(message));
+  await executor.run({} as RunUnit, new AbortController().signal);
+  expect(reported).toEqual(stops ? [why] : []);
+});
+
+test.each([
+  [`${tmpdir()}/store/a/run.json`, /^store: the file system is read-only/],
+  [undefined, /^store: /],
+  [`${tmpdir()}/store-2`, /^TMPDIR: the file system is read-only/],
+  ['/home/me/.cache/faultline', /^the file system is read-only \(\/home/],
+])('a disk error at %s names its directory', (path, message) => {
+  const error = Object.assign(new Error('EROFS'), { code: 'EROFS', path });
+  expect(describeDiskErrorOfRun(error, `${tmpdir()}/store`)).toMatch(message);
+});
