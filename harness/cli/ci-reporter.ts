@@ -1,16 +1,12 @@
-import { appendFileSync, existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { appendFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { appendFileSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import { junitOf } from '../campaign/ci/junit.ts';
 import { markdownOf } from '../campaign/ci/markdown.ts';
 import { type CiResults, tally } from '../campaign/ci/results.ts';
 import { WorkflowCommands } from '../campaign/ci/workflow-commands.ts';
-import { temporaryBeside, writeFileAtomic } from '../store/atomic-file.ts';
-import { UsageError } from '../support/errors.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
-import { makeWritable } from '../support/host.ts';
-import { type Args, logToStderr, text } from './command.ts';
+import { type Args, logToStderr } from './command.ts';
+import { OutputFile } from './output-file.ts';
 
 export const ciOptions = (argv: Argv): Argv =>
   argv
@@ -25,17 +21,17 @@ const maxSummaryBytes = 1024 * 1024;
 
 /** Writes results for CI: the requested JUnit and Markdown files, and annotations when running in GitHub Actions. */
 export class CiReporter {
-  readonly #junit: string | undefined;
-  readonly #summary: string | undefined;
-  /** False if the summary path came from the environment instead of `--summary`. */
-  readonly #isAsked: boolean;
+  readonly #junit: OutputFile | undefined;
+  readonly #summary: OutputFile | undefined;
+  /** The file that GitHub Actions provides, unless `--summary` is given. */
+  readonly #jobSummary: string | undefined;
   readonly #commands: WorkflowCommands | undefined;
 
   /** @throws UsageError if a file is not writable, before any work is done. */
   constructor(args: Args, environment = process.env) {
-    this.#junit = writable(text(args, 'junit'), '--junit');
-    this.#summary = writable(text(args, 'summary'), '--summary') ?? (environment.GITHUB_STEP_SUMMARY || undefined);
-    this.#isAsked = text(args, 'summary') !== undefined;
+    this.#junit = OutputFile.of(args, 'junit', 'junit');
+    this.#summary = OutputFile.of(args, 'summary', 'summary');
+    this.#jobSummary = (this.#summary === undefined && environment.GITHUB_STEP_SUMMARY) || undefined;
     // Use stderr because scripts parse stdout. Write to it directly because the usual helper escapes workflow commands.
     if (environment.GITHUB_ACTIONS === 'true')
       this.#commands = new WorkflowCommands((line) => void process.stderr.write(`${line}\n`));
@@ -57,42 +53,22 @@ export class CiReporter {
     };
     const junit = this.#junit;
     const summary = this.#summary;
-    if (junit !== undefined) await attempt(() => write(junit, junitOf(results)));
-    if (summary !== undefined) await attempt(() => addSummary(summary, results, noun), this.#isAsked);
+    const jobSummary = this.#jobSummary;
+    if (junit !== undefined) await attempt(() => junit.write(junitOf(results)));
+    if (summary !== undefined) await attempt(() => summary.write(summaryFor(summary.path, results, noun)));
+    if (jobSummary !== undefined)
+      await attempt(() => appendFileSync(jobSummary, summaryFor(jobSummary, results, noun)), false);
     await this.#commands?.annotate(results);
     return outcomeKind;
   }
 }
 
-function writable(path: string | undefined, option: string): string | undefined {
-  if (path === undefined) return undefined;
-  if (existsSync(path) && statSync(path).isDirectory())
-    throw new UsageError(`${option}: expected a file, but '${path}' is a directory`);
-  try {
-    if (isDevice(path)) return path;
-    makeWritable(dirname(path));
-    const probe = temporaryBeside(path);
-    writeFileSync(probe, '');
-    rmSync(probe);
-    return path;
-  } catch (error) {
-    throw new UsageError(`${option}: cannot write '${path}': ${(error as Error).message}`, { cause: error });
-  }
-}
-
-/** True for `/dev/stdout`, a pipe or anything else that must not be replaced by a regular file. */
-const isDevice = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === false;
-
-const write = (path: string, text: string): Promise<void> =>
-  isDevice(path) ? appendFile(path, text) : writeFileAtomic(path, text);
-
-/** Appends, because other commands in the same step may have written to the file. */
-function addSummary(path: string, results: CiResults, noun: string): void {
+/** Other commands in the same step may have used some of the space. */
+function summaryFor(path: string, results: CiResults, noun: string): string {
   const usedBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const outcome = tally(
     results.cases.map(({ verdict }) => verdict),
     noun,
   );
-  const markdown = markdownOf(results, outcome, maxSummaryBytes - usedBytes);
-  if (markdown !== undefined) appendFileSync(path, markdown);
+  return markdownOf(results, outcome, maxSummaryBytes - usedBytes) ?? '';
 }

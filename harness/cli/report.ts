@@ -10,6 +10,7 @@ import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, requiredText } from './command.ts';
+import { requireOwnPage } from './output-file.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline report RUN`: regenerates a run's HTML report from its files. */
@@ -20,6 +21,9 @@ export const report: Command = {
       .option('open', { type: 'boolean', describe: 'open the report in the browser' }),
   async run(args) {
     const directory = reportDirectory(requiredText(args, 'run'), requiredText(args, 'store'));
+    // Any folder with a history counts as a run, but only one with a record is faultline's.
+    if (![files.run, files.races].some((name) => existsSync(join(directory, name))))
+      requireOwnPage(join(directory, files.report));
     let failure: string | undefined;
     const path = await writeReport(directory, (message) => {
       failure = message;

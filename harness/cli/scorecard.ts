@@ -1,4 +1,3 @@
-import { writeFile } from 'node:fs/promises';
 import type { Argv } from 'yargs';
 import { systems } from '../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
@@ -21,6 +20,7 @@ import { blindOptions, blindPlans, scoreBlind } from './blind-scorecard.ts';
 import { commandCatching } from './bugs.ts';
 import { type Args, type Command, flag, logToStderr, requiredNumber, requiredText, text, texts } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
+import { OutputFile } from './output-file.ts';
 import { requestTimeoutOption } from './run-options.ts';
 import { threadsOf } from './simulate.ts';
 import { storeOption } from './store-option.ts';
@@ -60,6 +60,7 @@ export const scorecard: Command = {
     const json = flag(args, 'json');
     const seedLimits = limits(args);
     const plans = blindPlans(args);
+    const page = OutputFile.of(args, 'page', 'page');
     if (queueUrl(args) === undefined) await environmentNamed(environment).prepare?.({ system }, logToStderr);
     const interrupt = onInterrupt();
     const { signal } = interrupt;
@@ -100,13 +101,11 @@ export const scorecard: Command = {
       if (json) process.stdout.write(`${JSON.stringify(score)}\n`);
       else process.stderr.write(`[${scores.length}/${bugs.length}] ${cells(score).join('  ')}\n`);
     }
-    endExecution(checkpoint, executor, signal.aborted);
     interrupt.done();
     if (!json) process.stdout.write(`\n${scorecardTable(scores, { colour: wantsColour(process.stdout) })}`);
-    const page = text(args, 'page');
     const commandOf = (bug: PlantedBug): string => commandCatching(system.name, bug, workload, requestTimeout);
-    if (page !== undefined)
-      await writeFile(page, scorecardPage({ system: system.name, environment, scores, bugs, commandOf }));
+    await page?.write(scorecardPage({ system: system.name, environment, scores, bugs, commandOf }));
+    endExecution(checkpoint, executor, signal.aborted);
     if (isIncomplete()) return exitCodes.undecided;
     return scores.some(isGap) ? exitCodes.violation : exitCodes.pass;
   },

@@ -57,16 +57,7 @@ export async function reportPage(directory: string): Promise<string> {
   return html({ ...report, problems }, bundle, messages);
 }
 
-export interface HistoryReport {
-  readonly history: History;
-  /** The page title: the history's file name. */
-  readonly title: string;
-  readonly verdict: VerdictRecord;
-  /** The file to write. */
-  readonly to: string;
-}
-
-/** Writes the report of an imported history. */
-export async function writeHistoryReport({ history, title, verdict, to }: HistoryReport): Promise<void> {
-  await writeFileAtomic(to, html(reportOfHistory(history, title, verdict), await shippedBundle('report')));
+/** The report of an imported history, whose file name is the title. */
+export async function historyPage(history: History, title: string, verdict: VerdictRecord): Promise<string> {
+  return html(reportOfHistory(history, title, verdict), await shippedBundle('report'));
 }

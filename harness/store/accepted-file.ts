@@ -1,5 +1,5 @@
 /** The committed file with the known findings: races, and findings that `faultline keep` has written. */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isSeq, parseDocument, visit, YAMLSeq } from 'yaml';
 import { z } from 'zod';
@@ -81,7 +81,7 @@ export async function appendAccepted(path: string, added: readonly object[]): Pr
   }
   document.set('accept', entries);
   const text = document.toString({ lineWidth: 0, singleQuote: true, flowCollectionPadding: false });
-  await writeFileAtomic(path, text).catch((cause: Error) => {
+  await writeFileAtomic(existsSync(path) ? realpathSync(path) : path, text).catch((cause: Error) => {
     throw new UsageError(`${kind} ${path}: ${cause.message}`, { cause });
   });
 }

@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
 import type { Argv } from 'yargs';
 import { monotonicMs } from '../../../checkers/parallel/runtime.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
@@ -15,6 +13,7 @@ import { durationMs, sizeBytes } from '../../support/units.ts';
 import { CiReporter, ciOptions } from '../ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, requiredText, text, texts, warnIgnored } from '../command.ts';
 import { historyPath } from '../history-path.ts';
+import { OutputFile } from '../output-file.ts';
 import { storeOption } from '../store-option.ts';
 import type { FileLimits } from './budget.ts';
 import { type CheckedFile, checkFile, type FileRequest } from './check-file.ts';
@@ -62,10 +61,8 @@ async function checkFiles(args: Args): Promise<number> {
   warnIgnored(args, ['idle'], 'it applies only with --follow');
   const files = texts(args, 'file');
   const plans = await plansOf(files, args);
-  const report = text(args, 'report');
-  if (report !== undefined && files.length > 1) throw new UsageError('--report takes one file at a time');
-  if (report !== undefined && !existsSync(dirname(report)))
-    throw new UsageError(`--report: no such directory: '${dirname(report)}'`);
+  if (args.report !== undefined && files.length > 1) throw new UsageError('--report takes one file at a time');
+  const report = OutputFile.of(args, 'report', 'page');
   const ended: ExitOutcome[] = [];
   const cases: CiCase[] = [];
   const startedAt = now();
@@ -190,7 +187,9 @@ const print = (checked: CheckedFile, args: Args, diagnosis?: Diagnosis): void =>
 };
 
 function printHints({ file, verdict, history }: CheckedFile, reading: ReadSettings): void {
-  if (verdict.kind !== 'undecided' || history === undefined) return;
+  if (verdict.kind !== 'undecided') return;
+  if (verdict.why.includes('out of time')) logToStderr(`${file}: hint: to allow more time, raise --time-limit`);
+  if (history === undefined) return;
   for (const hint of hintsFor(history, reading)) logToStderr(`${file}: hint: ${hint}`);
 }
 

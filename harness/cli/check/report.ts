@@ -1,8 +1,9 @@
 import { basename } from 'node:path';
-import { writeHistoryReport } from '../../report/write-report.ts';
+import { historyPage } from '../../report/write-report.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { describeCaughtError } from '../../support/terminal.ts';
+import type { OutputFile } from '../output-file.ts';
 import type { CheckedFile } from './check-file.ts';
 import { findingsOf } from './findings.ts';
 
@@ -12,15 +13,14 @@ import { findingsOf } from './findings.ts';
  */
 export async function writeCheckReport(
   { file, verdict, results, history, checkMs }: CheckedFile,
-  to: string,
-  write = writeHistoryReport,
+  to: Pick<OutputFile, 'write'>,
 ): Promise<string | undefined> {
   if (history === undefined) return undefined;
   const why = verdict.kind === 'pass' ? '' : verdict.why;
   try {
     const findings = findingsOf(results, history);
     const record: VerdictRecord = { version: 1, verdict: verdict.kind, why, findings, vacuity: [], checkMs };
-    await write({ history, title: basename(file), verdict: record, to });
+    await to.write(await historyPage(history, basename(file), record));
     return undefined;
   } catch (error) {
     return describeDiskError(error) ?? describeCaughtError('the report could not be written', error);

@@ -1,8 +1,9 @@
+import { writeFileSync } from 'node:fs';
 import { judge } from '../../../checkers/checker.ts';
 import type { HistoryEvent, Value } from '../../../checkers/history/operation.ts';
 import { historyOf } from '../../../checkers/history/pairing.ts';
 import { isolated } from '../../../checkers/transactions/checker.ts';
-import { writeHistoryReport } from '../../../harness/report/write-report.ts';
+import { historyPage } from '../../../harness/report/write-report.ts';
 import { findingRecord } from '../../../harness/store/run-record.ts';
 import { sampleVerdict } from '../store/sample-run.ts';
 
@@ -64,6 +65,6 @@ export async function reportOfCycle(to: string): Promise<string> {
   const limits = { timeMs: 20_000, memoryBytes: 1e9, now: () => performance.now() };
   const findings = judge([isolated('list-append')], history, limits).map(findingRecord);
   const { verdict, why } = findings[0]!;
-  await writeHistoryReport({ history, title: 'cycle.jsonl', verdict: sampleVerdict({ verdict, why, findings }), to });
+  writeFileSync(to, await historyPage(history, 'cycle.jsonl', sampleVerdict({ verdict, why, findings })));
   return to;
 }

@@ -1,10 +1,11 @@
+import { writeFileSync } from 'node:fs';
 import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { writeHistoryReport, writeReport } from '../../../harness/report/write-report.ts';
+import { historyPage, writeReport } from '../../../harness/report/write-report.ts';
 import { files } from '../../../harness/store/names.ts';
 import { sampleVerdict } from '../store/sample-run.ts';
 import { noBrowser, openReport, startBrowser, turnTo } from './browser.ts';
@@ -137,7 +138,7 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
     const note = '<img src=x onerror=alert(1)>';
     const { history, report } = reportOfRequests(seatSoldTwice(note));
     const to = join(store, 'invariant.html');
-    await writeHistoryReport({ history, title: 'tickets', verdict: report.verdict!, to });
+    writeFileSync(to, await historyPage(history, 'tickets', report.verdict!));
     await open(to);
     expect(await page.locator('h1').innerText()).toBe('Invariant "no seat is sold twice" was violated');
     expect(await page.locator('.offending td').allInnerTexts()).toEqual(['3', '7', note]);
@@ -177,7 +178,7 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
     );
     const to = join(store, 'feed.html');
     const verdict = sampleVerdict({ verdict: 'violation', why: finding.why, findings: [finding] });
-    await writeHistoryReport({ history: feed.history(), title: 'feed.jsonl', verdict, to });
+    writeFileSync(to, await historyPage(feed.history(), 'feed.jsonl', verdict));
     await open(to);
     const marked = page.locator('.feed .refused');
     expect((await marked.innerText()).replaceAll(/\s+/g, ' ')).toBe(

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { appendFile, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +11,7 @@ import { loadBundle } from '../../../harness/report/bundle.ts';
 import { collectHistoryData } from '../../../harness/report/collect.ts';
 import { rowOf } from '../../../harness/report/data/operations.ts';
 import { readRunFiles, reportOfHistory } from '../../../harness/report/run-files.ts';
-import { writeHistoryReport, writeReport } from '../../../harness/report/write-report.ts';
+import { historyPage, writeReport } from '../../../harness/report/write-report.ts';
 import { files } from '../../../harness/store/names.ts';
 import { sampleVerdict } from '../store/sample-run.ts';
 import { embedded } from './embedded.ts';
@@ -121,7 +122,7 @@ describe('an interrupted run', () => {
 test('a bare history has the same page', async () => {
   const to = join(store, 'report.html');
   const history = historyOf(sampleHistory({ operations: 40, seed: 3 }).events);
-  await writeHistoryReport({ history, title: 'etcd_003.log', verdict: sampleVerdict(), to });
+  writeFileSync(to, await historyPage(history, 'etcd_003.log', sampleVerdict()));
   const report = embedded(await readFile(to, 'utf8'));
   expect(report).toMatchObject({ title: 'etcd_003.log', run: undefined, total: 40, problems: [] });
 });

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { historyOf } from '../../../checkers/history/pairing.ts';
 import { causeIn } from '../../../harness/campaign/work/child-run.ts';
 import type { CheckedFile } from '../../../harness/cli/check/check-file.ts';
 import { writeCheckReport } from '../../../harness/cli/check/report.ts';
@@ -65,10 +66,10 @@ test('reports a full disk when writing the report of a file, whatever the verdic
     file: 'a.edn',
     verdict: { kind: 'pass' },
     results: [],
-    history: {},
+    history: historyOf([]),
     checkMs: 1,
   } as unknown as CheckedFile;
-  const failing = (error: Error) => writeCheckReport(checked, 'a.html', () => Promise.reject(error));
+  const failing = (error: Error) => writeCheckReport(checked, { write: () => Promise.reject(error) });
   expect(await failing(full())).toBe('no space left on the disk');
   expect(await failing(new TypeError('a mistake of ours'))).toBe('the report could not be written: a mistake of ours');
 });

@@ -85,12 +85,12 @@ describe('output', () => {
     expect(report.verdict!.findings).toMatchObject([{ checker: 'linearizable kv', verdict: 'violation' }]);
     const [explanation] = explanationsOf(report.verdict!.findings[0]!.details, report.operations);
     expect(explanation).toMatchObject({ key: 'x', core: [{}, {}, {}] });
-    const [several, nowhere] = await Promise.all([
+    const [several, ownHistory] = await Promise.all([
       check(stale, legal, '--model', 'kv', '--report', page),
-      check(stale, '--model', 'kv', '--report', join(store.path, 'nowhere', 'stale.html')),
+      check(stale, '--model', 'kv', '--report', stale),
     ]);
     expect(several).toMatchObject({ code: 64, stderr: expect.stringContaining('one file at a time') });
-    expect(nowhere).toMatchObject({ code: 64, stderr: expect.stringContaining('no such directory') });
+    expect(ownHistory).toMatchObject({ code: 64, stdout: '', stderr: expect.stringContaining('is not a page') });
   });
 
   test('counts the keys in transactions, and prints only the verdict of an empty file', async () => {
