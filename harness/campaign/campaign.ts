@@ -101,7 +101,7 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
 
 /**
  * Runs on the user's own clusters execute one at a time, even for different systems: two names may refer to one host,
- * and copies of a Compose project share its fixed ports and named volumes.
+ * and copies of a Compose project may share ports and volumes.
  */
 export const isExclusive = (plan: JobPlan): boolean =>
   'races' in plan ? whyOneCopy(plan) !== undefined : outlivesRun(plan.environment);

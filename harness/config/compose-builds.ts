@@ -23,9 +23,8 @@ export interface Build {
   readonly dockerfile: string;
   /** The paths in the context that the Dockerfile copies, which may contain wildcards. */
   readonly sources: readonly string[];
-  readonly hasTags: boolean;
   /** The services that run the image, including the one that builds it. */
-  readonly users: readonly { readonly service: string; readonly hasPullPolicy: boolean }[];
+  readonly users: readonly string[];
   /** Whether another build of the project refers to the image by its name, as in `FROM`. */
   readonly isBase: boolean;
 }
@@ -57,14 +56,12 @@ function sourcesIn(dockerfile: string): string[] {
 export function buildsOf(services: readonly (readonly [string, BuildingService])[]): Build[] {
   const all = services.flatMap(([service, { image, build }]) => {
     if (build === undefined) return [];
-    const { context = '.', args = {}, tags = [] } = build;
+    const { context = '.', args = {} } = build;
     const dockerfile = resolve(context, build.dockerfile ?? 'Dockerfile');
     const text = build.dockerfile_inline ?? readOrEmpty(dockerfile);
     const named = [...text.matchAll(/(?:^\s*FROM\s+(?:--\S+\s+)*|--from=|^\s*ARG\s+\w+=["']?)([^\s"']+)/gim)];
     const refersTo = [...named.map(([, name]) => name!), ...Object.values(args).map(String)].map(withTag);
-    return [
-      { refersTo, build: { service, image, context, dockerfile, sources: sourcesIn(text), hasTags: tags.length > 0 } },
-    ];
+    return [{ refersTo, build: { service, image, context, dockerfile, sources: sourcesIn(text) } }];
   });
   type Entry = (typeof all)[number];
   const basesOf = ({ refersTo, build: own }: Entry): Entry[] =>
@@ -81,9 +78,7 @@ export function buildsOf(services: readonly (readonly [string, BuildingService])
     const { service, image } = entry.build;
     const runsIt = (other: BuildingService): boolean =>
       other.build === undefined && image !== undefined && withTag(other.image ?? '') === withTag(image);
-    const users = services
-      .filter(([name, other]) => name === service || runsIt(other))
-      .map(([name, other]) => ({ service: name, hasPullPolicy: other.pull_policy !== undefined }));
+    const users = services.filter(([name, other]) => name === service || runsIt(other)).map(([name]) => name);
     return { ...entry.build, users, isBase: all.some((other) => basesOf(other).includes(entry)) };
   });
 }

@@ -14,12 +14,14 @@ import type { Build } from './compose-builds.ts';
 import { type ComposeCall, findCompose, optionVariable } from './compose-command.ts';
 import { type ComposeNode, type ComposeRole, isReserved, lettersOf, rolesOf, stemOf } from './compose-roles.ts';
 import { configuredProject, containersOf, type ProjectContainer, type Service } from './compose-services.ts';
-import type { Shared } from './compose-sharing.ts';
+import { type Connection, isWithin, type ShareList } from './compose-sharing.ts';
 
-interface Definition {
+export interface Definition {
   readonly call: ComposeCall;
   readonly files: readonly string[];
+  readonly profiles: readonly string[];
   readonly builds: readonly Build[];
+  readonly share: ShareList;
 }
 
 export interface ResolvedCompose {
@@ -29,8 +31,8 @@ export interface ResolvedCompose {
   readonly call: ComposeCall | undefined;
   /** Undefined if the system names only a running project. */
   readonly definition: Definition | undefined;
-  /** The files of a running project of the same name, which the run leaves alone because they are not the system's. */
-  readonly otherFiles: readonly string[] | undefined;
+  /** Why the run leaves a running project of the same name alone. */
+  readonly whyNotJoined: string | undefined;
   /** Why the nodes may have data from before the run. Undefined for a copy that starts empty. */
   readonly olderData: string | undefined;
   /** The one-shot services that are not nodes. */
@@ -54,18 +56,29 @@ export function resolveCompose(
   const given = defined(system.compose, 'only a system with a Compose file gets here');
   const defaults = Object.fromEntries(Object.entries(system.options).map(([name, one]) => [name, one.default]));
   const call = given.file === undefined ? undefined : callOf(given, given.folder, { ...defaults, ...options });
-  const configured = call && configuredProject(call, given.profiles ?? []);
+  const { profiles = [] } = given;
+  const configured = call && configuredProject(call, profiles);
   const project = given.project ?? configured!.name;
   // Unrelated projects share a derived name if their directories do.
   const containers = containersOf(project).filter(
     ({ directory }) => given.project !== undefined || isSamePath(directory, call!.directory),
   );
-  const definition = configured && { call: call!, files: filesOf(given, given.folder), builds: configured.builds };
+  const share = (given.share ?? []).map((one) =>
+    /^[./]/.test(`${one}`) ? resolve(given.folder ?? '.', `${one}`) : one,
+  );
+  const definition = configured && {
+    call: call!,
+    files: filesOf(given, given.folder),
+    profiles,
+    builds: configured.builds,
+    share,
+  };
   const live = containers.filter(({ status }) => ['running', 'paused', 'restarting'].includes(status));
   const otherFiles = definition && otherFilesOf(live, definition.files, configured.services);
-  const isRunning = live.length > 0 && otherFiles === undefined;
-  const shared = isRunning ? [] : (configured?.shared() ?? []);
-  if (otherFiles !== undefined) requireSeparate(project, otherFiles, definition!.files, shared, live);
+  const whyNotJoined = live.length === 0 ? undefined : obstacleToJoining(given, otherFiles);
+  const isRunning = live.length > 0 && whyNotJoined === undefined;
+  const connections = isRunning ? [] : (configured?.connections(share) ?? []);
+  if (whyNotJoined !== undefined) requireSeparate(project, whyNotJoined, connections, live);
   if (!isRunning && configured === undefined)
     throw new UsageError(`the Compose project '${project}' is not running: start it, or set compose.file`);
   const all = isRunning ? asRunning(configured?.services, containers) : configured!.services;
@@ -96,12 +109,12 @@ export function resolveCompose(
   );
   const jobs = all.filter((service) => service.isOneShot && !chosen.includes(service)).map(({ name }) => name);
   const requested = given.prefixKeys === true ? 'compose.prefixKeys is set' : undefined;
-  const olderData = isRunning ? 'the project is already running' : (shared[0]?.description ?? requested);
+  const olderData = isRunning ? 'the project is already running' : (connections[0]?.description ?? requested);
   return {
     project,
     call: isRunning ? undefined : call,
     definition,
-    otherFiles,
+    whyNotJoined,
     olderData,
     jobs,
     nodes,
@@ -135,19 +148,30 @@ function otherFilesOf(
   return (declared.length > 0 ? declared : live).find(differs)?.files;
 }
 
+/** A system without `file` can only mean the running project. */
+function obstacleToJoining(
+  { file, join = file === undefined }: ComposeFields,
+  otherFiles: readonly string[] | undefined,
+): string | undefined {
+  if (!join) return 'compose.join is not set';
+  return otherFiles && `it was started from ${otherFiles.join(', ') || 'other files'}, not from compose.file`;
+}
+
 /** Two databases on one volume corrupt it, and on one network a service's name resolves to the containers of both. */
 function requireSeparate(
   project: string,
-  otherFiles: readonly string[],
-  files: readonly string[],
-  shared: readonly Shared[],
+  whyNotJoined: string,
+  connections: readonly Connection[],
   live: readonly ProjectContainer[],
 ): void {
-  const clash = shared.find(({ source }) => source !== undefined && live.some(({ uses }) => uses.includes(source)));
-  if (clash !== undefined)
-    throw new UsageError(
-      `expected the running Compose project '${project}' to be from ${files.join(', ')}, found ${otherFiles.join(', ') || 'unknown files'}. A copy cannot run beside it, because in both ${clash.description}: stop the project, or list its files in compose.file`,
-    );
+  const isUsed = (source: string): boolean =>
+    live.flatMap(({ uses }) => uses).some((used) => isWithin(used, source) || isWithin(source, used));
+  const clash = connections.find(({ source, reachesHost }) => reachesHost || (source !== undefined && isUsed(source)));
+  if (clash === undefined) return;
+  const remedy = clash.reachesHost ? '' : `, or remove ${clash.source} from compose.share`;
+  throw new UsageError(
+    `a copy could reach the running Compose project '${project}', because ${clash.description}: stop the project${remedy}. It is not joined, because ${whyNotJoined}`,
+  );
 }
 
 const only = <Item>(items: readonly Item[]): Item | undefined => (items.length === 1 ? items[0] : undefined);

@@ -1,12 +1,11 @@
 /** Reads the services of a Compose project, from its files or its containers. Nothing that may be secret is kept. */
-import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
-import { EnvironmentError, UsageError } from '../support/errors.ts';
+import { basename, dirname, isAbsolute, relative, resolve } from 'node:path';
+import { EnvironmentError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
-import { type Build, type BuildingService, buildsOf } from './compose-builds.ts';
-import { type ComposeCall, composeError, runSync } from './compose-command.ts';
-import { type Resources, type Shared, type SharingService, sharedBy } from './compose-sharing.ts';
+import { type Build, buildsOf } from './compose-builds.ts';
+import { type ComposeCall, runSync } from './compose-command.ts';
+import { composeSetting, type Port, readConfig } from './compose-config.ts';
+import { type Connection, connectionsOf, type ShareList } from './compose-sharing.ts';
 
 export interface Service {
   readonly name: string;
@@ -33,18 +32,6 @@ export const composeLabels = {
   dependsOn: 'com.docker.compose.depends_on',
 } as const;
 
-type Port = string | number | { readonly target: number; readonly protocol?: string };
-
-interface ConfiguredService extends BuildingService, SharingService {
-  readonly ports?: readonly Port[];
-  readonly expose?: readonly Port[];
-  readonly profiles?: readonly string[];
-  readonly restart?: string;
-  readonly scale?: number;
-  readonly deploy?: { readonly replicas?: number };
-  readonly depends_on?: readonly string[] | Readonly<Record<string, { readonly condition?: string }>>;
-}
-
 /** Compose 1 prints some ports as `[IP:][PUBLISHED:]TARGET[/PROTOCOL]`. */
 export function tcpPorts(ports: readonly Port[] = []): number[] {
   const texts = ports.map((port) =>
@@ -57,26 +44,18 @@ export function tcpPorts(ports: readonly Port[] = []): number[] {
   return [...new Set(targets)].sort((a, b) => a - b);
 }
 
-interface Config extends Resources {
-  readonly services?: Readonly<Record<string, ConfiguredService>>;
-}
-
 interface ConfiguredProject {
   readonly name: string;
   readonly services: readonly Service[];
   readonly builds: readonly Build[];
-  /** What a copy would share with others. May call Compose again. */
-  shared(): Shared[];
+  /** Those of a copy. May call Compose again. @throws UsageError */
+  connections(share: ShareList): Connection[];
 }
 
 /** @throws UsageError if Compose rejects the files */
 export function configuredProject(call: ComposeCall, profiles: readonly string[]): ConfiguredProject {
-  const config = readConfig(call);
-  // Compose 1 prints no name, and includes the services of inactive profiles.
-  const active = profiles.length > 0 ? profiles : (setting(call, 'COMPOSE_PROFILES')?.split(',') ?? []);
-  const all = Object.entries(config.services ?? {}).filter(
-    ([, service]) => config.name !== undefined || (service.profiles?.some((one) => active.includes(one)) ?? true),
-  );
+  const config = readConfig(call, profiles);
+  const all = Object.entries(config.services);
   const awaited = all.flatMap(([, { depends_on = {} }]) =>
     Object.entries(depends_on).flatMap(([name, { condition }]) =>
       condition === 'service_completed_successfully' ? [name] : [],
@@ -91,28 +70,12 @@ export function configuredProject(call: ComposeCall, profiles: readonly string[]
     isOneShot: awaited.includes(name) || (restart === 'no' && (ports ?? expose) === undefined),
     ...(image === undefined ? {} : { image }),
   }));
-  const derived = setting(call, 'COMPOSE_PROJECT_NAME') ?? basename(call.directory);
+  const derived = composeSetting(call, 'COMPOSE_PROJECT_NAME') ?? basename(call.directory);
   const name = config.name ?? derived.toLowerCase().replaceAll(/[^-_a-z\d]/g, '');
   // Only another project name shows whether `shop_data` is derived from `shop` or written in the file.
-  const shared = () =>
-    sharedBy(all, config.name === undefined ? config : readConfig(call, '--project-name=faultline-copy'));
-  return { name, services, builds: buildsOf(all), shared };
-}
-
-function readConfig(call: ComposeCall, ...flags: string[]): Config {
-  const { status, stdout, stderr, error } = runSync(call.program, [...call.arguments, ...flags, 'config'], call);
-  if (status !== 0) throw new UsageError(`Compose cannot read the project: ${error?.message ?? composeError(stderr)}`);
-  const document = parseDocument(stdout);
-  // The parser's message would quote the text.
-  if (document.errors.length > 0)
-    throw new UsageError("expected YAML from Compose's config command, found other output");
-  return document.toJS() ?? {};
-}
-
-function setting({ directory }: ComposeCall, name: string): string | undefined {
-  const path = join(directory, '.env');
-  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
-  return process.env[name] || new RegExp(`^(?:export )?${name} *= *["']?([^"'\\s]+)`, 'm').exec(text)?.[1];
+  const connections = (share: ShareList) =>
+    connectionsOf(config.name === undefined ? config : readConfig(call, profiles, 'faultline-copy'), share);
+  return { name, services, builds: buildsOf(all), connections };
 }
 
 export interface ProjectContainer {
@@ -161,7 +124,7 @@ export function containersOf(project: string): ProjectContainer[] {
       directory: Labels[composeLabels.directory],
       files: filesIn(Labels),
       uses: [
-        ...Mounts.filter(({ RW }) => RW).map(({ Name, Source }) => Name ?? Source),
+        ...Mounts.filter(({ RW }) => RW).flatMap(({ Name, Source }) => [Name ?? [], Source].flat()),
         ...Object.keys(NetworkSettings?.Networks ?? {}),
       ],
       published: tcpPorts(Object.keys(HostConfig.PortBindings ?? {})),

@@ -3,9 +3,8 @@
 import type { Widened } from './widened.ts';
 
 /**
- * A Compose project, for `--environment compose`. faultline joins it if it is running from the same files, and
- * otherwise starts a copy. Each option of the system is available to the Compose file as the variable
- * `FAULTLINE_OPTION_NAME`.
+ * A Compose project, for `--environment compose`. faultline starts a copy with its own data, unless `join` is set. Each
+ * option of the system is available to the Compose file as the variable `FAULTLINE_OPTION_NAME`.
  */
 export type ComposeProject = ComposeFields & Widened<'port'>;
 
@@ -14,6 +13,10 @@ export interface ComposeFields {
   readonly file?: string | readonly string[] | undefined;
   /** The project's name. Default: the name that Compose derives from the file. */
   readonly project?: string | undefined;
+  /** Tests the project's own containers if it is running from `file`. They get faults, and keep the clients' data. */
+  readonly join?: boolean | undefined;
+  /** The paths, volumes, networks, containers and host ports that a copy uses as the files say, instead of getting its own. */
+  readonly share?: readonly (string | number)[] | undefined;
   /** The profiles to enable. */
   readonly profiles?: readonly string[] | undefined;
   /** The services that become nodes. Others are never harmed. Default: all that keep running. */

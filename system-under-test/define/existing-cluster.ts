@@ -20,6 +20,16 @@ export const composeSchema = fields({
     .optional()
     .describe('the Compose file, or several that override each other; relative to this file'),
   project: word.optional().describe('the name of the project; without file, it must be running'),
+  join: z
+    .boolean()
+    .optional()
+    .describe('test the containers of the project if it is running from these files, instead of a copy'),
+  share: z
+    .array(z.union([word, port], 'expected a path, a name or a port'))
+    .optional()
+    .describe(
+      'the paths, volumes, networks, containers and host ports that a copy uses instead of getting its own; a path starts with . or /',
+    ),
   profiles: z.array(word).optional().describe('the profiles to enable'),
   services: z.array(word).min(1).optional().describe('the services that become nodes; default: all that keep running'),
   clientsUse: word.optional().describe('the service or role that clients connect to'),
@@ -43,7 +53,8 @@ export const composeSchema = fields({
   readyWithinSeconds,
 })
   .refine(({ file, project }) => (file ?? project) !== undefined, 'expected file, project or both')
-  .describe('for --environment compose: a Compose project, joined if it runs from these files, else started');
+  .refine(({ file, join }) => file !== undefined || join !== false, 'expected file, because a copy is started from it')
+  .describe('for --environment compose: a Compose project, of which each run starts a copy');
 
 const host = fields({
   ssh: word.describe('the destination for ssh'),

@@ -57,7 +57,7 @@ export function raceRequestOf(job: RaceUnit['request'], own: RecordingRequest): 
 
 /** Why two copies of the system would disturb each other. Even on separate databases, a server's locks may be shared. */
 export function whyOneCopy({ environment, system }: Pick<JobPlan, 'environment' | 'system'>): string | undefined {
-  if (outlivesRun(environment)) return 'copies of a Compose project share its fixed ports and named volumes';
+  if (outlivesRun(environment)) return 'copies of a Compose project may share ports and volumes';
   const shared = system.topology?.roles.find((role) => (role.endpoint ?? role.createDatabase) !== undefined);
   return shared && `copies of the application would share the existing server of role '${shared.name}'`;
 }

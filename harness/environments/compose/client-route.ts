@@ -7,6 +7,7 @@ import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { combinations } from '../../client/address-book.ts';
 import { configuredDockerHost, isRemoteHost, publishesHere } from '../engine/context.ts';
 import { isAttachedTo } from '../engine/own-network.ts';
+import { publishedLabel } from './copy-resources.ts';
 
 /** Addresses and ephemeral ports change when a container restarts, so a route is applied to each inspection. */
 export type Route = (container: ContainerInspectInfo) => Endpoint | undefined;
@@ -50,7 +51,9 @@ export function addressesOfContainer({ Name, Config, NetworkSettings }: Containe
   const published = (NetworkSettings.Ports?.[`${port}/tcp`] ?? []).flatMap(({ HostIp, HostPort }) =>
     combinations([HostIp || loopback], [Number(HostPort)]),
   );
-  return [...combinations(hosts, [port]), ...published];
+  // A node of a copy may still advertise the port that the files publish.
+  const inFiles = Config.Labels?.[publishedLabel(port)]?.split(',') ?? [];
+  return [...combinations(hosts, [port]), ...published, ...inFiles];
 }
 
 /** A refusal counts, since the server may not be listening yet. */

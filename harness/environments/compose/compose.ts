@@ -1,6 +1,6 @@
 /**
- * The compose environment: the nodes are the containers of the user's Compose project. A running project is joined and
- * left running. Any other is started under a unique name, and removed afterwards.
+ * The compose environment: the nodes are the containers of a copy of the user's Compose project, which is removed
+ * afterwards. If the system asks for it, a running project is joined instead, and left running.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -150,7 +150,7 @@ class ComposeCluster implements RunningCluster {
   }
 
   async #startOrJoin(): Promise<void> {
-    const { call, nemesis, definition, otherFiles, olderData } = this.#compose;
+    const { call, nemesis, definition, whyNotJoined, olderData } = this.#compose;
     const { runDirectory, options, intercept } = this.#plan;
     const isTraced = await this.#traced.prepare();
     mkdirSync(runDirectory, { recursive: true });
@@ -161,19 +161,16 @@ class ComposeCluster implements RunningCluster {
       const note = Object.keys(options).length > 0 ? '; options do not change its containers' : '';
       this.#notify(`joining the running Compose project '${project.name}'${note}`);
     } else {
-      if (otherFiles !== undefined)
-        this.#notify(
-          `not joining the running Compose project '${this.#compose.project}': it was started from ${otherFiles.join(', ') || 'other files'}`,
-        );
+      if (whyNotJoined !== undefined)
+        this.#notify(`not joining the running Compose project '${this.#compose.project}': ${whyNotJoined}`);
       this.#notify(`starting the Compose project '${this.#compose.project}' as '${project.name}'`);
-      const { builds } = defined(definition, 'a project that the run starts has a definition');
-      if (builds.length > 0) this.#notify(`building ${builds.map(({ service }) => service).join(', ')}`);
-      await project.up(
-        call,
-        builds,
-        this.#stopping.signal,
-        isTraced ? () => this.#traced.overrides(project.name) : undefined,
-      );
+      await project.up({
+        definition: defined(definition, 'a project that the run starts has a definition'),
+        store: this.#plan.storeDirectory,
+        signal: this.#stopping.signal,
+        notify: this.#notify,
+        reconfigure: isTraced ? (config) => this.#traced.configure(project.name, config) : undefined,
+      });
     }
     if (olderData !== undefined)
       this.#notify(`keys are sent as text with a prefix of this run, to avoid older data: ${olderData}`);

@@ -1,6 +1,8 @@
 /** Builds the images of a project's copy from their current sources, under names that only the copy uses. */
 import type Docker from 'dockerode';
 import type { Build } from '../../config/compose-builds.ts';
+import type { Config } from '../../config/compose-config.ts';
+import { defined } from '../../support/defined.ts';
 import type { StateFile } from './project-state.ts';
 import { ignoreStatus, restoreTags } from './release.ts';
 
@@ -8,25 +10,29 @@ import { ignoreStatus, restoreTags } from './release.ts';
 const imageName = (project: string, builds: readonly Build[], build: Build): string =>
   `${project}-${builds.indexOf(build) + 1}`;
 
-/** A Compose file that overrides the names of the built images. */
-export function imageOverrides(project: string, builds: readonly Build[]): string {
-  const services = builds.flatMap((build) =>
-    build.users.flatMap(({ service, hasPullPolicy }) => [
-      `  ${JSON.stringify(service)}:`,
-      `    image: ${imageName(project, builds, build)}`,
-      ...(hasPullPolicy ? ['    pull_policy: never'] : []),
-      // Compose 1 knows neither `tags` nor `!reset`.
-      ...(build.hasTags && service === build.service ? ['    build: { tags: !reset [] }'] : []),
-    ]),
-  );
-  return ['services:', ...services, ''].join('\n');
+/** Renames the built images, and drops their further tags. */
+export function withCopyImages(config: Config, project: string, builds: readonly Build[]): Config {
+  const services = { ...config.services };
+  for (const build of builds)
+    for (const name of build.users) {
+      const service = defined(services[name], 'a build belongs to the services of its project');
+      const { tags: _, ...untagged } = service.build ?? {};
+      services[name] = {
+        ...service,
+        image: imageName(project, builds, build),
+        ...(service.build && { build: untagged }),
+        // Compose 1 does not know this field.
+        ...(service.pull_policy !== undefined && { pull_policy: 'never' }),
+      };
+    }
+  return { ...config, services };
 }
 
 interface BuildOptions {
   readonly engine: Docker;
   readonly file: StateFile;
   readonly builds: readonly Build[];
-  /** Runs Compose with the overrides, and passes on each line that it prints. */
+  /** Runs Compose on the copy, and passes on each line that it prints. */
   compose(args: readonly string[], onLine: (line: string) => void): Promise<void>;
 }
 

@@ -45,7 +45,7 @@ export async function outOfDate(
     const image = await engine.getImage(Config.Image).inspect().catch(ignoreStatus(404));
     if (image?.Id !== Image) return `its container does not run the current image '${Config.Image}'`;
     const service = Config.Labels[composeLabels.service];
-    const build = compose.definition?.builds.find(({ users }) => users.some((user) => user.service === service));
+    const build = compose.definition?.builds.find(({ users }) => users.some((user) => user === service));
     // A build that is served from the cache only renews the tag.
     const { Created, Metadata } = image as { Created: string; Metadata?: { LastTagTime?: string } };
     const builtMs = Math.max(Date.parse(Created) || 0, Date.parse(Metadata?.LastTagTime ?? '') || 0);

@@ -44,8 +44,8 @@ export async function checkCompose(
     }
     what = 'Compose project';
     const engine = await reachEngine();
-    const { project, call, roles, nodes, clientsUse, otherFiles } = resolveCompose(system, options);
-    const absent = otherFiles ? `is running from other files (${otherFiles.join(', ')})` : 'is not running';
+    const { project, call, roles, nodes, clientsUse, whyNotJoined } = resolveCompose(system, options);
+    const absent = whyNotJoined ? `is running, but ${whyNotJoined}` : 'is not running';
     found(`'${project}' ${call ? `${absent}: a run starts a copy` : 'is running: a run joins it'}`, true);
     what = 'nodes';
     found(roles.map((role) => `${role.name}: ${role.nodes.map(({ name }) => name).join(', ')}`).join('; '), true);

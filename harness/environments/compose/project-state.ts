@@ -34,12 +34,6 @@ const stateSchema = z
 
 export type ProjectState = z.infer<typeof stateSchema>;
 
-/** The Compose files that a run adds to the user's. */
-export const overridesPaths = (statePath: string): Record<'images' | 'tracing', string> => ({
-  images: statePath.replace(/\.json$/, '.yaml'),
-  tracing: statePath.replace(/\.json$/, '.tracing.yaml'),
-});
-
 export const currentEngine = (): string => configuredDockerHost() ?? '';
 
 export class StateFile {

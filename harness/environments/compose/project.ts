@@ -2,36 +2,39 @@
 // Not execa: every run loads this file, and the watchdog must outlive the harness.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
-import type { Build } from '../../config/compose-builds.ts';
 import { type ComposeCall, composeError } from '../../config/compose-command.ts';
-import type { ResolvedCompose } from '../../config/compose-project.ts';
+import { type Config, readConfig } from '../../config/compose-config.ts';
+import type { Definition, ResolvedCompose } from '../../config/compose-project.ts';
 import type { ComposeNode } from '../../config/compose-roles.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { identify, send } from '../../support/process-table.ts';
 import { isOwnerAlive } from '../engine/labels.ts';
-import { buildImages, imageOverrides } from './copy-images.ts';
-import {
-  currentEngine,
-  overridesPaths,
-  projectStateFiles,
-  readState,
-  StateFile,
-  uniqueProjectName,
-} from './project-state.ts';
+import { withCopiedBindMounts } from './copy-bind-mounts.ts';
+import { buildImages, withCopyImages } from './copy-images.ts';
+import { withOwnResources } from './copy-resources.ts';
+import { currentEngine, projectStateFiles, readState, StateFile, uniqueProjectName } from './project-state.ts';
 import { release } from './release.ts';
 
 const watchdog = fileURLToPath(new URL('./watchdog.ts', import.meta.url));
 const maxErrorLength = 16_384;
 
+interface UpOptions {
+  readonly definition: Definition;
+  readonly store: string;
+  readonly signal: AbortSignal;
+  notify(line: string): void;
+  readonly reconfigure: ((config: Config) => Promise<Config>) | undefined;
+}
+
 export class Project {
   readonly name: string;
   readonly file: StateFile;
   readonly #engine: Docker;
+  readonly #cluster: string;
   readonly #watchdog: ChildProcess;
 
   /** @throws UsageError if another run has joined the project */
@@ -39,6 +42,7 @@ export class Project {
     if (call === undefined && projectStateFiles().some((path) => isJoinedIn(path, project)))
       throw new UsageError(`another run is injecting faults into the Compose project '${project}': wait until it ends`);
     this.#engine = engine;
+    this.#cluster = cluster;
     this.name = call === undefined ? project : uniqueProjectName();
     this.file = new StateFile(cluster, this.name, call !== undefined);
     this.#watchdog = spawn(process.execPath, [watchdog, this.file.path], {
@@ -54,51 +58,52 @@ export class Project {
     return pid !== undefined && exitCode === null && signalCode === null;
   }
 
-  /** `overridesOf` sees the created containers, and returns a further Compose file. */
-  async up(
-    call: ComposeCall,
-    builds: readonly Build[],
-    signal: AbortSignal,
-    overridesOf?: () => Promise<string>,
-  ): Promise<void> {
-    const files: string[] = [];
+  /** Starts a copy. `reconfigure` sees its containers before they start. */
+  async up({ definition, store, signal, notify, reconfigure }: UpOptions): Promise<void> {
+    const { call, profiles, builds, share } = definition;
+    const engine = this.#engine;
+    const own = withOwnResources(readConfig(call, profiles, this.name), share);
+    const copying = { engine, project: this.name, cluster: this.#cluster, share, store, signal, notify };
+    let config = withCopyImages(await withCopiedBindMounts(own, copying), this.name, builds);
     const compose = (args: readonly string[], onLine?: (line: string) => void) =>
-      this.#compose(call, [...files, ...args], signal, onLine);
-    const addFile = (path: string, text: string): void => {
-      writeFileSync(path, text, { mode: 0o600 });
-      files.push(`--file=${path}`);
-    };
-    const paths = overridesPaths(this.file.path);
+      this.#compose(call, config, args, signal, onLine);
     const up = builds.length === 0 ? ['up'] : ['up', '--no-build'];
     if (builds.length > 0) {
-      addFile(paths.images, imageOverrides(this.name, builds));
-      await buildImages({ engine: this.#engine, file: this.file, builds, compose });
+      notify(`building ${builds.map(({ service }) => service).join(', ')}`);
+      await buildImages({ engine, file: this.file, builds, compose });
     }
-    if (overridesOf !== undefined) {
+    if (reconfigure !== undefined) {
       await compose([...up, '--no-start']);
-      addFile(paths.tracing, await overridesOf());
+      config = await reconfigure(config);
     }
     await compose([...up, '--detach']);
   }
 
-  /** Compose gets its own process group, so that an abort also ends the plugins that it has started. */
+  /**
+   * Compose gets its own process group, so that an abort also ends the plugins that it has started. It reads the
+   * configuration from a pipe, which keeps any secrets off the disk.
+   */
   async #compose(
     { program, arguments: first, directory, variables }: ComposeCall,
+    config: Config,
     args: readonly string[],
     signal: AbortSignal,
     onLine: (line: string) => void = () => undefined,
   ): Promise<void> {
     signal.throwIfAborted();
-    const child = spawn(program, [...first, `--project-name=${this.name}`, ...args], {
+    const flags = [...first.filter((flag) => !flag.startsWith('--file=')), '--file=-', `--project-name=${this.name}`];
+    const child = spawn(program, [...flags, ...args], {
       cwd: directory,
       env: { ...process.env, ...variables },
       detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: 'pipe',
     });
-    createInterface({ input: child.stdout! }).on('line', onLine);
+    // If Compose exits without reading it, the exit code reports the failure.
+    child.stdin.on('error', () => undefined).end(JSON.stringify(config));
+    createInterface({ input: child.stdout }).on('line', onLine);
     const abort = (): void => void (child.pid !== undefined && send(-child.pid, 'SIGKILL'));
     let stderr = '';
-    child.stderr!.on('data', (chunk) => {
+    child.stderr.on('data', (chunk) => {
       stderr = `${stderr}${chunk}`.slice(-maxErrorLength);
     });
     signal.addEventListener('abort', abort);

@@ -9,7 +9,7 @@ import { isAlive, send } from '../../support/process-table.ts';
 import { isOwnerAlive, runOf } from '../engine/labels.ts';
 import { removeRunResources } from '../engine/remove-resources.ts';
 import { removeLeftoverRules } from './network-helper.ts';
-import { currentEngine, overridesPaths, type ProjectState, projectStateFiles, readState } from './project-state.ts';
+import { currentEngine, type ProjectState, projectStateFiles, readState } from './project-state.ts';
 
 const retryMs = 250;
 const limitMs = 40_000;
@@ -40,7 +40,7 @@ export async function release(engine: Docker, path: string, state: ProjectState)
       await wait(retryMs);
     }
   }
-  for (const file of [...Object.values(overridesPaths(path)), `${path}.tmp`, path]) rmSync(file, { force: true });
+  for (const file of [`${path}.tmp`, path]) rmSync(file, { force: true });
 }
 
 async function revive(container: Docker.Container): Promise<void> {

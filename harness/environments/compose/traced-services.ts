@@ -5,6 +5,7 @@ import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Notify } from '../../cluster/descriptor.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { SkipReason } from '../../cluster/tracing.ts';
+import type { Config } from '../../config/compose-config.ts';
 import { forService, type ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -17,7 +18,7 @@ import { ContainerTracers } from '../engine/tracers.ts';
 import type { NodeContainer } from './node-container.ts';
 import { containerOf } from './project.ts';
 import { ServiceTracer } from './service-tracer.ts';
-import { dataDirectoryOf, tracingOverrides } from './tracing-overrides.ts';
+import { dataDirectoryOf, withTracing } from './tracing-overrides.ts';
 
 interface Options {
   readonly plan: ClusterPlan;
@@ -30,7 +31,7 @@ interface Options {
 
 const whenJoined: SkipReason = {
   reason: 'the project is already running, and its containers are never recreated',
-  remedy: 'stop the project, so that faultline starts a copy of it from compose.file',
+  remedy: 'set compose.file without compose.join, so that faultline starts a copy',
 };
 
 export class TracedServices {
@@ -72,8 +73,8 @@ export class TracedServices {
     return reason && this.#options.compose.call === undefined ? whenJoined : reason;
   }
 
-  /** Inspects the containers, which have not started, and removes them. Resolves to the file for their successors. */
-  async overrides(project: string): Promise<string> {
+  /** Inspects the containers, which have not started, and removes them. Resolves to the configuration of their successors. */
+  async configure(project: string, config: Config): Promise<Config> {
     const { plan, compose, engine, notify } = this.#options;
     const created = await Promise.all(
       compose.nodes.map(async (node) => ({
@@ -99,7 +100,7 @@ export class TracedServices {
       filters: { label: [`${composeLabels.project}=${project}`] },
     });
     await Promise.all(listed.map(({ Id }) => engine.getContainer(Id).remove({ v: true })));
-    return tracingOverrides(services, await ensureToolbox(engine, await ensureImage(engine, notify)));
+    return withTracing(config, services, await ensureToolbox(engine, await ensureImage(engine, notify)));
   }
 
   /** Connects at once, because the tracer's last report may explain an exit. */

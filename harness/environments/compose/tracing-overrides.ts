@@ -1,5 +1,7 @@
-/** The Compose file that starts the services of a project's copy under the tracer. */
+/** Starts the services of a project's copy under the tracer. */
 import type { ContainerInspectInfo } from 'dockerode';
+import { type Config, type ConfiguredService, escaped } from '../../config/compose-config.ts';
+import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { entrypointProgram } from '../engine/image-files.ts';
 import { stateDirectory, toolboxDirectory, toolboxProgram } from '../engine/inside/toolbox-paths.ts';
@@ -14,29 +16,33 @@ export interface TracedService {
   readonly settings: TracerSettings;
 }
 
-export function tracingOverrides(services: readonly TracedService[], toolbox: string): string {
-  const file = {
-    services: Object.fromEntries(services.map((one) => [one.service, overridesOf(one, toolbox)])),
-    volumes: { [toolbox]: { external: true } },
+export function withTracing(config: Config, traced: readonly TracedService[], toolbox: string): Config {
+  const changed = traced.map((one) => {
+    const service = defined(config.services[one.service], 'a node belongs to a service of its project');
+    return [one.service, { ...service, ...overridesOf(service, one, toolbox) }];
+  });
+  return {
+    ...config,
+    services: { ...config.services, ...Object.fromEntries(changed) },
+    volumes: { ...config.volumes, [toolbox]: { external: true } },
   };
-  // Compose would expand variables a second time.
-  return JSON.stringify(file).replaceAll('$', () => '$$');
 }
 
-function overridesOf({ inspection, settings }: TracedService, toolbox: string): object {
-  const { Path, Args, Config, HostConfig } = inspection;
+function overridesOf(service: ConfiguredService, { inspection, settings }: TracedService, toolbox: string): object {
+  const { volumes = [], cap_add = [], environment } = service;
+  const { Path, Args, Config } = inspection;
   const preload = variablesIn(Config.Env).LD_PRELOAD;
   const given: EntrypointSettings = { ...settings, hasInput: Config.OpenStdin, preload };
-  const mayTrace = (HostConfig.CapAdd ?? []).some((name: string) => name.endsWith('SYS_PTRACE'));
+  const mayTrace = cap_add.some((name) => name.endsWith('SYS_PTRACE'));
   return {
-    entrypoint: [...toolboxProgram(entrypointProgram), JSON.stringify(given)],
-    command: [Path, ...Args],
+    entrypoint: [...toolboxProgram(entrypointProgram), JSON.stringify(given)].map(escaped),
+    command: [Path, ...Args].map(escaped),
     init: true,
     stdin_open: true,
     tty: false,
-    volumes: [`${toolbox}:${toolboxDirectory}:ro`, stateDirectory],
-    ...(!mayTrace && { cap_add: ['SYS_PTRACE'] }),
-    ...(preload && { environment: { LD_PRELOAD: '' } }),
+    volumes: [...volumes, `${toolbox}:${toolboxDirectory}:ro`, stateDirectory],
+    ...(!mayTrace && { cap_add: [...cap_add, 'SYS_PTRACE'] }),
+    ...(preload && { environment: { ...environment, LD_PRELOAD: '' } }),
   };
 }
 

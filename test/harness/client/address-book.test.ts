@@ -62,7 +62,7 @@ test('only the role that clients use is listed', () => {
 test('a container is known by its names, its addresses and its published port', () => {
   const container = {
     Name: '/shop-db-1',
-    Config: { Hostname: 'one' },
+    Config: { Hostname: 'one', Labels: { 'faultline.published.80': '127.0.0.1:8001' } },
     NetworkSettings: {
       Networks: { shop: { IPAddress: '172.18.0.2', Aliases: ['db'] } },
       Ports: { '80/tcp': [{ HostIp: '0.0.0.0', HostPort: '8080' }] },
@@ -74,5 +74,6 @@ test('a container is known by its names, its addresses and its published port', 
     '172.18.0.2:80',
     'db:80',
     '0.0.0.0:8080',
+    '127.0.0.1:8001',
   ]);
 });

@@ -110,6 +110,8 @@ test.each<[object, ComposeProject, string]>([
   [{ a: served, b: {} }, {}, 'several roles (a, b): set compose.clientsUse'],
   [{ store: { ...served, scale: 10 } }, {}, 'expected 1 to 9 nodes'],
   [{ 'a-b': served, a_b: {} }, {}, "would both become the role 'aB'"],
+  [{ a: { ...served, volumes: ['/var/run/docker.sock:/s'] } }, {}, "add '/var/run/docker.sock' to compose.share"],
+  [{ a: { ...served, volumes_from: ['container:db:rw'] } }, {}, "add 'db' to compose.share"],
   [{}, { file: undefined, project: 'gone' }, "'gone' is not running"],
 ])('rejects %j with %j', (services, more, message) => {
   const attempt = () => resolved(services, more);
@@ -117,14 +119,24 @@ test.each<[object, ComposeProject, string]>([
   expect(attempt).toThrow(message);
 });
 
+test('leaves a running project alone, unless the system asks to join it or names no file', () => {
+  running({ n1: 'running' });
+  for (const project of [undefined, 'myshop'])
+    expect(resolved({ n1: served }, { project })).toMatchObject({ call: {}, whyNotJoined: 'compose.join is not set' });
+  expect(resolved({}, { file: undefined, project: 'myshop' }).call).toBeUndefined();
+});
+
 test('joins only a project that is wholly running from the same directory', () => {
   const services = { n1: served, n2: served, init: {} };
   running({ n1: 'running', n2: 'running', init: 'exited' });
-  expect(resolved(services)).toMatchObject({ call: undefined, nodes: [{ name: 'n1' }, { name: 'n2' }] });
+  expect(resolved(services, { join: true })).toMatchObject({
+    call: undefined,
+    nodes: [{ name: 'n1' }, { name: 'n2' }],
+  });
   running({ n1: 'running', n2: 'exited', init: 'exited' });
-  expect(() => resolved(services)).toThrow('only partly running; not running: n2 (exited)');
+  expect(() => resolved(services, { join: true })).toThrow('only partly running; not running: n2 (exited)');
   running({ n1: 'running' }, tmpdir());
-  expect(resolved({ n1: served }).call).toBeDefined();
+  expect(resolved({ n1: served }, { join: true }).call).toBeDefined();
 });
 
 test.each([
@@ -138,17 +150,23 @@ test.each([
   writeFileSync(join(folder, 'other.yaml'), '');
   running({ n1: 'running' }, folder, files.replace('FOLDER', folder));
   for (const project of [undefined, 'myshop'])
-    expect(resolved({ n1: served }, { project }).call === undefined).toBe(isJoined);
+    expect(resolved({ n1: served }, { project, join: true }).call === undefined).toBe(isJoined);
 });
 
-test('refuses a copy that would write to the volume of a project from other files', () => {
-  running({ n1: 'running' }, folder, 'other.yaml');
-  const system = systemWith(
-    { n1: { ...served, volumes: ['data:/data'] } },
-    {},
-    { volumes: { data: { name: 'orders' } } },
+test('refuses a copy that could reach the running project', () => {
+  running({ n1: 'running' });
+  const resolve = (service: object, share: string[] = []) =>
+    resolveCompose(
+      systemWith({ n1: { ...served, ...service } }, { share }, { volumes: { data: { name: 'orders' } } }),
+      {},
+    );
+  expect(resolve({ volumes: ['data:/data'] }).call).toBeDefined();
+  expect(() => resolve({ volumes: ['data:/data'] }, ['data'])).toThrow(
+    "'n1' mounts the volume 'orders': stop the project",
   );
-  expect(() => resolveCompose(system, {})).toThrow("in both 'n1' mounts the volume 'orders'");
+  expect(() => resolve({ volumes: ['/var/orders:/data'] }, ['/var'])).toThrow("'n1' mounts /var/orders");
+  expect(() => resolve({ network_mode: 'host' })).toThrow("'n1' uses the host's network");
+  expect(() => resolve({ environment: { DB: 'host.docker.internal' } })).toThrow('outside the project in DB');
 });
 
 test.each<[object, object, string | undefined]>([
@@ -159,9 +177,11 @@ test.each<[object, object, string | undefined]>([
   [{ environment: { DB: 'postgres://me:secret@app:5432/shop', HOME_PAGE: 'https://example.com' } }, {}, undefined],
   [{ volumes: ['FOLDER:/data:rw'] }, {}, "without ':ro'"],
   [{ volumes: [{ type: 'bind', source: 'FOLDER/missing', target: '/data' }] }, {}, "missing without ':ro'"],
-  [{ volumes: ['data:/data'] }, { volumes: { data: { external: true } } }, "the volume 'data'"],
-  [{ volumes: ['data:/data'] }, { volumes: { data: { driver_opts: { device: '/srv' } } } }, "the volume '/srv'"],
-  [{}, { networks: { default: { name: 'office' } } }, "the network 'office'"],
+  [{ volumes: ['data:/data'] }, { volumes: { data: { external: true } } }, undefined],
+  [{ volumes: ['shared:/data'] }, { volumes: { shared: { external: true } } }, "the volume 'shared'"],
+  [{ volumes: ['data:/data'] }, { volumes: { data: { driver_opts: { o: 'bind', device: '/srv' } } } }, 'mounts /srv'],
+  [{}, { networks: { default: { name: 'office' } } }, undefined],
+  [{}, { networks: { default: { name: 'shared' } } }, "the network 'shared'"],
   [{ environment: { DB: 'postgres://me:secret@db.example.com/shop' } }, {}, 'outside the project in DB'],
 ])('the keys in a copy with %j and %j get a prefix because of: %s', (service, resources, reason) => {
   systemWith(
@@ -169,7 +189,7 @@ test.each<[object, object, string | undefined]>([
     {},
     resources,
   );
-  const { compose, reference } = planned();
+  const { compose, reference } = planned({ share: ['shared'] });
   expect(compose!.olderData).toEqual(reason && expect.stringContaining(reason));
   expect(reference.scope === '').toBe(reason === undefined);
   expect(JSON.stringify(compose)).not.toContain('secret');

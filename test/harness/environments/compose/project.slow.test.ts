@@ -1,5 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type Docker from 'dockerode';
@@ -13,6 +23,7 @@ import { baseImage } from '../../../../harness/environments/engine/base-image.ts
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { choose, parseNemesis } from '../../../../nemesis/parse-nemesis.ts';
+import { freePort } from '../../../support/queue-server.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
 const image = `faultline-test-no-shell-${randomBytes(4).toString('hex')}`;
@@ -170,6 +181,58 @@ describe('Compose', () => {
     expect(stateFiles()).toEqual([]);
   });
 
+  withEachCompose('a copy beside the running project changes only what the system shares: %s', async (directory) => {
+    if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
+    await engine.createVolume({ Name: own });
+    cleanUps.push(() => engine.getVolume(own).remove());
+    const at = (name: string): string => join(folder, name);
+    for (const name of ['app', 'data', 'cache', 'bound']) mkdirSync(at(name));
+    symlinkSync(at('data'), at('app/link'));
+    writeFileSync(at('file'), '');
+    const targets = ['/app/starts', '/data/starts', '/bound/starts', '/file', '/named/starts', '/external/starts'];
+    // Each start appends to every file, and logs what the files then contain.
+    const code = `const targets = ${JSON.stringify(targets)};
+      for (const path of targets) fs.appendFileSync(path, 'x');
+      console.log(targets.map((path) => fs.readFileSync(path, 'utf8')).join(), process.env.TEXT, process.env.NUMBER);
+      import('/server.mjs')`;
+    const n1 = {
+      image,
+      user: '0',
+      entrypoint: ['/usr/local/bin/node', '-e', code],
+      container_name: own,
+      environment: { TEXT: '$$HOME', NUMBER: '1e3' },
+      ports: [`127.0.0.1:${await freePort()}:8000`],
+      volumes: ['./app:/app', './app/link:/data', 'bound:/bound', './file:/file', 'named:/named', 'outer:/external'],
+    };
+    const reach = `fetch('http://${own}:8000').then(() => { console.log('reached'); import('/server.mjs') })`;
+    const n2 = { ...node, entrypoint: ['/usr/local/bin/node', '-e', reach] };
+    const volumes = {
+      bound: { driver_opts: { type: 'none', o: 'bind', device: at('bound') } },
+      named: { name: `${own}-named` },
+      outer: { external: true, name: own },
+    };
+    const file = { version: '3.8', services: { n1, n2 }, volumes, networks: { default: { name: own } } };
+    write(file);
+    await up();
+    const read = () =>
+      ['app/starts', 'data/starts', 'bound/starts', 'file'].map((one) => readFileSync(at(one), 'utf8'));
+    await vi.waitFor(() => expect(read()).toEqual(['x', 'x', 'x', 'x']), slowly);
+    const startOfOriginal = async () => (await engine.getContainer(own).inspect()).State.StartedAt;
+    const before = await startOfOriginal();
+
+    const writing = { ...n2, user: '0', volumes: ['./cache:/cache', './missing:/missing'] };
+    writing.entrypoint = writing.entrypoint.with(-1, `fs.writeFileSync('/cache/built', ''); ${reach}`);
+    write({ ...file, services: { n1, n2: writing } }, { file: 'compose.yaml', project: own, share: ['./cache'] });
+    const copy = await start();
+    await expect.poll(() => logOf('n1'), slowly).toContain('xx,xx,xx,xx,x,x $HOME 1e3');
+    await expect.poll(() => logOf('n2'), slowly).toContain('reached');
+    await copy.cluster.processes!.kill('n1');
+    await copy.stop();
+    expect([read(), await startOfOriginal()]).toEqual([['x', 'x', 'x', 'x'], before]);
+    expect([existsSync(at('missing')), readdirSync(at('cache'))]).toEqual([false, ['built']]);
+    expect(await resourcesOf(startedName())).toEqual([]);
+  });
+
   withLastCompose(
     'waits for retries and undeclared one-shot services, and disrupts a link that was idle: %s',
     async (directory) => {
@@ -220,7 +283,7 @@ describe('Compose', () => {
       );
       const code = 'console.log(fs.readFileSync("/version", "utf8")); import("/server.mjs")';
       const app = { ...node, image: own, build: '.', entrypoint: ['/usr/local/bin/node', '-e', code] };
-      write({ version: '3.8', services: { app } }, { file: 'compose.yaml', project: own });
+      write({ version: '3.8', services: { app } }, { file: 'compose.yaml', project: own, join: true });
       const untagged = async () => {
         const all = await engine.listImages({ filters: { dangling: ['true'] } });
         const base = (await engine.getImage(image).inspect()).Id;
@@ -247,7 +310,7 @@ describe('Compose', () => {
       expect(joined.tested!()).toEqual([{ name: 'app', digest: before }]);
       await joined.stop();
 
-      write({ version: '3.8', services: { app } }, { file: 'other.yaml', project: own });
+      write({ version: '3.8', services: { app } }, { file: 'other.yaml', project: own, join: true });
       copyFileSync(join(folder, 'compose.yaml'), join(folder, 'other.yaml'));
       const copy = await start();
       expect(notices.join()).toContain(`not joining the running Compose project '${own}'`);

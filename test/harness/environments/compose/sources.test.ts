@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { buildsOf } from '../../../../harness/config/compose-builds.ts';
 import { changedSourceOf } from '../../../../harness/environments/compose/changed-files.ts';
-import { imageOverrides } from '../../../../harness/environments/compose/copy-images.ts';
+import { withCopyImages } from '../../../../harness/environments/compose/copy-images.ts';
 
 let context: string;
 beforeEach(() => {
@@ -56,14 +56,18 @@ test('a file that was replaced by an older one outdates the image', () => {
 });
 
 test('renames a built image for all services that run it, and builds bases first', () => {
-  const builds = buildsOf([
-    ['app', { image: 'shop', build: { dockerfile_inline: 'FROM shop-base:latest', tags: ['shop:1'] } }],
-    ['worker', { image: 'shop:latest', pull_policy: 'always' }],
-    ['db', { image: 'postgres' }],
-    ['base', { image: 'shop-base', build: { dockerfile_inline: 'FROM scratch' } }],
-  ]);
+  const services = {
+    app: { image: 'shop', build: { dockerfile_inline: 'FROM shop-base:latest', tags: ['shop:1'] } },
+    worker: { image: 'shop:latest', pull_policy: 'always' },
+    db: { image: 'postgres' },
+    base: { image: 'shop-base', build: { dockerfile_inline: 'FROM scratch' } },
+  };
+  const builds = buildsOf(Object.entries(services));
   expect(builds.map(({ service, isBase }) => `${service} ${isBase}`)).toEqual(['base true', 'app false']);
-  expect(imageOverrides('copy', builds).replaceAll(/\s+/g, ' ')).toBe(
-    'services: "base": image: copy-1 "app": image: copy-2 build: { tags: !reset [] } "worker": image: copy-2 pull_policy: never ',
-  );
+  expect(withCopyImages({ services }, 'copy', builds).services).toEqual({
+    app: { image: 'copy-2', build: { dockerfile_inline: 'FROM shop-base:latest' } },
+    worker: { image: 'copy-2', pull_policy: 'never' },
+    db: services.db,
+    base: { ...services.base, image: 'copy-1' },
+  });
 });
