@@ -95,10 +95,10 @@ function isMissing(path: string): boolean {
   }
 }
 
-/** The reading tar exits with 1 if a file changes meanwhile, as under a running project. */
+/** The arguments are for the reading tar, which exits with 1 if a file changes meanwhile, as under a running project. */
 const copyScript = `
-{ tar --create --directory=/from --numeric-owner --sparse --exclude="$1" . || [ $? = 1 ] || : >/tmp/failed; } |
-  tar --extract --directory=/copy --numeric-owner --preserve-permissions && [ ! -e /tmp/failed ]`;
+{ tar -c -C /from "$@" . || [ $? = 1 ] || : >/tmp/failed; } |
+  tar -xp -C /copy && [ ! -e /tmp/failed ]`;
 
 async function copyInto(volume: string, paths: readonly string[], options: CopyOptions): Promise<void> {
   const { engine, cluster, store, signal, notify } = options;
@@ -109,7 +109,7 @@ async function copyInto(volume: string, paths: readonly string[], options: CopyO
   const container = await engine.createContainer({
     Image: await ensureImage(engine, notify),
     User: 'root',
-    Entrypoint: ['sh', '-c', copyScript, 'sh', storedRuns],
+    Entrypoint: ['sh', '-c', copyScript, 'sh', '--numeric-owner', '--sparse', `--exclude=${storedRuns}`],
     Tty: true,
     Labels: labelsOf(cluster),
     HostConfig: {
