@@ -21,7 +21,7 @@ body:
     id: files
     attributes:
       label: Files
-      description: Attach the history or the run's directory, and your system's YAML or config file. Node logs may contain secrets.
+      description: Attach the history or the run's directory, and your system's YAML or config file. Leave out its .data directory, which is not redacted.
   - type: input
     id: versions
     attributes:

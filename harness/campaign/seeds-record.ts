@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import { withoutSecretOptions } from '../config/secret-options.ts';
 import type { RunRequest } from '../run/plan.ts';
 import { compactTime } from '../store/names.ts';
 import { campaignDirectory, campaignIds } from './record.ts';
@@ -57,7 +58,9 @@ export async function writeShardRecord(store: string, simulated: SimulatedShard)
     of: shard.of,
     here: [shard.index],
     reports: [...reports],
-    requests: reports.filter(({ verdict }) => verdict !== 'pass').map(({ seed }) => requestOf(seed)),
+    requests: reports
+      .filter(({ verdict }) => verdict !== 'pass')
+      .map(({ seed }) => withoutSecretOptions(requestOf(seed))),
   });
 }
 

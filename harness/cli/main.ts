@@ -12,6 +12,7 @@ import { acceptedCommands, type CommandEntry } from './commands.ts';
 import { Exit } from './exit.ts';
 import { commandUsage, configOption, mainUsage } from './help.ts';
 import { normaliseArguments } from './normalise-arguments.ts';
+import { redactTerminal } from './redacted-terminal.ts';
 import { resolveRepeatedOptions } from './repeated-options.ts';
 
 class ParseError extends Error {}
@@ -33,6 +34,7 @@ class ParsedCommand {
 /** yargs strips the indentation of a usage text, so the text is inserted after yargs has formatted the help. */
 const usagePlaceholder = '<usage>';
 
+redactTerminal();
 const exit = new Exit(reportError);
 const given = process.argv.slice(2);
 const width = process.stdout.columns || 80;

@@ -15,6 +15,7 @@ import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { threadProgramFor } from '../campaign/work/local-executor.ts';
 import type { Executor } from '../campaign/work/unit.ts';
+import { withoutSecrets } from '../config/secret-options.ts';
 import { defaults, plan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
@@ -166,8 +167,11 @@ export function seedRequests(args: Args): (seed: number) => RunRequest {
 }
 
 /** Identifies the simulation's settings, apart from the seeds. */
-const settingsKey = (args: Args): string =>
-  JSON.stringify([flag(args, 'swarm'), givenSettings(args), number(args, 'rate') ?? defaultRate]);
+function settingsKey(args: Args): string {
+  const { options = {}, ...settings } = givenSettings(args);
+  const stored = { ...settings, options: withoutSecrets(options) };
+  return JSON.stringify([flag(args, 'swarm'), stored, number(args, 'rate') ?? defaultRate]);
+}
 
 function titleOf(args: Args): string {
   const { workload, nemesis, bugs = [] } = givenSettings(args);

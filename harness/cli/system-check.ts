@@ -6,12 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
+import { LogCapture } from '../cluster/log-capture.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { configInUse } from '../config/in-use.ts';
 import { freshScope, isConfigFile, systemNamed } from '../config/systems.ts';
 import { serviceProvider } from '../databases/services/provide.ts';
 import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
 import { defaultEnvironmentFor, missingStartMessage } from '../run/plan.ts';
+import { Redactor } from '../run/redactor.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -128,10 +130,14 @@ async function check(
   const findings: Finding[] = [];
   let namesLog = false;
   try {
+    const runDirectory = join(directory, 'run');
+    const redactor = new Redactor(subject.system);
+    using _ = new LogCapture(runDirectory, redactor).follow();
     const gaps = await checkSystem({
       ...subject,
+      system: redactor.observed(subject.system),
       environment: await createEnvironment(environment),
-      where: { runDirectory: join(directory, 'run'), storeDirectory: directory },
+      where: { runDirectory, storeDirectory: directory },
       signal,
       series: randomUUID().slice(0, 8),
       onFinding(finding) {

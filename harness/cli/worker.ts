@@ -9,6 +9,7 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { durationMs } from '../support/units.ts';
 import { type Command, logToStderr, requiredText, text } from './command.ts';
 import { queueUrl, queueVariable } from './execution.ts';
+import { givenOptions } from './run-options.ts';
 import { threadsOf } from './simulate.ts';
 
 /** `faultline worker`: executes the seeds, runs and races that other commands submit with `--queue`, until it is stopped. */
@@ -19,6 +20,10 @@ export const worker: Command = {
       .option('jobs', { type: 'number', describe: 'number of parallel jobs; default: one per core, but only one race' })
       .option('record', { type: 'string', describe: 'also take the jobs of race --record with this shell command' })
       .option('har', { type: 'string', describe: 'also take the jobs of race --har with this file' })
+      .option('option', {
+        type: 'string',
+        describe: 'the value of a secret option, which jobs do not carry: NAME=VALUE',
+      })
       .option('lock-duration', { type: 'string', default: '20s', hidden: true }),
   async run(args) {
     const slots = threadsOf(args);
@@ -26,13 +31,15 @@ export const worker: Command = {
     const recording = { record: text(args, 'record'), har: text(args, 'har') };
     // Reports an unreadable file before the first job.
     digestOfSource(recording);
+    const secrets = givenOptions(args);
     const lockMs = Math.ceil(durationMs(requiredText(args, 'lock-duration'), '--lock-duration'));
     const connection = await connect(queueUrl({ queue: text(args, 'queue') ?? '' })!, logToStderr);
     const { signal, done } = onInterrupt();
     try {
       await using performer = new Performer(slots, threadProgram, logToStderr, recording);
       const { perform } = performer;
-      await new QueueWorker(connection, { slots, maxRaces, lockMs, perform, signal, notify: logToStderr }).serve();
+      const options = { slots, maxRaces, lockMs, secrets, perform, signal, notify: logToStderr };
+      await new QueueWorker(connection, options).serve();
       return exitCodes.pass;
     } finally {
       connection.redis.disconnect();

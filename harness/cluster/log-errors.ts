@@ -10,6 +10,7 @@ import { files } from '../store/names.ts';
 import type { LogMatch, LogSearch } from '../store/observations.ts';
 import { diskFailure } from '../support/disk-errors.ts';
 import { sleep, type Time } from '../support/time.ts';
+import { rawPathOf } from './log-capture.ts';
 import { chunksOf, gapMarker, logLimit } from './log-limit.ts';
 
 const usualErrors = [
@@ -183,10 +184,10 @@ export function watchLogFiles(
   };
 }
 
-const sizeOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.size;
+const sizeOf = (path: string): number | undefined => statSync(rawPathOf(path), { throwIfNoEntry: false })?.size;
 
 function scanFile(scanner: LogScanner, path: string, sizes: Growth['points']): LogScanner {
-  const file = openSync(path, 'r');
+  const file = openSync(rawPathOf(path), 'r');
   const decoder = new StringDecoder();
   let offset = 0;
   try {

@@ -1,9 +1,11 @@
 /**
- * The size limit of node logs. A node appends to its log file directly, so it never waits for the harness and its output
- * survives a harness that is killed. The limit is therefore enforced afterwards, by cutting the middle out of the file.
+ * The size limit of node logs. A node appends to a file directly, so it never waits for the harness. The limit is therefore
+ * enforced afterwards, by cutting the middle out of the file.
  */
+
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 import { Writable } from 'node:stream';
+import { outputPathOf, rawPathOf } from './log-capture.ts';
 
 const mebibyte = 2 ** 20;
 
@@ -23,7 +25,8 @@ export const gapMarker = (maxBytes: number): string =>
   `\n[faultline: output was dropped here: the log size limit is ${maxBytes / mebibyte} MiB]\n`;
 
 /** Cuts a log that exceeds the limit down to its head, a marker line and its tail. Writers must use `O_APPEND`. */
-export function trimLog(path: string, { maxBytes, headBytes, tailBytes }: LogLimit = logLimit): void {
+export function trimLog(log: string, { maxBytes, headBytes, tailBytes }: LogLimit = logLimit): void {
+  const path = rawPathOf(log);
   try {
     if (statSync(path).size <= maxBytes) return;
     const file = openSync(path, 'r+');
@@ -74,7 +77,7 @@ export function watchLogSize(path: string): () => void {
 
 /** Appends to a log within the limit. Writes are synchronous, so a source that ignores backpressure fills no buffer. */
 export function limitedLogStream(path: string, limit: LogLimit = logLimit): Writable {
-  const file = openSync(path, 'a');
+  const file = openSync(outputPathOf(path), 'a');
   return new Writable({
     write(chunk: Buffer, _encoding, done) {
       try {

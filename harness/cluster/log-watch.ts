@@ -1,4 +1,5 @@
 /** Searches the nodes' output while it is written, for faults that wait for a line. */
+
 import { closeSync, openSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { compilePattern } from '../../nemesis/fault-list.ts';
@@ -6,6 +7,7 @@ import type { LogLine, Logs } from '../../nemesis/trigger.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { excerptAround } from '../support/excerpt.ts';
 import { sleep, type Time } from '../support/time.ts';
+import { rawPathOf } from './log-capture.ts';
 import { maxLineLength, maxQuotedLength, plainLine, withoutSecrets } from './log-errors.ts';
 import { chunksOf } from './log-limit.ts';
 import { logSize } from './node-log.ts';
@@ -82,7 +84,7 @@ export const followFiles =
 function readFrom(path: string, offset: number, length: number): Buffer {
   let file: number | undefined;
   try {
-    file = openSync(path, 'r');
+    file = openSync(rawPathOf(path), 'r');
     return Buffer.concat([...chunksOf(file, offset, length)]);
   } catch {
     return Buffer.alloc(0);

@@ -1,9 +1,11 @@
 /** Reads a node's log: its stderr and, for third-party systems, its stdout. */
+
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { withoutPasswords } from '../../system-under-test/contract/service.ts';
 import { oneLine } from '../support/terminal.ts';
 import { crashReportIn, withoutStackDumps } from './crash-reports.ts';
+import { rawPathOf, redactedAsIn } from './log-capture.ts';
 import { chunksOf } from './log-limit.ts';
 import { messageOfLine, type Severity, severityOf } from './log-lines.ts';
 
@@ -26,12 +28,12 @@ interface ReadOptions {
 
 /** Redacts before any line is shortened, because a part of a secret is not recognized. A missing log is empty. */
 export function readLog(path: string, { offset = 0, redact }: ReadOptions = {}): NodeLog {
-  const text = withoutPasswords(endOfFile(path, offset));
+  const text = redactedAsIn(path, withoutPasswords(endOfFile(rawPathOf(path), offset)));
   return { path, text: redact?.(text) ?? text };
 }
 
 /** The offset of the next output. */
-export const logSize = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+export const logSize = (path: string): number => statSync(rawPathOf(path), { throwIfNoEntry: false })?.size ?? 0;
 
 export const logTail = (path: string, options?: ReadOptions): string => tailOf(readLog(path, options).text);
 

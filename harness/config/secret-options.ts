@@ -1,8 +1,15 @@
 /** An option may hold a credential. No stored run and no printed command has its value, so a replay asks for it. */
+
+import type { System } from '../../system-under-test/contract/system.ts';
 import { isCredential, secretPathOf } from '../../system-under-test/define/application/secret-names.ts';
+import { masked, SecretValues } from '../../system-under-test/define/secret-values.ts';
+import { hasInheritedSecret, inheritedSecrets } from './inherited-secrets.ts';
 import type { RunRequest } from './request.ts';
+import { secretsInVariable } from './secret-shapes.ts';
 
 type Options = RunRequest['options'];
+
+type Seeded = Pick<RunRequest, 'options'> & Partial<Pick<RunRequest, 'seed'>>;
 
 export const hiddenValue = '***';
 
@@ -11,11 +18,24 @@ const minTokenLength = 12;
 const passwordName = /pass|pwd|secret/i;
 const passwordInUrl = /:\/\/[^\s:/@]*:[^\s/@]+@/;
 
-const isSecret = (name: string, value: string): boolean =>
+const hasSecretForm = (name: string, value: string): boolean =>
   passwordInUrl.test(value) ||
   (isCredential(value, secretPathOf(name)) &&
     !/^(none|off|on|disabled|enabled|required)$/i.test(value) &&
     (passwordName.test(name) || value.length >= minTokenLength));
+
+const isSecret = (name: string, value: string): boolean => hasSecretForm(name, value) || hasInheritedSecret(value);
+
+/** The values that a system declares for its options. */
+export function declaredValues(options: System['options']): { secret: string[]; ordinary: string[] } {
+  const values = { secret: [] as string[], ordinary: [] as string[] };
+  for (const [name, option] of Object.entries(options))
+    for (const value of valuesOf(option)) values[hasSecretForm(name, value) ? 'secret' : 'ordinary'].push(value);
+  return values;
+}
+
+export const valuesOf = (option: System['options'][string] | undefined): string[] =>
+  [option?.default, ...(option?.values ?? [])].filter((value) => value !== undefined);
 
 export const withoutSecrets = (options: Options): Options =>
   Object.fromEntries(
@@ -37,13 +57,26 @@ export const withoutSecretOptions = <Request extends Pick<RunRequest, 'options'>
 const remembered = new Map<string, string>();
 
 /** Lets this process replay the stored runs that it has planned. */
-export function rememberSecrets({ options, seed }: RunRequest): void {
+export function rememberSecrets({ options, seed }: Seeded): void {
   for (const [name, value] of Object.entries(options))
     if (value !== hiddenValue && isSecret(name, value)) remembered.set(name, value).set(`${seed} ${name}`, value);
+  for (const value of secretsIn(options).flatMap(secretsInVariable)) knownSecrets.add(value);
 }
 
+const ofRuns = new SecretValues();
+/** A process may execute any number of runs, each with new passwords. */
+const maxSpellings = 5000;
+
+/** The secrets that this process knows outside a run: those of its environment, and of the runs that it has planned. */
+export const knownSecrets = {
+  add(secret: string): void {
+    if (ofRuns.size < maxSpellings) ofRuns.addWithBase64(secret);
+  },
+  redact: (text: string): string => masked(text, [...inheritedSecrets().spansIn(text), ...ofRuns.spansIn(text)]),
+};
+
 /** Fills in the hidden values that are `given`, or else remembered. */
-export function withKnownSecrets(request: RunRequest, given: Options = {}): RunRequest {
+export function withKnownSecrets<Request extends Seeded>(request: Request, given: Options = {}): Request {
   const known = (name: string): string =>
     given[name] ?? remembered.get(`${request.seed} ${name}`) ?? remembered.get(name) ?? hiddenValue;
   const options = Object.entries(request.options).map(([name, value]) => [

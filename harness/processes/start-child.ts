@@ -1,8 +1,10 @@
 /** Spawns the processes of a run, with the current Node binary, their own process group and the compile cache. */
+
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { execa } from 'execa';
 import type { Command } from '../../system-under-test/contract/nodes.ts';
+import { outputPathOf } from '../cluster/log-capture.ts';
 import { compileCache } from '../support/installation.ts';
 import type { UserIds } from '../support/os-user.ts';
 
@@ -65,11 +67,11 @@ export const startIpcChild = (
   );
 
 /**
- * The child gets its own file descriptor, so its log is written even if the harness dies. execa's types allow only
+ * The child gets its own file descriptor, so it never waits for the harness. execa's types allow only
  * descriptors 3 to 9, but it accepts any.
  */
 function withLog<Child>(path: string, start: (log: 3) => Child): Child {
-  const log = openSync(path, 'a');
+  const log = openSync(outputPathOf(path), 'a');
   try {
     return start(log as 3);
   } finally {

@@ -3,6 +3,7 @@
 import { rules } from '../../checkers/races/tolerances.ts';
 import { clientNodes, mockRoles, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
+import { withKnownSecrets } from '../config/secret-options.ts';
 import { environmentNamed, environments } from '../environments/catalogue.ts';
 import { clusterOf } from '../run/plan.ts';
 import type { RaceRecord, RaceSettings, RaceVerdict } from '../store/race-record.ts';
@@ -72,7 +73,7 @@ export function planReplay(
   const found = results.filter(({ findings }) => findings.length > 0);
   if (found.length === 0) throw new UsageError('these races have no finding, so there is no order to replay');
   const plan = planOf(
-    { ...settings, ...changed },
+    withKnownSecrets({ ...settings, ...changed }),
     found.map(({ race }) => race),
     found.filter(({ entry }) => entry !== undefined),
   );

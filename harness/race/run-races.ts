@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { configArguments } from '../config/in-use.ts';
+import { withoutSecretOptions } from '../config/secret-options.ts';
 import { writeReport } from '../report/write-report.ts';
 import { replayCommand } from '../run/stored-run.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
@@ -48,7 +49,15 @@ export async function runRaces(plan: RacePlan, run: RaceRun): Promise<StoredRace
 
 export function recordOf({ cluster, settings }: RacePlan, start: Date, results: RaceVerdict[] = []): RaceRecord {
   const { name } = cluster.system;
-  return { version: 1, name, startedAt: start.toISOString(), settings, replay: [], notes: [], results };
+  return {
+    version: 1,
+    name,
+    startedAt: start.toISOString(),
+    settings: withoutSecretOptions(settings),
+    replay: [],
+    notes: [],
+    results,
+  };
 }
 
 /** The result of a race that was not executed. */

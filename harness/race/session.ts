@@ -1,3 +1,6 @@
+import { LogCapture } from '../cluster/log-capture.ts';
+import { markPublic } from '../config/inherited-secrets.ts';
+import { Redactor } from '../run/redactor.ts';
 import { readAuditProgress } from '../store/audit-progress.ts';
 import type { RaceVerdict } from '../store/race-record.ts';
 import { defined } from '../support/defined.ts';
@@ -31,22 +34,39 @@ export class RaceSession {
   readonly #plan: RacePlan;
   readonly #options: DerivationOptions & SessionOptions;
   readonly #scope: Scope;
+  readonly #redactor: Redactor;
+  readonly #logs: LogCapture;
   #started: Promise<void> | undefined;
 
   constructor(plan: RacePlan, options: SessionOptions) {
     const { settings, cluster, audit } = plan;
     const { store, directory, signal, onProgress = () => undefined } = options;
     const where = { environment: settings.environment, runDirectory: directory, storeDirectory: store };
-    const written = new WrittenFiles(cluster.system, store, audit?.source.kind === 'command');
+    const names = [...cluster.nodes, ...plan.tasks.map(({ race }) => race.name)];
+    markPublic([directory, ...names]);
+    this.#redactor = new Redactor(cluster.system, cluster.options, names);
+    this.#logs = new LogCapture(directory, this.#redactor).follow();
+    const written = new WrittenFiles(this.#redactor.observed(cluster.system), store, audit?.source.kind === 'command');
     const { system } = written;
     const testbed = new Testbed({ ...cluster, ...where, system, bugs: [], seed: 0, clientProcesses: 0 }, signal);
+    // It also hides the variables of a race.
+    this.#redactor.system = testbed.variables.addTo(system);
     this.#plan = plan;
     this.#options = { ...options, testbed, settings, onProgress, launches: written.launches };
     this.#scope = new Scope(testbed, written);
   }
 
   /** @throws EnvironmentError if the system does not start */
-  async decide({ race, part }: Selection): Promise<RaceVerdict[]> {
+  async decide(selection: Selection): Promise<RaceVerdict[]> {
+    try {
+      return this.#redactor.data(await this.#decide(selection));
+    } catch (error) {
+      if (error instanceof Error) error.message = this.#redactor.data(error.message);
+      throw error;
+    }
+  }
+
+  async #decide({ race, part }: Selection): Promise<RaceVerdict[]> {
     const { tasks, audit, cluster, settings } = this.#plan;
     this.#started ??= this.#start();
     await this.#started;
@@ -62,14 +82,15 @@ export class RaceSession {
     const found: RaceVerdict[] = [];
     const summary = await new DerivedRaces(audit, this.#options, (result) => {
       found.push(result);
-      this.#options.onFinding?.(result);
+      this.#options.onFinding?.(this.#redactor.data(result));
     }).run(part, progress);
     return [...found, await this.#scope.addTo(summary, audit.client.redactor)];
   }
 
   /** Resolves to the environment's notes. */
-  stop(): Promise<readonly string[]> {
-    return this.#options.testbed.stop();
+  async stop(): Promise<readonly string[]> {
+    using _ = this.#logs;
+    return (await this.#options.testbed.stop()).map(this.#redactor.text);
   }
 
   async #start(): Promise<void> {

@@ -243,7 +243,7 @@ export class Clients {
     if (phase !== 'final' && !mustFail) this.repeats?.completed(index, invokedNs, operation, given);
     if (!this.#learned.has(operation.f)) for (const exchange of exchanges ?? []) redactor.exchange(exchange);
     this.#learned.add(operation.f);
-    recorder.complete(process, recorded, shown.type === 'ok' ? shown : { ...shown, error: redactor.text(shown.error) });
+    recorder.complete(process, recorded, shown);
     if (exchanges?.length) exchangeLog?.add(index, exchanges);
     if (result.redirectedBy !== undefined) this.redirectedBy.set(index, result.redirectedBy);
     if (result.type === 'ok' && result.look !== undefined && workload.object !== 'request')

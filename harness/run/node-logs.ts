@@ -7,12 +7,12 @@ import { files } from '../store/names.ts';
 import type { RunOptions } from './run-state.ts';
 
 /** The output of a run's nodes, for triggers and walks. Nothing is read until one of them needs it. */
-export function logsOf({ plan, environment, runDirectory }: RunOptions, running: RunningCluster): Logs {
+export function logsOf({ plan, environment, runDirectory, redactor }: RunOptions, running: RunningCluster): Logs {
   const pathOf = (node: string): string => join(runDirectory, files.nodeLog(node));
   const hasLogs = findEnvironment(plan.environment)?.whyNoLogs?.(plan.system) === undefined;
   return watchedLogs(
     hasLogs ? running.cluster.nodes : [],
     running.followLog ?? followFiles(pathOf, environment.time),
-    plan.system,
+    redactor === undefined ? plan.system : { redact: redactor.text },
   );
 }

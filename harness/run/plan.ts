@@ -13,9 +13,11 @@ import { withRequestTimeout } from '../client/request-timeout.ts';
 import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
+import { markPublic } from '../config/inherited-secrets.ts';
 import { declaredOptionName, documentedOptionName } from '../config/option-aliases.ts';
 import { networks, type RunPlan, type RunRequest } from '../config/request.ts';
 import {
+  declaredValues,
   hiddenValue,
   quotedOption,
   rememberSecrets,
@@ -79,7 +81,7 @@ export function defaultsFor(system: string, workload = 'requests'): Partial<RunR
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);
-  requireSecrets(request);
+  requireSecrets(request, system, [request.workload, request.nemesis, ...request.bugs]);
   const named = system.maelstrom === undefined ? workloadNamed(request.workload) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
   requireSpeed(request, system);
@@ -152,7 +154,13 @@ export function plan(request: RunRequest): RunPlan {
   };
 }
 
-function requireSecrets(request: RunRequest): void {
+/** `names` are the other public parts of the request. */
+function requireSecrets(
+  request: Pick<RunRequest, 'system' | 'options'>,
+  system: System,
+  names: readonly string[] = [],
+): void {
+  markPublic([system.name, request.system, ...names, ...declaredValues(system.options).ordinary]);
   const [hidden] = Object.entries(request.options).find(([, value]) => value === hiddenValue) ?? [];
   if (hidden !== undefined)
     throw new UsageError(
@@ -188,6 +196,7 @@ export function clusterOf(
   request: Pick<RunRequest, 'system' | 'environment' | 'options'>,
 ): Pick<RunPlan, 'system' | 'compose' | 'nodes' | 'options'> {
   const named = systemNamed(request.system);
+  requireSecrets(request, named);
   const environment = environmentNamed(request.environment);
   checkEnvironment(environment, named);
   const changing = changingOption(named, request);

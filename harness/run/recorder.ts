@@ -4,6 +4,7 @@ import { type InvariantEvaluation, invariantProcess } from '../../checkers/prope
 import type { ClientResult } from '../client/client.ts';
 import type { Time } from '../support/time.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
+import type { Redactor } from './redactor.ts';
 
 /** The destination of history lines. */
 export interface HistorySink {
@@ -18,6 +19,7 @@ export interface HistorySink {
 export class Recorder {
   readonly #time: Time;
   readonly #sink: HistorySink;
+  readonly #redactor: Pick<Redactor, 'event'> | undefined;
   #index = 0;
   #closed = false;
   /** The run's phase, written into every event. */
@@ -29,7 +31,13 @@ export class Recorder {
   longestStallNs = 0;
   readonly onEvent: ((event: HistoryEvent) => void) | undefined;
 
-  constructor(time: Time, sink: HistorySink, onEvent?: (event: HistoryEvent) => void) {
+  constructor(
+    time: Time,
+    sink: HistorySink,
+    onEvent?: (event: HistoryEvent) => void,
+    redactor?: Pick<Redactor, 'event'>,
+  ) {
+    this.#redactor = redactor;
     this.#time = time;
     this.#sink = sink;
     this.onEvent = onEvent;
@@ -84,13 +92,14 @@ export class Recorder {
     if (node !== undefined) event.node = node;
     if (error !== undefined) event.error = error;
     event.phase = this.phase;
-    this.#sink.append(serializeEvent(event));
+    const shown = this.#redactor?.event(event) ?? event;
+    this.#sink.append(serializeEvent(shown));
     if (process === 'nemesis') this.lastNoteNs = event.time;
     if (type === 'ok') {
       this.longestStallNs = Math.max(this.longestStallNs, event.time - this.lastSuccessNs);
       this.lastSuccessNs = event.time;
     }
-    this.onEvent?.(event);
+    this.onEvent?.(shown);
   }
 }
 

@@ -138,10 +138,11 @@ export class RunState {
   constructor(options: RunOptions) {
     this.options = options;
     this.redactor = options.redactor ?? new Redactor(options.plan.system, options.plan.options);
-    this.recorder = new Recorder(options.environment.time, options.history, (event) => {
+    const onEvent: Recorder['onEvent'] = (event) => {
       options.onEvent?.(event);
       this.keys.record(event);
-    });
+    };
+    this.recorder = new Recorder(options.environment.time, options.history, onEvent, this.redactor);
   }
 
   /** The caller keeps the original promise, because another one would reorder the events of a simulation. */

@@ -1,10 +1,11 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { Crash } from '../cluster/environment.ts';
+import { LogCapture } from '../cluster/log-capture.ts';
 import { watchLogFiles } from '../cluster/log-errors.ts';
 import { describeNetwork, type NamespaceTrial, NamespaceWatch } from '../cluster/network-choice.ts';
-import { redactLogFiles } from '../cluster/redact-logs.ts';
 import { configPath } from '../config/in-use.ts';
+import { markPublic } from '../config/inherited-secrets.ts';
 import { projectCommit } from '../config/project-commit.ts';
 import { createEnvironment, environmentNamed } from '../environments/catalogue.ts';
 import { FaultJournal } from '../environments/control/fault-journal.ts';
@@ -244,7 +245,12 @@ async function execute(
   const { earlierLoop, tracerObstacle, namespaceTrial, waits } = attempt;
   let pendingWrite: Promise<void> | undefined;
   const commit = await projectCommit();
+  markPublic([directory]);
   using violationRecorder = new ViolationRecorder(plan, store);
+  const { redactor } = violationRecorder;
+  using logs = new LogCapture(directory, redactor);
+  // The variables of Compose's containers are known only once they have started.
+  if (plan.compose === undefined) logs.follow();
   const programs = await TestedPrograms.of(violationRecorder.plan, (line) =>
     process.stderr.write(`${oneLine(line)}\n`),
   );
@@ -254,7 +260,7 @@ async function execute(
     plan: programs.plan,
     programs: () => programs.list,
     violationRecorder,
-    redactor: violationRecorder.redactor,
+    redactor,
     ...(schedule === undefined ? {} : { schedule, command: replayCommand(directory) }),
     ...(trial === undefined ? {} : { trial, stopsAtCrash: true, command: replayCommand(directory) }),
     environment,
@@ -278,9 +284,13 @@ async function execute(
     loopLag: watchLoopLag(ended.signal),
     ...(!environment.isVirtualTime && {
       hostGauges: hostGauges(),
-      watchLogs: () => watchLogFiles(directory, plan.system, plan.nodes, environment.time),
+      watchLogs: () =>
+        watchLogFiles(directory, { ...plan.system, redact: redactor.text }, plan.nodes, environment.time),
     }),
-    onPhase: (name) => progress?.phase(name, environment.time),
+    onPhase: (name) => {
+      if (name === 'ready') logs.follow();
+      progress?.phase(name, environment.time);
+    },
     ...(progress === undefined ? {} : { onEvent: (event) => progress.event(event) }),
     persist: (record) => {
       pendingWrite = writeRunRecord(directory, record);
@@ -289,17 +299,11 @@ async function execute(
       return environment.isVirtualTime ? Promise.resolve() : pendingWrite;
     },
   });
-  const unchecked = await (environment.drive?.(work) ?? work)
-    .catch((error: unknown) => {
-      // The error may name a log.
-      redactLogFiles(directory, violationRecorder.redactor.text);
-      throw error;
-    })
-    .finally(() => {
-      progress?.end();
-      ended.abort('ended');
-      return Promise.allSettled([pendingWrite]);
-    });
+  const unchecked = await (environment.drive?.(work) ?? work).finally(() => {
+    progress?.end();
+    ended.abort('ended');
+    return Promise.allSettled([pendingWrite]);
+  });
   programs.checkAtEnd();
   const { state } = unchecked;
   const notes = [...unchecked.observations.notes, ...[...given, ...programs.warnings].map((text) => ({ text }))];
@@ -309,8 +313,6 @@ async function execute(
   try {
     if (outcome.verdict.verdict === 'violation')
       await violationRecorder.store(directory, state.options.plan.system, outcome.verdict);
-    // The report of any verdict may quote them.
-    else if (plan.system.simulation === undefined) redactLogFiles(directory, state.redactor.text);
     return schedule === undefined ? { ...outcome, confirmation: confirmationOf(unchecked, outcome) } : outcome;
   } catch (error) {
     // A full disk must not hide the verdict.

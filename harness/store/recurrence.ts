@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { RunRequest } from '../config/request.ts';
+import { withKnownSecrets, withoutSecretOptions } from '../config/secret-options.ts';
 import { requestSchema } from '../schedule/schedule.ts';
 import { UsageError } from '../support/errors.ts';
 import { writeFileAtomic } from './atomic-file.ts';
@@ -42,13 +43,17 @@ const schema = measuredRecipeSchema.extend({
 export type StoredRecipe = z.infer<typeof schema>;
 
 export const writeRecipe = (directory: string, recipe: StoredRecipe): Promise<void> =>
-  writeFileAtomic(join(directory, files.recipe), `${JSON.stringify(recipe, undefined, 2)}\n`);
+  writeFileAtomic(
+    join(directory, files.recipe),
+    `${JSON.stringify({ ...recipe, request: withoutSecretOptions(recipe.request) }, undefined, 2)}\n`,
+  );
 
 /** Undefined if the run is not the result of a recipe. @throws UsageError if the file is damaged */
 export async function readRecipe(directory: string): Promise<StoredRecipe | undefined> {
   const path = join(directory, files.recipe);
   try {
-    return schema.parse(JSON.parse(await readFile(path, 'utf8')));
+    const recipe = schema.parse(JSON.parse(await readFile(path, 'utf8')));
+    return { ...recipe, request: withKnownSecrets(recipe.request) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new UsageError(`${path} cannot be read: delete it, and shrink the run again`, { cause: error });

@@ -86,6 +86,8 @@ export function masked(text: string, spans: readonly Span[]): string {
 }
 
 class Secret {
+  /** Its beginning, if that has only one spelling. */
+  readonly literalHead: string | undefined;
   readonly #value: string;
   readonly #head: RegExp;
   readonly #tail: readonly RegExp[];
@@ -95,6 +97,7 @@ class Secret {
     const head = all.slice(0, headLength).map(sourceOf).join('');
     // Checkers read the status in an error message.
     const wordStart = '(?<!HTTP )(?<=^|[^a-zA-Z\\d]|%[\\dA-Fa-f]{2}|\\\\[nrt])';
+    this.literalHead = /^[a-z\d]{4}/i.exec(value)?.[0];
     this.#value = value;
     this.#head = new RegExp(value.length < minEmbeddedLength ? wordStart + head : head, 'g');
     this.#tail = all.slice(headLength).map(patternOf);
@@ -126,8 +129,34 @@ class Secret {
   }
 }
 
+/** Rules out most secrets in one pass over a text. An environment has hundreds of spellings. */
+class HeadIndex {
+  readonly size: number;
+  readonly #byHead = new Map<string, Secret[]>();
+  readonly #others: Secret[] = [];
+  readonly #anyHead: RegExp;
+
+  constructor(secrets: readonly Secret[]) {
+    this.size = secrets.length;
+    for (const secret of secrets) {
+      const head = secret.literalHead;
+      if (head === undefined) this.#others.push(secret);
+      else this.#byHead.set(head, [...(this.#byHead.get(head) ?? []), secret]);
+    }
+    this.#anyHead = new RegExp([...this.#byHead.keys()].join('|') || '(?!)', 'g');
+  }
+
+  candidatesIn(text: string): Secret[] {
+    const heads = new Set<string>();
+    for (let head = matchAt(this.#anyHead, text, 0); head !== null; head = matchAt(this.#anyHead, text, head.index + 1))
+      heads.add(head[0]);
+    return [...this.#others, ...[...heads].flatMap((head) => this.#byHead.get(head) ?? [])];
+  }
+}
+
 export class SecretValues {
   readonly #secrets = new Map<string, Secret>();
+  #index: HeadIndex | undefined;
 
   constructor(values: readonly string[] = []) {
     for (const value of values) this.add(value);
@@ -159,7 +188,14 @@ export class SecretValues {
   }
 
   spansIn(text: string): Span[] {
-    return [...this.#secrets.values()].flatMap((secret) => secret.spansIn(text));
+    if (this.#secrets.size === 0) return [];
+    if (this.#index?.size !== this.#secrets.size) this.#index = new HeadIndex([...this.#secrets.values()]);
+    return this.#index.candidatesIn(text).flatMap((secret) => secret.spansIn(text));
+  }
+
+  /** The number of spellings that it searches for. */
+  get size(): number {
+    return this.#secrets.size;
   }
 
   readonly redact = (text: string): string => masked(text, this.spansIn(text));

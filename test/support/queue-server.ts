@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,6 +36,13 @@ export class QueueServer implements AsyncDisposable {
     const server = new QueueServer(await freePort(), settings);
     await server.restart();
     return server;
+  }
+
+  /** Every write that the server has received. */
+  get journal(): string {
+    return globSync(join(this.#directory, '**/*.aof'))
+      .map((path) => readFileSync(path, 'latin1'))
+      .join('');
   }
 
   /** Kills the server, and starts it again on the same port. */

@@ -7,6 +7,7 @@ import { oneLine } from '../../support/terminal.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
 import { requiredCode } from '../work/admission.ts';
 import { unpackRun } from '../work/evidence.ts';
+import { withoutJobSecrets } from '../work/job-secrets.ts';
 import {
   describeUnit,
   type Executor,
@@ -253,7 +254,11 @@ class QueueExecutor implements Executor {
     const result = new Promise<SeedResult | RunResult>((resolve, reject) => {
       settle = { resolve, reject };
     });
-    const data = { code, unit, ...(jobTimeoutMs !== undefined && { timeoutMs: jobTimeoutMs }) };
+    const data = {
+      code,
+      unit: withoutJobSecrets(unit),
+      ...(jobTimeoutMs !== undefined && { timeoutMs: jobTimeoutMs }),
+    };
     this.#exchange.add({ id, code, data, signal, result, ...settle });
     this.#codes.add(code);
     this.#listenTo(signal);

@@ -33,6 +33,8 @@ export interface WorkerOptions {
   readonly maxRaces?: number;
   /** The jobs of a silent worker go to another one after at most 1.5 times this. */
   readonly lockMs: number;
+  /** The values of secret options, which jobs do not carry. */
+  readonly secrets?: Readonly<Record<string, string>>;
   readonly perform: Perform;
   /** Stops the worker. */
   readonly signal: AbortSignal;
@@ -169,7 +171,7 @@ export class QueueWorker {
   async #process(job: Job): Promise<void> {
     const { lockMs, signal, notify } = this.#options;
     const { code, unit: given, timeoutMs } = (job.data ?? {}) as Partial<JobData>;
-    const admitted = admit({ code, unit: given });
+    const admitted = admit({ code, unit: given }, this.#options.secrets);
     const held = new HeldJob(this.#connection, job, lockMs, notify);
     if ('refusal' in admitted) {
       this.#logOnce(`refusing a job: ${admitted.refusal}`);

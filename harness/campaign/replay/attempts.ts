@@ -1,8 +1,10 @@
 /** Replays schedules and runs recipes on real processes, a limited number at a time. */
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { withoutSecretOptions } from '../../config/secret-options.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { isSchedule, type Repeatable } from '../../run/recipe.ts';
 import { serialiseSchedule } from '../../schedule/schedule.ts';
@@ -80,7 +82,7 @@ export class ExecutorReplayer implements Replayer {
     const scratch = mkdtempSync(join(tmpdir(), 'faultline-shrink-'));
     try {
       const scheduleFile = join(scratch, 'schedule.json');
-      writeFileSync(scheduleFile, serialiseSchedule(subject));
+      writeFileSync(scheduleFile, serialiseSchedule({ ...subject, request: withoutSecretOptions(request) }));
       return await this.#run({ request, scheduleFile }, signal);
     } finally {
       await rm(scratch, { recursive: true, force: true });

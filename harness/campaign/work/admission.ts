@@ -5,6 +5,7 @@ import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.t
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { declaredOptionName } from '../../config/option-aliases.ts';
+import { hiddenValue, withoutSecrets } from '../../config/secret-options.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
 import { clusterOf, plan, type RunRequest } from '../../run/plan.ts';
@@ -16,6 +17,7 @@ import { workloadNamed } from '../../workloads/catalogue.ts';
 import { whyOneCopy } from '../races/jobs.ts';
 import { builtInCode } from './code-version.ts';
 import { codeOf, configCodes, outdated, usesConfig } from './fleet-code.ts';
+import { type SealedUnit, withJobSecrets } from './job-secrets.ts';
 import type { UnitRequest, WorkUnit } from './unit.ts';
 
 /** In the others, a run would act on a cluster that workers share. */
@@ -100,12 +102,16 @@ const raceRequest = request
 /** See `QueuedUnit`. */
 const programs = z.string().max(200).optional();
 
+/** See `SealedUnit`. */
+const declaredSecrets = z.record(name, z.int().nonnegative()).optional();
+
 const workUnit = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('seed'),
     request: request.extend({ environment: z.literal('simulated') }),
     repeat: z.enum(['always', 'on-violation']).optional(),
     programs,
+    declaredSecrets,
   }),
   z.strictObject({
     kind: z.literal('run'),
@@ -120,8 +126,15 @@ const workUnit = z.discriminatedUnion('kind', [
     triesSpeed: z.literal(true).optional(),
     stopOnViolation: z.literal(true).optional(),
     programs,
+    declaredSecrets,
   }),
-  z.strictObject({ kind: z.literal('race'), request: raceRequest, place: z.int().nonnegative(), programs }),
+  z.strictObject({
+    kind: z.literal('race'),
+    request: raceRequest,
+    place: z.int().nonnegative(),
+    programs,
+    declaredSecrets,
+  }),
 ]);
 
 const job = z.strictObject({ code: z.string().max(300), unit: z.unknown() });
@@ -133,7 +146,7 @@ export function requiredCode(unit: WorkUnit): string {
   try {
     requireNoPaths(unit.request);
     parsed(workUnit, unit);
-    requireKnown(unit.request);
+    requireKnown(unit.request, withoutSecrets(unit.request.options));
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`--queue: ${error.message}`, { cause: error }) : error;
   }
@@ -149,16 +162,18 @@ const initialCode = (): string[] => [...new Set([builtInCode(), ...configCodes()
 export const offeredCode = (): readonly string[] => [...new Set(initialCode().map((code) => outdated(code) ?? code))];
 
 /** Validates the untrusted data of a job. No system or workload is loaded before its name is known to be permitted. */
-export function admit(data: unknown): { unit: WorkUnit } | { refusal: string } {
+export function admit(data: unknown, secrets: RunRequest['options'] = {}): { unit: WorkUnit } | { refusal: string } {
   try {
     const { code, unit: given } = parsed(job, data);
     // First, because the units of another version may have another form.
     requireCode(code, initialCode());
     parsed(workUnit, given);
     // Not the parsed copy: the order of the fields determines the unit's id.
-    const unit = given as WorkUnit;
-    requireNoPaths(unit.request);
-    requireKnown(unit.request);
+    const sealed = given as SealedUnit;
+    requireNoPaths(sealed.request);
+    requireKnownSystem(sealed.request);
+    const unit = withJobSecrets(sealed, secrets);
+    requireKnown(unit.request, sealed.request.options);
     requireCode(code, usesConfig(unit.request) ? configCodes() : [builtInCode()]);
     // A race is planned when it starts, with the worker's own recording.
     if (unit.kind !== 'race') plan(unit.request);
@@ -195,17 +210,22 @@ export function requireNoPaths({ system, workload }: Pick<RunRequest, 'system' |
     );
 }
 
-function requireKnown(request: UnitRequest): void {
-  const { system, environment, options } = request;
+function requireKnownSystem({ system }: UnitRequest): void {
   const systems = [...builtInSystems, ...(configInUse().systemNames ?? [])];
   if (!systems.includes(system)) throw unknownName('system', system, systems);
+}
+
+/** A value that is hidden in `hidden` comes from the worker itself, so it may be anything. */
+function requireKnown(request: UnitRequest, hidden: RunRequest['options']): void {
+  const { environment, options } = request;
+  requireKnownSystem(request);
   if (!queued.includes(environment))
     throw new UsageError(
       `expected the environment ${queued.slice(0, -1).join(', ')} or ${queued.at(-1)}, found '${environment}'; test your own cluster without --queue`,
     );
   for (const [option, value] of Object.entries(options)) {
     if (option in Object.prototype) throw new UsageError(`unknown option '${option}'`);
-    if (!plainValue.test(value) && !isListed(request, option, value))
+    if (hidden[option] !== hiddenValue && !plainValue.test(value) && !isListed(request, option, value))
       throw new UsageError(
         `option '${option}': expected a word or a number, found '${value}'; list the value in the option's 'values'`,
       );

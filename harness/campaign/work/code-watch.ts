@@ -1,10 +1,12 @@
 /** Remembers the user's code as it was when the work started, and notices when it changes. */
+
 import { relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
 import type { Notify } from '../../cluster/descriptor.ts';
 import { attempt, digestOfFile, isWithin, statsOf } from '../../config/programs/files.ts';
 import { differingPrograms, type Fingerprint, fingerprintOf, type Program } from '../../config/programs/fingerprint.ts';
 import { isCode } from '../../config/programs/sources.ts';
+import { withKnownSecrets, withoutSecretOptions } from '../../config/secret-options.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
@@ -83,7 +85,7 @@ export class CodeWatch {
       files: Object.fromEntries([...this.#files].map(([path, digest]) => [this.#nameOf(path), digest])),
       outputs: [...this.#outputs].map((path) => this.#nameOf(path)),
       setups: this.#watched.map(({ setup, programs }) => ({
-        setup,
+        setup: withoutSecretOptions(setup),
         programs: programs.map(({ name, digest }) => ({ name, digest })),
       })),
     };
@@ -98,7 +100,8 @@ export class CodeWatch {
   async differencesFrom({ files, outputs, setups }: CodeState): Promise<string[]> {
     const pathOf = (name: string): string => resolve(this.#project.base, name);
     const names: string[] = [];
-    for (const { setup, programs } of setups) names.push(...differingPrograms(programs, await this.programsOf(setup)));
+    for (const { setup, programs } of setups)
+      names.push(...differingPrograms(programs, await this.programsOf(withKnownSecrets(setup))));
     const written = [...outputs.map(pathOf), ...this.#outputs];
     const edited = Object.keys(files).filter((name) => digestOfFile(pathOf(name)) !== files[name]);
     const added = [...this.#files.keys()].filter(isCode).map((path) => this.#nameOf(path));

@@ -67,6 +67,8 @@ export async function serveRuns(): Promise<number> {
 
 function runUnit(unit: RunUnit, store: string, signal: AbortSignal, waits: Waits): Promise<StoredRun> {
   const { request, campaign, scheduleFile, isProvisional, stopOnViolation = false } = unit;
+  // First, because the schedule gets its secret options from the plan.
+  const planned = plan(request);
   // The recorded time of a crash would miss its point.
   const recorded = scheduleFile !== undefined && request.at === undefined && { schedule: readSchedule(scheduleFile) };
   const options = {
@@ -78,5 +80,5 @@ function runUnit(unit: RunUnit, store: string, signal: AbortSignal, waits: Waits
     quiet: true,
     ...(isProvisional && { isProvisional }),
   };
-  return runAndStore({ plan: plan(request), ...recorded, ...options });
+  return runAndStore({ plan: planned, ...recorded, ...options });
 }

@@ -1,6 +1,7 @@
 /** The unit of work of `simulate`, `campaign`, `race` and `scorecard`, and the interface of whatever executes it. */
 
 import { createHash } from 'node:crypto';
+import { withoutSecretOptions } from '../../config/secret-options.ts';
 import type { RecordingRequest } from '../../race/derive/record/source.ts';
 import type { RaceRequest } from '../../race/plan.ts';
 import type { Selection } from '../../race/session.ts';
@@ -82,7 +83,8 @@ export const idOf = (unit: WorkUnit): string =>
     .slice(0, 22);
 
 /** Identifies a unit within its command. Unlike the id, it ignores the fields that an executor adds on the way. */
-export const keyOf = (unit: WorkUnit): string => JSON.stringify([unit.request, unit.kind !== 'seed' && unit.place]);
+export const keyOf = (unit: WorkUnit): string =>
+  JSON.stringify([withoutSecretOptions(unit.request), unit.kind !== 'seed' && unit.place]);
 
 /** `seed 7`, `raft-kv register kill, seed 7`. */
 export const describeUnit = ({ kind, request }: WorkUnit): string =>

@@ -1,15 +1,18 @@
 /** Starts a draft once under its guard, to show which databases the application really uses. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Link } from '../../../nemesis/cluster.ts';
 import { managedNodes, serviceRoles, type Topology } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, RunningCluster } from '../../cluster/environment.ts';
+import { LogCapture } from '../../cluster/log-capture.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
 import { systemNamed } from '../../config/systems.ts';
 import { serviceProvider } from '../../databases/services/provide.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { createEnvironment, environmentNamed } from '../../environments/catalogue.ts';
+import { Redactor } from '../../run/redactor.ts';
 import { StartedSystem } from '../../run/started-system.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
@@ -29,14 +32,17 @@ export async function trialStart(path: string): Promise<string[]> {
   let lines: string[];
   try {
     const system = serviceProvider(environmentNamed('local'))(systemNamed(resolve(path)));
+    const runDirectory = join(directory, 'run');
+    const redactor = new Redactor(system);
+    using _ = new LogCapture(runDirectory, redactor).follow();
     const plan: ClusterPlan = {
-      system,
+      system: redactor.observed(system),
       nodes: managedNodes(system.topology!),
       options: {},
       bugs: [],
       seed: 1,
       clientProcesses: 0,
-      runDirectory: join(directory, 'run'),
+      runDirectory,
       storeDirectory: directory,
       // The user has not yet seen which outside services the application would call.
       outside: { isBlocked: true, onRefused: (address) => refused.add(address) },

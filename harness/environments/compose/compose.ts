@@ -16,7 +16,6 @@ import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
 import type { NodeLog } from '../../cluster/node-log.ts';
-import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { notInAll, type OptionalTracer, type SkipReason } from '../../cluster/tracing.ts';
@@ -413,7 +412,6 @@ class ComposeCluster implements RunningCluster {
       if (hasStarted && this.#compose.call !== undefined) await this.#copyVolumes();
     } finally {
       await this.#project?.release();
-      redactLogs(this.#plan);
     }
   }
 

@@ -11,7 +11,6 @@ import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, RunningCluster, StatusListener } from '../../cluster/environment.ts';
 import { type NodeLog, readLog } from '../../cluster/node-log.ts';
-import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import type { SkipReason } from '../../cluster/tracing.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
@@ -273,7 +272,6 @@ export class DockerCluster implements RunningCluster {
     await this.#starting?.catch(() => undefined);
     await removeRunResources(engine, this.#clusterId);
     await this.#hosts.close();
-    redactLogs(plan);
   }
 
   get cluster(): Cluster {

@@ -1,11 +1,10 @@
 /** Crashes traced nodes when one of them reaches a file operation. */
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ArmedCrash, CrashControl, StepLogs } from '../../cluster/crash-control.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { exitMessageSince } from '../../cluster/node-log.ts';
+import { exitMessageSince, logSize } from '../../cluster/node-log.ts';
 import { type CrashTarget, type Effect, holdMs } from '../../config/crash-point.ts';
 import { FileNames } from '../../config/file-names.ts';
 import { isLoss } from '../../config/losses.ts';
@@ -137,8 +136,7 @@ export class CrashPoints implements CrashControl {
     const atNs = Math.round(time.nowNs());
     await Promise.all(nodes.map((one) => processOf(one).killNow()));
     this.#disarmAll();
-    for (const one of nodes)
-      this.#logOffsets.set(one, statSync(this.#logOf(one), { throwIfNoEntry: false })?.size ?? 0);
+    for (const one of nodes) this.#logOffsets.set(one, logSize(this.#logOf(one)));
     const event = { node, nodes, atNs, ...this.#gateOf(node).trace, ...this.#discard(nodes, target.effect) };
     if (this.isRestarting) await Promise.allSettled(nodes.map((one) => processOf(one).start()));
     this.isRestarting = false;

@@ -18,7 +18,6 @@ import type { AssertionReport } from '../../cluster/assertions/tally.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster, StatusListener } from '../../cluster/environment.ts';
 import type { UsedNetwork } from '../../cluster/network-choice.ts';
 import type { NodeLog } from '../../cluster/node-log.ts';
-import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import type { SkipReason, TracerSuspicion } from '../../cluster/tracing.ts';
 import { withCertificates } from '../../cluster/with-certificates.ts';
@@ -207,7 +206,6 @@ export class LocalCluster implements RunningCluster {
     );
     for (const node of this.#plan.nodes) this.#plan.holdData?.(node, data.of(node));
     data.removeUnlessKept();
-    redactLogs(this.#plan);
   }
 
   get cluster(): Cluster {

@@ -14,6 +14,7 @@ import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
+import { outputPathOf } from '../../cluster/log-capture.ts';
 import { gapMarker, logLimit } from '../../cluster/log-limit.ts';
 import type { FollowLog } from '../../cluster/log-watch.ts';
 import { type NodeLog, tailOf } from '../../cluster/node-log.ts';
@@ -291,7 +292,7 @@ class SshCluster implements RunningCluster {
     const { tailBytes } = logLimit;
     const log = await host.log(tailBytes);
     const gap = Buffer.from(log.length < tailBytes ? '' : gapMarker(tailBytes));
-    writeFileSync(join(this.#plan.runDirectory, files.nodeLog(host.node)), Buffer.concat([gap, log]));
+    writeFileSync(outputPathOf(join(this.#plan.runDirectory, files.nodeLog(host.node))), Buffer.concat([gap, log]));
   }
 
   get #settings() {

@@ -32,8 +32,9 @@ export function redactYaml(text: string, redactor: Redactor): string | undefined
       const previous = isSeq(parent) ? String(parent.items[Number(place) - 1]) : '';
       const value = String(node.value);
       const isArgument = /^--?[\w.-]+$/.test(previous) && !value.startsWith('-');
-      // The default of an option has the option's name.
-      const name = isArgument ? previous : (keys.findLast((key) => key !== 'default') ?? '');
+      // The values of an option have the option's name.
+      const name = isArgument ? previous : (keys.findLast((key) => key !== 'default' && key !== 'values') ?? '');
+      if (keys.at(-2) === 'environment' && !value.includes('{{')) redactor.learnEnvironment({ [name]: value });
       const redacted = keys.some((key) => expressionFields.includes(key))
         ? redactor.text(value)
         : keepingTemplates(value, (literal) => redactor.setting(name, literal));

@@ -18,7 +18,7 @@ export class StartLog {
   readonly redactor: Redactor;
 
   constructor(plan: RunPlan) {
-    this.redactor = new Redactor(plan.system, plan.options);
+    this.redactor = new Redactor(plan.system, plan.options, plan.nodes);
     const { system, upgraded } = plan;
     this.plan = {
       ...plan,

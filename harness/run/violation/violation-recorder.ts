@@ -2,7 +2,6 @@ import { arch, release, type } from 'node:os';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
 import type { Exchange } from '../../client/exchange.ts';
-import { redactLogFiles } from '../../cluster/redact-logs.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { citedInIssue } from '../../report/issue/requests.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
@@ -30,6 +29,8 @@ export class ViolationRecorder implements Disposable {
   /** @throws UsageError */
   constructor(plan: RunPlan, store: string) {
     this.#startLog = new StartLog(plan);
+    // A node may log a credential of the system file before any request has shown it to the redactor.
+    definitionsOf(plan.request.system, this.redactor);
     this.data = new HeldData(store, dataLimitBytes());
   }
 
@@ -63,7 +64,6 @@ export class ViolationRecorder implements Disposable {
     const { operations, isPartial } = this.exchanges.near(cited, maxRequestsLength);
     if (operations.length > 0)
       await writeRequests(directory, { version: 1, operations: operations.map(hide), isPartial });
-    redactLogFiles(directory, secrets.text);
     const { discardedUpTo, isEmpty } = this.exchanges;
     const npmPackage = await system.processes?.npmPackage?.().catch(() => undefined);
     const involved = sent.flatMap(({ exchanges }) => exchanges.map(({ node }) => node));

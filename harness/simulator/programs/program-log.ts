@@ -1,4 +1,5 @@
 import { appendFileSync } from 'node:fs';
+import { outputPathOf } from '../../cluster/log-capture.ts';
 import { trimLog } from '../../cluster/log-limit.ts';
 import { tailOf } from '../../cluster/node-log.ts';
 import { virtualTimestamp } from '../../support/virtual-timestamp.ts';
@@ -56,7 +57,7 @@ export class ProgramLog {
   flush(): void {
     if (this.#path === undefined) return;
     try {
-      appendFileSync(this.#path, this.#unwritten);
+      appendFileSync(outputPathOf(this.#path), this.#unwritten);
       trimLog(this.#path);
     } catch {
       // The program must not see an error of the host's disk. The history's writer reports it.

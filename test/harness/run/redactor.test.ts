@@ -18,3 +18,26 @@ test('the value of a cookie is also hidden outside its header', () => {
   redactor.exchange({ node: 'n1', method: 'GET', origin: '', path: '/', headers, responseHeaders, response: '' });
   expect(redactor.text('first1234567890 second1234567890 /a/rather/long/path')).toBe('*** *** /a/rather/long/path');
 });
+
+test('a named field of an error is hidden, but the token of a lock is not', () => {
+  const error = (password: string) => `HTTP 409 {"password":"${password}","token":"1799400000000000001"}`;
+  const event = { index: 1, time: 0, process: 0, type: 'fail', f: 'release' } as const;
+  const redactor = new Redactor({});
+  expect(redactor.event({ ...event, error: error('invented-in-reply') }).error).toBe(error('***'));
+  expect(redactor.text('invented-in-reply 1799400000000000001')).toBe('*** 1799400000000000001');
+});
+
+test('a result loses a secret of the environment, unless the workload has written that value', () => {
+  const redactor = new Redactor({});
+  redactor.learnEnvironment({ ONE: 'invented-1', TWO: 'invented-2' });
+  const event = { index: 0, time: 0, process: 0, f: 'add' };
+  redactor.event({ ...event, type: 'invoke', value: 'invented-1' });
+  const read = redactor.event({ ...event, type: 'ok', value: ['invented-1', 'invented-2'] });
+  expect(read.value).toEqual(['invented-1', '***']);
+});
+
+test('a variable that repeats a name of the run is no secret', () => {
+  const redactor = new Redactor({ name: 'shop-db-v2' }, { mode: 'sync-every-2nd' }, ['database1']);
+  redactor.learnEnvironment({ A: 'shop-db-v2', B: 'sync-every-2nd', C: 'database1' });
+  expect(redactor.text('shop-db-v2 sync-every-2nd database1')).toBe('shop-db-v2 sync-every-2nd database1');
+});

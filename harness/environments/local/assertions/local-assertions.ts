@@ -1,10 +1,12 @@
 /** Collects what local nodes report through Antithesis's SDKs. */
+
 import { chownSync, closeSync, existsSync, mkdirSync, openSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from '../../../../system-under-test/contract/nodes.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
 import { type AssertionReport, AssertionTally, bufferingAdvice } from '../../../cluster/assertions/tally.ts';
 import type { ClusterPlan } from '../../../cluster/environment.ts';
+import { rawPathOf } from '../../../cluster/log-capture.ts';
 import { chunksOf } from '../../../cluster/log-limit.ts';
 import { files } from '../../../store/names.ts';
 import { userIdsOf } from '../../../support/os-user.ts';
@@ -148,6 +150,6 @@ export class LocalAssertions {
   }
 
   #logOf(node: string): string {
-    return join(this.#plan.runDirectory, files.nodeLog(node));
+    return rawPathOf(join(this.#plan.runDirectory, files.nodeLog(node)));
   }
 }

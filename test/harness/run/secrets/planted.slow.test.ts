@@ -1,0 +1,191 @@
+/** Plants random secrets in every input of a system that repeats them, and searches everything that faultline leaves. */
+import { copyFileSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { inflateRawSync } from 'node:zlib';
+import fc from 'fast-check';
+import { expect, onTestFinished, test } from 'vitest';
+import { stringify } from 'yaml';
+import { start, temporaryStore } from '../../../support/command-line.ts';
+import { checkpointed, QueueServer, serverProgram, until } from '../../../support/queue-server.ts';
+
+const places = [
+  'inherited',
+  'declared',
+  'variable',
+  'url',
+  'argument',
+  'option',
+  'unused',
+  'header',
+  'query',
+  'response',
+] as const;
+type Secrets = Record<(typeof places)[number], string>;
+
+const secret = fc
+  .tuple(fc.constantFrom('', 'sk_test_', 'Zq-'), fc.stringMatching(/^[A-Z]\d[a-zA-Z\d]{14,30}$/, { size: 'medium' }))
+  .map((parts) => parts.join(''));
+const secrets = fc
+  .uniqueArray(fc.noBias(secret), { minLength: places.length, maxLength: places.length })
+  .map((values) => Object.fromEntries(places.map((place, at) => [place, values[at]])) as Secrets);
+
+function systemWith({ variable, url, argument, option, unused, header, query, response }: Secrets): object {
+  const path = `/{{key}}?api_key=${query}`;
+  return {
+    name: 'talkative',
+    summary: 'a register that repeats its secrets',
+    secrets: ['TALK_DECLARED'],
+    options: {
+      behavior: { summary: 'what a third write does', default: 'refuses', values: ['refuses', 'crashes'] },
+      password: { summary: 'a secret', default: unused, values: [unused, option] },
+      passphrase: { summary: 'another secret', default: 'none' },
+    },
+    start: {
+      command: ['node', 'talkative.mjs', '{{clientPort}}', '{{options.behavior}}', '-a', argument],
+      environment: {
+        TALK_A: variable,
+        TALK_B: `amqp://app:${url}@broker.invalid`,
+        TALK_C: '{{options.password}}',
+        TALK_D: '{{options.passphrase}}',
+      },
+      nodes: 1,
+    },
+    headers: { authorization: `Bearer ${header}`, 'x-echo': [...response].reverse().join('') },
+    operations: {
+      read: { request: { path }, answers: [{ when: 'status = 200', ok: 'body.value' }] },
+      write: {
+        request: { method: 'PUT', path, body: { value: '{{value}}' } },
+        answers: [{ when: 'status = 200', ok: true }],
+      },
+    },
+  };
+}
+
+class Project {
+  readonly #folder = temporaryStore();
+  readonly #secrets: Secrets;
+  readonly #outputs: string[] = [];
+  readonly options: string[];
+
+  constructor(planted: Secrets) {
+    onTestFinished(this.#folder.remove);
+    this.#secrets = planted;
+    this.options = ['--option', `password=${planted.option}`];
+    writeFileSync(this.path('talkative.yaml'), stringify(systemWith(planted)));
+    copyFileSync(join(import.meta.dirname, 'talkative.mjs'), this.path('talkative.mjs'));
+  }
+
+  path(name: string): string {
+    return join(this.#folder.path, name);
+  }
+
+  start(line: string, ...args: string[]) {
+    const env = { TALK_INHERITED: this.#secrets.inherited, TALK_DECLARED: this.#secrets.declared };
+    const command = start([...line.split(' '), ...args], { cwd: this.#folder.path, env });
+    const ended = command.ended.then((result) => {
+      this.#outputs.push(result.stdout, result.stderr);
+      return result;
+    });
+    return { ...command, ended };
+  }
+
+  read(pattern: string): string {
+    return globSync(this.path(pattern))
+      .map((path) => readFileSync(path, 'utf8'))
+      .join('');
+  }
+
+  /** The places whose secrets appear in an output, in a file other than the system file, or in `more`. */
+  leaks(...more: string[]): string[] {
+    const files = readdirSync(this.#folder.path, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile() && entry.name !== 'talkative.yaml')
+      .map((entry) => [entry.name, unpacked(readFileSync(join(entry.parentPath, entry.name), 'latin1'))] as const);
+    const texts = [...files, ...[...this.#outputs, ...more].map((text) => ['output', text] as const)];
+    return places.flatMap((place) =>
+      texts.filter(([, text]) => text.includes(this.#secrets[place].slice(-12))).map(([name]) => `${place} in ${name}`),
+    );
+  }
+}
+
+/** With the compressed data of a page. */
+function unpacked(text: string): string {
+  const data = /id="data">([^<]+)/.exec(text)?.[1];
+  return data === undefined ? text : text + inflateRawSync(Buffer.from(data, 'base64')).toString('latin1');
+}
+
+const load = '--system talkative.yaml --workload register --nemesis none --rate 50';
+const timeout = 240_000;
+
+function forSecrets(check: (project: Project, planted: Secrets) => Promise<void>): Promise<void> {
+  const property = fc.asyncProperty(secrets, (planted) => check(new Project(planted), planted));
+  return fc.assert(property, { numRuns: Number(process.env.FAULTLINE_SWEEP ?? 1), endOnFailure: true });
+}
+
+test('a crash, its JUnit file, its export and its kept test have no secret', { timeout }, () =>
+  forSecrets(async (project) => {
+    const crash = `run ${load} --seed 1 --time-limit 1s --option behavior=crashes --junit junit.xml`;
+    const { stdout } = await project.start(crash, ...project.options).ended;
+    expect(stdout).toContain('cannot use');
+    expect(project.read('junit.xml')).toContain('***');
+    expect((await project.start('export latest --format issue').ended).stdout).toContain('TALK_A=***');
+    const kept = await project.start('keep latest', ...project.options).ended;
+    expect(kept.code, kept.stderr).toBe(0);
+    expect((await project.start('test', ...project.options).ended).stdout).toContain('cannot use');
+    expect(project.leaks()).toEqual([]);
+  }),
+);
+
+test('a killed run has its log and its history, without secrets', { timeout }, () =>
+  forSecrets(async (project) => {
+    const { child, ended } = project.start(`run ${load} --time-limit 5m`, ...project.options);
+    await until(() => project.read('store/*/*/n1.log').includes('refused') || child.exitCode !== null);
+    child.kill('SIGKILL');
+    await ended;
+    expect(project.read('store/*/*/n1.log')).toContain('*** none\nprinted slowly\n');
+    expect(project.read('store/*/*/history.jsonl')).toContain(String.raw`\"password\":\"***\"`);
+    expect(project.leaks()).toEqual([]);
+  }),
+);
+
+test('a checkpoint and a record of seeds have no secret, and the campaign can be resumed', { timeout }, () =>
+  forSecrets(async (project) => {
+    const campaign = `campaign ${load} --time-limit 1s --seed 1 --for 5m --jobs 1`;
+    const first = project.start(campaign, ...project.options);
+    await until(() => checkpointed(project.path('store')).length > 0 || first.child.exitCode !== null);
+    first.child.kill('SIGINT');
+    await first.ended;
+    expect(project.read('store/.resume/*')).toContain('"password":"***"');
+    expect(project.leaks()).toEqual([]);
+    const resumed = project.start(`${campaign} --resume`, ...project.options);
+    await resumed.said('resuming');
+    resumed.child.kill('SIGINT');
+    await resumed.ended;
+    const seeds = `simulate ${load} --time-limit 2s --seeds 1..2 --shard 1/2 --jobs 1 --option behavior=crashes`;
+    await project.start(seeds, ...project.options).ended;
+    expect(project.read('store/campaigns/*/seeds.json')).toContain('"password":"***"');
+    expect(project.leaks()).toEqual([]);
+  }),
+);
+
+test.skipIf(serverProgram === undefined)('a queue carries no secret option', { timeout }, () =>
+  forSecrets(async (project, { inherited }) => {
+    await using server = await QueueServer.start();
+    writeFileSync(project.path('faultline.config.mjs'), "export default { systems: ['./talkative.yaml'] };\n");
+    const passphrase = ['--option', `passphrase=${inherited}`];
+    const worker = project.start(`worker --queue ${server.url} --jobs 1`, ...passphrase);
+    try {
+      const seeds = `simulate ${load.replace('.yaml', '')} --time-limit 2s --seeds 1..1 --no-shrink --queue ${server.url}`;
+      const { stdout, stderr } = await project.start(
+        `${seeds} --option behavior=crashes`,
+        ...project.options,
+        ...passphrase,
+      ).ended;
+      expect(stdout, stderr).toContain('cannot use');
+    } finally {
+      worker.child.kill('SIGINT');
+      await worker.ended;
+    }
+    expect(server.journal).toContain('"passphrase":"***"');
+    expect(project.leaks(server.journal)).toEqual([]);
+  }),
+);
