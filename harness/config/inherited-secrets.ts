@@ -1,6 +1,6 @@
 /** The secrets in the environment of this process, which every node and command inherits. */
 import { SecretValues } from '../../system-under-test/define/secret-values.ts';
-import { secretsInVariable } from './secret-shapes.ts';
+import { minSecretLength, secretsInVariable } from './secret-shapes.ts';
 
 /** POSIX, npm and the CI services define these variables, and their values are public. */
 const standardVariable = new RegExp(
@@ -37,7 +37,8 @@ function inherited(): NonNullable<typeof known> {
 
 export const inheritedSecrets = (): SecretValues => inherited().values;
 
-export const hasInheritedSecret = (text: string): boolean => inherited().texts.some((secret) => text.includes(secret));
+export const hasInheritedSecret = (text: string): boolean =>
+  text.length >= minSecretLength && inherited().texts.some((secret) => text.includes(secret));
 
 /** A variable that repeats a name or a path of the run is no secret, and the records need those intact. */
 export function markPublic(names: readonly string[]): void {

@@ -34,8 +34,14 @@ export function declaredValues(options: System['options']): { secret: string[]; 
   return values;
 }
 
+/** A list of systems, or an error about an option, would print these values. */
+export function hideDeclaredValues(system: System): System {
+  for (const secret of declaredValues(system.options).secret.flatMap(secretsInVariable)) knownSecrets.add(secret);
+  return system;
+}
+
 export const valuesOf = (option: System['options'][string] | undefined): string[] =>
-  [option?.default, ...(option?.values ?? [])].filter((value) => value !== undefined);
+  [option?.default, ...(option?.values ?? []), ...(option?.worthTrying ?? [])].filter((value) => value !== undefined);
 
 export const withoutSecrets = (options: Options): Options =>
   Object.fromEntries(

@@ -16,6 +16,7 @@ import { builtInSystems, pluggedIn } from './built-in-systems.ts';
 import { clientsByProgram } from './client-program.ts';
 import { configInUse, configPath, ownSystems } from './in-use.ts';
 import { maelstromSystem } from './maelstrom-system.ts';
+import { hideDeclaredValues } from './secret-options.ts';
 
 export const systemNames = (): readonly string[] => [...builtInSystems, ...ownNames()];
 
@@ -24,7 +25,10 @@ const ownNames = (): readonly string[] => [
 ];
 
 /** Finds a system by name or by the path of its system file. @throws UsageError */
-export function systemNamed(name: string, runSecret?: string): System {
+export const systemNamed = (name: string, runSecret?: string): System =>
+  hideDeclaredValues(findSystem(name, runSecret));
+
+function findSystem(name: string, runSecret: string | undefined): System {
   const known = native[name];
   if (known !== undefined) return known;
   const own = ownSystems().find((system) => system.name === name);

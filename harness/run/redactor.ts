@@ -75,7 +75,7 @@ export class Redactor {
   readonly #inherited = inheritedSecrets();
   /** What the nodes were started with. */
   readonly #given = new SecretValues();
-  /** From requests and responses. The data of the history may look like these, so they are not searched there. */
+  /** Known by their names. The data of the history may look like these, so they are not searched there. */
   readonly #learned = new SecretValues();
   readonly #publicNames: string;
   /** The workload's own values that resemble a secret. A read must return them unchanged, or it would look wrong. */
@@ -88,9 +88,9 @@ export class Redactor {
     const secrets = [...secretsIn(options), ...declared.secret];
     const chosen = Object.values(options).filter((value) => !secrets.includes(value));
     this.#publicNames = [system.name, ...names, ...declared.ordinary, ...chosen].join('\n');
+    for (const secret of secrets.flatMap(secretsInVariable)) this.#given.addWithBase64(secret);
     // Of a URL, only the credentials are hidden.
-    for (const secret of secrets)
-      for (const part of secret.includes('://') ? secretsInVariable(secret) : [secret]) this.#given.addWithBase64(part);
+    for (const secret of secretsIn(options)) if (!secret.includes('://')) this.#learned.addWithBase64(secret);
   }
 
   /** Changes when it has learned a secret. */

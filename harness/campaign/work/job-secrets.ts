@@ -32,7 +32,7 @@ export function withJobSecrets({ declaredSecrets, ...unit }: SealedUnit, given: 
     const value = position === undefined ? given[name] : declaredValuesOf(unit, name)[position];
     if (value !== undefined) return value;
     throw new UsageError(
-      `option '${name}' is a secret, so the queue does not carry its value; start each worker with --option ${name}=VALUE`,
+      `option '${name}' is a secret, so the queue does not carry its value; run 'faultline worker --option ${name}=VALUE'`,
     );
   }
   const options = Object.entries(unit.request.options).map(([name, value]) => [

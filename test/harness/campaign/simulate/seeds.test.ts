@@ -42,7 +42,7 @@ test('the result does not depend on the order in which seeds finish, or on which
       to: given.length - 1,
       stopAfter,
       signal: new AbortController().signal,
-      requestOf: (seed) => ({ seed }) as RunRequest,
+      requestOf: (seed) => ({ seed, options: {} }) as RunRequest,
     }).then(
       (reports) => reports.map(({ seed }) => seed),
       (error: Error) => error.message,

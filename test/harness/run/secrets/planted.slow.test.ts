@@ -38,7 +38,7 @@ function systemWith({ variable, url, argument, option, unused, header, query, re
     options: {
       behavior: { summary: 'what a third write does', default: 'refuses', values: ['refuses', 'crashes'] },
       password: { summary: 'a secret', default: unused, values: [unused, option] },
-      passphrase: { summary: 'another secret', default: 'none' },
+      passphrase: { summary: 'another secret', default: '1' },
     },
     start: {
       command: ['node', 'talkative.mjs', '{{clientPort}}', '{{options.behavior}}', '-a', argument],
@@ -116,8 +116,8 @@ function unpacked(text: string): string {
 const load = '--system talkative.yaml --workload register --nemesis none --rate 50';
 const timeout = 240_000;
 
-function forSecrets(check: (project: Project, planted: Secrets) => Promise<void>): Promise<void> {
-  const property = fc.asyncProperty(secrets, (planted) => check(new Project(planted), planted));
+function forSecrets(check: (project: Project) => Promise<void>): Promise<void> {
+  const property = fc.asyncProperty(secrets, (planted) => check(new Project(planted)));
   return fc.assert(property, { numRuns: Number(process.env.FAULTLINE_SWEEP ?? 1), endOnFailure: true });
 }
 
@@ -141,7 +141,7 @@ test('a killed run has its log and its history, without secrets', { timeout }, (
     await until(() => project.read('store/*/*/n1.log').includes('refused') || child.exitCode !== null);
     child.kill('SIGKILL');
     await ended;
-    expect(project.read('store/*/*/n1.log')).toContain('*** none\nprinted slowly\n');
+    expect(project.read('store/*/*/n1.log')).toContain('*** 1\nprinted slowly\n');
     expect(project.read('store/*/*/history.jsonl')).toContain(String.raw`\"password\":\"***\"`);
     expect(project.leaks()).toEqual([]);
   }),
@@ -168,10 +168,10 @@ test('a checkpoint and a record of seeds have no secret, and the campaign can be
 );
 
 test.skipIf(serverProgram === undefined)('a queue carries no secret option', { timeout }, () =>
-  forSecrets(async (project, { inherited }) => {
+  forSecrets(async (project) => {
     await using server = await QueueServer.start();
     writeFileSync(project.path('faultline.config.mjs'), "export default { systems: ['./talkative.yaml'] };\n");
-    const passphrase = ['--option', `passphrase=${inherited}`];
+    const passphrase = ['--option', 'passphrase=918273645501'];
     const worker = project.start(`worker --queue ${server.url} --jobs 1`, ...passphrase);
     try {
       const seeds = `simulate ${load.replace('.yaml', '')} --time-limit 2s --seeds 1..1 --no-shrink --queue ${server.url}`;
@@ -186,6 +186,7 @@ test.skipIf(serverProgram === undefined)('a queue carries no secret option', { t
       await worker.ended;
     }
     expect(server.journal).toContain('"passphrase":"***"');
+    expect(server.journal).not.toContain('918273645501');
     expect(project.leaks(server.journal)).toEqual([]);
   }),
 );
