@@ -1,4 +1,5 @@
 /** Roles with a `service`, on real servers. */
+
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { connect as connectTcp } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -9,9 +10,11 @@ import { Redis } from 'ioredis';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { describe, expect, type TestContext, test, vi } from 'vitest';
+import { LogCapture } from '../../../../harness/cluster/log-capture.ts';
 import { encodeCommand } from '../../../../harness/databases/redis/decoder.ts';
 import { serviceProvider } from '../../../../harness/databases/services/provide.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
+import { Redactor } from '../../../../harness/run/redactor.ts';
 import { allPids, textOf } from '../../../../harness/support/process-scan.ts';
 import type { Json } from '../../../../system-under-test/contract/json.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
@@ -48,6 +51,8 @@ async function start({ onTestFinished, expect }: TestContext, db: RoleDefinition
   const system = serviceProvider({ nodes: 'processes' })(defined as unknown as System);
   const plan = { system, nodes: managedNodes(system.topology!), options: {}, bugs: [], seed: 1, clientProcesses: 0 };
   const where = { runDirectory: directory, storeDirectory: directory };
+  const logs = new LogCapture(directory, new Redactor(system));
+  onTestFinished(() => logs[Symbol.dispose]());
   const running = await localEnvironment().start({ ...plan, ...where }, new AbortController().signal);
   onTestFinished(() => running.stop());
   const role = system.topology!.roles[0]!;
@@ -76,6 +81,7 @@ async function start({ onTestFinished, expect }: TestContext, db: RoleDefinition
     expect(allPids().filter((pid) => textOf(`/proc/${pid}/cmdline`).includes(password))).toEqual([]);
     await running.stop();
     expect(running.crashes()).toEqual([]);
+    logs[Symbol.dispose]();
     expect(readFileSync(join(directory, 'app1.log'), 'utf8')).toBe(`${url.replace(password, '***')}\n`);
   }
   return { url, running, query, restart, expectPauseToTimeOut, expectPasswordHidden };
