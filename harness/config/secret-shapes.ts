@@ -13,6 +13,7 @@ const ordinaryForms = [
   /^[a-z_]{2,20}(?:[.:][A-Za-z_]{2,20})+$/,
   // A number, a quantity, a version, a date or an IPv4 address.
   /^[v+-]?\d[\d.,:_-]*(?:[a-zA-Z]{1,3}|-(?:alpha|beta|rc|dev)[\d.]*|T[\d:.+-]+Z?)?$/,
+  /^v?\d{1,4}\.\d{1,4}[\w.+~-]{0,20}$/,
   // A file or a host, possibly with a port or a tag.
   /^(?!.*[a-zA-Z\d]{20})[\w@.-]+\.[a-z]{1,5}(?::\d+)?$/,
   /^(?:[\w.-]{1,20}[@/])?(?:[a-z][a-z\d-]{0,19}:\d{1,5}|[\d.]{7,15}(?::\d+)*|\[[\da-f:]+\]:\d+|localhost)$/,
@@ -49,8 +50,13 @@ function secretsInWord(given: string, maySecret: (word: string) => boolean): str
 }
 
 /** Arguments are mostly commands and settings, so only a word with letters and digits may be a secret. */
-export const secretsInArgument = (argument: string): string[] =>
-  argument.split(separators).flatMap((word) => secretsInWord(word, hasLetterAndDigit));
+export function secretsInArgument(argument: string): string[] {
+  const words = argument.split(separators);
+  // In a script, `argv[2]` and `$1` are code.
+  const maySecret = (word: string): boolean =>
+    hasLetterAndDigit(word) && (words.length === 1 || /^[\w+/=.~-]+$/.test(word));
+  return words.flatMap((word) => secretsInWord(word, maySecret));
+}
 
 export function secretsInVariable(given: string): string[] {
   const value = given.trim();

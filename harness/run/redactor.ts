@@ -24,7 +24,7 @@ const passwordInUrl = /(:\/\/[^\s:/@"]{0,200}:)[^\s/@"]+(?=@)/g;
 const passwordInDsn = /(:)(?<=\w:)[^\s:@"]+(?=@(?:tcp|unix)\()/g;
 /** A part of every name that `secretPathOf` accepts. */
 const secretWord =
-  /pass|pwd|secret|token|auth|credential|signature|cookie|jwt|srf|pin\b|pin_|otp|cv[vc]|key|session|code|refresh|bearer/gi;
+  /pass|pwd|secret|token|auth|credential|signature|cookie|jwt|srf|pin\b|pin_|otp|cv[vc]|refresh|bearer|session[_-]?id|(?:recovery|backup|security)[_-]?code|(?:api|access|master|private|admin|client|app|session|signing|encryption|\bx[_-][\w-]{1,40})[_-]?key/gi;
 /** As a log shows a header or a setting. */
 const plainCredential =
   /(?:\bBearer (?=[\w.~+/=-]{12})|\bauthorization: Basic |(?:password|passwd|secret)=)([^\s"'&,;\\*<{$][^\s"'&,;\\]{2,})/dgi;

@@ -8,6 +8,7 @@ test.each([
   'shop.settings',
   '1799400000000000001',
   'v3.5.17-rc.1',
+  '16.4-1.pgdg120+2',
   '/tmp/faultline-Ab12Cd/n1',
   '/usr/local/bin:/usr/bin',
   './data/node1',
@@ -42,5 +43,7 @@ test('each line of a secret is known by itself', () => {
 });
 
 test('in a command, only words with letters and digits are secrets', () => {
-  expect(secretsInArgument('exec server --policy noeviction-at-all -a invented-1')).toEqual(['invented-1']);
+  expect(secretsInArgument('exec server --policy noeviction-at-all -a invented-1 process.argv[2]')).toEqual([
+    'invented-1',
+  ]);
 });

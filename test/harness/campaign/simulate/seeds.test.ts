@@ -52,7 +52,7 @@ test('the result does not depend on the order in which seeds finish, or on which
   await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
-const requestOf = (seed: number) => ({ seed }) as RunRequest;
+const requestOf = (seed: number) => ({ seed, options: {} }) as RunRequest;
 const resultOf = (seed: number, verdict: string) => ({ report: { seed, verdict } as SeedReport });
 
 async function verdictsOf(given: readonly string[], leftovers: Partial<Leftovers>, more: Partial<SeedsOptions> = {}) {
