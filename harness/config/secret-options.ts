@@ -4,12 +4,15 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { isCredential, secretPathOf } from '../../system-under-test/define/application/secret-names.ts';
 import { masked, SecretValues } from '../../system-under-test/define/secret-values.ts';
 import { hasInheritedSecret, inheritedSecrets } from './inherited-secrets.ts';
-import type { RunRequest } from './request.ts';
 import { secretsInVariable } from './secret-shapes.ts';
 
-type Options = RunRequest['options'];
+type Options = Readonly<Record<string, string>>;
 
-type Seeded = Pick<RunRequest, 'options'> & Partial<Pick<RunRequest, 'seed'>>;
+/** A request, or a part of one. */
+interface WithOptions {
+  readonly options: Options;
+  readonly seed?: number;
+}
 
 export const hiddenValue = '***';
 
@@ -54,7 +57,7 @@ export const secretsIn = (options: Options): string[] =>
 /** For a message about a value. */
 export const quotedOption = (name: string, value: string): string => `'${isSecret(name, value) ? hiddenValue : value}'`;
 
-export const withoutSecretOptions = <Request extends Pick<RunRequest, 'options'>>(request: Request): Request => ({
+export const withoutSecretOptions = <Request extends WithOptions>(request: Request): Request => ({
   ...request,
   options: withoutSecrets(request.options),
 });
@@ -63,7 +66,7 @@ export const withoutSecretOptions = <Request extends Pick<RunRequest, 'options'>
 const remembered = new Map<string, string>();
 
 /** Lets this process replay the stored runs that it has planned. */
-export function rememberSecrets({ options, seed }: Seeded): void {
+export function rememberSecrets({ options, seed }: WithOptions): void {
   for (const [name, value] of Object.entries(options))
     if (value !== hiddenValue && isSecret(name, value)) remembered.set(name, value).set(`${seed} ${name}`, value);
   for (const value of secretsIn(options).flatMap(secretsInVariable)) knownSecrets.add(value);
@@ -82,7 +85,7 @@ export const knownSecrets = {
 };
 
 /** Fills in the hidden values that are `given`, or else remembered. */
-export function withKnownSecrets<Request extends Seeded>(request: Request, given: Options = {}): Request {
+export function withKnownSecrets<Request extends WithOptions>(request: Request, given: Options = {}): Request {
   const known = (name: string): string =>
     given[name] ?? remembered.get(`${request.seed} ${name}`) ?? remembered.get(name) ?? hiddenValue;
   const options = Object.entries(request.options).map(([name, value]) => [
