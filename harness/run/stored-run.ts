@@ -56,10 +56,14 @@ interface StoredRunOptions {
   readonly waits?: Waits;
   /** Whether a finding in namespaces gets control runs. By default, it does if the run has chosen its network. */
   readonly doubtsNetwork?: boolean;
+  /** The directory may remain after an error, if the message names a log. */
+  readonly onDirectory?: (directory: string) => void;
 }
 
 interface Attempt extends StoredRunOptions {
   readonly earlierLoop: Crash | undefined;
+  /** The user has not asked for this run, so it prints nothing. */
+  readonly isControl?: true;
 }
 
 interface Outcome extends RunOutcome {
@@ -126,6 +130,7 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   const parent = work.campaign !== undefined && { command: at === undefined ? 'campaign' : 'crash' };
   using _ = adviseFor({ system, workload, ...parent });
   const directory = await newDirectory(work.store, work.plan).catch(rethrowStoreError);
+  work.onDirectory?.(directory);
   let outcome: Outcome;
   try {
     outcome = await untilLastAttempt(directory, work).catch(rethrowStoreError);
@@ -214,6 +219,7 @@ async function runWithWatch(directory: string, given: Attempt, history: HistoryF
     reads: work.plan.system.reads,
   };
   const watch = watchForViolation(request, (why) => {
+    if (work.isControl) return;
     const line = `--stop-on-violation: no longer checked during the run (${why}); checked at the end`;
     if (progress === undefined) process.stderr.write(`${oneLine(line)}\n`);
     else progress.print(line);
@@ -331,7 +337,7 @@ async function controlNetwork(attempt: Attempt, finding: RunOutcome): Promise<st
     using _ = waits.begin(`a run without faults on ${request.network}`, control.timeLimitMs);
     const directory = await newDirectory(store, control);
     try {
-      return await inDirectory(directory, { ...common, plan: control, earlierLoop: undefined });
+      return await inDirectory(directory, { ...common, plan: control, earlierLoop: undefined, isControl: true });
     } finally {
       removeTree(directory);
     }

@@ -31,6 +31,7 @@ interface Trial {
   readonly result: TrialResult;
   /** Absent if it failed with an error. */
   readonly run?: StoredRun;
+  readonly directory: string | undefined;
 }
 
 /** The plan's faults are those that the trial may use, and its time limit is the wait for a failover. */
@@ -43,7 +44,7 @@ export async function runTrial(
   const { directory, verdict } = run;
   if (verdict.verdict === 'violation' || (doubtsOf(verdict).some(isSuspect) && !options.triesSpeed))
     return { result, finding: { ...run, reportPath: await publish(options.store, directory) } };
-  await discard(run);
+  await discard(directory);
   return { result };
 }
 
@@ -55,7 +56,7 @@ async function onFittingNetwork(plan: RunPlan, options: TrialOptions): Promise<T
   if (whyProxies === undefined) return first;
   const second = await tryOnce(planOf({ ...plan.request, network: 'proxies' }), options, false);
   const fits = second.result.startMs !== undefined;
-  await discard((fits ? first : second).run);
+  await discard((fits ? first : second).directory);
   return fits ? { ...second, result: { ...second.result, whyProxies } } : first;
 }
 
@@ -69,8 +70,8 @@ async function whyUnfit(plan: RunPlan, { result, run }: Trial): Promise<string |
   return network?.mayNeedSharing ? 'the nodes did not start in namespaces' : undefined;
 }
 
-async function discard(run: StoredRun | undefined): Promise<void> {
-  if (run !== undefined) await rm(run.directory, { recursive: true });
+async function discard(directory: string | undefined): Promise<void> {
+  if (directory !== undefined) await rm(directory, { recursive: true, force: true });
 }
 
 async function tryOnce(plan: RunPlan, options: TrialOptions, doubtsNetwork: boolean): Promise<Trial> {
@@ -89,14 +90,18 @@ async function tryOnce(plan: RunPlan, options: TrialOptions, doubtsNetwork: bool
     state.activeRecording.end();
     loadEndMs = monotonicMs();
   }
+  let directory: string | undefined;
+  function onDirectory(created: string): void {
+    directory = created;
+  }
   let run: StoredRun;
   try {
-    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true, doubtsNetwork });
+    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true, doubtsNetwork, onDirectory });
   } catch (error) {
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
-    return { result: { ...result, problem: error.message } };
+    return { result: { ...result, problem: error.message }, directory };
   }
-  const { directory, verdict, observations } = run;
+  const { verdict, observations } = run;
   if (loadEndMs !== undefined) result.afterLoadMs = monotonicMs() - loadEndMs;
   const [crash] = observations.crashes;
   const suspect = doubtsOf(verdict).find(isSuspect);
@@ -105,6 +110,6 @@ async function tryOnce(plan: RunPlan, options: TrialOptions, doubtsNetwork: bool
     ? `${crash.node} terminated with ${crash.how}`
     : (incident?.what ?? result.problem ?? (verdict.suspect === undefined ? suspect?.what : undefined));
   result.suspect = verdict.suspect?.kind;
-  result.problem = problem?.replaceAll(directory + sep, '');
-  return { result, run };
+  result.problem = problem?.replaceAll(run.directory + sep, '');
+  return { result, run, directory };
 }

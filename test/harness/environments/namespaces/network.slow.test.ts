@@ -7,7 +7,9 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { isRelayOfOtherRun } from '../../../../harness/environments/local/parts/other-runs.ts';
 import { assertStockPortsAvailable, freePorts } from '../../../../harness/network/free-ports.ts';
+import type { OutsideAttempt } from '../../../../harness/network/hosts/host-network.ts';
 import { acceptsConnections } from '../../../../harness/processes/node-process.ts';
+import { SupervisorHandle } from '../../../../harness/processes/supervisor-handle.ts';
 import { hasNamespaces, startAgents } from './agents.ts';
 
 const forth = { from: 'n1', to: 'n2' };
@@ -240,16 +242,34 @@ describe.runIf(hasNamespaces)('addresses', () => {
 });
 
 describe.runIf(hasNamespaces)('what is outside the links', () => {
-  test("a server of the machine is not reached, and another run's relay is no such server", async () => {
-    const server = createServer().listen(0, '127.0.0.1');
+  async function listenFrom(first: number): Promise<number> {
+    const server = createServer();
+    for (let port = first; !server.listening; port++)
+      await once(server.listen(port, '127.0.0.1'), 'listening').catch(() => {});
     onTestFinished(() => void server.close());
-    await once(server, 'listening');
-    const { port } = server.address() as AddressInfo;
-    const { on, addressOf } = await startAgents();
+    return (server.address() as AddressInfo).port;
+  }
+
+  test('each server that starts on the machine is refused and reported', async () => {
+    const start = vi.spyOn(SupervisorHandle, 'start');
+    onTestFinished(() => start.mockRestore());
+    const { on } = await startAgents();
+    const attempts: OutsideAttempt[] = [];
+    const supervisor: SupervisorHandle = await start.mock.results[0]!.value;
+    supervisor.onSighting = (report) => void (report.kind === 'outside' && attempts.push(report.attempt));
+    for (const port of [await listenFrom(0), await listenFrom(13_000), await listenFrom(18_000)])
+      await eventually(async () => {
+        expect(await on('n1', `dial(${port})`)).toBe('ECONNREFUSED');
+        expect(attempts).toContainEqual({ node: 'n1', protocol: 'tcp', host: '127.0.0.1', port, isOnMachine: true });
+      });
+    expect(attempts).toHaveLength(3);
+  });
+
+  test("another run's relay is no server of the machine", async () => {
+    const { addressOf } = await startAgents();
     const attempt = { node: 'n1', protocol: 'tcp', host: '127.0.0.1', isOnMachine: true } as const;
-    expect(isRelayOfOtherRun({ ...attempt, port })).toBe(false);
+    expect(isRelayOfOtherRun({ ...attempt, port: await listenFrom(0) })).toBe(false);
     expect(isRelayOfOtherRun({ ...attempt, port: addressOf('n2').port })).toBe(true);
-    expect(await on('n1', `dial(${port})`)).toBe('ECONNREFUSED');
   });
 
   test.each([
