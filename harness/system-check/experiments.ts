@@ -27,7 +27,7 @@ async function addConcurrently(trial: Trial): Promise<void> {
   const key = trial.key('contended-counter');
   const results = await trial.performConcurrently(Array.from({ length: 12 }, (): Step => ['counter-add', key, 1]));
   const kinds = results.map(({ outcome }) => outcome.kind);
-  if (kinds.includes('unknown')) return;
+  if (kinds.includes('info')) return;
   const total = kinds.filter((kind) => kind === 'ok').length;
   await trial.expectElsewhere(['counter-read', key], { value: total }, `${total} concurrent clients each added 1`);
 }

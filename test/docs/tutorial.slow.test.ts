@@ -96,6 +96,6 @@ test.for(chapters)('%s', { timeout: 900_000 }, async ([, page], context) => {
 });
 
 test('the workflow runs the test that passed, which wrote JUnit XML', () => {
-  expect(executed).toContain(parse(read('.github/workflows/faultline.yaml')).jobs.faultline.steps[3].run);
+  expect(executed).toContain(parse(read('.github/workflows/faultline.yaml')).jobs.faultline.steps[4].run);
   expect(read('junit.xml').match(/<testcase /g)).toHaveLength(1);
 });
