@@ -1,9 +1,6 @@
-import { faultNameIn } from '../../nemesis/fault-length.ts';
-import { splitFaults, walkName } from '../../nemesis/fault-list.ts';
 import { count, counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
-import type { CampaignRecord, CampaignRun } from './record.ts';
-import { injects } from './skipped-faults.ts';
+import type { CampaignRecord } from './record.ts';
 
 /** The number of planned runs that never finished. A run that was executed twice counts once. */
 export const missingRuns = ({ planned, runs }: CampaignRecord): number =>
@@ -21,16 +18,18 @@ export function gapsOf(record: CampaignRecord): string[] {
       ? []
       : [`${count(missing)} of ${counted(planned, 'run')} ${missing === 1 ? 'was' : 'were'} not executed`]),
     ...neverRan(record),
-    ...(lacksProvenFault(record) ? ['no run had a fault that reaches the system, and a pass needs one'] : []),
+    ...blindFaults(record),
   ];
 }
 
-/** Omitting the blind faults must not leave a search that tests nothing. */
-export function lacksProvenFault({ scope, runs }: CampaignRecord): boolean {
-  if (scope?.blind === undefined) return false;
-  const faultsOf = (run: CampaignRun): string[] => splitFaults(run.nemesis).map(faultNameIn);
-  const isReal = (fault: string): boolean => !['none', walkName, 'client-pause'].includes(fault);
-  return !runs.some((run) => !run.isTrial && faultsOf(run).some((fault) => isReal(fault) && injects(run, fault)));
+/** A search omits the faults that would miss its system. It may still find a violation, but cannot pass. */
+export const omitsBlindFaults = ({ scope }: CampaignRecord): boolean => (scope?.blind?.length ?? 0) > 0;
+
+function blindFaults({ scope }: CampaignRecord): string[] {
+  const names = (scope?.blind ?? []).map(({ name }) => name).join(', ');
+  return names === ''
+    ? []
+    : [`${names} would miss the system; a pass needs each to reach it, or to be in excludeFaults`];
 }
 
 const maxNamedRuns = 20;

@@ -5,7 +5,7 @@ import { type Doubt, doubt } from '../store/doubts.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { count, counted } from '../support/format.ts';
 import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from './combine.ts';
-import { lacksProvenFault, missingRuns } from './gaps.ts';
+import { missingRuns, omitsBlindFaults } from './gaps.ts';
 import type { CampaignRecord, CampaignRun } from './record.ts';
 
 export interface Judgement {
@@ -54,7 +54,7 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
   );
   const maxThin = Math.floor((toleratedShare ?? 0) * runs.length + Number.EPSILON * runs.length);
   const { verdict, unmet } = combine(tallyOf(runs.map(judged)), {
-    isComplete: missingRuns(record) <= 0 && !lacksProvenFault(record),
+    isComplete: missingRuns(record) <= 0 && !omitsBlindFaults(record),
     maxThin,
     required: Object.fromEntries(cutShort.flatMap(requirementsOf).map(({ key }) => [key, 1])),
   });

@@ -95,11 +95,9 @@ test('a share is a percentage or a fraction', () => {
   for (const text of ['5', '100%', '-1%', '', 'some']) expect(() => shareOf(text, '--x'), text).toThrow('such as 5%');
 });
 
-test('a search that has omitted its blind faults needs another fault to pass', () => {
-  const scope = { allowed: {}, excluded: [], blind: [{ name: 'kill', reason: 'why', remedy: 'how' }] };
-  const verdictWith = (run: object) =>
-    judgeCampaign({ ...campaign([], undefined, { ...pass, ...run }), scope }).verdict;
-  expect(verdictWith({ nemesis: 'random-walk,partition' })).toBe('pass');
-  expect(verdictWith({ nemesis: 'none' })).toBe('undecided');
-  expect(verdictWith({ nemesis: 'random-walk,clock', skippedFaults: [{ name: 'clock' }] })).toBe('undecided');
+test('a search that has omitted its blind faults cannot pass', () => {
+  const verdictWith = (blind: { name: string; reason: string; remedy: string }[]) =>
+    judgeCampaign({ ...campaign([], undefined, pass), scope: { allowed: {}, excluded: [], blind } }).verdict;
+  expect(verdictWith([])).toBe('pass');
+  expect(verdictWith([{ name: 'kill', reason: 'why', remedy: 'how' }])).toBe('undecided');
 });
