@@ -42,14 +42,21 @@ export const noFailedWrite = (nodes: readonly NodeName[]): Miss => ({
   remedy: `keep the data in {{directory}}; if a node preallocates its files, hold the fault longer or raise ${setting('rate')}`,
 });
 
-const useDirectory = 'keep all files in {{directory}}, the only disk that gets faults';
+const useDirectory = 'keep the data in {{directory}}, which always gets disk faults';
 
+/** For containers, whose reads are not observed. */
 export const isDiagnosticFile = (path: string): boolean => /^\/var\/log\/|\.(log|out|err|pid|lock)$/.test(path);
 
 export const dataOutside = (node: NodeName, path: string): Miss => ({
   kind: 'bypassed',
   what: `${node} writes ${path}, outside the data directory`,
   remedy: useDirectory,
+});
+
+export const sharedUnsynced = (node: NodeName, path: string): Miss => ({
+  kind: 'bypassed',
+  what: `a power loss of ${node} cannot discard its unsynced changes to ${path}, which other processes use too`,
+  remedy: 'give each node its own files; if the nodes share storage by design, list power in excludeFaults',
 });
 
 export const notModeled = (node: NodeName, change: string): Miss => ({

@@ -22,6 +22,8 @@ export interface TracedCalls {
   readonly storage: boolean;
   readonly reads: boolean;
   readonly network: boolean;
+  /** Which files each node reads and changes. That shows the data that a fault on a link or a disk misses. */
+  readonly fileUses: boolean;
   /** The run can do without: `all` skips the faults that are impossible, and links also have proxies. */
   readonly isOptional: boolean;
   /** Why an earlier attempt at this run failed under the tracer. The nodes then run without it. */
@@ -46,7 +48,10 @@ export function tracedCallsFor(nemesis: string, system: System, nodes: readonly 
   const storage = reads || has('power', 'stuck-disk') || (slowsOrFills && disks === undefined);
   const usesLinks = has('all') ? !linksNeedTracer(system) : faults.map(faultNameIn).some(mayUseLinks);
   const network = usesLinks && mayAvoidProxies(system, nodes);
-  return { clock, slowestRate, storage, reads, network, isOptional: has('all') || !(clock || storage) };
+  const hasLinkFaults = nodes.length > 1 && (has('all') || usesLinks);
+  // Reference systems use only their own directories.
+  const fileUses = system.processes?.fixedPorts !== undefined && (storage || hasLinkFaults);
+  return { clock, slowestRate, storage, reads, network, fileUses, isOptional: has('all') || !(clock || storage) };
 }
 
 /** Such a system gets faults on its local links only if they are named. */

@@ -26,6 +26,7 @@ export const eventTypes = [
   'problem',
   'stall',
   'real-time',
+  'use',
 ] as const;
 export const commandTypes = [
   'set-rule',
@@ -41,6 +42,8 @@ export const commandTypes = [
   'set-boot-id',
   'set-dialed-port',
   'set-speed',
+  'watch-uses',
+  'report-all-files',
 ] as const;
 
 /** Holds if the low 32 bits of the argument, masked, are one of `values`, or without those if they are not zero. */
@@ -83,6 +86,7 @@ export interface TraceEvent {
   readonly result: number;
   /** Since the thread made the call. */
   readonly elapsedNs: number;
+  /** Unique across mounts. See `identityOf`. */
   readonly inode: bigint;
   readonly size: number;
   /** Of the open file. */

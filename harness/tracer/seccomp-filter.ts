@@ -11,6 +11,8 @@ const ifEqual = (value: number, skipped: number, otherwise = 0): Instruction => 
 const skip = (count: number): Instruction => [0x05, count];
 const allow: Instruction = [0x06, 0x7fff0000];
 const trace: Instruction = [0x06, 0x7ff00000];
+/** With ONLY_WATCHED of `native/tracer.h` as its data. */
+const watch: Instruction = [0x06, 0x7ff00002];
 
 /** In `struct seccomp_data`. */
 const offsets = { call: 0, architecture: 4, arguments: 16 };
@@ -20,19 +22,22 @@ function onlyIf(rest: readonly Instruction[], { argument, mask = 0xffffffff, val
   return [load(offsets.arguments + 8 * argument), and(mask), ...tests, skip(rest.length), ...rest];
 }
 
-/** A call stops the program if any of its filters holds. */
-export function filterOf(filters: readonly CallFilter[]): Buffer {
-  const cases = filters.flatMap(({ call, when = [] }) => {
+const casesOf = (filters: readonly CallFilter[], stop: Instruction): Instruction[] =>
+  filters.flatMap(({ call, when = [] }) => {
     if (call === noCall) return [];
-    const body = [...when.reduceRight(onlyIf, [trace]), load(offsets.call)];
+    const body = [...when.reduceRight(onlyIf, [stop]), load(offsets.call)];
     return [ifEqual(call, 0, body.length), ...body];
   });
+
+/** A call stops the program if any of its filters holds. If only a `watched` one does, the call passes its rule. */
+export function filterOf(filters: readonly CallFilter[], watched: readonly CallFilter[] = []): Buffer {
   const program = [
     load(offsets.architecture),
     ifEqual(architecture.auditCode, 1),
     allow,
     load(offsets.call),
-    ...cases,
+    ...casesOf(filters, trace),
+    ...casesOf(watched, watch),
     allow,
   ];
   return Buffer.concat(program.map(encode));

@@ -33,6 +33,7 @@ export const callNumbers = {
   futex_wait: [455, 455],
   futex_waitv: [449, 449],
   futimesat: [261],
+  getdents64: [217, 61],
   getitimer: [36, 102],
   getpeername: [52, 205],
   getsockopt: [55, 209],

@@ -1,7 +1,5 @@
 /** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
 
-import { existsSync } from 'node:fs';
-import { basename } from 'node:path';
 import type {
   ActivityCounter,
   Cluster,
@@ -12,19 +10,16 @@ import type {
   NodeName,
   TracedRemains,
 } from '../../nemesis/cluster.ts';
-import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../cluster/misses.ts';
+import { dataOutside, noDataWritten, notModeled, outsideFileNote, sharedUnsynced } from '../cluster/misses.ts';
 import type { Loss } from '../config/losses.ts';
-import { isDiagnosticLog } from '../processes/data-files/diagnostic-log.ts';
-import { isDataFile } from '../processes/data-files/live-data.ts';
 import type { NodeProcess } from '../processes/node-process.ts';
 import { defined } from '../support/defined.ts';
 import { type Random, randomFrom } from '../support/random.ts';
-import type { PageCache } from './disk/page-cache.ts';
+import type { PageCache, Surroundings } from './disk/page-cache.ts';
 import { TracedDisk } from './disk/traced-disk.ts';
+import type { FileUses } from './file-uses.ts';
+import { type FileView, isOnNoDisk } from './file-view.ts';
 import { NewBoot } from './new-boot.ts';
-
-/** What runtimes and package managers write when a node restarts. */
-const toolCache = /\/(__pycache__|node-compile-cache|\.cache|\.npm|go-build\d*)\/|\.so$/;
 
 const cutWithinPageNote = 'a full disk cut an append short, as ext4 does when such a record crosses the end of a page';
 
@@ -58,18 +53,12 @@ export interface TracedDisksOptions {
   readonly hasCrashPoints?: boolean;
   /** The starts of the paths that the harness has made the nodes write. */
   readonly ownPaths: readonly string[];
+  /** Without it, only their directories are the nodes' disks. */
+  readonly elsewhere?: { readonly view: FileView; readonly uses: Pick<FileUses, 'otherUserOf'> } | undefined;
+  /** Whether a fault is void if it cannot reach this file. */
+  mayHoldData(path: string, isSynced: boolean): boolean | Promise<boolean>;
   directoryOf(node: NodeName): string;
   processOf(node: NodeName): DiskUser;
-}
-
-async function mayHoldData(path: string, isSynced: boolean): Promise<boolean> {
-  if (await isDiagnosticLog(path)) return false;
-  // Logs are rotated, and several nodes may delete each other's.
-  if (/\.log\b/.test(basename(path)) && !existsSync(path)) return false;
-  if (isSynced) return true;
-  if (toolCache.test(path)) return false;
-  // A log that cannot be read any more gets only a note.
-  return !isDiagnosticFile(path) || isDataFile(path).catch(() => false);
 }
 
 export class TracedDisks {
@@ -79,7 +68,7 @@ export class TracedDisks {
   readonly #disks: ReadonlyMap<NodeName, TracedDisk>;
   readonly #processOf: (node: NodeName) => DiskUser;
   readonly #random: ReadonlyMap<NodeName, Random>;
-  readonly #ownPaths: readonly string[];
+  readonly #options: TracedDisksOptions;
   readonly #boots = new Map<NodeName, NewBoot>();
   /** The nodes whose power is being cut. */
   readonly #cutting = new Set<NodeName>();
@@ -92,12 +81,28 @@ export class TracedDisks {
   /** For the nodes whose power loss has met changes that it cannot discard. */
   readonly #unmodeled = new Map<NodeName, Miss>();
 
-  constructor({ nodes, seed, tracesReads, hasCrashPoints, ownPaths, directoryOf, processOf }: TracedDisksOptions) {
+  constructor(options: TracedDisksOptions) {
+    const { nodes, seed, tracesReads, hasCrashPoints, directoryOf, processOf } = options;
+    this.#options = options;
     this.#tracesReads = tracesReads;
     this.#processOf = processOf;
-    this.#disks = new Map(nodes.map((node) => [node, new TracedDisk(directoryOf(node), tracesReads, hasCrashPoints)]));
+    this.#disks = new Map(
+      nodes.map((node) => [
+        node,
+        new TracedDisk(directoryOf(node), tracesReads, hasCrashPoints, this.#surroundingsOf(node)),
+      ]),
+    );
     this.#random = new Map(nodes.map((node) => [node, randomFrom(seed, `power ${node}`)]));
-    this.#ownPaths = ownPaths;
+  }
+
+  #surroundingsOf(node: NodeName): Surroundings | undefined {
+    if (this.#options.elsewhere === undefined) return undefined;
+    const { view, uses } = this.#options.elsewhere;
+    return {
+      reach: (path) => view.reach(path),
+      isPrivate: (path) => !isOnNoDisk(path) && !this.#isOwn(path) && view.isPrivate(path),
+      isShared: (path) => uses.otherUserOf(path, node) !== undefined,
+    };
   }
 
   of(node: NodeName): TracedDisk | undefined {
@@ -157,14 +162,16 @@ export class TracedDisks {
     const observe =
       async (nodes: readonly NodeName[]): Promise<HitCheck> =>
       async () => {
-        for (const node of nodes)
+        // A node may read a file only when it restarts, after the checks of its own fault.
+        for (const node of this.#options.elsewhere === undefined ? nodes : this.#disks.keys())
           for (const [path, isSynced] of this.#outsideFilesOf(node))
-            if (await mayHoldData(path, isSynced)) return dataOutside(node, path);
+            if (await this.#options.mayHoldData(path, isSynced)) return dataOutside(node, path);
         return nodes.some((node) => this.of(node)?.isUsed) ? undefined : noDataWritten(nodes);
       };
     const observePower = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
       const check = await observe(nodes);
-      return async () => nodes.map((node) => this.#unmodeled.get(node)).find(Boolean) ?? check();
+      return async () =>
+        nodes.map((node) => this.#unmodeled.get(node)).find(Boolean) ?? (await this.#sparedData()) ?? check();
     };
     const diskUse = async (node: NodeName): Promise<DiskUse | undefined> => {
       const check = await observe([node]);
@@ -266,6 +273,17 @@ export class TracedDisks {
   }
 
   #outsideFilesOf(node: NodeName): [path: string, isSynced: boolean][] {
-    return [...(this.of(node)?.outside ?? [])].filter(([path]) => !this.#ownPaths.some((own) => path.startsWith(own)));
+    return [...(this.of(node)?.outside ?? [])].filter(([path]) => !this.#isOwn(path));
+  }
+
+  #isOwn(path: string): boolean {
+    return this.#options.ownPaths.some((own) => path.startsWith(own));
+  }
+
+  async #sparedData(): Promise<Miss | undefined> {
+    for (const [node, { cache }] of this.#disks)
+      for (const path of cache.spared)
+        if (await this.#options.mayHoldData(path, false)) return sharedUnsynced(node, path);
+    return undefined;
   }
 }

@@ -28,12 +28,16 @@ export interface Interceptor {
   readonly rules: readonly Rule[];
   /** Calls that the tracer answers itself. They may also have a rule. */
   readonly unreportedCalls?: readonly CallFilter[];
+  /** Calls that stop for `onUse`. That does not subject them to a rule or a screen. */
+  readonly watchedCalls?: readonly CallFilter[];
   /** Before each incarnation starts. */
   onStart(tracer: Tracer): void;
   /** Receives the events of its rules, in order. An exception ends the node and the run. */
   onEvent?(event: TraceEvent, rule: Rule): void;
   /** The program uses a source of time that the tracer cannot change. */
   onRealTime?(source: string): void;
+  /** After the command `watch-uses`: the program reads or changes a file. */
+  onUse?(event: TraceEvent): void;
   /** No process of the incarnation is left. */
   onEnd?(): void;
 }
@@ -109,7 +113,10 @@ export class Tracer {
   async launcher(user?: UserIds): Promise<string[]> {
     // The reply also shows that the tracer has its rules and expects the launcher's signal.
     if ((await this.readClocks()) === undefined) throw new Error(`the tracer did not start: ${this.problem}`);
-    const filter = filterOf(this.#filters);
+    const filter = filterOf(
+      this.#filters,
+      this.#interceptors.flatMap(({ watchedCalls = [] }) => watchedCalls),
+    );
     return [this.program, 'launch', this.#pid, user?.uid ?? -1, user?.gid ?? -1, filter.toString('hex')].map(String);
   }
 
@@ -182,6 +189,7 @@ export class Tracer {
     if (event.type === 'clock') this.#clockReaders.shift()?.(event);
     else if (event.type === 'stall') this.stalledBy = this.#entryOf(event).rule.name;
     else if (event.type === 'real-time') for (const one of this.#interceptors) one.onRealTime?.(event.path);
+    else if (event.type === 'use') for (const one of this.#interceptors) one.onUse?.(event);
     else if (event.type === 'paused') tracedStops.set(event.thread, 'paused');
     else if (event.type === 'resumed') tracedStops.delete(event.thread);
     else if (event.type === 'gate' && this.#isScreened(event.call)) this.#onScreened(event);

@@ -7,6 +7,7 @@ import { Pool } from 'undici';
 import { realTime } from '../../harness/support/real-time.ts';
 import { buildTracer } from '../../harness/tracer/build.ts';
 import { TracedDisk } from '../../harness/tracer/disk/traced-disk.ts';
+import { FileUses } from '../../harness/tracer/file-uses.ts';
 import { TracedClock } from '../../harness/tracer/traced-clock.ts';
 import { Tracer } from '../../harness/tracer/tracer.ts';
 import { freePorts, untilFound } from './local-nodes.ts';
@@ -17,13 +18,19 @@ const clients = 10;
 const loadMs = 3000;
 const program = await buildTracer();
 
-type Mode = 'untraced' | 'clock' | 'power';
+type Mode = 'untraced' | 'clock' | 'partition' | 'power';
 
 async function start(mode: Mode, command: readonly string[]) {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-bench-')));
   const disk = new TracedDisk(cwd, false);
   const clock = new TracedClock(realTime());
-  const tracer = mode === 'untraced' ? undefined : new Tracer(program, cwd, [mode === 'clock' ? clock : disk]);
+  const uses = new FileUses({
+    directories: [cwd],
+    usesInotify: mode === 'partition',
+    isIgnored: () => false,
+  }).interceptorOf('n1');
+  const interceptors = { clock: [clock], partition: [uses], power: [disk, uses] };
+  const tracer = mode === 'untraced' ? undefined : new Tracer(program, cwd, interceptors[mode]);
   const [file, ...args] = [...((await tracer?.launcher()) ?? []), ...command];
   if (mode === 'clock') await clock.setRate(1.05);
   const child = execa(file!, args, { cwd, reject: false, stderr: 'ignore' });
@@ -89,7 +96,7 @@ async function microsecondsPerSync(mode: Mode, megabytes: number): Promise<numbe
   return Math.round(Number((await python.child).stdout));
 }
 
-const rates: Record<Mode, number[]> = { untraced: [], clock: [], power: [] };
+const rates: Record<Mode, number[]> = { untraced: [], clock: [], partition: [], power: [] };
 for (let round = 0; round < rounds; round++)
   for (const [mode, measured] of Object.entries(rates)) measured.push(await writesPerSecond(mode as Mode));
 print(

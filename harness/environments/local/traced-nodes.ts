@@ -12,6 +12,8 @@ import { compileCache } from '../../support/installation.ts';
 import type { UserIds } from '../../support/os-user.ts';
 import { setting } from '../../support/settings.ts';
 import type { Time } from '../../support/time.ts';
+import { FileUses } from '../../tracer/file-uses.ts';
+import { type FileView, isOnNoDisk } from '../../tracer/file-view.ts';
 import { TracedDisks } from '../../tracer/traced-disks.ts';
 import { type Interceptor, type Screen, Tracer } from '../../tracer/tracer.ts';
 import { CrashPoints } from './crash-points.ts';
@@ -25,6 +27,7 @@ export interface TracedNodesOptions {
   readonly time: Time;
   /** Has a directory for each node. */
   readonly dataDirectory: string;
+  readonly view: FileView;
   readonly network: TracedNetworkOptions;
   processOf(node: NodeName): NodeProcess;
 }
@@ -33,21 +36,33 @@ export class TracedNodes {
   readonly clocks: TracedClocks;
   readonly disks: TracedDisks | undefined;
   readonly network: TracedNetwork | undefined;
+  readonly uses: FileUses | undefined;
   readonly crashPoints: CrashPoints | undefined;
   readonly #program: string;
+  readonly #traceable: readonly NodeName[];
   readonly #directoryOf: (node: NodeName) => string;
   /** Of the latest incarnations. */
   readonly #tracers = new Map<NodeName, Tracer>();
   /** The first one, of any incarnation. */
   #stall: string | undefined;
 
-  constructor({ program, plan, time, dataDirectory, network, processOf }: TracedNodesOptions) {
+  constructor({ program, plan, time, dataDirectory, view, network, processOf }: TracedNodesOptions) {
     const traced = defined(plan.traced, 'nodes are traced only if the plan says so');
     const root = realpathSync(dataDirectory);
     this.#program = program;
     this.#directoryOf = (node) => join(root, node);
     this.clocks = new TracedClocks(plan, time);
-    this.network = traced.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
+    this.#traceable = traceableNodes(plan);
+    this.network = traced.network ? new TracedNetwork(plan, this.#traceable, network) : undefined;
+    const ownPaths = [realpathSync(plan.runDirectory), compileCache, this.#directoryOf('.assertions')];
+    // A run with crash points traces the disks without a fault that asks for it.
+    if (traced.fileUses || (traced.storage && plan.system.processes?.fixedPorts !== undefined))
+      this.uses = new FileUses({
+        directories: [root, ...plan.nodes.map(this.#directoryOf)],
+        usesInotify: !traced.storage || plan.nodes.length === 1,
+        isIgnored: (path) => isOnNoDisk(path) || ownPaths.some((own) => path.startsWith(own)),
+      });
+    const { uses } = this;
     // The journal of a mock is the record of what an outside service has done.
     const mocks = mockRoles(plan.system.topology).flatMap(({ nodes }) => nodes);
     if (traced.storage)
@@ -56,7 +71,12 @@ export class TracedNodes {
         seed: plan.seed,
         tracesReads: traced.reads,
         hasCrashPoints: plan.crash !== undefined,
-        ownPaths: [realpathSync(plan.runDirectory), compileCache, this.#directoryOf('.assertions')],
+        ownPaths,
+        elsewhere: uses && { view, uses },
+        mayHoldData: async (path) => {
+          await uses?.flush();
+          return uses?.wasRead(path) ?? true;
+        },
         directoryOf: this.#directoryOf,
         processOf,
       });
@@ -84,12 +104,17 @@ export class TracedNodes {
       this.disks?.of(node),
       this.disks?.bootOf(node),
       this.network?.of(node),
+      this.#traceable.includes(node) ? this.uses?.interceptorOf(node) : undefined,
       ...further,
     ].filter((one) => one !== undefined);
     if (interceptors.length === 0 && screen === undefined) return [];
     const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors, screen, this.#directoryOf('.'));
     this.#tracers.set(node, tracer);
     return tracer.launcher(user);
+  }
+
+  async beginLoad(): Promise<void> {
+    await Promise.all([this.uses?.beginLoad(), this.disks?.beginLoad()]);
   }
 
   async end(node: NodeName): Promise<void> {

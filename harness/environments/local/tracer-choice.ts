@@ -50,7 +50,8 @@ const tryBuild = (): Promise<TracerChoice> =>
 /** @throws UsageError if the run needs the tracer and cannot have it */
 export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   const { traced, system } = plan;
-  if (!traced?.clock && !traced?.storage && !traced?.network) return { obstacle: platformObstacle() };
+  if (!traced?.clock && !traced?.storage && !traced?.network && !traced?.fileUses)
+    return { obstacle: platformObstacle() };
   const needsAllNodes = traced.storage || traced.fast !== undefined || traceableNodes(plan).length === 0;
   const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };

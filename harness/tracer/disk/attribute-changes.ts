@@ -9,7 +9,7 @@ import { type CallName, calls } from '../system-calls.ts';
 import { readMemory } from '../tracer.ts';
 import type { PathArgument, StorageRule } from './calls.ts';
 import { AT_FDCWD, type Completion, pathOf } from './changes.ts';
-import { currentPathOf, type Inode, ifExists, raw } from './inodes.ts';
+import { currentPathOf, type Inode, type Inodes, ifExists, raw } from './inodes.ts';
 import { attributeNames, attributesOf } from './kept-attributes.ts';
 import type { PageCache } from './page-cache.ts';
 
@@ -44,7 +44,7 @@ export const attributeRules: readonly StorageRule[] = [
   rule('fremovexattr'),
 ];
 
-/** Undefined if the call changes nothing in the directory. */
+/** Undefined if the call changes nothing on the disk. */
 export function beginAttributeChange(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
   const candidates = candidatesOf(cache, event, rule);
   if (candidates.length === 0) return undefined;
@@ -84,16 +84,16 @@ function beginXattrChange(cache: PageCache, { thread, args, length, data }: Trac
 /** A symlink and its target, since the comparison afterwards shows which one the call has changed. */
 function candidatesOf({ inodes }: PageCache, event: TraceEvent, { paths: [argument] = [] }: StorageRule): Inode[] {
   const paths =
-    argument === undefined ? [event.path] : [true, false].map((follows) => targetOf(event, argument, follows));
+    argument === undefined ? [event.path] : [true, false].map((follows) => targetOf(inodes, event, argument, follows));
   const opened = argument === undefined ? inodes.known(event.inode) : undefined;
   if (opened !== undefined) return [opened];
-  return [...new Set(paths)].filter((path) => inodes.contains(path)).flatMap((path) => inodes.at(path) ?? []);
+  return [...new Set(paths)].flatMap((path) => inodes.at(path) ?? []);
 }
 
 /** A missing or empty path stands for the descriptor's own file. */
-function targetOf(event: TraceEvent, argument: PathArgument, followsLink: boolean): string {
+function targetOf(inodes: Inodes, event: TraceEvent, argument: PathArgument, followsLink: boolean): string {
   const [, directory] = argument;
   const descriptor = directory === undefined ? AT_FDCWD : event.args[directory]! | 0;
   const link = `/proc/${event.thread}/${descriptor === AT_FDCWD ? 'cwd' : `fd/${descriptor}`}`;
-  return pathOf(event, argument, followsLink) || (ifExists(() => fs.readlinkSync(link, 'latin1')) ?? '');
+  return pathOf(event, argument, followsLink, inodes.reach) || (ifExists(() => fs.readlinkSync(link, 'latin1')) ?? '');
 }

@@ -5,10 +5,11 @@ import { defined } from '../../support/defined.ts';
 import type { TraceEvent } from '../protocol.ts';
 import { readMemory } from '../tracer.ts';
 import { O_TMPFILE, type PathArgument, PROT_WRITE, type StorageRule } from './calls.ts';
-import { type Inode, ifExists, raw, readRange, statsOf } from './inodes.ts';
+import { type Inode, type Inodes, readRange, statsOf } from './inodes.ts';
 import { previousTimeOf } from './kept-attributes.ts';
 import { maxCopyBytes } from './mapped-file.ts';
 import type { PageCache } from './page-cache.ts';
+import { type Reach, realPathOf } from './real-path.ts';
 import type { Entry } from './undo.ts';
 
 /**
@@ -25,7 +26,7 @@ const fullSyncFlag = fs.constants.O_SYNC & ~fs.constants.O_DSYNC;
 
 export const isSynchronous = ({ flags }: TraceEvent): boolean => (flags & fs.constants.O_DSYNC) !== 0;
 
-/** Undefined if the call changes nothing in the directory. */
+/** Undefined if the call changes nothing on the disk. */
 export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
   if (rule.paths !== undefined) return beginOnPaths(cache, event, rule);
   const { args, thread } = event;
@@ -116,16 +117,19 @@ function beginAllocation(cache: PageCache, file: Inode, event: TraceEvent): Comp
 
 function beginOnPaths(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
   const { inodes } = cache;
-  const paths = pathsOf(event, rule);
+  const paths = pathsOf(event, rule, inodes.reach);
   if (rule.effect === 'open' && openFlagsOf(event, rule) & O_TMPFILE)
     return inodes.contains(paths[0]!) ? beginUnnamed(cache, event) : undefined;
-  const inside = paths.filter((path) => inodes.contains(dirname(path)));
-  // What has left the directory is out of reach, and the changes before it cannot be undone without it.
+  // A file can be on the disk although its directory is not.
+  const isOfContents = (path: string): boolean => rule.effect !== 'name' && inodes.statsAt(path) !== undefined;
+  const inside = paths.filter((path) => isEntryOnDisk(inodes, path) || (inodes.contains(path) && isOfContents(path)));
+  // What has left the disk is out of reach, and the changes before it cannot be undone without it.
   const leaves = paths.includes(inodes.root) || (paths.length === 2 && inside.length === 1 && inside[0] === paths[0]);
   if (leaves && rule.effect === 'name') return (result = 0) => void (result === 0 && cache.unsynced.syncAll());
   if (inside.length === 0) return undefined;
   const before = inside.map((path) => inodes.at(path));
-  if (rule.effect === 'name' || !fs.existsSync(raw(inside[0]!))) return beginNaming(cache, rule, inside, before);
+  if (rule.effect === 'name' || inodes.statsAt(inside[0]!) === undefined)
+    return beginNaming(cache, rule, inside, before);
   if (before[0]?.kind !== 'file') return undefined;
   if (rule.effect === 'truncate') return beginResize(cache, before[0], event.args[1]!);
   return openFlagsOf(event, rule) & fs.constants.O_TRUNC ? beginResize(cache, before[0], 0) : undefined;
@@ -170,18 +174,30 @@ export function integerAt({ thread, args }: TraceEvent, argument = -1): number |
   return bytes?.length === 8 ? Number(bytes.readBigInt64LE()) : undefined;
 }
 
-export function pathsOf(event: TraceEvent, { paths, effect }: StorageRule): string[] {
+export const isEntryOnDisk = (inodes: Inodes, path: string): boolean =>
+  inodes.contains(path) && inodes.contains(dirname(path));
+
+export function pathsOf(event: TraceEvent, { paths, effect }: StorageRule, reach?: Reach): string[] {
   const pathArguments = defined(paths, 'the caller has checked that the rule has paths');
-  return pathArguments.map((argument) => pathOf(event, argument, effect !== 'name'));
+  return pathArguments.map((argument) => pathOf(event, argument, effect !== 'name', reach));
 }
 
 /** A real path, apart from a last component that is missing or not followed. Empty if the call will fail. */
-export function pathOf({ thread, args }: TraceEvent, [path, directory]: PathArgument, followsLink: boolean): string {
+export function pathOf(
+  { thread, args }: TraceEvent,
+  [path, directory]: PathArgument,
+  followsLink: boolean,
+  reach: Reach = (same) => same,
+): string {
   const text = readMemory(thread, args[path]!, PATH_MAX).toString('latin1').split('\0', 1)[0]!;
   const descriptor = directory === undefined ? AT_FDCWD : args[directory]! | 0;
   const base = text.startsWith('/') ? 'root' : descriptor === AT_FDCWD ? 'cwd' : `fd/${descriptor}`;
   const given = `/proc/${thread}/${base}/${text.replace(/^\/proc\/self\b|^\/dev(?=\/fd\/)/, `/proc/${thread}`)}`;
-  const resolve = (name: string) => ifExists(() => fs.realpathSync.native(raw(name), 'latin1'));
+  const resolve = (name: string) => realPathOf(name, reach);
   if (/^\.{0,2}$/.test(basename(text))) return (followsLink ? resolve(given) : undefined) ?? '';
-  return (followsLink ? resolve(given) : undefined) ?? resolve(dirname(given))?.concat('/', basename(given)) ?? '';
+  return (
+    (followsLink ? resolve(given) : undefined) ??
+    resolve(dirname(given))?.replace(/\/?$/, '/').concat(basename(given)) ??
+    ''
+  );
 }

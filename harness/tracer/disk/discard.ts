@@ -21,11 +21,11 @@ export function discard(
     return lost === undefined ? [] : { ...lost, ...(weakerThanExt4 !== undefined && { weakerThanExt4 }) };
   });
   const entries = unsynced.entries.filter(({ order }) => order > journal);
-  undoEntries(inodes, entries, kept);
+  const undone = undoEntries(inodes, entries, kept);
   const resizes = [...unsynced.files.values()].flat().filter(isResize);
   const lost = [...entries, ...resizes.filter(({ order }) => order > journal)].sort((a, b) => b.order - a.order);
   for (const { previousAttributes = [] } of lost) for (const previous of previousAttributes) kept.rewind(previous);
-  return [...data, ...entries.map(({ what }) => ({ what, bytes: 0 }))].sort((a, b) => b.bytes - a.bytes);
+  return [...data, ...undone.map(({ what }) => ({ what, bytes: 0 }))].sort((a, b) => b.bytes - a.bytes);
 }
 
 export function discardData(

@@ -1,18 +1,17 @@
 /** Describes a waiting call by what it is about to do to the node's files. */
 
 import fs from 'node:fs';
-import { dirname } from 'node:path';
 import { counted } from '../../support/format.ts';
 import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
-import { isSynchronous, openFlagsOf, pathsOf } from './changes.ts';
+import { isEntryOnDisk, isSynchronous, openFlagsOf, pathsOf } from './changes.ts';
 import { type Inodes, ifExists, raw } from './inodes.ts';
 import type { PageCache } from './page-cache.ts';
 
 export interface FileOperation {
   /** `overwrite` replaces the start of a file, where headers are. */
   readonly kind: 'creation' | 'truncation' | 'allocation' | 'write' | 'overwrite' | 'sync' | 'rename' | 'removal';
-  /** Relative to the node's directory. */
+  /** See `Inodes.nameOf`. */
   readonly name: string;
   /** Of a rename. */
   readonly to?: string;
@@ -24,7 +23,7 @@ export interface FileOperation {
   readonly isIdle?: boolean;
 }
 
-/** Undefined if the call will change nothing in the directory. */
+/** Undefined if the call will change nothing on the disk. */
 export function operationOf(cache: PageCache, event: TraceEvent, rule: StorageRule): FileOperation | undefined {
   const { inodes } = cache;
   if (rule.paths !== undefined) return onPaths(inodes, event, rule);
@@ -52,10 +51,10 @@ const truncation = (name: string, from: number, to: number): FileOperation | und
   from === to ? undefined : { kind: 'truncation', name, text: `truncate ${name} from ${from} to ${to} bytes` };
 
 function onPaths(inodes: Inodes, event: TraceEvent, rule: StorageRule): FileOperation | undefined {
-  const paths = pathsOf(event, rule);
-  if (paths.includes('') || !paths.some((path) => inodes.contains(dirname(path)))) return undefined;
+  const paths = pathsOf(event, rule, inodes.reach);
+  if (paths.includes('') || !paths.some((path) => isEntryOnDisk(inodes, path))) return undefined;
   const [name = '', to] = paths.map((path) => inodes.nameOf(path));
-  const stats = ifExists(() => fs.lstatSync(raw(paths[0]!)));
+  const stats = ifExists(() => fs.lstatSync(raw(inodes.reach(paths[0]!))));
   if (to !== undefined) return stats && { kind: 'rename', name, to, text: `rename ${name} to ${to}` };
   if (/^(unlink|rmdir)/.test(rule.name)) return stats && { kind: 'removal', name, text: `remove ${name}` };
   if (rule.effect === 'truncate') return stats && truncation(name, stats.size, event.args[1]!);

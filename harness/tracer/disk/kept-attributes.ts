@@ -5,7 +5,7 @@
 
 import fs from 'node:fs';
 import { unlockedMode } from '../../support/locked-files.ts';
-import { handleOf, type Inode, type Inodes, openPath, statsOf } from './inodes.ts';
+import { handleOf, type Inode, type Inodes, identityOf, openPath, statsOf } from './inodes.ts';
 import { linkTo, runTracerCommand } from './tracer-commands.ts';
 
 /** In the order of native/attributes.c. */
@@ -54,7 +54,9 @@ export class KeptAttributes {
   /** From now on, the link or copy at this path stands for the inode. */
   replace(inode: Inode, path: string): void {
     const descriptor = openPath(path);
-    const [copy, original] = [descriptor, inode.descriptor].map((one) => fs.fstatSync(one, { bigint: true }).ino);
+    const [copy, original] = [descriptor, inode.descriptor].map((one) =>
+      identityOf(fs.fstatSync(one, { bigint: true })),
+    );
     if (copy === original || this.#originals.has(inode)) fs.closeSync(inode.descriptor);
     else this.#originals.set(inode, inode.descriptor);
     inode.descriptor = descriptor;
@@ -73,7 +75,9 @@ export class KeptAttributes {
       const now = attributesOf(inode);
       const original = this.#originals.get(inode);
       const differs = attributeNames.some((name) => name !== 'atimeNs' && now[name] !== kept[name]);
-      if (original === undefined && !differs) return [];
+      // Such as a directory for the temporary files of all users.
+      const isForeign = ![0, Number(now.uid)].includes(process.getuid!());
+      if (isForeign || (original === undefined && !differs)) return [];
       const values = attributeNames.map((name) => kept[name]);
       return [linkTo(inode.descriptor), linkTo(original ?? inode.descriptor), ...values].join(' ');
     });

@@ -1,12 +1,14 @@
 /**
- * The unsynced changes in a node's directory, each with what is needed to undo it. So a sync only forgets records, and
+ * The unsynced changes on a node's disk, each with what is needed to undo it. So a sync only forgets records, and
  * whatever was not recorded survives, as it may on a real machine.
  */
 
+import fs from 'node:fs';
 import type { Discarded } from '../../../nemesis/cluster.ts';
 import type { Loss } from '../../config/losses.ts';
 import { defined } from '../../support/defined.ts';
 import type { Random } from '../../support/random.ts';
+import type { FileView } from '../file-view.ts';
 import { discard, discardData } from './discard.ts';
 import {
   contains,
@@ -19,7 +21,7 @@ import {
   type Write,
   wholeFile,
 } from './file-changes.ts';
-import { currentPathOf, type Inode, Inodes, statsOf } from './inodes.ts';
+import { currentPathOf, type Inode, Inodes, identityOf, raw, statsOf } from './inodes.ts';
 import { KeptAttributes } from './kept-attributes.ts';
 import { MappedFile, maxCopyBytes } from './mapped-file.ts';
 import { ordersRenames, PlannedLosses } from './planned-loss.ts';
@@ -34,6 +36,17 @@ const maxPendingBytes = 256 * 2 ** 20;
 const bytesPerRecord = 256;
 const tidyEveryMs = 1000;
 
+/** The files outside a node's directory. */
+export interface Surroundings extends FileView {
+  /** Whether another node uses the file at this path. */
+  isShared(path: string): boolean;
+}
+
+function stampOf({ descriptor }: Inode): string {
+  const { size, ctimeNs } = fs.fstatSync(descriptor, { bigint: true });
+  return `${size} ${ctimeNs}`;
+}
+
 export class PageCache {
   readonly inodes: Inodes;
   readonly unsynced = new UnsyncedChanges(() => performance.now());
@@ -41,16 +54,22 @@ export class PageCache {
   readonly unmodeled = new Set<string>();
   /** The changes that were stored sooner than necessary, to limit the cost. */
   readonly storedEarly = new Set<string>();
+  /** The paths of the files whose unsynced changes were kept, because other processes use them. */
+  readonly spared = new Set<string>();
   /** A mapped file that was synced again after a failure. Whether it was first rewritten with equal bytes is unknown. */
   retriedMapping: string | undefined;
   readonly #planned = new PlannedLosses(this.unsynced);
   readonly #mapped = new Map<Inode, MappedFile>();
   /** The state of the directory when the last process ended. */
   #fingerprint: string | undefined;
+  /** The same for each open file outside the directory. */
+  #stamps = new Map<Inode, string>();
   #tidiedMs = 0;
+  readonly #surroundings: Surroundings | undefined;
 
-  constructor(directory: string) {
-    this.inodes = new Inodes(directory);
+  constructor(directory: string, surroundings?: Surroundings) {
+    this.inodes = new Inodes(directory, surroundings);
+    this.#surroundings = surroundings;
   }
 
   /** Makes everything so far durable, as on a machine that has been up for a while. */
@@ -58,6 +77,7 @@ export class PageCache {
     this.unsynced.syncAll();
     this.unmodeled.clear();
     this.storedEarly.clear();
+    this.spared.clear();
     for (const [file, mapped] of this.#mapped) {
       mapped.copy();
       this.#checkMapping(file);
@@ -169,16 +189,21 @@ export class PageCache {
       mapped.close();
     }
     this.#mapped.clear();
+    for (const file of [...this.unsynced.failed]) if (this.#isShared(file)) this.#spare(file);
     commitSynchronous(this.inodes, this.unsynced);
     this.#keepFilesLinkedOutside();
     if (this.unsynced.failed.size > 0) KeptAttributes.during(this.inodes, () => this.#evictFailedWrites());
     this.#fingerprint = this.#readFingerprint();
+    const files = this.inodes.outside.filter(({ kind }) => kind === 'file');
+    this.#stamps = new Map(files.map((file) => [file, stampOf(file)]));
   }
 
   /** The records no longer fit if another fault or the harness has changed the directory while the node was down. */
   revalidate(): void {
     if (this.#fingerprint !== undefined && this.#fingerprint !== this.#readFingerprint()) this.clear();
     this.#fingerprint = undefined;
+    for (const [file, stamp] of this.#stamps) if (stampOf(file) !== stamp) this.#spare(file);
+    this.#stamps.clear();
   }
 
   /** Whether a sync of the inode could store anything. */
@@ -208,6 +233,7 @@ export class PageCache {
   ): { readonly discarded: Discarded[]; readonly outcome: Chosen } {
     this.revalidate();
     this.unsynced.writeBack();
+    for (const inode of this.inodes.outside) if (this.#isShared(inode)) this.#spare(inode);
     if (this.inodes.list().some(({ stats }) => stats.isFIFO() || stats.isSocket()))
       this.storedEarly.add('the names of sockets and named pipes');
     try {
@@ -225,7 +251,22 @@ export class PageCache {
 
   clear(): void {
     this.unsynced.clear();
+    this.#stamps.clear();
     this.inodes.closeAllExcept();
+  }
+
+  /** A directory is not: each of its entries has its own users. */
+  #isShared(inode: Inode): boolean {
+    return inode.kind !== 'directory' && this.#outsidePathsOf(inode).some((path) => this.#surroundings?.isShared(path));
+  }
+
+  /** Undoing the node's changes would also destroy those of others, or take back what they have read. */
+  #spare(inode: Inode): void {
+    if (this.unsynced.exempt(inode)) for (const path of this.#outsidePathsOf(inode)) this.spared.add(path);
+  }
+
+  #outsidePathsOf(inode: Inode): string[] {
+    return this.inodes.outsidePathsOf(inode).map((path) => raw(path).toString());
   }
 
   #checkMapping(file: Inode): void {
@@ -242,9 +283,12 @@ export class PageCache {
   }
 
   #keepFilesLinkedOutside(): void {
-    const names = Map.groupBy(this.inodes.list(), ({ stats }) => stats.ino);
+    const names = Map.groupBy(this.inodes.names(), ({ stats }) => identityOf(stats));
     for (const file of this.unsynced.files.keys()) {
-      if (statsOf(file).nlink <= (names.get(file.number)?.length ?? 0)) continue;
+      const stats = fs.fstatSync(file.descriptor, { bigint: true });
+      const known = names.get(identityOf(stats))?.length ?? 0;
+      // An overlay keeps the link count of a file that was removed from its lower layer.
+      if (stats.nlink <= known || (stats.nlink === 1n && this.inodes.outsidePathsOf(file).length > 0)) continue;
       this.unsynced.keep(file);
       this.unmodeled.add(`writes to ${this.#nameOf(file)}, which also has a name outside the directory`);
     }

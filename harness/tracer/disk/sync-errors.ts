@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
-import { type Inodes, ifExists, readProc } from './inodes.ts';
+import { type Inodes, identityOf, ifExists, readProc } from './inodes.ts';
 import type { FilePart } from './syncs.ts';
 import { runTracerCommand } from './tracer-commands.ts';
 
@@ -77,7 +77,7 @@ export class SyncErrors {
     const mappings = processes.filter((id) => readProc(`${id}/maps`).includes(` ${path}\n`));
     const isOfFile = (link: string): boolean =>
       this.#inodes.contains(ifExists(() => fs.readlinkSync(link, 'latin1')) ?? '') &&
-      ifExists(() => fs.statSync(link, { bigint: true }))?.ino === inode;
+      ifExists(() => identityOf(fs.statSync(link, { bigint: true }))) === inode;
     const handles = processes.flatMap((id) =>
       listProc(`${id}/fd`)
         .filter((descriptor) => isOfFile(`/proc/${id}/fd/${descriptor}`))

@@ -4,7 +4,7 @@ import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
 import type { Completion } from './changes.ts';
 import { type Range, wholeFile } from './file-changes.ts';
-import { type Inodes, ifExists, raw, readProc } from './inodes.ts';
+import { type Inode, type Inodes, ifExists, raw, readProc } from './inodes.ts';
 import type { PageCache } from './page-cache.ts';
 
 const btrfsType = 0x9123683e;
@@ -28,9 +28,17 @@ export function mappedParts(inodes: Inodes, { thread, args: [address = 0, length
     };
     if (range.start >= range.end || !inodes.contains(path)) return [];
     const mayWrite = / .w.s /.test(match[0]) || flagsOfMapping(thread, match[0]).includes('mw');
-    // On overlayfs, older kernels list the number of the underlying inode.
-    return mayWrite ? { inode: inodes.at(path)?.number ?? BigInt(match[4]!), path, range } : [];
+    if (!mayWrite) return [];
+    // The path comes first, because on overlayfs older kernels list the number of the underlying inode.
+    const file = inodes.at(path) ?? fileWithNumber(inodes, BigInt(match[4]!));
+    return { inode: file?.number ?? 0n, path, range };
   });
+}
+
+/** For a file that has lost the name under which it was mapped. */
+function fileWithNumber(inodes: Inodes, ino: bigint): Inode | undefined {
+  const open = inodes.open.find(({ descriptor }) => fs.fstatSync(descriptor, { bigint: true }).ino === ino);
+  return open ?? inodes.at(inodes.list().find(({ stats }) => stats.ino === ino)?.path ?? '');
 }
 
 /** `line` is its line in `maps`. See proc_pid_smaps(5). */
@@ -40,14 +48,16 @@ function flagsOfMapping(thread: number, line: string): string[] {
 }
 
 /** `syncfs` stores only the file system of its descriptor. Its thread must be waiting. */
-export function syncsOtherFileSystem({ root }: Inodes, { thread, args }: TraceEvent, { name }: StorageRule): boolean {
+export function syncsOtherFileSystem(inodes: Inodes, { thread, args }: TraceEvent, { name }: StorageRule): boolean {
   if (name !== 'syncfs') return false;
+  const handle = `/proc/${thread}/fd/${args[0]! | 0}`;
+  if (inodes.contains(ifExists(() => fs.readlinkSync(handle, 'latin1')) ?? '')) return false;
   // The subvolumes of btrfs have devices of their own.
   const identify = (path: Buffer): number | undefined => {
     const { type } = fs.statfsSync(path);
     return type === btrfsType ? -1 : fs.statSync(path).dev;
   };
-  return ifExists(() => identify(raw(`/proc/${thread}/fd/${args[0]! | 0}`))) !== identify(raw(root));
+  return ifExists(() => identify(raw(handle))) !== identify(raw(inodes.root));
 }
 
 /** While the thread waits, so that the sync covers exactly the writes before it. */

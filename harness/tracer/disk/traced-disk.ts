@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { constants } from 'node:os';
 import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
+import { isOnNoDisk } from '../file-view.ts';
 import type { TraceEvent } from '../protocol.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
 import { attributeRules, beginAttributeChange } from './attribute-changes.ts';
@@ -11,19 +12,19 @@ import { isWrite, PROT_WRITE, readRules, type StorageRule, storageRules } from '
 import { beginChange, type Completion, isSynchronous } from './changes.ts';
 import { DiskFailures, type Failure } from './disk-failures.ts';
 import { operationOf } from './file-operation.ts';
-import { PageCache } from './page-cache.ts';
+import { PageCache, type Surroundings } from './page-cache.ts';
 import { PointGate } from './point-gate.ts';
 import { SyncGate } from './sync-gate.ts';
 import { beginSync, type FilePart, mappedParts, prepareSync, syncsOtherFileSystem } from './syncs.ts';
 
-const maxListed = 100;
+const maxListed = 10_000;
 
 export class TracedDisk implements Interceptor {
   readonly rules: readonly StorageRule[];
   readonly cache: PageCache;
   /** The interfaces that the program has tried in vain. */
   readonly refused = new Set<string>();
-  /** The files that it has changed outside its directory, and whether it has synced them. */
+  /** The files that it has changed outside its disk, and whether it has synced them. */
   readonly outside = new Map<string, boolean>();
   readonly failures: DiskFailures;
   /** Only in a run with crash points, because every call must then wait for the harness. */
@@ -43,21 +44,27 @@ export class TracedDisk implements Interceptor {
   readonly #waitingWrites = new Map<number, ((written: number) => void) | undefined>();
   /** The tracer lets only one thread at a time change files. */
   #changingThread: number | undefined;
+  readonly #hasSurroundings: boolean;
+  /** The inodes outside its directory that it has written. Reads of the others, such as its code, never fail. */
+  readonly #writtenElsewhere = new Set<bigint>();
 
-  constructor(directory: string, tracesReads: boolean, hasPoints = false) {
+  /** Without `surroundings`, the disk is only the directory. */
+  constructor(directory: string, tracesReads: boolean, hasPoints = false, surroundings?: Surroundings) {
+    this.#hasSurroundings = surroundings !== undefined;
     this.rules = [...storageRules, ...attributeRules, ...(tracesReads ? readRules : [])];
-    this.cache = new PageCache(directory);
+    this.cache = new PageCache(directory, surroundings);
     this.failures = new DiskFailures(this.cache);
     this.points = hasPoints ? new PointGate(() => this.cache.possibleLosses()) : undefined;
   }
 
-  /** Whether the program has used its directory since the load began. */
+  /** Whether the program has used its disk since the load began. */
   get isUsed(): boolean {
     return this.changes + this.syncs + this.failures.failedCalls.size > 0 || this.hasMappedFile;
   }
 
   onStart(tracer: Tracer): void {
     this.#tracer = tracer;
+    if (this.#hasSurroundings) tracer.send('report-all-files');
     this.failures.reset();
     this.cache.inodes.tracerProgram = tracer.program;
     this.gate = new SyncGate((thread) => tracer.send('proceed', thread));
@@ -102,11 +109,17 @@ export class TracedDisk implements Interceptor {
 
   onEvent(event: TraceEvent, rule: StorageRule): void {
     if (rule.effect === 'protect') this.#onProtect(event);
+    else if (!this.#isOnDisk(event, rule)) this.#onOutside(event, rule);
     else if (event.type === 'gate') this.#onGate(event, rule);
     else if (event.type === 'exit') this.#onExit(event, rule);
-    else if (event.type === 'outside') this.#onOutside(event, rule);
     else if (rule.action === 'sync') this.#onSync(event, rule);
     else this.#onChange(event, rule);
+  }
+
+  #isOnDisk({ type, path, inode }: TraceEvent, { effect }: StorageRule): boolean {
+    const { inodes } = this.cache;
+    if (path === '' || inodes.isInRoot(path)) return true;
+    return type !== 'outside' && inodes.contains(path) && (effect !== 'read' || this.#writtenElsewhere.has(inode));
   }
 
   async #updateGates(): Promise<void> {
@@ -173,10 +186,8 @@ export class TracedDisk implements Interceptor {
   /** A mapping that was not writable has become so. */
   #onProtect(event: TraceEvent): void {
     const { inodes } = this.cache;
-    for (const { inode, path } of mappedParts(inodes, event)) {
-      // The file may have lost the name under which it was mapped.
-      const file =
-        inodes.known(inode) ?? inodes.at(inodes.list().find(({ stats }) => stats.ino === inode)?.path ?? path);
+    for (const { inode } of mappedParts(inodes, event)) {
+      const file = inodes.known(inode);
       if (file !== undefined) this.cache.map(file);
       this.hasMappedFile = true;
     }
@@ -201,6 +212,7 @@ export class TracedDisk implements Interceptor {
     const complete = (rule.effect === 'attributes' ? beginAttributeChange : beginChange)(this.cache, event, rule);
     if (complete !== undefined) {
       this.changes++;
+      if (isWrite(rule) && !this.cache.inodes.isInRoot(event.path)) this.#writtenElsewhere.add(event.inode);
       this.hasMappedFile ||= rule.effect === 'map';
       this.#changingThread = event.thread;
       this.#calls.set(event.thread, { complete, isSync: isWrite(rule) && isSynchronous(event) });
@@ -241,10 +253,10 @@ export class TracedDisk implements Interceptor {
     if (this.#changingThread === thread) this.#changingThread = undefined;
   }
 
-  #onOutside({ path, args }: TraceEvent, { effect }: StorageRule): void {
-    const isVolatile = /^\/(dev\/(?!shm\/)|proc\/|sys\/|dev\/shm\/(PostgreSQL|sem)\.)|\/hsperfdata_| \(deleted\)$/.test(
-      path,
-    );
+  #onOutside({ type, thread, path, args }: TraceEvent, { action, effect }: StorageRule): void {
+    if (type === 'gate') this.#tracer.send('proceed', thread);
+    else if (type === 'enter' && action === 'change') this.#tracer.send('ignore', thread);
+    const isVolatile = isOnNoDisk(path) || path.endsWith(' (deleted)');
     // Some programs sync all parents of their directory.
     const isParent = this.cache.inodes.root.startsWith(path.replace(/\/?$/, '/'));
     const onlyReads = effect === 'read' || (effect === 'map' && !(args[2]! & PROT_WRITE));

@@ -1,10 +1,11 @@
 /** Takes back changes to real files. No process of the node may be running. */
 
+import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import type { Content, EntryChange } from '../../cluster/durability.ts';
 import { defined } from '../../support/defined.ts';
 import { removeTree } from '../../support/locked-files.ts';
-import { currentPathOf, handleOf, type Inode, type Inodes, raw, statsOf } from './inodes.ts';
+import { currentPathOf, handleOf, type Inode, type Inodes, identityOf, raw, statsOf } from './inodes.ts';
 import type { KeptAttributes, PreviousAttributes } from './kept-attributes.ts';
 import { linkTo, runTracerCommand } from './tracer-commands.ts';
 
@@ -54,35 +55,61 @@ export class OpenFile implements Content {
   }
 }
 
-/** Undoes the changes, the latest first. */
-export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[], kept: KeptAttributes): void {
-  if (changes.length === 0) return;
+/** Undoes the changes, the latest first. Returns those that it has undone. */
+export function undoEntries(
+  inodes: Inodes,
+  changes: readonly UndoableEntries[],
+  kept: KeptAttributes,
+): UndoableEntries[] {
   undoXattrs(inodes, changes);
-  const attic = fs.mkdtempSync(raw(`${inodes.root}/.faultline-`) as never, 'latin1');
-  let count = 0;
-  for (const { entries } of changes.toReversed()) {
-    if (!entries.every(([directory]) => inodes.contains(currentPathOf(directory)))) continue;
-    const moved = new Map<Inode, Buffer>();
-    for (const [directory, name, , after] of entries) {
-      if (after === undefined) continue;
-      const inAttic = raw(`${attic}/${count++}`);
-      moved.set(after, inAttic);
-      fs.renameSync(raw(`${handleOf(directory)}/${name}`), inAttic);
-    }
-    for (const [directory, name, before] of entries) {
-      if (before === undefined) continue;
-      const path = `${handleOf(directory)}/${name}`;
-      // A socket or a pipe may have taken the name.
-      fs.rmSync(raw(path), { force: true });
-      const inAttic = moved.get(before);
-      if (inAttic !== undefined) fs.renameSync(inAttic, raw(path));
-      else {
-        recreate(inodes, before, path);
-        kept.replace(before, path);
-      }
-    }
+  const undone: UndoableEntries[] = [];
+  for (const change of changes.toReversed()) {
+    if (!change.entries.every((entry) => canUndo(inodes, entry, change))) continue;
+    undoChange(inodes, change, kept);
+    undone.push(change);
   }
-  removeTree(raw(attic).toString());
+  return undone.reverse();
+}
+
+/** Outside the node's directory, another process may have replaced the entry, or put its own files below it. */
+function canUndo(inodes: Inodes, [directory, name, , after]: Entry, { entries }: UndoableEntries): boolean {
+  const parent = currentPathOf(directory);
+  if (inodes.isInRoot(parent)) return true;
+  if (!inodes.contains(parent) || statsOf(directory).nlink === 0) return false;
+  const path = raw(`${handleOf(directory)}/${name}`);
+  const now = fs.lstatSync(path, { bigint: true, throwIfNoEntry: false });
+  if (now === undefined || after === undefined) return now === undefined && after === undefined;
+  if (identityOf(now) !== identityOf(fs.fstatSync(after.descriptor, { bigint: true }))) return false;
+  const isMoved = entries.some(([, , before]) => before === after);
+  return isMoved || after.kind !== 'directory' || fs.readdirSync(path).length === 0;
+}
+
+function undoChange(inodes: Inodes, { entries }: UndoableEntries, kept: KeptAttributes): void {
+  // Each stays in its own directory, since a rename cannot cross mounts.
+  const aside = new Map<Inode, string>();
+  for (const [directory, name, , after] of entries) {
+    if (after === undefined) continue;
+    const temporary = `${handleOf(directory)}/.faultline-${randomUUID()}`;
+    aside.set(after, temporary);
+    fs.renameSync(raw(`${handleOf(directory)}/${name}`), temporary);
+  }
+  for (const [directory, name, before] of entries) {
+    if (before === undefined) continue;
+    const path = `${handleOf(directory)}/${name}`;
+    // A socket or a pipe may have taken the name.
+    fs.rmSync(raw(path), { force: true });
+    const temporary = aside.get(before);
+    if (temporary !== undefined) fs.renameSync(temporary, raw(path));
+    else {
+      recreate(inodes, before, path);
+      kept.replace(before, path);
+    }
+    aside.delete(before);
+  }
+  for (const [{ kind }, temporary] of aside) {
+    if (kind === 'directory') removeTree(temporary);
+    else fs.unlinkSync(temporary);
+  }
 }
 
 /** Before a removed inode is copied. See native/xattr.c. */
@@ -98,9 +125,10 @@ function undoXattrs(inodes: Inodes, changes: readonly UndoableEntries[]): void {
 
 /** Linux cannot link a removed inode again. A hidden link that prevented its removal would show in its link count. */
 function recreate(inodes: Inodes, inode: Inode, path: string): void {
-  const { ino, nlink } = fs.fstatSync(inode.descriptor, { bigint: true });
-  const otherName = nlink > 0 ? inodes.list().find(({ stats }) => stats.ino === ino) : undefined;
-  if (otherName !== undefined) fs.linkSync(raw(otherName.path), raw(path));
+  const own = fs.fstatSync(inode.descriptor, { bigint: true });
+  const otherName =
+    own.nlink > 0 ? inodes.names().find(({ stats }) => identityOf(stats) === identityOf(own)) : undefined;
+  if (otherName !== undefined) fs.linkSync(raw(inodes.reach(otherName.path)), raw(path));
   else if (inode.kind === 'file') fs.copyFileSync(handleOf(inode), raw(path), fs.constants.COPYFILE_EXCL);
   else if (inode.kind === 'directory') fs.mkdirSync(raw(path));
   else

@@ -153,6 +153,14 @@ export class UnsyncedChanges {
     this.sync(file, { order: this.#order });
   }
 
+  /** Leaves the inode as it is, with its names. Unlike a sync, this stores no other change. Returns whether it had any. */
+  exempt(inode: Inode): boolean {
+    const { length } = this.#entries;
+    this.#entries = this.#entries.filter(({ inodes }) => !inodes.includes(inode));
+    this.#failed.delete(inode);
+    return this.#files.delete(inode) || this.#entries.length < length;
+  }
+
   clear(): void {
     this.#entries = [];
     this.#files.clear();

@@ -91,7 +91,7 @@ static void advance(struct thread *thread, bool is_past_gate) {
   else if (rule->action == RESULT) read_result(thread);
   else if (rule->action == PEER_NAME) translate_peer_name(thread);
   else if (rule->action == SOCKET || rule->action == DATAGRAM) gate_socket(thread, rule, needs_gate);
-  else if ((rule->action == PASS && !needs_gate) || !is_in_directory(thread, rule, path))
+  else if ((rule->action == PASS && !needs_gate) || !is_reported(thread, rule, path))
     resume(thread, thread->has_changed_registers ? IN_CALL : RUNNING, 0);
   else if (needs_gate) {
     thread->state = AT_GATE;
@@ -162,7 +162,8 @@ void on_entry(struct thread *thread) {
   detect_real_time(thread);
   long file_times = real_file_times(thread);
   if (file_times) change_register(thread, 2, file_times);
-  if (!answer_boot_id_call(thread)) advance(thread, is_restart);
+  if (report_use(thread)) resume(thread, RUNNING, 0);
+  else if (!answer_boot_id_call(thread)) advance(thread, is_restart);
 }
 
 static void complete_call(struct thread *thread, long result) {
@@ -182,7 +183,7 @@ void on_exit_of_call(struct thread *thread) {
   if (thread->complete) return complete_call(thread, result);
   thread->has_yielded_lock = thread == lock_holder && result == -ERESTARTSYS;
   enum action action = rule_of(thread)->action;
-  bool is_reported = !thread->has_changed_registers || action == WRITE || action == CHANGE;
+  bool reports_exit = !thread->has_changed_registers || action == WRITE || action == CHANGE;
   if (thread->cut_length_address)
     write_memory(thread->id, thread->cut_length_address, &thread->cut_length, sizeof thread->cut_length);
   if (thread->has_changed_registers) {
@@ -191,7 +192,7 @@ void on_exit_of_call(struct thread *thread) {
     set_registers(thread, &thread->saved);
     thread->has_changed_registers = false;
   }
-  if (is_reported) {
+  if (reports_exit) {
     struct event event = event_of(thread, EXIT);
     event.result = result;
     emit(event, "", NULL);

@@ -17,8 +17,20 @@ struct event event_of(struct thread *thread, enum event_type type) {
   return event;
 }
 
+// Inode numbers repeat across mounts. ../disk/inodes.ts has the same function.
+unsigned long identity_of(const struct stat *file) { return file->st_ino + file->st_dev * 0x9e3779b97f4a7c15UL; }
+
+bool reports_all_files;
+// Of the launcher's standard error. The harness owns that file, so its writes need not wait for the lock.
+static unsigned long log_identity;
+
+void note_log(pid_t id) {
+  struct stat file;
+  if (!stat(proc_path(id, "fd", STDERR_FILENO), &file)) log_identity = identity_of(&file);
+}
+
 // Also true for a call without a descriptor, which the harness examines itself.
-bool is_in_directory(struct thread *thread, const struct rule *rule, char *path) {
+bool is_reported(struct thread *thread, const struct rule *rule, char *path) {
   *path = 0;
   if (rule->file < 0) return true;
   ssize_t length = readlink(descriptor_path(thread, rule, "fd"), path, PATH_MAX - 1);
@@ -26,13 +38,14 @@ bool is_in_directory(struct thread *thread, const struct rule *rule, char *path)
   if (length <= 0 || *path != '/') return false;
   path[length] = 0;
   size_t prefix = strlen(directory);
-  if (strncmp(path, directory, prefix) || (path[prefix] && path[prefix] != '/')) {
+  if (!reports_all_files && (strncmp(path, directory, prefix) || (path[prefix] && path[prefix] != '/'))) {
     emit(event_of(thread, OUTSIDE), path, NULL);
     return false;
   }
   // A write to a named pipe could block while it holds the lock.
   struct stat file;
-  return !stat(descriptor_path(thread, rule, "fd"), &file) && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode));
+  if (stat(descriptor_path(thread, rule, "fd"), &file) || identity_of(&file) == log_identity) return false;
+  return S_ISREG(file.st_mode) || S_ISDIR(file.st_mode);
 }
 
 static long length_of_write(struct thread *thread, const struct rule *rule) {
@@ -66,7 +79,7 @@ void emit_call(struct thread *thread, const struct rule *rule, enum event_type t
     // Opening the file would break the program's lease on it.
     bool checks_flag = (rule->action == WRITE || rule->action == CHANGE) && !strstr(info, "LEASE");
     if (checks_flag && has_sync_flag(descriptor_path(thread, rule, "fd"))) event.flags |= O_SYNC;
-    event.inode = file.st_ino;
+    event.inode = identity_of(&file);
     event.size = file.st_size;
   }
   if (type == ENTER && event.call == SYS_ftruncate)

@@ -20,7 +20,8 @@ void emit(struct event event, const char *path, const void *data) {
   fputs(path, stdout);
   if (event.data_bytes > 0) fwrite(data, event.data_bytes, 1, stdout);
   bool is_call = event.type == ENTER || event.type == EXIT;
-  bool may_wait = event.type == OUTSIDE || (is_call && rules[event.call].action != CHANGE);
+  bool only_reads = event.type == USE && !(event.flags & CHANGES);
+  bool may_wait = event.type == OUTSIDE || only_reads || (is_call && rules[event.call].action != CHANGE);
   if (!may_wait) fflush(stdout);
   else if (!unflushed_since_ns) unflushed_since_ns = real_ns(CLOCK_MONOTONIC);
 }
@@ -36,7 +37,8 @@ void fail(const char *what) {
 
 void resume(struct thread *thread, enum state state, int signal) {
   thread->state = state;
-  bool is_followed = state != RUNNING || thread->wait.expires_ns || thread->wait.is_transfer || thread->is_rewound;
+  bool is_followed = state != RUNNING || thread->wait.expires_ns || thread->wait.is_transfer || thread->is_rewound ||
+                     thread->is_opening;
   ptrace(is_followed ? PTRACE_SYSCALL : PTRACE_CONT, thread->id, 0, signal);
 }
 
@@ -68,6 +70,7 @@ static void remove_thread(struct thread *thread) {
 }
 
 static void on_call_boundary(struct thread *thread) {
+  if (thread->is_opening) on_opened(thread);
   if (thread->wait.expires_ns) follow_wait(thread);
   else if (thread->wait.is_transfer) follow_transfer(thread);
   if (thread->state == RUNNING) resume(thread, RUNNING, 0);
@@ -117,6 +120,7 @@ static void attach(pid_t id) {
   if (is_attached || !is_sibling) return;
   long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |
                  PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
+  note_log(id);
   is_attached = ptrace(PTRACE_SEIZE, id, 0, options) == 0;
   kill(id, is_attached ? SIGUSR1 : SIGKILL);
   if (!is_attached) fail("ptrace");
@@ -136,8 +140,13 @@ static void read_command(void) {
   } else if (command.type == SET_RULE) memcpy(&rules[command.target], command.values, sizeof(struct rule));
   else if (command.type == SET_CLOCK) set_clocks(command.values[0], command.values[1], command.values[2]);
   else if (command.type == SET_SPEED) set_speed(command.values[0], command.values[1]);
-  else if (command.type == GET_CLOCK) emit_clocks();
-  else if (command.type == SET_SLOWEST_DRIFT) slowest_drift_ppm = command.values[0];
+  else if (command.type == WATCH_USES) watch_uses(command.values[0]);
+  else if (command.type == REPORT_ALL_FILES) reports_all_files = true;
+  else if (command.type == GET_CLOCK) {
+    // The reply follows all earlier events.
+    read_watches();
+    emit_clocks();
+  } else if (command.type == SET_SLOWEST_DRIFT) slowest_drift_ppm = command.values[0];
   else if (command.type == SET_BOOT_ID) set_boot_id(command.values);
   else if (command.type == SET_DIALED_PORT) set_dialed_port(command.target, command.values[0]);
   else if (find_thread(command.target)) on_reply(find_thread(command.target), &command);
@@ -181,14 +190,16 @@ static void serve(void) {
   sigaddset(&signals, SIGCHLD);
   sigaddset(&signals, SIGUSR1);
   sigprocmask(SIG_BLOCK, &signals, NULL);
-  struct pollfd inputs[] = {{signalfd(-1, &signals, 0), POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}};
+  struct pollfd inputs[] = {{signalfd(-1, &signals, 0), POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}, {-1, POLLIN, 0}};
   for (;;) {
     pid_t last = handle_stops();
     if (last < 0 && (is_attached || is_ending)) return;
     long lock_ns = watch_lock(), waits_ns = expire_waits(), held_ns = release_held_waits(), flush_ns = flush_events();
     long idle_ns = last > 0 ? 0 : MIN(MIN(lock_ns, waits_ns), MIN(held_ns, flush_ns));
     struct timespec idle = {idle_ns / NS, idle_ns % NS};
-    if (ppoll(inputs, is_ending ? 1 : 2, idle_ns == ENDLESS ? NULL : &idle, NULL) <= 0) continue;
+    inputs[2].fd = watch_queue;
+    if (ppoll(inputs, is_ending ? 1 : 3, idle_ns == ENDLESS ? NULL : &idle, NULL) <= 0) continue;
+    if (inputs[2].revents) read_watches();
     if (!is_ending && inputs[1].revents) read_command();
     struct signalfd_siginfo signal;
     if (inputs[0].revents && read(inputs[0].fd, &signal, sizeof signal) > 0 && signal.ssi_signo == SIGUSR1)
@@ -208,5 +219,6 @@ int main(int count, char **arguments) {
   signal(SIGPIPE, SIG_IGN);
   create_shared(arguments[3]);
   serve();
+  read_watches();
   remove_shared();
 }

@@ -87,12 +87,15 @@ enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM,
 // Arguments are numbered from 0, and -1 means none.
 struct rule {
   long action, is_gated;
-  long file; // the argument with a descriptor; calls on anything outside the directory pass
+  long file; // the argument with a descriptor; calls on files that is_reported rejects pass
   long operand; // WRITE: the argument with the position. DEADLINE, TIMER: the one with the time
   long is_array; // WRITE: the data is an array of iovec. DEADLINE, TIMER: the time follows an interval
 };
 
-enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM, STALL, REAL_TIME };
+enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM, STALL, REAL_TIME, USE };
+
+// The flags of a USE event. Its position is the generation of the inode.
+enum use { READS = 1, CHANGES = 2, MAPS = 4, OF_DIRECTORY = 8, MAKES = 16 };
 
 // Followed by the path and the data.
 struct event {
@@ -114,7 +117,9 @@ enum command_type {
   SET_SLOWEST_DRIFT,
   SET_BOOT_ID,
   SET_DIALED_PORT,
-  SET_SPEED
+  SET_SPEED,
+  WATCH_USES,
+  REPORT_ALL_FILES
 };
 
 struct command {
@@ -203,6 +208,7 @@ struct thread {
   pid_t id;
   enum state state;
   bool is_paused, has_changed_registers;
+  bool is_opening; // the result of its current call gets a watch
   bool waits_at_exit; // of its current write
   long cut_length_address, cut_length; // the iov_len that a short write has changed, and its own value
   bool has_yielded_lock; // its call was interrupted, and the next traced one is the restart
@@ -330,9 +336,26 @@ void set_dialed_port(long proxy_port, long dialed_port);
 void translate_peer_name(struct thread *thread);
 
 // files.c
-bool is_in_directory(struct thread *thread, const struct rule *rule, char *path);
+extern bool reports_all_files;
+unsigned long identity_of(const struct stat *file);
+void note_log(pid_t id);
+bool is_reported(struct thread *thread, const struct rule *rule, char *path);
 struct event event_of(struct thread *thread, enum event_type type);
 void emit_call(struct thread *thread, const struct rule *rule, enum event_type type, const char *path);
+
+// uses.c
+enum { ONLY_WATCHED = 2 }; // the data of a seccomp stop that is only for report_use
+void watch_uses(bool with_inotify);
+bool describe_use(const char *link, struct event *event, char path[PATH_MAX]);
+void emit_use(struct event event, const char *path);
+bool report_use(struct thread *thread);
+void on_opened(struct thread *thread);
+
+// watches.c
+extern int watch_queue; // -1 if there is none
+void watch_open_files(void);
+void watch_descriptor(pid_t id, int descriptor);
+void read_watches(void);
 
 // sync-flags.c
 bool has_sync_flag(const char *path);

@@ -7,34 +7,50 @@ import { shortRun, sluggishProject } from '../run/sluggish.ts';
 const search = 'campaign --system system.yaml --workload set --rate 30 --time-limit 6s --seed 1 --for 1s';
 
 describe('data outside the directory', () => {
-  const { faultline } = sluggishProject('data-outside');
+  const synced = sluggishProject('data-outside');
+  const unsynced = sluggishProject('unsynced-outside');
+  const unreached = sluggishProject('unsynced-outside', 'allowWrites: [data]');
+  const power = `${shortRun} --nemesis power --nodes 1`;
 
-  test('is named by system check', async () => {
-    const { code, stdout } = await faultline('system check system.yaml');
-    expect(stdout).toMatch(/power, disk, slow-disk, stuck-disk: n\d writes \S+-outside, outside the data directory/);
-    expect(code).toBe(0);
+  test('survives a power loss if it is synced', async () => {
+    const { code, stdout } = await synced.faultline(power);
+    expect(code, stdout).toBe(0);
   });
 
-  test('keeps a named disk fault from passing', async () => {
-    const { code, stdout } = await faultline(`${shortRun} --nemesis power`);
+  test.each(['on', 'off'])('is lost otherwise, with namespaces %s', async (FAULTLINE_NAMESPACES) => {
+    const { code, stdout } = await unsynced.faultline(power, { FAULTLINE_NAMESPACES });
+    expect([code, stdout]).toEqual([1, expect.stringContaining('lost')]);
+  });
+
+  test("keeps a disk fault from passing if it is in the machine's own files", async () => {
+    const { code, stdout } = await unreached.faultline(power);
     expect([code, stdout]).toEqual([2, expect.stringContaining('blind (missed-fault)')]);
   });
+});
 
-  test('makes a search omit the disk faults, and list them as untested', async () => {
-    const { code, stdout, stderr } = await faultline(`${search} --details`);
-    expect(stderr).toMatch(/left untested: power, disk, slow-disk, stuck-disk \(n\d writes/);
-    expect(stdout).toMatch(/untested +power, disk, slow-disk, stuck-disk/);
-    expect(stdout).not.toMatch(/power loss|disk fault/);
+describe('a log that all nodes append to', () => {
+  const { faultline } = sluggishProject('log-outside');
+
+  test.each(['power', 'partition'])('does not void %s', async (fault) => {
+    const { code, stdout } = await faultline(`${shortRun} --nemesis ${fault}`);
     expect(code, stdout).toBe(0);
   });
 });
 
-describe('a synced log outside the directory', () => {
-  const { faultline } = sluggishProject('log-outside');
+describe('a file that carries data between nodes', () => {
+  const { faultline } = sluggishProject('shared-file');
 
-  test('does not void a disk fault', async () => {
-    const { code, stdout } = await faultline(`${shortRun} --nemesis power`);
-    expect(code, stdout).toBe(0);
+  test.each(['on', 'off'])('voids a partition, with namespaces %s', async (FAULTLINE_NAMESPACES) => {
+    const { code, stdout } = await faultline(`${shortRun} --nemesis partition`, { FAULTLINE_NAMESPACES });
+    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/reads \S+n1\/additions, which n1 changes/);
+    expect(code).toBe(2);
+  });
+
+  test('makes a search omit the faults on links, so that it cannot pass', async () => {
+    const { code, stdout, stderr } = await faultline(`${search} --details`);
+    expect(stderr).toMatch(/left untested: partition, link \(n\d reads/);
+    expect(stdout).toMatch(/partition, link would miss the system/);
+    expect(code, stdout).toBe(2);
   });
 });
 

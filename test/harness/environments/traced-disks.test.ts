@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { mayHoldData } from '../../../harness/environments/engine/inside/outside-data.ts';
 import { TracedDisks } from '../../../harness/tracer/traced-disks.ts';
 import { scratchDirectory } from '../tracer/traced.ts';
 
@@ -12,6 +13,7 @@ function oneNode() {
     seed: 1,
     tracesReads: false,
     ownPaths: [runDirectory],
+    mayHoldData,
     directoryOf: () => runDirectory,
     processOf: () => process as never,
   });
@@ -21,7 +23,7 @@ function oneNode() {
 test.each([
   ['{"a":1}\n{"a":2}\n', 'bypassed'],
   ['12:00:01 listening\n12:00:02 GET /\n', undefined],
-])('an unsynced .log file with %j outside the directory gives the miss %s', async (text, kind) => {
+])('in a container, an unsynced .log file with %j outside the directory gives the miss %s', async (text, kind) => {
   const { disks, disk } = oneNode();
   const path = join(scratchDirectory(), 'app.log');
   writeFileSync(path, text);

@@ -97,7 +97,7 @@ test("the default campaign's own choice of clock faults spares a lock without fe
 test('the final heal can reset the clock of a mock, which no fault sets', async () => {
   const topology = { roles: [{ nodes: ['app1'] }, { nodes: ['mail1'], recordedCalls: [] }] };
   const clocks = new TracedNodes({
-    plan: { system: { topology }, nodes: ['app1', 'mail1'], traced: { clock: true } },
+    plan: { system: { topology }, nodes: ['app1', 'mail1'], traced: { clock: true }, runDirectory: tmpdir() },
     time: realTime(),
     dataDirectory: tmpdir(),
   } as never).clocks.capability;

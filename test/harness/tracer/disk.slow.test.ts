@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { processState } from '../../../harness/support/process-table.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { TracedDisk } from '../../../harness/tracer/disk/traced-disk.ts';
+import { call, callsOf, path, runs, treeOf } from './file-calls.ts';
 import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
 
 const losesAll = () => 0;
@@ -23,43 +24,6 @@ async function start(files: Record<string, string> = {}) {
   }
   return { ...program, directory, disk, losePower };
 }
-
-function treeOf(directory: string, prefix = ''): Record<string, string> {
-  const tree: Record<string, string> = {};
-  for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
-    const path = join(directory, entry.name);
-    const name = prefix + entry.name;
-    if (entry.isDirectory()) Object.assign(tree, { [name]: '/' }, treeOf(path, `${name}/`));
-    else tree[name] = entry.isFile() ? fs.readFileSync(path, 'latin1') : `-> ${fs.readlinkSync(path)}`;
-  }
-  return tree;
-}
-
-const path = fc.constantFrom('a', 'b', 'd', 'e', 'd/a', 'd/e', 'e/a').map((name) => `'${name}'`);
-const call = fc
-  .tuple(path, path, fc.nat(1500), fc.constantFrom(...'uvwxyz'))
-  .chain(([one, other, size, letter]) =>
-    fc.constantFrom(
-      `os.write(file(${one}, os.O_APPEND), b'${letter}' * ${size})`,
-      `os.write(file(${one}, os.O_TRUNC), b'${letter}' * ${size})`,
-      `os.pwrite(file(${one}), b'${letter}' * 700, ${size})`,
-      `os.writev(file(${one}), [b'${letter}' * ${size}, b'!'])`,
-      `os.truncate(${one}, ${size})`,
-      `os.posix_fallocate(file(${one}), 0, ${size + 1})`,
-      `libc.fallocate(file(${one}), 3, ctypes.c_long(100), ctypes.c_long(${size}))`,
-      `os.copy_file_range(file(${one}), file(${other}), 900, 0, ${size})`,
-      `os.sendfile(file(${one}), file(${other}), 0, ${size})`,
-      `os.rename(${one}, ${other})`,
-      `libc.renameat2(-100, b${one}, -100, b${other}, 2)`,
-      `os.link(${one}, ${other})`,
-      `os.symlink('/dev/null', ${one})`,
-      `os.unlink(${one})`,
-      `os.mkdir(${one})`,
-      `os.rmdir(${one})`,
-    ),
-  );
-const callsOf = (one: fc.Arbitrary<string>) => fc.array(one, { minLength: 25, maxLength: 40 });
-const runs = { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? 25), endOnFailure: true };
 
 describe.runIf(canTrace)('a traced disk', () => {
   test('can return to the last synced state, or keep the latest one', () =>

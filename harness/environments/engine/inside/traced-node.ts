@@ -8,6 +8,7 @@ import { type DiskUser, TracedDisks } from '../../../tracer/traced-disks.ts';
 import { type Interceptor, Tracer } from '../../../tracer/tracer.ts';
 import { hostObstacle } from '../../../tracer/trial.ts';
 import type { DiskReport, TracerAction, TracerCalls, TracerReport, TracerSettings } from '../tracer-calls.ts';
+import { mayHoldData } from './outside-data.ts';
 import { stateDirectory, toolboxDirectory } from './toolbox-paths.ts';
 
 /** See docker/Dockerfile. */
@@ -43,6 +44,7 @@ export class TracedNode {
         seed,
         tracesReads: reads,
         ownPaths: [stateDirectory],
+        mayHoldData,
         directoryOf: () => this.#directory,
         processOf,
       });

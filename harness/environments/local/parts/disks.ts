@@ -6,9 +6,9 @@ import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { DataFiles } from '../../../processes/data-files/data-files.ts';
 import { localDiskDamage } from '../../../processes/disk-damage.ts';
 import type { Time } from '../../../support/time.ts';
-import type { TracedDisks } from '../../../tracer/traced-disks.ts';
 import { DamagedNodes } from '../../control/damaged-nodes.ts';
 import type { NodeControl } from '../../control/node-control.ts';
+import type { TracedNodes } from '../traced-nodes.ts';
 import type { DataDirectories } from './data-directories.ts';
 import type { LocalNodes } from './nodes.ts';
 
@@ -18,7 +18,7 @@ export interface LocalDisksOptions {
   /** It must already have all nodes. */
   readonly nodes: Pick<LocalNodes, 'state' | 'isProcess' | 'processOf'>;
   readonly data: Pick<DataDirectories, 'root' | 'of'>;
-  readonly traced: TracedDisks | undefined;
+  readonly traced: Pick<TracedNodes, 'disks' | 'beginLoad'> | undefined;
   start(node: NodeName): Promise<void>;
   isReady(node: NodeName): Promise<boolean>;
 }
@@ -58,7 +58,7 @@ export class LocalDisks {
     const { log } = plan.system;
     return {
       // The hooks of a reference system take precedence.
-      ...traced?.capabilities,
+      ...traced?.disks?.capabilities,
       ...(disks && { disks }),
       ...(space && { space: this.#timed(space) }),
       ...(log && { diskDamage: this.#damageOf(log) }),
@@ -96,7 +96,7 @@ function damageableFiles({ plan, nodes, data, traced }: LocalDisksOptions): Map<
     const whileDown = <T>(act: () => Promise<T>): Promise<T> =>
       nodes.processOf(name).killAnd(() => {
         // A later power loss must not undo writes to files that have since been replaced.
-        traced?.of(name)?.cache.clear();
+        traced?.disks?.of(name)?.cache.clear();
         return act();
       });
     const backupDirectory = join(data.root, '.backups', name);

@@ -5,6 +5,7 @@ import type { OutsideServers } from '../guard/outside-servers.ts';
 import { HostHits } from '../host-hits.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
 import { LocalHits } from '../local-hits.ts';
+import { withSharedFiles } from '../shared-files.ts';
 import type { TracedNodes } from '../traced-nodes.ts';
 import type { HostLinks } from './host-links.ts';
 import type { LocalNodes } from './nodes.ts';
@@ -20,7 +21,7 @@ export interface HitObserversOptions {
   readonly hosts: HostLinks | undefined;
   readonly supervisor: Pick<RunSupervisor, 'handle'>;
   readonly outside: OutsideServers;
-  readonly traced: Pick<TracedNodes, 'hits' | 'network'> | undefined;
+  readonly traced: Pick<TracedNodes, 'hits' | 'network' | 'uses'> | undefined;
 }
 
 type NodeHits = Pick<LocalHits, 'links' | 'stop' | 'urgent'>;
@@ -40,9 +41,21 @@ export class HitObservers {
     const { plan, nodes, addresses, hosts, traced } = this.#options;
     // Reference systems are single processes that use only the addresses that they are given.
     if (addresses.ports.size === 0) return traced === undefined ? {} : { hits: traced.hits };
-    const { links, stop, urgent } = hosts === undefined ? this.#observeProxies() : this.#observeHosts(hosts);
+    const ofNetwork = hosts === undefined ? this.#observeProxies() : this.#observeHosts(hosts);
+    const { links, stop, urgent } = this.#withFiles(ofNetwork);
     const commandOf = (node: NodeName) => (nodes.isProcess(node) ? nodes.processOf(node).command : undefined);
     return { hits: { links, stop, urgent, ...traced?.hits, ...observeUpgrades(plan.system, commandOf) } };
+  }
+
+  #withFiles(hits: NodeHits): NodeHits {
+    const uses = this.#options.traced?.uses;
+    if (uses === undefined) return hits;
+    const { links, stop, urgent } = hits;
+    return {
+      links: withSharedFiles(links, uses),
+      stop,
+      urgent: { ...urgent, links: withSharedFiles(urgent.links ?? links, uses) },
+    };
   }
 
   #observeProxies(): NodeHits {

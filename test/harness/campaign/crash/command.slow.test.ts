@@ -98,9 +98,10 @@ describe.runIf(canTrace)('crash points', { timeout: 300_000 }, () => {
     expect(points[0]!.effects).toEqual(expect.arrayContaining(['kill', 'lose-all', 'error']));
   });
 
-  test('a search does not pass if the data is outside the directory', async () => {
-    const result = await crash(logServer, '--option=data=outside', '--time-limit=200ms');
-    expect(result).toMatchObject({ exitCode: 2, why: expect.stringContaining('outside the data directory') });
+  test('a search has points in the files outside the directory', async () => {
+    const { verdict, why, points } = await crash(logServer, '--option=data=outside', '--time-limit=200ms');
+    expect(verdict, why).toBe('pass');
+    expect(points.map(({ name }) => name)).toContainEqual(expect.stringContaining('sync of ../'));
   });
 
   const raftAt = (role: string, ...more: string[]) => {

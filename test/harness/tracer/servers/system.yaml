@@ -15,7 +15,7 @@ options:
     default: none
     values: [none, wall-clock, ack-before-sync, ignored-sync-error, no-checksum]
   data:
-    summary: where the log is kept; disk faults cannot reach it outside the node's directory
+    summary: whether the log is in the node's directory
     default: inside
     values: [inside, outside]
 start:

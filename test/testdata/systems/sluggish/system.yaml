@@ -5,7 +5,7 @@ options:
   defect:
     summary: what goes wrong
     default: none
-    values: [none, unready, refusing, read-only, apart, data-outside, log-outside]
+    values: [none, unready, refusing, read-only, apart, data-outside, unsynced-outside, log-outside, shared-file]
   delay: { summary: how many milliseconds the defect lasts after a restart, default: '999999999' }
 start:
   command:
