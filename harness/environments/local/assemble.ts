@@ -112,6 +112,7 @@ export function assemble({
           plan,
           time,
           dataDirectory: data.root,
+          view,
           network: {
             ports: addresses.ports,
             supervisor: () => supervisor.handle,
@@ -167,7 +168,7 @@ export function assemble({
   const startMember = async (node: NodeName): Promise<void> => {
     if (!control.isRemoved(node)) await nodes.of(node).start();
   };
-  const disks = new LocalDisks({ plan, time, nodes, data, traced: traced?.disks, start: startMember, isReady });
+  const disks = new LocalDisks({ plan, time, nodes, data, traced, start: startMember, isReady });
   const isDirect = network.name === 'direct';
   const links: ClusterLinks =
     hosts ??
