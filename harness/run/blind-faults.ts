@@ -1,4 +1,4 @@
-/** Finds the faults that would miss a system, by watching it work. For the trial and for `system check`. */
+/** Finds the faults that would miss a system, by watching it work. For the trial. */
 import type { Cluster, HitCheck, NodeName } from '../../nemesis/cluster.ts';
 import { startObserving } from '../../nemesis/confirm-hit.ts';
 import { linksIn } from '../../nemesis/faults/link-scope.ts';

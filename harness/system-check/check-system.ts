@@ -30,7 +30,6 @@ import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
 import { checkAdmin, checkClock, checkMembership } from './members-and-clock.ts';
-import { outsideDataGaps } from './outside-data.ts';
 import { isOwnOperation, offersOperation, tryWorkload } from './own-operations.ts';
 import { checkRequestIds } from './request-ids.ts';
 import { NotTried, placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
@@ -192,12 +191,6 @@ async function checkOnce(
       });
     const [crash] = isReady ? started.crashes() : [];
     if (crash !== undefined) onFinding({ shows: 'the nodes stay up', mistake: mistakeOfCrash(system, crash) });
-    if (isSetUp && !hasMistake && !signal.aborted && environmentNamed(environment.name).nodes === 'processes') {
-      const network = { name: started.network?.name, isOptional: true };
-      running = undefined;
-      await started.stop();
-      gaps.push(...(await outsideDataGaps(environment, { ...plan, network }, series, signal)));
-    }
     return { gaps: [...guaranteeGaps(system), ...gaps], isReady };
   } finally {
     await running?.stop();
