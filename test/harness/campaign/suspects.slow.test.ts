@@ -10,7 +10,11 @@ describe('data outside the directory', () => {
   const synced = sluggishProject('data-outside');
   const unsynced = sluggishProject('unsynced-outside');
   const unreached = sluggishProject('unsynced-outside', 'allowWrites: [data]');
-  const power = `${shortRun} --nemesis power --nodes 1`;
+  const power = `${shortRun} --nemesis power`;
+  // Otherwise its replicas would restore what a node has lost.
+  const file = join(unsynced.cwd, 'system.yaml');
+  const alone = readFileSync(file, 'utf8').replace('sizes: [3]', 'sizes: [1]').replace('[name != $$.node]', '');
+  writeFileSync(file, alone);
 
   test('survives a power loss if it is synced', async () => {
     const { code, stdout } = await synced.faultline(power);
