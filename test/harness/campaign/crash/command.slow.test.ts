@@ -98,10 +98,11 @@ describe.runIf(canTrace)('crash points', { timeout: 300_000 }, () => {
     expect(points[0]!.effects).toEqual(expect.arrayContaining(['kill', 'lose-all', 'error']));
   });
 
-  test('a search has points in the files outside the directory', async () => {
-    const { verdict, why, points } = await crash(logServer, '--option=data=outside', '--time-limit=200ms');
+  test('a file outside the directory has points too', async () => {
+    const at = '--at=load: before the sync of ../records (after its write) #3';
+    const settings = ['--option=data=outside', '--workload=set', '--nemesis=power'];
+    const { verdict, why } = await json('run', logServer, ...settings, at);
     expect(verdict, why).toBe('pass');
-    expect(points.map(({ name }) => name)).toContainEqual(expect.stringContaining('sync of ../'));
   });
 
   const raftAt = (role: string, ...more: string[]) => {
