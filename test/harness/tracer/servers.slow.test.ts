@@ -54,11 +54,9 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
       expect(JSON.stringify(summary)).toMatch(/n1 terminated with exit code \d+ (during|after) a disk fault/);
     });
 
-    test('does not pass if its data is outside its directory', async () => {
+    test('loses unsynced data outside its directory too', async () => {
       const summary = await run('power,disk:error', '4s', 'language=go', 'bug=ack-before-sync', 'data=outside');
-      expect(summary.verdict, summary.why).toBe('undecided');
-      for (const fault of ['power', 'disk'])
-        expect(summary.why).toMatch(new RegExp(`'${fault}' is unproven: [^(]*outside`));
+      expect(summary.verdict, summary.why).toBe('violation');
     });
 
     test('passes the default campaign without the tracer, which lists clock as skipped', async () => {
