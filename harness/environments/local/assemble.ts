@@ -89,13 +89,14 @@ export function assemble({
       kind: protocol === 'tcp' ? 'connection' : 'datagram',
       isOnMachine,
     });
-  const hosts = network.tools && new HostLinks({ plan, network, time, nodes, addresses, supervisor, onOutside });
+  const hosts = network.tools && new HostLinks({ plan, network, nodes, addresses, supervisor, onOutside });
   const assertions = new LocalAssertions(plan, time, data.root);
 
   const sockets = new RunSockets({
     hasPort: (port) => addresses.hasPort(port) || supervisor.hasRelayAt(port),
+    // After in-process tests, the servers of the test runner stand for outside services.
+    ownsHarness: () => plan.outside?.isBlocked !== true,
     pids: () => [
-      process.pid,
       supervisor.handle.pid,
       ...nodes.names.flatMap((node) => trees.pidsOf(node)),
       ...findNodeProcesses(clusterId, []).map(({ pid }) => pid),

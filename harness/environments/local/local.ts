@@ -109,8 +109,8 @@ export class LocalCluster implements RunningCluster {
     tracer: TracerChoice = {},
     network: LocalNetwork = { name: 'proxies' },
   ) {
-    const { name, why } = network;
-    this.network = plan.nodes.length > 1 || name === 'namespaces' ? { name, why } : undefined;
+    const { name, why, mayNeedSharing } = network;
+    this.network = plan.nodes.length > 1 || name === 'namespaces' ? { name, why, mayNeedSharing } : undefined;
     this.#plan = plan;
     this.#time = time;
     this.#notify = notify;
@@ -301,9 +301,9 @@ export class LocalCluster implements RunningCluster {
   }
 
   distortion(): string | undefined {
-    const { traced, outside, guard, exits } = this.#parts;
+    const { traced, hosts, outside, guard, exits } = this.#parts;
     const [beforeCrash] = exits.crashes.flatMap(({ node }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? []);
-    return traced?.distortion ?? guard.distortion ?? beforeCrash;
+    return traced?.distortion ?? hosts?.sighting('unpublished') ?? guard.distortion ?? beforeCrash;
   }
 
   hiddenTimeouts(): string | undefined {

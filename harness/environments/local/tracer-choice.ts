@@ -53,7 +53,7 @@ export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   if (!traced?.clock && !traced?.storage && !traced?.network && !traced?.fileUses)
     return { obstacle: platformObstacle() };
   const needsAllNodes = traced.storage || traced.fast !== undefined || traceableNodes(plan).length === 0;
-  const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
+  const obstacle = needsAllNodes ? containerObstacle(system) : undefined;
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };
   if (choice.obstacle === undefined || traced.isOptional) return choice;
   if (traced.fast !== undefined) throw withoutFastClocks(choice.obstacle);
