@@ -345,7 +345,7 @@ async function controlNetwork(attempt: Attempt, finding: RunOutcome): Promise<st
   }
   return await blameOfNamespaces(plan, finding, (request) =>
     run(request).catch((error: unknown) => {
-      if (error instanceof EnvironmentError || error instanceof UsageError || describeDiskError(error))
+      if (error instanceof EnvironmentError || error instanceof UsageError || describeDiskErrorOfRun(error, store))
         return undefined;
       throw error;
     }),
