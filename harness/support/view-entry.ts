@@ -37,7 +37,7 @@ export function relocate({ copy }: ViewEntry, text: string): string {
 
 /** The command with the paths and variables of the view. */
 export function commandInView(entry: ViewEntry, command: Command): Command {
-  if (entry.copy === undefined) return command;
+  if (entry.environment === undefined) return command;
   const { program, arguments: words, environment, files = {} } = command;
   return {
     ...(program !== undefined && { program: relocate(entry, program) }),

@@ -88,8 +88,9 @@ async function mountTree(namespace: Namespace, { dataRoot, folder, shared }: Vie
   const mounts = readMounts(namespace.pid).filter(({ path }) => path !== base);
   const tree = new OverlayTree({ base, prefix, mounts, writable });
   const mountAll = (requests: readonly MountRequest[]): Promise<void> => {
+    // One process mounts all of them, and leaves the machine's mtab alone.
     writeFileSync(join(prefix, base, 'fstab'), formatFstab(requests));
-    return namespace.run(`cd ${quoted(base)}\nmount --no-mtab --no-canonicalize --all --fstab fstab`);
+    return namespace.run(`cd ${quoted(base)}\nmount -n -c -a -T fstab`);
   };
   await mountAll(tree.requests).catch((error: unknown) =>
     mountAll(readOnlyInstead(tree, namespace.pid, [folder, dataRoot], error)),
@@ -101,7 +102,7 @@ async function mountTree(namespace: Namespace, { dataRoot, folder, shared }: Vie
     ...(isInMemory ? [tree.bind(base, 'bind')] : []),
   ]);
   // The old root lies on top of the new one, until it is detached. See pivot_root(2).
-  await namespace.run(`cd ${quoted(tree.root)}\npivot_root . .\numount --no-mtab --no-canonicalize --lazy .`);
+  await namespace.run(`cd ${quoted(tree.root)}\npivot_root . .\numount -n -c -l .`);
   return tree;
 }
 

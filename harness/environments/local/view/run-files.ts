@@ -10,7 +10,7 @@ import { type FileView, isWithin, machineFiles, type ViewOptions } from './file-
 import { OverlayView } from './overlay-view.ts';
 import { ProjectCopy } from './project-copy.ts';
 
-type Plan = Pick<ClusterPlan, 'system' | 'storeDirectory'>;
+type Plan = Pick<ClusterPlan, 'system' | 'nodes' | 'storeDirectory'>;
 
 export class RunFiles implements FileView {
   readonly #plan: Plan;
@@ -45,7 +45,11 @@ export class RunFiles implements FileView {
   }
 
   get entry(): ViewEntry {
-    return this.#view.entry;
+    const { entry } = this.#view;
+    const { nodes, system } = this.#plan;
+    // One node would write a module's bytecode and another read it, which looks like data that bypasses their link.
+    const hasPeers = entry.namespace !== undefined && nodes.length > 1 && system.application === undefined;
+    return hasPeers ? { ...entry, environment: { PYTHONDONTWRITEBYTECODE: '1' } } : entry;
   }
 
   reach(path: string): string {
