@@ -16,9 +16,14 @@ const standardVariable = new RegExp(
 const publicValues = new Set<string>();
 let known: { readonly environment: string; readonly texts: string[]; readonly values: SecretValues } | undefined;
 
+/** A name can add to what the values show. A password such as `postgres` is also a word of the output, and stays. */
+const isDeclaredSecret = (name: string, value: string): boolean =>
+  /(?:password|passwd|passphrase|(?:^|_)pass|secret|token|api_?key)$/i.test(name) &&
+  /^(?![a-z]+$|\d{1,9}$|[/~.])\S{6,}$/.test(value);
+
 export const secretsInEnvironment = (environment: Readonly<Record<string, string | undefined>>): string[] =>
   Object.entries(environment).flatMap(([name, value = '']) =>
-    standardVariable.test(name) ? [] : secretsInVariable(value),
+    standardVariable.test(name) ? [] : [...secretsInVariable(value), ...(isDeclaredSecret(name, value) ? [value] : [])],
   );
 
 /** Options, URLs and shell commands may have a secret. The other arguments are names, numbers and paths. */

@@ -59,6 +59,7 @@ const textFields = new Set([
   'notes',
   'measured',
   'crashTrace',
+  'changedFiles',
 ]);
 
 type RedactedSystem = Partial<

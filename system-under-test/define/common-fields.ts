@@ -285,7 +285,7 @@ export const commonFields = {
       z
         .string()
         .regex(
-          /^(\/.+|([\w.-]+|\*|\[[\da-fA-F:]+\]):\d{1,5})$/,
+          /^([/@].+|([\w.-]+|\*|\[[\da-fA-F:]+\]):\d{1,5})$/,
           'expected host:port, or the absolute path of a Unix socket',
         ),
     )

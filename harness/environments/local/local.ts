@@ -130,7 +130,9 @@ export class LocalCluster implements RunningCluster {
   start(): Promise<void> {
     this.#starting ??= this.#startParts()
       .catch((error: Error) => {
-        for (const refusal of this.#refusals) error.message += `\n${refusal}`;
+        const { view, launchers } = this.#parts;
+        const causes = [launchers.failure, view.limitIn(error.message), ...this.#refusals];
+        for (const cause of causes) if (cause !== undefined) error.message += `\n${cause}`;
         throw error;
       })
       .finally(() => {
@@ -299,8 +301,10 @@ export class LocalCluster implements RunningCluster {
   }
 
   distortion(): string | undefined {
-    const { traced, hosts, outside, guard, exits } = this.#parts;
-    const [beforeCrash] = exits.crashes.flatMap(({ node }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? []);
+    const { traced, hosts, outside, guard, view, exits } = this.#parts;
+    const [beforeCrash] = exits.crashes.flatMap(
+      ({ node, logTail }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? view.limitIn(logTail) ?? [],
+    );
     return traced?.distortion ?? hosts?.sighting('unpublished') ?? guard.distortion ?? beforeCrash;
   }
 

@@ -97,10 +97,10 @@ export class NodeGuard {
     return new FileScreen({
       mayChange: (path) =>
         view.isPrivate(path) || view.isShared(path) || isWithin(path, logs) || view.copy?.claim(path) === true,
-      onRefused: (path) => {
+      onRefused: (path, remedy) => {
         const directory = dirname(path);
         if (this.#refused.has(directory)) return;
-        const what = `${node ?? 'a command'} was kept from changing ${path}, of which a run without namespaces has no copy; if the run may change it, add allowWrites: ['${path}'] to the system`;
+        const what = `${node ?? 'a command'} was kept from changing ${path}, of which a run without namespaces has no copy; if the run may change it, add allowWrites: ['${remedy}'] to the system`;
         this.#refused.set(directory, { node, what });
         if (this.#hasLoad) this.distortion ??= what;
       },

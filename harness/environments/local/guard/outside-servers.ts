@@ -52,7 +52,7 @@ export class OutsideServers {
 
   /** Resolves the names in `allowServers`. */
   async prepare(): Promise<void> {
-    const servers = (this.#plan.system.allowedServers ?? []).filter((server) => !server.startsWith('/'));
+    const servers = (this.#plan.system.allowedServers ?? []).filter((server) => !/^[/@]/.test(server));
     for (const server of servers) {
       const at = server.lastIndexOf(':');
       const host = server.slice(0, at).replaceAll(/[[\]]/g, '');
@@ -73,6 +73,10 @@ export class OutsideServers {
     if (!this.#allowed.some((one) => isSame(one, endpoint))) return false;
     this.#uses.set(`${node} ${addressOf(endpoint)}`, { node, endpoint });
     return true;
+  }
+
+  admitsAbstract(name: string): boolean {
+    return this.#plan.system.allowedServers?.includes(name) === true;
   }
 
   get uses(): OutsideUse[] {

@@ -1,10 +1,14 @@
 /** Tells the sockets of a run on the machine's network from those of other programs. Linux only. */
-import { realpathSync, statSync } from 'node:fs';
+
+import { readlinkSync, realpathSync, statSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
 import { socketsOf } from '../../../network/socket-owners.ts';
 import { isWildcard, readSocketTable, tcpListeners } from '../../../network/socket-table.ts';
 import { textOf } from '../../../support/process-scan.ts';
+import { ifExists } from '../../../tracer/disk/inodes.ts';
+import { readSocketPath } from '../../../tracer/network/socket-address.ts';
 
 export interface RunSocketsOptions {
   /** Whether the harness has chosen this port, for a node or a proxy. */
@@ -76,4 +80,12 @@ export function realPathOf(path: string): string {
   } catch {
     return path;
   }
+}
+
+/** The real path or the abstract name in the address of a Unix socket. Empty if it has neither. */
+export function socketNameOf(thread: number, pointer = 0, length = 0): string {
+  const given = readSocketPath(thread, pointer, length >>> 0);
+  if (given === '' || given.startsWith('@')) return given;
+  const path = resolve(ifExists(() => readlinkSync(`/proc/${thread}/cwd`)) ?? '/', given);
+  return realPathOf(join(realPathOf(dirname(path)), basename(path)));
 }

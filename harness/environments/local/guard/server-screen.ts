@@ -1,21 +1,18 @@
 /** Refuses the calls with which a process tree on the machine's network would reach a server that is not the run's. */
-import { readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
-import { resolve } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
 import { isWildcard } from '../../../network/socket-table.ts';
 import { defined } from '../../../support/defined.ts';
-import { ifExists } from '../../../tracer/disk/inodes.ts';
 import { datagramsOf } from '../../../tracer/network/datagrams.ts';
-import { loopbackLike, readAddress, readSocketPath } from '../../../tracer/network/socket-address.ts';
+import { loopbackLike, readAddress } from '../../../tracer/network/socket-address.ts';
 import { connectRule, sendRules } from '../../../tracer/network/traced-sockets.ts';
-import type { TraceEvent } from '../../../tracer/protocol.ts';
+import type { Rule, TraceEvent } from '../../../tracer/protocol.ts';
 import type { Screen, Tracer } from '../../../tracer/tracer.ts';
 import { addressOf, isGroup, isThisHost, serverAt, serverAtPath } from '../machine-servers.ts';
 import type { RunFiles } from '../view/run-files.ts';
 import type { OutsideServers, Refusal } from './outside-servers.ts';
-import { type RunSockets, realPathOf } from './run-sockets.ts';
+import { type RunSockets, socketNameOf } from './run-sockets.ts';
 
 export interface ServerScreenOptions {
   /** Undefined for a command that is no node. */
@@ -30,7 +27,11 @@ const systemSocket = /^\/run\/(nscd|systemd|dbus)\/|^\/dev\/log$|^\/var\/lib\/ss
 const discardPort = 9;
 
 export class ServerScreen implements Screen {
-  readonly rules = [connectRule, ...sendRules];
+  /** A `sendto` with an address is rare, so it is also screened on sockets other than UDP. */
+  readonly rules = [
+    connectRule,
+    ...sendRules.map((rule): Rule => (rule.name === 'sendto' ? { ...rule, action: 'socket' } : rule)),
+  ];
   readonly #options: ServerScreenOptions;
 
   constructor(options: ServerScreenOptions) {
@@ -39,8 +40,12 @@ export class ServerScreen implements Screen {
 
   admits(event: TraceEvent, tracer: Tracer): boolean {
     const { thread, args, path: protocol } = event;
-    if (event.call !== connectRule.call) return this.#admitsDatagrams(event) || refuse(thread, tracer);
-    if (protocol.includes('UNIX')) return this.#admitsUnix(event) || refuse(thread, tracer);
+    const connects = event.call === connectRule.call;
+    if (protocol.includes('UNIX')) {
+      const name = socketNameOf(thread, ...(connects ? args.slice(1, 3) : args.slice(4, 6)));
+      return this.#admitsUnix(connects ? 'connection' : 'datagram', name) || refuse(thread, tracer);
+    }
+    if (!connects) return this.#admitsDatagrams(event) || refuse(thread, tracer);
     const to = readAddress(thread, args[1] ?? 0, (args[2] ?? 0) >>> 0);
     if (to === undefined) return true;
     if (protocol.includes('TCP')) return this.#admits('connection', to) || refuse(thread, tracer);
@@ -55,7 +60,9 @@ export class ServerScreen implements Screen {
       sendRules.find(({ call }) => call === event.call),
       'only calls with a rule are screened',
     );
-    return datagramsOf(event, name).every(({ to }) => to === undefined || this.#admits('datagram', to));
+    // With TCP Fast Open, a send opens the connection.
+    const kind = event.path.includes('TCP') ? 'connection' : 'datagram';
+    return datagramsOf(event, name).every(({ to }) => to === undefined || this.#admits(kind, to));
   }
 
   #admits(kind: Refusal['kind'], to: Endpoint): boolean {
@@ -76,16 +83,15 @@ export class ServerScreen implements Screen {
     return false;
   }
 
-  #admitsUnix({ thread, args }: TraceEvent): boolean {
+  #admitsUnix(kind: Refusal['kind'], name: string): boolean {
     const { node, outside, sockets, view } = this.#options;
-    const given = readSocketPath(thread, args[1] ?? 0, (args[2] ?? 0) >>> 0);
-    const directory = ifExists(() => readlinkSync(`/proc/${thread}/cwd`)) ?? '/';
-    const name = given.startsWith('@') ? given : realPathOf(resolve(directory, given));
-    if (systemSocket.test(name) || view.isShared(name) || view.isOwn(name) || !sockets.isForeignUnix(name)) return true;
+    const isAllowed =
+      systemSocket.test(name) || view.isShared(name) || view.isOwn(name) || outside.admitsAbstract(name);
+    if (isAllowed || !sockets.isForeignUnix(name)) return true;
     outside.onRefused({
       node,
       address: name,
-      kind: 'connection',
+      kind,
       isOnMachine: true,
       database: serverAtPath(name).database,
     });

@@ -68,7 +68,8 @@ export class ProjectCopy implements FileView {
   }
 
   isPrivate(path: string): boolean {
-    const isClaimed = (one: string): boolean => one !== '/' && (this.#claimed.has(one) || isClaimed(dirname(one)));
+    const isClaimed = (one: string): boolean =>
+      one !== dirname(one) && (this.#claimed.has(one) || isClaimed(dirname(one)));
     return isWithin(path, this.#options.dataRoot) || isClaimed(path);
   }
 

@@ -12,6 +12,10 @@ import { ProjectCopy } from './project-copy.ts';
 
 type Plan = Pick<ClusterPlan, 'system' | 'nodes' | 'storeDirectory'>;
 
+/** From renaming an older directory, changing the file of an unmapped owner, and replacing a path of `allowWrites`. */
+const overlayErrors =
+  /\b(?:EXDEV|EOVERFLOW|EBUSY)\b|cross-device link|value too large for (?:defined )?data type|resource busy/i;
+
 export class RunFiles implements FileView {
   readonly #plan: Plan;
   readonly #dataRoot: string;
@@ -58,6 +62,15 @@ export class RunFiles implements FileView {
 
   isPrivate(path: string): boolean {
     return this.#view.isPrivate(path);
+  }
+
+  /** Describes an error in this text that the view may have caused, and that the machine's own files would not. */
+  limitIn(text: string): string | undefined {
+    const [error] = (this.#view instanceof OverlayView && overlayErrors.exec(text)) || [];
+    return (
+      error &&
+      `the run's private view of the files may have caused the error '${error}'; add the directory that contains the path to 'allowWrites', or keep the path in {{directory}}`
+    );
   }
 
   /** Whether the machine's own file at this path is the run's. */

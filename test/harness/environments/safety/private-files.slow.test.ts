@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { userCache } from '../../../../harness/support/installation.ts';
 import { start } from '../../../support/command-line.ts';
 import { scratchDirectory } from './start-roles.ts';
@@ -147,9 +147,11 @@ describe.skipIf(process.platform !== 'linux').each(['on', 'off'])('with namespac
   });
 
   test('an admin command and the nodes share the view', async () => {
-    const admin = { compact: { run: { command: ['sh', '-c', 'test -e started && rm -f file && echo x > cache/compacted'] } } };
+    const admin = {
+      compact: { run: { command: ['sh', '-c', 'test -e started && rm -f file && echo x > cache/compacted'] } },
+    };
     const { project, run } = machineWith(() => 'touch started', { admin, allowWrites: ['cache'] });
-    const { stdout, stderr } = await run(namespaces, '--nemesis', 'admin:compact', '--time-limit', '3s').ended;
+    const { stdout, stderr } = await run(namespaces, '--nemesis', 'admin', '--time-limit', '3s').ended;
     expect(existsSync(join(project, 'cache/compacted')), stdout + stderr).toBe(true);
     expect(existsSync(join(project, 'file'))).toBe(true);
   });
@@ -176,3 +178,37 @@ test.skipIf(process.platform !== 'linux')(
     expect(JSON.parse(stdout).notes).toContainEqual(expect.stringContaining(`allowWrites: ['${join(home, 'file')}']`));
   },
 );
+
+test.skipIf(process.platform !== 'linux')(
+  'without namespaces, sockets and descriptors change nothing either',
+  async () => {
+    const program = [
+      "try { fs.fchmodSync(fs.openSync(process.argv[1] + '/file'), 0o600) } catch {}",
+      "for (const path of [process.argv[1] + '/socket', process.argv[2]]) net.createServer().on('error', () => {}).listen(path)",
+      "net.connect('\\\\0unused').on('error', () => process.kill(process.pid, 'SIGKILL'))",
+    ].join(';');
+    const { run, state, temporary } = machineWith(
+      ({ home }) => `'${process.execPath}' -e "${program}" '${home}' '${home}/../tmp/socket'`,
+    );
+    const before = state();
+    const { stdout, stderr } = await run('off', '--nemesis', 'none', '--time-limit', '1s').ended;
+    expect(stdout, stderr).toMatch(/^(pass|undecided)/m);
+    expect([state(), readdirSync(temporary)]).toEqual([before, []]);
+  },
+);
+
+test.skipIf(process.platform !== 'linux')('an error that only the view causes is no violation', async () => {
+  const rotate = `'${process.execPath}' -e "fs.renameSync('directory', 'older')" || kill -KILL $PPID`;
+  const { run } = machineWith(() => `if [ -e started ]; then ${rotate}; fi; touch started`);
+  const { code, stdout } = await run('on', '--nemesis', 'kill', '--time-limit', '3s', '--json').ended;
+  expect([code, JSON.parse(stdout).why]).toEqual([2, expect.stringContaining('private view')]);
+});
+
+test.skipIf(process.platform !== 'linux')('the list of changed files hides a secret in a name', async () => {
+  vi.stubEnv('SHOP_PASSWORD', 'Madeupword');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { project, run } = machineWith(() => 'touch "cache-$SHOP_PASSWORD"');
+  const { stdout } = await run('on', '--nemesis', 'none', '--time-limit', '1s', '--json').ended;
+  const { changedFiles } = JSON.parse(readFileSync(join(JSON.parse(stdout).dir, 'run.json'), 'utf8'));
+  expect(changedFiles.paths).toEqual([join(project, 'cache-***')]);
+});
