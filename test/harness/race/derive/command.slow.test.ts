@@ -114,7 +114,7 @@ const cases = {
     const withWorker = join(store.path, 'worker.yaml');
     writeFileSync(
       withWorker,
-      readFileSync(misleadingSystem, 'utf8').replace('clientsUse', `  worker: ${worker}\nclientsUse`),
+      readFileSync(misleadingSystem, 'utf8').replace('clientsUse', `  worker: ${worker}\nallowWrites: [.]\nclientsUse`),
     );
     const record = `${sending('/add/1-locked')}; touch ${trigger}; while [ -e ${trigger} ]; do sleep 0.1; done`;
     const { races, explanation } = await race({ system: withWorker, record, store: store.path });
