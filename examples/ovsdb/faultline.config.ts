@@ -17,7 +17,9 @@ interface Result {
   rows?: { v: string; leader: boolean; connected: boolean; index: number }[];
 }
 
-const controlSocket = (port: number) => `${tmpdir()}/ovsdb-${port}.ctl`;
+/** This file's code does not see what the nodes write, except in `allowWrites`. */
+const sockets = `${tmpdir()}/ovsdb-control-${process.getuid?.()}`;
+const controlSocket = (port: number) => `${sockets}/${port}.ctl`;
 
 async function control(port: number, ...command: string[]): Promise<string> {
   const { stdout } = await promisify(execFile)('ovs-appctl', ['--timeout=3', '-t', controlSocket(port), ...command]);
@@ -67,6 +69,7 @@ const ovsdb = defineSystem({
   direct: true,
   hasLeader: true,
   readyWithinMs: 30_000,
+  allowWrites: [sockets],
   start({ node, host, port, address, peers, nodes, joins, directory }) {
     const toJoin = node === nodes[0].name && !joins ? [] : peers;
     const addresses = [address, ...toJoin].map((one) => `tcp:${one}`);

@@ -62,7 +62,7 @@ describe.runIf(platformObstacle() === undefined)('the trial start', () => {
       'worker.js': `new (require('${packages}/pg').Client)({ host: '127.0.0.1', port: ${port} }).connect();`,
     });
     const { stdout, exitCode } = await faultline(['init']);
-    expect(stdout).toContain(`role 'worker' was stopped before it connected to the server at 127.0.0.1:${port}`);
+    expect(stdout).toContain(`the trial blocked connections to 127.0.0.1:${port}`);
     expect(exitCode).toBe(exitCodes.pass);
     expect(onConnection).not.toHaveBeenCalled();
   });
@@ -82,10 +82,13 @@ describe.runIf(platformObstacle() === undefined)('the trial start', () => {
   });
 
   const inNode = (file: string): Files => ({
-    'server.js': `new (require('node:sqlite').DatabaseSync)('${file}').exec('create table b (a)');\n${serving()}`,
+    'server.js': `new (require('node:sqlite').DatabaseSync)('${file}').exec('pragma busy_timeout = 20000; create table if not exists b (a)');\n${serving()}`,
   });
+  const servingInPython = `import http.server, sys
+if sys.argv[1] == 'runserver':
+    http.server.HTTPServer(('127.0.0.1', int(sys.argv[-1].split(':')[1])), http.server.SimpleHTTPRequestHandler).serve_forever()`;
   const inPython = (file: string): Files => ({
-    'manage.py': `import sqlite3\nsqlite3.connect('${file}').execute('create table b (a)')`,
+    'manage.py': `import sqlite3\nsqlite3.connect('${file}').execute('create table if not exists b (a)')\n${servingInPython}`,
   });
 
   test.runIf(hasPython && hasNodeSqlite).each([
