@@ -14,7 +14,6 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { temporaryBeside } from '../store/atomic-file.ts';
 
 export interface LogRedactor {
   text(text: string): string;
@@ -40,7 +39,7 @@ class CapturedLog {
   #revision: number;
 
   constructor(path: string, redactor: LogRedactor) {
-    const temporary = temporaryBeside(path);
+    const temporary = `${path}.${process.pid}.tmp`;
     this.appending = openSync(temporary, 'ax');
     try {
       this.seeking = openSync(temporary, 'r+');

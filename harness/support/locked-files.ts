@@ -49,9 +49,17 @@ export function relockTree(root: string, modes: Modes): void {
 /** Like `rm -rf`, for a tree that may contain a node's files. */
 export function removeTree(root: string): void {
   try {
-    rmSync(root, { recursive: true, force: true });
+    remove(root);
   } catch {
     unlockTree(root);
-    rmSync(root, { recursive: true, force: true });
+    remove(root);
   }
+}
+
+const maxPasses = 100;
+
+/** Node 24 stops without an error if another process removes an entry first, as an exiting tracer does. */
+function remove(root: string): void {
+  for (let pass = 0; pass < maxPasses && lstatSync(root, { throwIfNoEntry: false }) !== undefined; pass++)
+    rmSync(root, { recursive: true, force: true });
 }

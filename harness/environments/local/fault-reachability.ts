@@ -39,6 +39,6 @@ export async function assertFaultsCanReach(
 function unreachableError(name: string, port: number, pids: readonly number[]): EnvironmentError {
   const owner = pids.length === 0 ? 'a hidden process' : `process ${pids.join(', ')}`;
   return new EnvironmentError(
-    `port ${port} of ${name} is served by ${owner}, which is outside the node's process tree, so faults cannot reach it: run the server directly, in the foreground. That process was left running`,
+    `port ${port} of ${name} is served by ${owner}, which is outside the node's process tree, so faults cannot reach it: run the server directly, in the foreground. That process may still be running`,
   );
 }

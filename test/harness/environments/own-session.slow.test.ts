@@ -62,9 +62,8 @@ describe.runIf(canIdentifySocketOwners)('a server in its own session', () => {
     await expect(start('(env -i setsid "$@" "$0" &); exec sleep 600')).rejects.toThrow(
       /is served by process \d+, which is outside the node's process tree/,
     );
-    const hidden = leftBehind().match(/^ *\d+/gm) ?? [];
-    expect(hidden).not.toHaveLength(0);
-    for (const pid of hidden) process.kill(Number(pid));
+    // The guard's tracer ends it.
+    await expect.poll(leftBehind, { timeout: 60_000 }).toBe('');
   });
 
   test.each(['', 'env -i '])('exits when the harness is killed: %ssetsid', async (hiding) => {

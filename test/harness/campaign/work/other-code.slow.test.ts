@@ -60,7 +60,10 @@ test('--resume refuses results of a program that changed during the command, unt
 
 test('a run records its programs, and says that one changed while it ran', async () => {
   const rebuilds = "import { appendFileSync } from 'node:fs';\nappendFileSync(process.argv[1], '// rebuilt');\n";
-  const directory = writeProject({ ...notesProject(), 'dist/notes.mjs': rebuilds + notesServer() });
+  const directory = writeProject({
+    ...notesProject(undefined, 'allowWrites: [dist]'),
+    'dist/notes.mjs': rebuilds + notesServer(),
+  });
   const { stdout, stderr } = await faultline('run', ...notes(directory), '--time-limit', '1s', '--json');
   expect(stderr).toContain('dist/notes.mjs changed during the run');
   const { dir, report } = JSON.parse(stdout);
