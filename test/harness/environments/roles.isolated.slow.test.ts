@@ -114,7 +114,8 @@ describe('on local processes', () => {
       connect: ({ node }) => node,
       operations: { 'counter-add': () => 0, 'counter-read': () => 0 },
     });
-    await runWith({ system, timeLimit: '100ms' });
+    // In namespaces, its violation would start the roles again for a control run.
+    await runWith({ system, timeLimit: '100ms', network: 'proxies' });
     expect(events).toEqual(['start db1', 'form db1', 'form db1', 'ready', 'ready', 'start app1']);
   });
 });
