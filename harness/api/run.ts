@@ -39,6 +39,8 @@ export interface RunOptions {
   readonly seed?: number;
   /** Where the nodes run. Default: `'local'`, or `'docker'` for a system with an image. */
   readonly environment?: 'local' | 'docker' | 'compose' | 'ssh' | 'external' | 'simulated';
+  /** How local nodes reach each other. Default: `'namespaces'` for two or more nodes, where the machine allows them. */
+  readonly network?: 'namespaces' | 'proxies' | 'direct';
   /** The isolation level to check. Default: the level that the system declares, or `'strict-serializable'`. */
   readonly isolation?: IsolationName;
   /** Bugs to plant in the system. */
@@ -134,6 +136,7 @@ export function settingsOf(
     requestTimeout: given.requestTimeout,
     progressWithin: given.progressWithin,
     speed: given.speed,
+    network: given.network,
   };
   return {
     ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined)),

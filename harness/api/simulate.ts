@@ -16,7 +16,8 @@ import { type RunOptions, settingsOf } from './run.ts';
 import { threadProgram } from './thread-program.ts';
 
 /** Options of `simulate`. They match the flags of `faultline simulate`, and the others are those of `run`. */
-export interface SimulateOptions extends Omit<RunOptions, 'workload' | 'rate' | 'seed' | 'environment' | 'signal'> {
+export interface SimulateOptions
+  extends Omit<RunOptions, 'workload' | 'rate' | 'seed' | 'environment' | 'network' | 'signal'> {
   /** The workload: a name, or the path of a module. Required unless `swarm` is set. */
   readonly workload?: string;
   /** Total operations per second across all clients. Default: 50. */
