@@ -9,7 +9,8 @@ import { bound } from '../../system-under-test/plug-in/bound.ts';
 test('a program that exits on its own leaves no children behind, and a missing program is named', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));
   const start = (command: string) => {
-    const system = bound(`name: it\nsummary: x\nstart: { command: ${command} }\nserves: [read]\n`);
+    const fields = `start: { command: ${command} }\nserves: [read]\nallowWrites: [${directory}]`;
+    const system = bound(`name: it\nsummary: x\n${fields}\n`);
     const where = { runDirectory: join(directory, 'run'), storeDirectory: directory };
     const plan = { system, nodes: ['n1'], options: {}, bugs: [], seed: 1, clientProcesses: 0, ...where };
     return localEnvironment().start(plan, new AbortController().signal);
