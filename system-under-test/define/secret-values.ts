@@ -29,6 +29,9 @@ const namedEscapes: Readonly<Record<string, string>> = {
   '>': '&gt;',
 };
 
+/** `buffer.INSPECT_MAX_BYTES`. */
+const maxPrintedBytes = 50;
+
 const backslash = '(?:\\\\|%(?:25){0,2}5[Cc])';
 const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
 const hexPattern = (code: number, digits: number): string =>
@@ -166,9 +169,11 @@ export class SecretValues {
     const value = given.trim();
     if (isTrivial(value) || this.#secrets.has(value)) return;
     this.#secrets.set(value, new Secret(value));
-    // As in a binary column.
-    const bytes = Buffer.from(value).toString('hex');
-    if (value.length >= minEmbeddedLength) this.#secrets.set(bytes, new Secret(bytes));
+    if (value.length < minEmbeddedLength) return;
+    // As in a binary column, and as Node.js prints a buffer, which it cuts off.
+    const bytes = Array.from(Buffer.from(value), (byte) => hex(byte, 2));
+    for (const spelling of [bytes.join(''), bytes.slice(0, maxPrintedBytes).join(' ')])
+      this.#secrets.set(spelling, new Secret(spelling));
   }
 
   /** Also finds the secret inside Base64, whatever was encoded before and after it. */

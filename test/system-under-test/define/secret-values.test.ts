@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { redactOperations } from '../../../system-under-test/define/redact-operations.ts';
@@ -52,4 +53,9 @@ test('a value of the workload is read back unchanged, although it resembles a se
   );
   await write!({ f: 'write', value: 'v-123' }, {} as never);
   expect(await read!({ f: 'read' }, {} as never)).toEqual({ value: ['v-123', 'code ***'] });
+});
+
+test.each([1, 5])('hides a secret of %i parts in a printed buffer', (parts) => {
+  const secret = 'madeup-key-0123'.repeat(parts);
+  expect(new SecretValues([secret]).redact(inspect(Buffer.from(secret)))).toMatch(/^<Buffer \*{3}(>| \.{3})/);
 });
