@@ -50,8 +50,8 @@ export interface FileUsesOptions {
   /** The directories that the harness has made for the nodes. */
   readonly directories: readonly string[];
   /**
-   * Otherwise each read and write stops the node, also on a socket. But inotify cannot tell the nodes' reads from those
-   * with which a traced disk saves what a write destroys.
+   * Otherwise each read and write stops the node, also on a socket. But inotify cannot distinguish the nodes' reads from
+   * those with which a traced disk saves what a write destroys.
    */
   readonly usesInotify: boolean;
   isIgnored(path: string): boolean;

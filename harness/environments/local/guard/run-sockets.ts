@@ -1,4 +1,4 @@
-/** Tells the sockets of a run on the machine's network from those of other programs. Linux only. */
+/** Distinguishes the sockets of a run on the machine's network from those of other programs. Linux only. */
 
 import { readlinkSync, realpathSync, statSync } from 'node:fs';
 import { isIPv4 } from 'node:net';

@@ -9,7 +9,7 @@ const isSupervisor = (pid: number): boolean => textOf(`/proc/${pid}/cmdline`).in
 
 /**
  * Parallel runs of a program with fixed ports relay the same ports. A node that starts before its peer then meets the
- * relay of another run, which is no server of the user. The supervisor cannot tell, since it may not inspect its siblings.
+ * relay of another run, which is no server of the user. The supervisor cannot identify it, since it may not inspect its siblings.
  */
 export function isRelayOfOtherRun({ protocol, isOnMachine, ...address }: OutsideAttempt): boolean {
   if (!isOnMachine) return false;

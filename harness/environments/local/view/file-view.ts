@@ -1,13 +1,10 @@
 /** What the processes of a run see of the machine's files. Their changes end with the run. */
 import type { ChangedFile } from '../../../cluster/environment.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
+import type { FileView as TracedView } from '../../../tracer/file-view.ts';
 
-export interface FileView {
+export interface FileView extends TracedView {
   readonly entry: ViewEntry;
-  /** The path by which the harness opens what the nodes see at this real path. */
-  reach(path: string): string;
-  /** Whether a change at this real path, as the nodes see it, is discarded with the run. */
-  isPrivate(path: string): boolean;
   /** Under the names that the files have on the machine. The nodes' own directories are left out. */
   changedFiles(): ChangedFile[];
   close(): Promise<void>;

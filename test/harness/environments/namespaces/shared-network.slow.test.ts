@@ -36,7 +36,7 @@ describe.runIf(hasNamespaces)('a system whose lock needs one shared network', ()
     expect(code, stderr).not.toBe(1);
   });
 
-  test('is told the remedy by the check, which then passes', async () => {
+  test('gets the remedy from the check, which then passes', async () => {
     expect((await faultline('system', 'check', system)).stdout).toContain('pass --network proxies');
     const { stdout, code } = await faultline('system', 'check', system, '--network', 'proxies');
     expect(code, stdout).toBe(0);
