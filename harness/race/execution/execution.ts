@@ -194,6 +194,8 @@ export class Execution implements Scheduler, Trace {
     if (connection.isInTransaction && owner !== undefined && !owner.isDone) return owner;
     const named = this.allLanes.find(({ context }) => context === step.context);
     if (named !== undefined && testbed.traffic.contexts.isCurrent(step.context)) return named;
+    // Taken for a request's, it would use up that request's turns in a forced order.
+    if (testbed.traffic.repeatsMigration(step)) return undefined;
     const { from } = connection.link;
     const isKnown = testbed.traffic.background.recognizes(step);
     if (isKnown && !profile.adopted.has(step.shape)) return undefined;

@@ -99,8 +99,13 @@ export class Traffic implements ProxyListener {
   }
 
   /** A restarted application may still migrate when it is ready. Without a hook, only a change of the schema is certain. */
-  repeatsStartup({ shape, context, verb }: Step): boolean {
-    return this.#startup.has(shape) && (context === 'none' || ['create', 'alter', 'drop'].includes(verb));
+  repeatsStartup(step: Step): boolean {
+    return this.repeatsMigration(step) || (step.context === 'none' && this.#startup.has(step.shape));
+  }
+
+  /** A change of the schema that the application also made before the first request. */
+  repeatsMigration({ shape, verb }: Step): boolean {
+    return this.#startup.has(shape) && ['create', 'alter', 'drop'].includes(verb);
   }
 
   /** Keeps only the background work that the application showed before the first request. */

@@ -1,5 +1,6 @@
 // `node app.mjs` serves. /spend, /use and /like each read a row and then write it without a lock.
 import { randomUUID } from 'node:crypto';
+import { on } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -126,7 +127,7 @@ export function createApp(query, options = {}) {
 
 if (process.argv[1] === import.meta.filename && !IMPORTED && !process.env.JEST_WORKER_ID) {
   const query = await connect(SCHEMA_OF && DATABASE_URL.replace(/\w+(?=\?|$)(?<=\/\w+)/, `${SCHEMA_OF}_cards`));
-  createApp(query).listen(PORT, '127.0.0.1');
+  const server = createApp(query).listen(PORT, '127.0.0.1');
   // As an ORM that synchronizes its schema in the background.
   await wait(300);
   // Two instances can collide despite `if not exists`.
@@ -136,4 +137,6 @@ if (process.argv[1] === import.meta.filename && !IMPORTED && !process.env.JEST_W
     const addBonus = ({ data }) => query('update cards set likes = likes + 1 where id = $1', data.id);
     new bullmq.Worker('bonuses', addBonus, { connection: sessions.duplicate({ maxRetriesPerRequest: null }) });
   }
+  // As if that came late after each restart: during a request, but outside its context.
+  if (process.env.LATE_SCHEMA) for await (const _ of on(server, 'request')) await migrate(query).catch(() => undefined);
 }

@@ -158,6 +158,12 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(explanation).not.toMatch(/no second user|differ from those/);
   });
 
+  test('do not get the statements of a late migration', async () => {
+    const { found, explanation } = await audit(suite('with a later user'), { environment: { LATE_SCHEMA: 'yes' } });
+    expect(found, explanation).toMatchObject([{ why: 'lost update in cards.likes' }]);
+    expect(found[0]!.findings[0]!.lines.filter(({ text }) => text.startsWith('create'))).toEqual([]);
+  });
+
   test('get the statements of their requests however late, and not those of a worker', async () => {
     const options = {
       roles: { cache: { service: 'redis' } },
