@@ -28,7 +28,6 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: npm ci
       - run: npm test
 
   arm64:

@@ -16,7 +16,7 @@ import { bundlerOptions, outputOptions } from './options.ts';
 import { programs } from './programs.ts';
 
 const directory = join(root, 'dist');
-/** Written after a complete build. `npm ci` removes it, so a release is always built again. */
+/** Written after a complete build, and read by the `setup` script too. `npm ci` removes it, so a release is built again. */
 const stamp = join(root, 'node_modules/.cache/faultline/built');
 
 // For an install from git, npm runs this script twice.

@@ -5,7 +5,7 @@ import { exitCodes } from '../../harness/support/exit-codes.ts';
 
 export const root = join(import.meta.dirname, '../..');
 
-const where = ['README.md', 'CONTRIBUTING.md', 'docs/*.md'];
+const where = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'docs/*.md'];
 
 /** The pages of the manual, by path. */
 export const pages: ReadonlyMap<string, string> = new Map(

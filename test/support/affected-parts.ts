@@ -62,7 +62,7 @@ export const sourcesOfParts: Readonly<Record<string, readonly string[]>> = {
   ],
   package: ['examples/', '.clang-format', '.rubocop.yml', '.shellcheckrc', 'mypy.ini', 'ruff.toml'],
   // The tutorial runs campaigns and races, and shows their output.
-  docs: [...core, ...races, 'docs/', 'examples/', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'README.md'],
+  docs: [...core, ...races, 'docs/', 'examples/', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'README.md'],
 };
 
 /** Only the checks and the quick tests read these. */
