@@ -1,5 +1,5 @@
 import { type ByteReader, DecodingReader } from './formats/decoded-bytes.ts';
-import { detectFormat, detectNonHistory, type Format, formats } from './formats/detect-format.ts';
+import { detectFormat, type Format, formats } from './formats/detect-format.ts';
 import type { EventReader } from './formats/jsonl.ts';
 import { JsonBytesReader } from './formats/jsonl-bytes.ts';
 import type { PorcupineOptions } from './formats/porcupine-errors.ts';
@@ -8,9 +8,9 @@ import type { History } from './history.ts';
 import { normalize } from './normalize.ts';
 import { type Paired, Pairing } from './pairing.ts';
 import type { Problem } from './problem.ts';
-import { notUtf8 } from './problem.ts';
 import type { ReadOptions } from './read-options.ts';
 import { suspiciousFields } from './suspicious.ts';
+import { decoderFor, invalidText, maxByteOrderMarkBytes } from './text-encoding.ts';
 import { checkMappings, type UnclearErrors, unclearErrors, unusedMappings } from './unclear-errors.ts';
 
 export { detectFormat, type Format, formats } from './formats/detect-format.ts';
@@ -20,15 +20,20 @@ const unknownFormat = {
   right: `specify one of ${formats.join(', ')}`,
 };
 
+const jepsenStore = {
+  what: 'the file is the binary test.jepsen, not a history',
+  right: 'use history.edn in the same directory',
+};
+
 /** Number of characters that format detection examines. */
 const maxSniffLength = 64 * 1024;
 
 /**
  * Reads a history in chunks. Call `push` for each chunk; `end` then returns the history or its problems.
  *
- * The chunks must be all strings or all UTF-8 bytes. The caller does the I/O, and may reuse its buffer after each push.
- * Invalid UTF-8 is rejected, since replacing it could make two different values equal. JSON Lines is parsed fastest
- * from bytes.
+ * The chunks must be all strings or all bytes. The caller does the I/O, and may reuse its buffer after each push. Bytes
+ * are UTF-8, or UTF-16 with a byte-order mark. Invalid ones are rejected, since replacing them could make two different
+ * values equal. JSON Lines is parsed fastest from UTF-8 bytes.
  *
  * @example
  * import { createReadStream } from 'node:fs';
@@ -61,7 +66,7 @@ export class HistoryReader {
     this.options = options;
     this.usePlainNames = options.plainNames ?? false;
     this.pairing = new Pairing(options);
-    this.minSniffLength = options.format === undefined ? maxSniffLength : 1;
+    this.minSniffLength = options.format === undefined ? maxSniffLength : maxByteOrderMarkBytes;
   }
 
   /** Consumes the next chunk. */
@@ -155,11 +160,13 @@ export class HistoryReader {
   private startByteReader(): void {
     const prefix = this.firstBytes;
     this.firstBytes = new Uint8Array(0);
-    const format = this.format(new TextDecoder().decode(prefix.subarray(0, maxSniffLength), { stream: true }));
+    const start = decoderFor(prefix, { fatal: false }).decode(prefix.subarray(0, maxSniffLength), { stream: true });
+    const format = this.format(start);
     if (format === undefined) return;
-    if (format === 'jsonl') this.bytes = new JsonBytesReader(this.pairing);
+    const decoder = decoderFor(prefix);
+    if (format === 'jsonl' && decoder.encoding === 'utf-8') this.bytes = new JsonBytesReader(this.pairing);
     else
-      this.bytes = new DecodingReader(readerOf(format, this.pairing, this.porcupineOptions()), (problem) =>
+      this.bytes = new DecodingReader(decoder, readerOf(format, this.pairing, this.porcupineOptions()), (problem) =>
         this.pairing.refuse(problem),
       );
     this.bytes.push(prefix);
@@ -169,17 +176,16 @@ export class HistoryReader {
    * The format from the options, or else the detected one. If there is neither, rejects the file and returns undefined.
    */
   private format(prefix: string): Format | undefined {
-    const nonHistory = detectNonHistory(prefix);
-    if (nonHistory !== undefined) {
-      this.pairing.refuse({ line: 1, ...nonHistory });
-      this.rejected = true;
-      return undefined;
-    }
+    if (prefix.startsWith('JEPSEN')) return this.reject(jepsenStore);
+    // UTF-16 without its mark can be valid UTF-8, and a table would then be read with zero bytes in its values.
+    if (prefix.slice(0, 2).includes('\0')) return this.reject(invalidText);
     const format = this.options.format ?? detectFormat(prefix, this.options.name);
     this.usePlainNames = this.options.plainNames ?? (format === 'edn' || format === 'jepsen-log');
-    if (format !== undefined) return format;
-    const isText = !prefix.includes('\uFFFD');
-    this.pairing.refuse({ line: 1, ...(isText ? unknownFormat : notUtf8) });
+    return format ?? this.reject(prefix.includes('\uFFFD') ? invalidText : unknownFormat);
+  }
+
+  private reject(why: Omit<Problem, 'line'>): undefined {
+    this.pairing.refuse({ line: 1, ...why });
     this.rejected = true;
     return undefined;
   }
@@ -193,7 +199,7 @@ function concatBytes(a: Uint8Array, b: Uint8Array): Uint8Array<ArrayBuffer> {
 }
 
 /**
- * Reads a history from text or UTF-8 bytes.
+ * Reads a history from text or bytes: UTF-8, or UTF-16 with a byte-order mark.
  *
  * @example
  * import { readHistory } from 'faultline/checkers';

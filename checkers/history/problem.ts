@@ -10,9 +10,6 @@ export interface Problem {
   readonly right: string;
 }
 
-/** Invalid UTF-8 is an error, because replacing the bytes could make two different values equal. */
-export const notUtf8 = { what: 'the file has bytes that are not UTF-8', right: 'expected UTF-8 text' };
-
 /** Keeps the first problems and counts the rest, because a file in the wrong format has a problem on every line. */
 export class Problems {
   private readonly kept: Problem[] = [];

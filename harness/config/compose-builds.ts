@@ -1,6 +1,7 @@
 /** The images that a Compose project builds, and the files that they are built from. */
-import { readFileSync } from 'node:fs';
+
 import { resolve } from 'node:path';
+import { readSettingsFile } from '../support/text-file.ts';
 
 export interface BuildingService {
   readonly image?: string;
@@ -33,7 +34,7 @@ const withTag = (image: string): string => (/:[^/]+$/.test(image) ? image : `${i
 
 function readOrEmpty(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readSettingsFile(path);
   } catch {
     return ''; // a remote context, or an error that the build reports
   }

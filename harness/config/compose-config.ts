@@ -1,8 +1,10 @@
 /** The output of Compose's `config` command, which may contain secrets and is therefore never stored. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument, visit } from 'yaml';
 import { UsageError } from '../support/errors.ts';
+import { readSettingsFile } from '../support/text-file.ts';
 import type { BuildingService } from './compose-builds.ts';
 import { type ComposeCall, composeError, runSync } from './compose-command.ts';
 
@@ -88,7 +90,7 @@ export function readConfig(call: ComposeCall, profiles: readonly string[], proje
 
 export function composeSetting({ directory }: ComposeCall, name: string): string | undefined {
   const path = join(directory, '.env');
-  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const text = existsSync(path) ? readSettingsFile(path) : '';
   return process.env[name] || new RegExp(`^(?:export )?${name} *= *["']?([^"'\\s]+)`, 'm').exec(text)?.[1];
 }
 

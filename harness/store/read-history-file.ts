@@ -2,8 +2,7 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { HistoryReader } from '../../checkers/history/format.ts';
 import type { Paired } from '../../checkers/history/pairing.ts';
 import type { ReadOptions } from '../../checkers/history/read-options.ts';
-import { compressionOf, encodingOf } from '../../checkers/history/text-encoding.ts';
-import { headerBytes, readChunks } from './read-chunks.ts';
+import { compressedExtension, readChunks } from './read-chunks.ts';
 
 /** Small enough for a chunk to stay in the CPU cache while it is parsed. */
 const chunkBytes = 256 * 1024;
@@ -49,7 +48,7 @@ export function readHistoryFile(path: string, options: ReadOptions = {}, checkpo
 }
 
 /**
- * Like `readHistoryFile`, for compressed files, other encodings, and streams such as standard input. `checkpoint` must
+ * Like `readHistoryFile`, for compressed files and for streams such as standard input. `checkpoint` must
  * throw once the signal is aborted.
  */
 export async function readHistoryStream(
@@ -75,21 +74,10 @@ export async function readHistoryStream(
 /** An empty file is a history without events, regardless of its name. */
 const emptyHistory = (): Paired => new HistoryReader({ format: 'jsonl' }).end();
 
-/** True for an uncompressed UTF-8 file, which `readHistoryFile` can read. */
-export function isPlainFile(path: string): boolean {
-  if (!statSync(path).isFile()) return false;
-  const file = openSync(path, 'r');
-  try {
-    const header = new Uint8Array(headerBytes);
-    const length = readSync(file, header);
-    const bytes = header.subarray(0, length);
-    return compressionOf(bytes) === undefined && encodingOf(bytes) === 'utf-8';
-  } finally {
-    closeSync(file);
-  }
-}
+/** True for an uncompressed regular file, which `readHistoryFile` can read. */
+export const isPlainFile = (path: string): boolean => statSync(path).isFile() && !compressedExtension.test(path);
 
 function readerFor(path: string, operations: number, options: ReadOptions): HistoryReader {
   const operationsExpected = Math.min(maxPreallocatedOperations, operations);
-  return new HistoryReader({ name: path.replace(/\.(gz|zst)$/i, ''), operationsExpected, ...options });
+  return new HistoryReader({ name: path.replace(compressedExtension, ''), operationsExpected, ...options });
 }

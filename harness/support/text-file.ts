@@ -1,12 +1,12 @@
 import { readFileSync, statSync } from 'node:fs';
-import { decodeText } from '../../checkers/history/text-encoding.ts';
+import { decoderFor, invalidText } from '../../checkers/history/text-encoding.ts';
 import { UsageError } from './errors.ts';
 
 /** Just below the longest string that V8 can hold. */
 export const maxTextFileBytes = 500 * 2 ** 20;
 
 /**
- * Reads a user's text file in whatever encoding it was saved. Strips the byte-order mark and normalizes line endings.
+ * Reads a user's text file in UTF-8, or in UTF-16 with a byte-order mark. Normalizes line endings.
  * @throws UsageError naming the file and the problem; `what` is the kind of file
  */
 export function readTextFile(path: string, what: string): string {
@@ -19,7 +19,15 @@ export function readTextFile(path: string, what: string): string {
   } catch (error) {
     throw new UsageError(`${what} ${path}: ${(error as Error).message}`, { cause: error });
   }
-  const text = decodeText(bytes);
-  if (typeof text === 'string') return text.replaceAll(/\r\n?/g, '\n');
-  throw new UsageError(`${what} ${path}: ${text.what}; ${text.right}`);
+  try {
+    return decoderFor(bytes).decode(bytes).replaceAll(/\r\n?/g, '\n');
+  } catch (error) {
+    throw new UsageError(`${what} ${path}: ${invalidText.what}; ${invalidText.right}`, { cause: error });
+  }
+}
+
+/** Reads another program's settings, such as `.env`. Like that program, it replaces invalid bytes. */
+export function readSettingsFile(path: string): string {
+  const bytes = readFileSync(path);
+  return decoderFor(bytes, { fatal: false }).decode(bytes);
 }

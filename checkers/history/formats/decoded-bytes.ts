@@ -1,23 +1,22 @@
-import { notUtf8, type Problem } from '../problem.ts';
+import type { Problem } from '../problem.ts';
+import { type Decoder, invalidText } from '../text-encoding.ts';
 import type { EventReader } from './jsonl.ts';
 
-/** A parser for one format that consumes UTF-8 bytes in chunks, split at arbitrary offsets. */
+/** A parser for one format that consumes bytes in chunks, split at arbitrary offsets. */
 export interface ByteReader {
   push(bytes: Uint8Array): void;
   end(): void;
 }
 
-/**
- * Decodes UTF-8 for a text parser. Invalid UTF-8 is rejected, since replacing it could make two different values equal;
- * the rest of the input is then ignored.
- */
+/** Decodes bytes for a text parser. Invalid bytes are rejected, and the rest of the input is then ignored. */
 export class DecodingReader implements ByteReader {
+  private readonly decoder: Decoder;
   private readonly reader: EventReader;
   private readonly refuse: (problem: Problem) => void;
-  private readonly decoder = new TextDecoder('utf-8', { fatal: true });
   private rejected = false;
 
-  constructor(reader: EventReader, refuse: (problem: Problem) => void) {
+  constructor(decoder: Decoder, reader: EventReader, refuse: (problem: Problem) => void) {
+    this.decoder = decoder;
     this.reader = reader;
     this.refuse = refuse;
   }
@@ -28,28 +27,18 @@ export class DecodingReader implements ByteReader {
   }
 
   end(): void {
-    if (this.rejected) return;
-    if (this.endsInsideCharacter()) this.reader.push('\uFFFD');
-    this.reader.end();
+    if (!this.rejected) this.decode();
+    if (!this.rejected) this.reader.end();
   }
 
-  private decode(bytes: Uint8Array): string {
+  /** Without bytes, checks that the input does not end inside a character. */
+  private decode(bytes?: Uint8Array): string {
     try {
-      return this.decoder.decode(bytes, { stream: true });
+      return this.decoder.decode(bytes, { stream: bytes !== undefined });
     } catch {
       this.rejected = true;
-      this.refuse({ line: 1, ...notUtf8 });
+      this.refuse({ line: 1, ...invalidText });
       return '';
-    }
-  }
-
-  /** True if the input ends in the middle of a character, as a file that is still being written may. */
-  private endsInsideCharacter(): boolean {
-    try {
-      this.decoder.decode();
-      return false;
-    } catch {
-      return true;
     }
   }
 }

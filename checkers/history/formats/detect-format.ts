@@ -57,19 +57,3 @@ export function detectFormat(prefix: string, name = ''): Format | undefined {
 
 /** Comment lines and code fences at the beginning of a text. */
 const comments = /^(?:(?:\/\/|#|```).*[\r\n]\s*)+/;
-
-const errorPage = 'was an error page saved in its place?';
-
-const nonHistoryPatterns: readonly (readonly [beginning: RegExp, what: string, right: string])[] = [
-  [/^\s*<(?:!doctype\s+html|html|head|body)\b/i, 'a web page', errorPage],
-  [/^\s*<(?:\?xml|!--|[a-z][\w:-]*[\s>/])/i, 'XML', errorPage],
-  [/^JEPSEN/, 'the binary test.jepsen', 'use history.edn in the same directory'],
-  [/^%PDF-/, 'a PDF', 'histories are text'],
-  [/^\s*\[?\s*\{'/, 'a Python literal', 'write it as JSON with json.dumps'],
-];
-
-/** Recognizes common kinds of files that are not histories. */
-export function detectNonHistory(prefix: string): { readonly what: string; readonly right: string } | undefined {
-  const found = nonHistoryPatterns.find(([pattern]) => pattern.test(prefix));
-  return found === undefined ? undefined : { what: `the file is ${found[1]}, not a history`, right: found[2] };
-}

@@ -1,5 +1,5 @@
 import { ABSENT } from '../absent.ts';
-import { notUtf8 } from '../problem.ts';
+import { invalidText } from '../text-encoding.ts';
 import { AnyLayoutScan } from './any-layout-scan.ts';
 import { EventScan, SLACK } from './event-scan.ts';
 import { type EventSink, JsonLineParser, lineTooLong, maxEventLength } from './jsonl.ts';
@@ -18,7 +18,8 @@ const NEWLINE = 10;
 
 /**
  * Reads JSON Lines from UTF-8 bytes in chunks split at arbitrary offsets, for files with millions of lines and files
- * that are still being written. Produces exactly the same events, errors and warnings as `JsonLinesReader`.
+ * that are still being written. Produces exactly the same events, errors and warnings as `JsonLinesReader`, except
+ * that any line may start with a byte-order mark.
  *
  * Lines with plain values are scanned in place, without allocation if the sink is a `ScanSink`. Every other line
  * is decoded and takes the slow path through `JSON.parse`. Invalid UTF-8 is rejected, and the rest of the input is then
@@ -30,7 +31,7 @@ export class JsonBytesReader {
   private readonly slowPath: JsonLineParser;
   private readonly scan = new EventScan();
   private readonly anyLayout: AnyLayoutScan;
-  private readonly decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+  private readonly decoder = new TextDecoder('utf-8', { fatal: true });
   /** Buffer for an incomplete line. The last lines of a chunk are also copied here. */
   private rest = new Uint8Array(1024);
   private restLength = 0;
@@ -125,14 +126,14 @@ export class JsonBytesReader {
   /** The slow path, which handles any line. */
   private readSlow(bytes: Uint8Array, ended: boolean): void {
     const text = ended ? this.decode(bytes) : this.decodeTruncated(bytes);
-    if (text !== undefined) this.slowPath.read(this.line === 1 ? text.replace(/^\uFEFF/, '') : text, this.line, ended);
+    if (text !== undefined) this.slowPath.read(text, this.line, ended);
   }
 
   private decode(bytes: Uint8Array, stream = false): string | undefined {
     try {
       return this.decoder.decode(bytes, { stream });
     } catch {
-      this.sink.refuse({ line: this.line, ...notUtf8 });
+      this.sink.refuse({ line: this.line, ...invalidText });
       this.stopped = true;
       return undefined;
     }

@@ -1,10 +1,10 @@
 import { parseJson } from '../tables/exact-number.ts';
 
-/** Matches strings (which are left unchanged), NaN and the infinities, and trailing commas. */
-const nonStandardTokens = /"(?:[^"\\]|\\.)*"|-?\b(?:NaN|Infinity)\b|,(?=\s*(?:[}\]]|$))/g;
+/** Matches strings, which are left unchanged, and trailing commas. */
+const stringsAndTrailingCommas = /("(?:[^"\\]|\\.)*")|,(?=\s*(?:[}\]]|$))/g;
 
 /**
- * Parses JSON, tolerating trailing commas, and NaN and the infinities, which become strings.
+ * Parses JSON, tolerating trailing commas.
  *
  * @throws SyntaxError from `JSON.parse` on the original text
  */
@@ -12,11 +12,8 @@ export function parseLoosely(text: string): unknown {
   try {
     return parseJson(text);
   } catch (error) {
-    const repaired = text.replace(nonStandardTokens, (token) =>
-      token === ',' ? '' : token.startsWith('"') ? token : `"${token}"`,
-    );
     try {
-      return parseJson(repaired);
+      return parseJson(text.replace(stringsAndTrailingCommas, '$1'));
     } catch {
       // biome-ignore lint/style/useErrorCause: the first error describes the text as it was written
       throw error;

@@ -1,7 +1,7 @@
+import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { encodingOf } from '../../../checkers/history/text-encoding.ts';
 import type { AnyModel } from '../../../checkers/models/model.ts';
 import { models } from '../../../checkers/models/models.ts';
 import { loadModel } from '../../../checkers/user-model/load.ts';
@@ -28,9 +28,8 @@ export async function resolveModel(given: string, others: readonly string[]): Pr
   const path = resolve(given);
   if (!existsSync(path)) throw new UsageError(`--model: no such file: '${given}'`);
   if (!statSync(path).isFile()) throw new UsageError(`--model: '${given}' is not a file`);
-  if (encodingOf(readFileSync(path)) !== 'utf-8') {
-    throw new UsageError(`--model: ${given}: the file is UTF-16, which Node cannot load; save it as UTF-8`);
-  }
+  if (!isUtf8(readFileSync(path)))
+    throw new UsageError(`--model: ${given}: Node loads only UTF-8 modules; save it as UTF-8`);
   const url = pathToFileURL(path).href;
   const loaded = await loadModel(url, (message) => logToStderr(`${given}: warning: ${message}`));
   if (loaded.kind === 'refused') throw new UsageError(`--model: ${given}: ${oneLine(loaded.why)}`);

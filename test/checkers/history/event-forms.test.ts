@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readHistory } from '../../../checkers/history/format.ts';
+import { formats, readHistory } from '../../../checkers/history/format.ts';
 import { operations } from './dump.ts';
 
 function read(lines: readonly string[]) {
@@ -100,15 +100,15 @@ test('a carriage return ends a line', () => {
   expect(read([`${plain.join('\r')}\r`]).ops).toEqual(read(plain).ops);
 });
 
-test('comments are skipped, and NaN and infinities become strings', () => {
-  const lines = ['# measured on Monday', ...plain.map((line) => line.replace('"value":1', '"value":[NaN,"a,]NaN",0]'))];
+test('comments are skipped, and so are trailing commas', () => {
+  const lines = ['# measured on Monday', ...plain.map((line) => line.replace('"value":1', '"value":[1,"a,]",0,]'))];
   const { history, warnings } = read(lines);
-  expect(history.operation(0).input).toEqual(['NaN', 'a,]NaN', 0]);
+  expect(history.operation(0).input).toEqual([1, 'a,]', 0]);
   expect(warnings).toHaveLength(1);
 });
 
-test('a file that is not a history is rejected with one error, whichever format is specified', () => {
-  expect(readHistory('<html>no</html>', { format: 'jsonl' })).toMatchObject({ kind: 'malformed', count: 1 });
+test.each(formats)('a web page is rejected as %s', (format) => {
+  expect(readHistory('<html>\n<p>Not found</p>\n</html>\n', { format }).kind).toBe('malformed');
 });
 
 test('an invalid last line counts as incomplete only if it follows a valid line or starts like an event', () => {

@@ -83,10 +83,10 @@ describe('an error cites its line, or its position in a single-line file', () =>
   });
 
   test.each([
-    ['<!DOCTYPE html><p>Not found', /a web page/],
-    ['<html>404</html>', /a web page/],
-    ['<?xml version="1.0"?><Error/>', /XML/],
-    ["[{'process': 0, 'type': 'invoke'}]", /Python/],
+    ['<!DOCTYPE html><p>Not found', /not JSON/],
+    ['<html>404</html>', /not JSON/],
+    ['<?xml version="1.0"?><Error/>', /not JSON/],
+    ["[{'process': 0, 'type': 'invoke'}]", /not JSON/],
     ['name,age,city\nAda,36,London\n', /no header row/],
     ['JEPSEN\u0000\u0000\u0000\u0001', /test\.jepsen/],
   ])('%s', (text, what) => {

@@ -118,7 +118,7 @@ describe('reading bytes matches reading text', () => {
       if (random.chance(0.1)) text = text.slice(0, -1);
       const slow = new Pairing(options);
       const fast = new Counting(options);
-      pushText(new JsonLinesReader(slow), text.replace(/^\uFEFF/, ''));
+      pushText(new JsonLinesReader(slow), text.replaceAll(/(?<=^|\n)\uFEFF/g, ''));
       pushBytes(new JsonBytesReader(fast), encoder.encode(text), random);
       const expected = slow.finish();
       expect(dumpPaired(fast.finish()), `seed ${seed}`).toEqual(dumpPaired(expected));
@@ -138,7 +138,7 @@ describe('reading bytes matches reading text', () => {
       if (random.chance(0.5)) text = mutated(random, text);
       const slow = new Log();
       const fast = new Log();
-      pushText(new JsonLinesReader(slow), text.replace(/^\uFEFF/, ''));
+      pushText(new JsonLinesReader(slow), text.replaceAll(/(?<=^|\n)\uFEFF/g, ''));
       pushBytes(new JsonBytesReader(fast), encoder.encode(text), random);
       expect(fast.said, `seed ${seed}`).toEqual(slow.said);
     }
@@ -184,7 +184,7 @@ describe('bytes that are not UTF-8', () => {
     reader.push(encoder.encode(good));
     reader.end();
     expect(log.said.map(([kind]) => kind)).toEqual(['event', 'refused']);
-    expect(log.said[1]![1]).toMatchObject({ line: 2, what: 'the file has bytes that are not UTF-8' });
+    expect(log.said[1]![1]).toMatchObject({ line: 2, what: expect.stringContaining('not valid UTF-8') });
   });
 
   test('a partial character at the end is an incomplete last line', () => {

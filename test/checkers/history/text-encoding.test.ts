@@ -1,40 +1,36 @@
-import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { compressionOf, decodeText, encodingOf } from '../../../checkers/history/text-encoding.ts';
+import { HistoryReader, readHistory } from '../../../checkers/history/format.ts';
+import { invalidText } from '../../../checkers/history/text-encoding.ts';
+import { dumpPaired } from './dump.ts';
 
-const text = 'name: café\nvalue: "日本"\n';
-const utf16be = (content: string): Buffer => Buffer.from(content, 'utf16le').swap16();
+const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le');
 
-describe('the text of a file', () => {
+describe.each([
+  ['jsonl', '{"process":0,"type":"invoke","f":"write","value":"café"}\n'],
+  ['json', '[{"process":0,"type":"invoke","f":"write","value":"café"}]\n'],
+  ['edn', '{:process 0, :type :invoke, :f :write, :value "café"}\n'],
+  ['jepsen-log', '0\t:invoke\t:write\t"café"\n'],
+  ['csv', 'process,type,f,value\n0,invoke,write,café'],
+] as const)('a history in %s', (format, text) => {
   test.each([
-    ['UTF-8', Buffer.from(text)],
-    ['UTF-8 with a byte-order mark', Buffer.from(`\uFEFF${text}`)],
-    ['UTF-16, as PowerShell writes it', Buffer.from(`\uFEFF${text}`, 'utf16le')],
-    ['UTF-16 without a byte-order mark', Buffer.from(text, 'utf16le')],
-    ['UTF-16, big-endian', utf16be(`\uFEFF${text}`)],
-    ['UTF-16, big-endian, without a byte-order mark', utf16be(text)],
-  ])('is the same in %s', (_, bytes) => {
-    expect(decodeText(bytes)).toBe(text);
+    ['UTF-8', Buffer.from(`\uFEFF${text}`)],
+    ['UTF-16LE', utf16(text)],
+    ['UTF-16BE', utf16(text).swap16()],
+  ])('is the same in %s with a byte-order mark, whole or byte by byte', (_, bytes) => {
+    const expected = readHistory(text);
+    expect(expected).toMatchObject({ kind: 'history', history: { length: 1 } });
+    expect(dumpPaired(readHistory(bytes))).toEqual(dumpPaired(expected));
+    const reader = new HistoryReader({ format });
+    for (const byte of bytes) reader.push(Uint8Array.of(byte));
+    expect(dumpPaired(reader.end())).toEqual(dumpPaired(expected));
   });
 
-  test('is never guessed from another code page, and the error cites the line', () => {
-    const answer = decodeText(Buffer.from('ok: 1\nname: caf\xe9\nmore: 2\n', 'latin1'));
-    expect(answer).toMatchObject({ what: 'line 2 is not UTF-8' });
-  });
-
-  test('a file that ends inside a character is rejected at its last line', () => {
-    expect(decodeText(Buffer.from('a\nb\né').subarray(0, 5))).toMatchObject({ what: 'line 3 is not UTF-8' });
-  });
-
-  test('an empty file is an empty text', () => {
-    expect(decodeText(new Uint8Array(0))).toBe('');
-    expect(encodingOf(new Uint8Array(0))).toBe('utf-8');
-  });
-
-  test('a compressed file is reported with its format', () => {
-    const bytes = gzipSync(text);
-    expect(compressionOf(bytes)).toBe('gzip');
-    expect(compressionOf(Buffer.from(text))).toBeUndefined();
-    expect(decodeText(bytes)).toEqual({ what: 'the file is compressed with gzip', right: 'decompress it first' });
+  test.each([
+    ['Latin-1', Buffer.from(text, 'latin1')],
+    ['UTF-16 with a lone surrogate', utf16(text.replace('é', '\uD800'))],
+    ['UTF-16 that ends inside a character', utf16(text).subarray(0, -1)],
+    ['UTF-16 without a byte-order mark', Buffer.from(text.replace('é', 'e'), 'utf16le')],
+  ])('is rejected in %s', (_, bytes) => {
+    expect(readHistory(bytes)).toMatchObject({ kind: 'malformed', problems: [invalidText] });
   });
 });

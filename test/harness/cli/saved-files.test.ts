@@ -24,7 +24,6 @@ const encodings: readonly (readonly [name: string, save: (text: string) => strin
   ['UTF-8 with a byte-order mark', (text) => `\ufeff${text}`],
   ['UTF-16, as PowerShell writes it', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
   ['UTF-16 of the other byte order', (text) => bigEndian(`\ufeff${text}`)],
-  ['UTF-16 without a mark', (text) => Buffer.from(text, 'utf16le')],
   ['Windows line ends', (text) => text.replaceAll('\n', '\r\n')],
   ['old Mac line ends', (text) => text.replaceAll('\n', '\r')],
 ];
@@ -51,10 +50,10 @@ describe('files parse identically in any encoding and line ending:', () => {
   });
 });
 
-test('rejects invalid Unicode with its line instead of replacing characters', () => {
+test('rejects invalid Unicode instead of replacing characters', () => {
   const windows = Buffer.from(system, 'latin1');
   expect(() => systemNamed(file('windows.yaml', windows))).toThrow(
-    /^system file .*windows\.yaml: line 2 is not UTF-8; save the file as UTF-8/,
+    /^system file .*windows\.yaml: the file is not valid UTF-8.*; save it as UTF-8/,
   );
 });
 

@@ -35,7 +35,7 @@ test.each(['empty.jsonl', 'empty.edn', 'empty'])('an empty file is a history wit
   expect(readHistoryFile(file(name, ''))).toMatchObject({ kind: 'history', history: { length: 0 } });
 });
 
-describe('compressed and re-encoded files', () => {
+describe('compressed files', () => {
   const text = writeJsonLines(recorded(new Random(2), 5000, { wrong: 0 }));
   const utf16 = Buffer.from(`\uFEFF${text}`, 'utf16le');
   const stream = (name: string, bytes: Uint8Array) => {
@@ -49,8 +49,6 @@ describe('compressed and re-encoded files', () => {
     ['gzip', 'a.jsonl.gz', gzipSync(text)],
     ['gzip in two parts', 'b.jsonl.gz', Buffer.concat([gzipSync(text.slice(0, 9999)), gzipSync(text.slice(9999))])],
     ['zstd', 'c.jsonl.zst', zstdCompressSync(text)],
-    ['UTF-16', 'd.jsonl', utf16],
-    ['UTF-16 of the other order, without its mark', 'e.jsonl', Buffer.from(utf16).swap16().subarray(2)],
     ['UTF-16, compressed', 'f.jsonl.gz', gzipSync(utf16)],
   ])('%s', async (_, name, bytes) => {
     const found = dumpPaired(await stream(name, bytes));
@@ -68,11 +66,11 @@ describe('compressed and re-encoded files', () => {
   });
 
   test.each([
-    ['zip', [0x50, 0x4b, 3, 4, 0, 0, 0], /with zip; decompress it first: unzip -p/],
-    ['gzip that is damaged', [0x1f, 0x8b, 8, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9], /corrupt/],
-    ['half a character of UTF-16', [0xff, 0xfe, 0x41, 0, 0x42], /not valid UTF-16LE/],
-  ])('%s is rejected', async (_, bytes, message) => {
-    await expect(stream('bad', Uint8Array.from(bytes))).rejects.toThrow(message);
+    ['damaged.gz', Uint8Array.of(0x1f, 0x8b, 8, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9), /cannot decompress .*damaged\.gz/],
+    ['plain.gz', Buffer.from(text), /incorrect header check; try gzip -dcf/],
+    ['frames.zst', Buffer.concat([zstdCompressSync(text), zstdCompressSync(text)]), /several frames; try zstd -dcf/],
+  ])('%s is rejected', async (name, bytes, message) => {
+    await expect(stream(name, bytes)).rejects.toThrow(message);
   });
 });
 

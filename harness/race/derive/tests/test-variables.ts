@@ -1,7 +1,9 @@
 /** Sorts the variables that the tests have set or changed by whether the application's instances should get them. */
-import { readFileSync, statSync } from 'node:fs';
+
+import { statSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { databaseUrlsIn } from '../../../environments/local/known-databases.ts';
+import { readSettingsFile } from '../../../support/text-file.ts';
 import type { Variables } from '../../application/race-variables.ts';
 
 export interface TestVariables {
@@ -78,7 +80,7 @@ export function testVariablesOf(environments: readonly Variables[], surroundings
 /** A secret manager may provide the file as a pipe, which only the application may read. */
 export function readEnvFile(path: string): Surroundings['envFile'] {
   try {
-    return statSync(path).isFile() ? parseEnv(readFileSync(path, 'utf8')) : {};
+    return statSync(path).isFile() ? parseEnv(readSettingsFile(path)) : {};
   } catch {
     return {};
   }

@@ -14,8 +14,10 @@ declare namespace NodeJS {
 }
 
 declare module 'zlib' {
-  const zstdDecompressSync: ((bytes: Buffer, options?: { maxOutputLength?: number }) => Buffer) | undefined;
-  const createZstdDecompress: ((options?: { chunkSize?: number }) => import('node:stream').Transform) | undefined;
+  const zstdDecompressSync:
+    | ((bytes: Buffer, options?: { maxOutputLength?: number; info?: boolean }) => Buffer)
+    | undefined;
+  const createZstdDecompress: ((options?: { chunkSize?: number }) => Gunzip) | undefined;
 }
 
 /** Only its types are imported. The module itself loads when a simulated program requires it. */
