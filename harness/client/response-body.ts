@@ -1,8 +1,10 @@
 /** Decodes the bytes of a response. Different content never yields the same result. */
 
-import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
+import { MIMEType } from 'node:util';
 import zlib from 'node:zlib';
+import { normalizeEncoding } from '@exodus/bytes/encoding-lite.js';
+import { decoderFor } from '../../checkers/history/text-encoding.ts';
 import type { HttpResponse } from '../../system-under-test/contract/http.ts';
 import { isJsonNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
 import { parseExactJson } from '../support/exact-json.ts';
@@ -33,10 +35,6 @@ export const decodeResponse = (bytes: Buffer, headers: Headers): Content =>
 
 type Decompress = (bytes: Buffer, options: { maxOutputLength: number }) => Buffer;
 
-/** Some servers omit the zlib wrapper (RFC 9110, 8.4.1.2), whose first byte names method 8. */
-const inflate: Decompress = (bytes, options) =>
-  (bytes[0]! & 0x0f) === 8 ? zlib.inflateSync(bytes, options) : zlib.inflateRawSync(bytes, options);
-
 /** Node stops after the first frame, and some versions accept a truncated one. Neither is reported as an error. */
 const unzstd: Decompress = (bytes, options) => {
   if (zlib.zstdDecompressSync === undefined) throw new Error('it needs Node 22.15 or later');
@@ -54,7 +52,7 @@ const unzstd: Decompress = (bytes, options) => {
 const decompressors = new Map<string, Decompress>([
   ['gzip', zlib.gunzipSync],
   ['x-gzip', zlib.gunzipSync],
-  ['deflate', inflate],
+  ['deflate', zlib.inflateSync],
   ['br', zlib.brotliDecompressSync],
   ['zstd', unzstd],
 ]);
@@ -66,7 +64,7 @@ export function decompressed(bytes: Buffer, headers: Headers): Buffer {
 }
 
 function withoutCoding(bytes: Buffer, coding: string): Buffer {
-  if (bytes.length === 0 || ['identity', 'none', 'binary'].includes(coding)) return bytes;
+  if (bytes.length === 0 || coding === 'identity') return bytes;
   const decompress = decompressors.get(coding);
   try {
     if (decompress === undefined) throw new Error('expected gzip, deflate, br or zstd');
@@ -74,8 +72,6 @@ function withoutCoding(bytes: Buffer, coding: string): Buffer {
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     if (code === 'ERR_BUFFER_TOO_LARGE' || code === 'too-large') throw tooLarge();
-    // The header is wrong: it names a charset, or a gateway has decompressed the body and kept the header.
-    if (isUtf8(bytes)) return bytes;
     throw new UnreadableBody(`cannot decode the Content-Encoding '${coding}': ${message}`, {
       code: 'unreadable',
       cause,
@@ -85,24 +81,29 @@ function withoutCoding(bytes: Buffer, coding: string): Buffer {
 
 /** `bytes` are not compressed. @throws UnreadableBody */
 export function contentOf(bytes: Buffer, headers: Headers): Content {
-  const text = textOf(bytes, String(headers['content-type']));
+  const text = textOf(bytes, charsetOf(headers));
   if (text === undefined) return { body: undefined, binary: hexOrDigest(bytes) };
   if (isJsonNestedTooDeeply(text)) throw tooLarge(`is nested more than ${maxNesting} levels deep (the nesting limit)`);
   try {
-    return { body: parseExactJson(text.startsWith('\ufeff') ? text.slice(1) : text) };
+    return { body: parseExactJson(text) };
   } catch {
     return { body: undefined, text };
   }
 }
 
-function textOf(bytes: Buffer, type: string): string | undefined {
-  // Many servers label UTF-8 as Latin-1. ASCII in UTF-16 is valid UTF-8 too, but has zero bytes.
-  if (isUtf8(bytes) && !(/utf-16/i.test(type) && bytes.includes(0))) return bytes.toString();
-  const charset = /;\s*charset="?([\w.:-]+)/i.exec(type)?.[1]?.toLowerCase();
-  const isBigEndian = charset === 'utf-16' && (bytes[0] === 0xfe || bytes[0] === 0);
+/** As in the Fetch Standard, the last header counts, and an invalid type or an unknown charset is ignored. */
+function charsetOf(headers: Headers): string {
+  const type = [headers['content-type']].flat().at(-1) ?? 'text/plain';
   try {
-    // Without `fatal`, different bytes would become the same replacement character.
-    return new TextDecoder(isBigEndian ? 'utf-16be' : charset, { fatal: true }).decode(bytes);
+    return normalizeEncoding(new MIMEType(type).params.get('charset') ?? 'utf-8') ?? 'utf-8';
+  } catch {
+    return 'utf-8';
+  }
+}
+
+function textOf(bytes: Buffer, charset: string): string | undefined {
+  try {
+    return decoderFor(bytes, { charset }).decode(bytes);
   } catch {
     return undefined;
   }

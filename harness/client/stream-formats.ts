@@ -11,10 +11,12 @@ export function checkSize(bytes: number): void {
   if (bytes > maxMessageBytes) throw new Error(`too-large: a message has more than ${maxMessageBytes} bytes`);
 }
 
+const utf8 = new TextDecoder();
+
 /** Decoding invalid UTF-8 would map different bytes to the same replacement character. */
 export function textOf(bytes: Buffer): string {
   if (!isUtf8(bytes)) throw new Error('bad-response: a message is not valid UTF-8');
-  return bytes.toString();
+  return utf8.decode(bytes);
 }
 
 const lineFeed = 10;
@@ -60,10 +62,8 @@ export async function* serverSentEvents(chunks: AsyncIterable<Buffer>): AsyncGen
   let event = '';
   let id = '';
   let bytes = 0;
-  let isFirst = true;
   for await (const line of lines(chunks, true)) {
-    const text = isFirst ? textOf(line).replace(/^\ufeff/, '') : textOf(line);
-    isFirst = false;
+    const text = textOf(line);
     if (text === '') {
       if (data.length > 0)
         yield { body: jsonOrText(data.join('\n')), event: event || 'message', ...(id !== '' && { id }) };

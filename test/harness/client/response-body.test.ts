@@ -1,4 +1,4 @@
-import zlib, { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
+import zlib, { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { decodeResponse, decompressed, maxResponseBytes } from '../../../harness/client/response-body.ts';
 
@@ -10,7 +10,6 @@ const compressed: [string | string[], Buffer][] = [
   ['gzip', gzipSync(json)],
   ['X-GZIP', gzipSync(json)],
   ['deflate', deflateSync(json)],
-  ['deflate', deflateRawSync(json)],
   ['br', brotliCompressSync(json)],
   ['zstd', zstdCompressSync(json)],
   ['gzip, identity, br', brotliCompressSync(gzipSync(json))],
@@ -31,18 +30,22 @@ test.each([
   expect(() => decode(Buffer.concat(frames), encoding)).toThrow('more than 32 MiB');
 });
 
-test.each(['utf-8', 'gzip', 'br', 'lz4'])('plain text is read despite the Content-Encoding %s', (encoding) => {
-  expect(decode(json, encoding)).toEqual({ body: JSON.parse(json) });
+test.each(['utf-8', 'gzip', 'br', 'lz4'])('plain text is unreadable with the Content-Encoding %s', (encoding) => {
+  expect(() => decode(json, encoding)).toThrow(`cannot decode the Content-Encoding '${encoding}'`);
 });
 
 test.each([
   ['ISO-8859-1', Buffer.from(json, 'latin1')],
-  ['ISO-8859-1', Buffer.from(json)],
+  ['unknown', Buffer.from(json)],
   ['utf-8', Buffer.from(`\ufeff${json}`)],
   ['"utf-16le"', Buffer.from(json, 'utf16le')],
   ['UTF-16', Buffer.from(`\ufeff${json}`, 'utf16le').swap16()],
 ])('the charset %s is decoded', (charset, bytes) => {
   expect(decode(bytes, undefined, `application/json; charset=${charset}`)).toEqual({ body: JSON.parse(json) });
+});
+
+test.each([undefined, '', 'json', 'application/json'])('the Content-Type %j means UTF-8', (type) => {
+  expect(decode(json, undefined, type)).toEqual({ body: JSON.parse(json) });
 });
 
 test('other bytes stay distinct', () => {
@@ -66,10 +69,12 @@ test('nesting is limited, but brackets in text are not', () => {
   expect(decode(`[log] ${nested(501)}`).text).toBe(`[log] ${nested(501)}`);
 });
 
-test.each([0, 10, 300, 400_000])('two zstd frames of %i bytes with checksums are read whole', (length) => {
+test.each([0, 10, 300, 16_384, 400_000])('two zstd frames of %i bytes with checksums are read whole', (length) => {
   const text = 'a'.repeat(length);
   const frame = zlib.zstdCompressSync(text, { params: { [zlib.constants.ZSTD_c_checksumFlag]: 1 } });
   const headers = { 'content-encoding': 'zstd' };
   expect(String(decompressed(Buffer.concat([frame, frame]), headers))).toBe(text + text);
-  expect(() => decompressed(frame.subarray(0, -1), headers)).toThrow('a frame is incomplete');
+  const both = Buffer.concat([frame, frame]);
+  for (let missing = 1; missing < frame.length; missing++)
+    expect(() => decompressed(both.subarray(0, -missing), headers)).toThrow('a frame is incomplete');
 });

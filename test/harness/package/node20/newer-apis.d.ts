@@ -15,7 +15,7 @@ declare namespace NodeJS {
 
 declare module 'zlib' {
   const zstdDecompressSync:
-    | ((bytes: Buffer, options?: { maxOutputLength?: number; info?: boolean }) => Buffer)
+    | ((bytes: Buffer, options?: { maxOutputLength?: number }) => Buffer)
     | undefined;
   const createZstdDecompress: ((options?: { chunkSize?: number }) => Gunzip) | undefined;
 }
