@@ -65,6 +65,9 @@ const impureFiles: readonly RegExp[] = [
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,
 ];
 
+/** Any layer may import this file, so that one parser keeps the numbers of JSON exact. It imports nothing. */
+const sharedFile = 'checkers/history/tables/exact-number.ts';
+
 /** Files that may import each other in a cycle, and why. */
 const allowedCycles: readonly RegExp[] = [
   // The parts of a consensus protocol take the state of the whole node, and call each other as in the protocol's paper.
@@ -255,7 +258,7 @@ function wrongImports(file: string, source: string): string[] {
   };
   const code = source.replaceAll(/\/\*[\s\S]*?\*\//g, '');
   return resolved(file, imports(code))
-    .filter(isWrong)
+    .filter((target) => target !== sharedFile && isWrong(target))
     .map((target) => `${file} imports ${target}`);
 }
 

@@ -20,23 +20,6 @@ export function equalJson(left: Json, right: Json): boolean {
 export const fieldsIn = (value: Json | undefined): { readonly [name: string]: Json | undefined } =>
   typeof value === 'object' && value !== null && !isList(value) ? (value as { readonly [name: string]: Json }) : {};
 
-/**
- * An escape, a quote or a numeral. A pattern for whole strings would overflow the stack on long ones. A numeral includes
- * a following colon, so that quotes cannot turn it into a valid key.
- */
-const jsonToken = /\\.|"|-?\d[\d.eE+-]*(?:\s*:)?/g;
-
-/** Puts the integers beyond 2^53 of a JSON text in quotes. As doubles, two 64-bit ids could be equal. */
-export function quoteLargeIntegers(json: string): string {
-  if (!/\d{16}/.test(json)) return json;
-  let isInString = false;
-  return json.replaceAll(jsonToken, (token) => {
-    if (token === '"') isInString = !isInString;
-    const isLarge = !isInString && /^-?[1-9]\d*$/.test(token) && !Number.isSafeInteger(Number(token));
-    return isLarge ? `"${token}"` : token;
-  });
-}
-
 /** Formats a value for messages, truncated to 200 characters. */
 export function brief(value: Json): string {
   const text = JSON.stringify(value);

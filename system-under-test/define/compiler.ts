@@ -1,6 +1,7 @@
 import jsonata from 'jsonata';
+import { parseWithExactIntegers } from '../../checkers/history/tables/exact-number.ts';
 import type { HttpRequest, HttpResponse, Signing } from '../contract/http.ts';
-import { type Json, quoteLargeIntegers } from '../contract/json.ts';
+import type { Json } from '../contract/json.ts';
 import type { MicroOperation } from '../kit/service/command.ts';
 import type { Expression, RequestTemplate } from './common-fields.ts';
 import { hideDerived } from './run-secrets.ts';
@@ -259,7 +260,7 @@ const helpers: Readonly<Record<string, (given: unknown, more: unknown) => unknow
   base64encode: (text) => Buffer.from(String(text)).toString('base64'),
   base64decode: (text) => Buffer.from(String(text), 'base64').toString(),
   json: (value) => JSON.stringify(value),
-  parse: (text) => JSON.parse(quoteLargeIntegers(String(text))),
+  parse: (text) => parseWithExactIntegers(String(text)),
   transact: (ops, held) => transact(ops as readonly MicroOperation[], held as Readonly<Record<string, Json>>),
 };
 

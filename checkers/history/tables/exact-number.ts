@@ -1,7 +1,8 @@
 /** A double represents every shorter numeral without loss. */
 const minLongNumeralLength = 16;
 
-const numerals = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
+/** A match includes a following colon, so that quotes cannot turn a numeral into a valid key. */
+const numerals = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?(?:\s*:)?/g;
 
 const integer = /^-?[1-9]\d*$/;
 const notation = /^([+-]?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/;
@@ -9,11 +10,25 @@ const notation = /^([+-]?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/;
 /** Numbers with a larger exponent are written in exponential notation. */
 const maxExponent = 400;
 
+/** Returns a string for a numeral that must not become a double. */
+type NumeralParser = (numeral: string) => number | string;
+
 /**
  * `JSON.parse` for values that will be compared. Numbers with more digits than a double can hold become strings, since
  * two that differ in the file must never look equal to a checker.
+ *
+ * Node 20 does not pass a number's source text to a reviver. lossless-json 4.3 takes twice as long on small responses
+ * with 64-bit ids, and at least seven times as long on large ones.
  */
-export const parseJson = (text: string): unknown => JSON.parse(hasLongNumeral(text) ? withExactNumbers(text) : text);
+export const parseJson = (text: string, parseNumeral: NumeralParser = exactNumber): unknown =>
+  JSON.parse(hasLongNumeral(text) ? withExactNumbers(text, parseNumeral) : text);
+
+/** For values that expressions compute with: only integers beyond 2^53, such as 64-bit ids, become strings. */
+export const parseWithExactIntegers = (text: string): unknown =>
+  parseJson(text, (numeral) => (isLargeInteger(numeral) ? numeral : Number(numeral)));
+
+export const isLargeInteger = (numeral: string): boolean =>
+  integer.test(numeral) && !Number.isSafeInteger(Number(numeral));
 
 /** Samples only every sixteenth character, since most lines have no run of digits that long. */
 function hasLongNumeral(text: string): boolean {
@@ -32,14 +47,15 @@ function hasLongNumeral(text: string): boolean {
 const isNumeric = (c: number): boolean => c >= 46 && c <= 57 && c !== 47;
 
 /** Quotes the numerals that a double cannot represent. */
-function withExactNumbers(json: string): string {
+function withExactNumbers(json: string, parseNumeral: NumeralParser): string {
+  const quoted = (numeral: string) => exactNumeral(numeral, parseNumeral);
   let exact = '';
   let copied = 0;
   for (let from = 0; from < json.length; ) {
     const quote = json.indexOf('"', from);
     const to = quote === -1 ? json.length : quote;
     if (to - from >= minLongNumeralLength) {
-      exact += json.slice(copied, from) + json.slice(from, to).replace(numerals, exactNumeral);
+      exact += json.slice(copied, from) + json.slice(from, to).replace(numerals, quoted);
       copied = to;
     }
     from = quote === -1 ? to : endOfString(json, quote);
@@ -60,9 +76,9 @@ function isEscaped(json: string, at: number): boolean {
   return (at - before) % 2 === 1;
 }
 
-function exactNumeral(numeral: string): string {
-  if (/^-?0\d/.test(numeral)) return numeral; // invalid JSON
-  const exact = exactNumber(numeral);
+function exactNumeral(numeral: string, parseNumeral: NumeralParser): string {
+  if (/^-?0\d|:/.test(numeral)) return numeral; // invalid JSON
+  const exact = parseNumeral(numeral);
   return typeof exact === 'number' ? numeral : JSON.stringify(exact);
 }
 

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import mysql, { type Connection, type FieldPacket } from 'mysql2';
 import type { Json } from '../../../system-under-test/contract/json.ts';
-import { jsonOrText, parseWithExactIntegers } from '../../support/exact-json.ts';
+import { jsonOrText, parseJsonColumn } from '../../support/exact-json.ts';
 import { bytesAsText, exactNumber, isoTime, maxRows, notAQuery, rowsOf, tooManyRows } from '../drivers/rows.ts';
 import type { Driver } from '../drivers/server.ts';
 import { tlsOf } from '../drivers/tls.ts';
@@ -14,7 +14,7 @@ function jsonOf(value: unknown, { columnType, extendedFormat }: FieldPacket): Js
     return columnType === BIT ? exactNumber(String(BigInt(`0x${value.toString('hex')}`))) : bytesAsText(value);
   if (typeof value !== 'string') return value as Json;
   // MariaDB sends JSON as text, and accepts more than JSON.
-  if (columnType === mysql.Types.JSON || extendedFormat === 'json') return jsonOrText(value, parseWithExactIntegers);
+  if (columnType === mysql.Types.JSON || extendedFormat === 'json') return jsonOrText(value, parseJsonColumn);
   if ([DECIMAL, NEWDECIMAL, LONGLONG].includes(columnType!)) return exactNumber(value);
   return [DATETIME, TIMESTAMP].includes(columnType!) ? isoTime(value) : value;
 }

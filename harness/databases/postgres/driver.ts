@@ -1,7 +1,7 @@
 import { Socket } from 'node:net';
 import pg from 'pg';
 import type { Json } from '../../../system-under-test/contract/json.ts';
-import { parseWithExactIntegers } from '../../support/exact-json.ts';
+import { parseJsonColumn } from '../../support/exact-json.ts';
 import { bytesAsText, exactNumber, isoTime, maxRows, queryTimeoutMs, rowsOf, tooManyRows } from '../drivers/rows.ts';
 import type { Driver } from '../drivers/server.ts';
 import { tlsOf } from '../drivers/tls.ts';
@@ -26,8 +26,8 @@ const types: readonly (readonly [number, number, Parser])[] = [
   [1700, 1231, exactNumber],
   [700, 1021, float],
   [701, 1022, float],
-  [114, 199, parseWithExactIntegers],
-  [3802, 3807, parseWithExactIntegers],
+  [114, 199, parseJsonColumn],
+  [3802, 3807, parseJsonColumn],
   [1114, 1115, isoTime],
   [1184, 1185, isoTime],
   [1082, 1182, asIs],

@@ -1,7 +1,8 @@
 /** Runs a user's action on a node: HTTP requests, commands or a function. */
 
+import { parseWithExactIntegers } from '../../../checkers/history/tables/exact-number.ts';
 import type { HttpResponse } from '../../contract/http.ts';
-import { type Json, quoteLargeIntegers } from '../../contract/json.ts';
+import type { Json } from '../../contract/json.ts';
 import type { NodeContainer, OperatorContext } from '../../contract/operator.ts';
 import { StepMistake } from '../../contract/start-steps.ts';
 import { type ClientSlot, messageOf, withTimeout } from '../client-slot.ts';
@@ -183,7 +184,7 @@ function containerOf({ operator, node }: OperatorContext): NodeContainer {
 /** Integers that a number would round become text, because member ids often have 64 bits. */
 function jsonOrText(output: string): Json {
   try {
-    return JSON.parse(quoteLargeIntegers(output)) as Json;
+    return parseWithExactIntegers(output) as Json;
   } catch {
     return output;
   }

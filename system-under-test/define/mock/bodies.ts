@@ -1,5 +1,6 @@
 /** Parses the bodies and query strings that a mock receives. */
-import { type Json, quoteLargeIntegers } from '../../contract/json.ts';
+import { parseWithExactIntegers } from '../../../checkers/history/tables/exact-number.ts';
+import type { Json } from '../../contract/json.ts';
 
 /** A form or JSON, and otherwise the text. An empty body is null. */
 export function parseBody(text: string, contentType = ''): Json {
@@ -8,7 +9,7 @@ export function parseBody(text: string, contentType = ''): Json {
   const isForm = /^application\/x-www-form-urlencoded\b/i.test(contentType) && !/^\s*[[{]/.test(text);
   if (isForm) return parseForm(text);
   try {
-    return JSON.parse(quoteLargeIntegers(text));
+    return parseWithExactIntegers(text) as Json;
   } catch {
     return text;
   }

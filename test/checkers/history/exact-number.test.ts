@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { exactNumber, parseJson } from '../../../checkers/history/tables/exact-number.ts';
+import { exactNumber, parseJson, parseWithExactIntegers } from '../../../checkers/history/tables/exact-number.ts';
 
 test.each([
   ['1766000000.123456789', '1766000000.123456789'],
@@ -48,8 +48,18 @@ test('strings are unchanged, and invalid JSON stays invalid', () => {
     b: '12345678901234567.5',
   });
   expect(() => parseJson('[012345678901234567]')).toThrow(SyntaxError);
+  expect(() => parseJson('{9007199254740993 : 1}')).toThrow(SyntaxError);
   expect(() => parseJson('["a 12345678901234567')).toThrow(SyntaxError);
 });
+
+test.each([
+  ['9007199254740991', 9007199254740991],
+  ['9007199254740992', '9007199254740992'],
+  ['[-9007199254740993,1000000000000000000]', ['-9007199254740993', '1000000000000000000']],
+  ['{"a\\\\": 9007199254740993}', { 'a\\': '9007199254740993' }],
+  ['"\\" 9007199254740993"', '" 9007199254740993'],
+  ['[0.50000000000000000001, 10000000000000000001e-3]', [0.5, 1e16]],
+])('with exact integers only, %s is %j', (text, value) => expect(parseWithExactIntegers(text)).toEqual(value));
 
 test('every JSON value is parsed as by JSON.parse', () => {
   fc.assert(

@@ -1,22 +1,6 @@
 import { expect, test } from 'vitest';
-import { quoteLargeIntegers } from '../../../system-under-test/contract/json.ts';
 import { missingField, namesIn } from '../../../system-under-test/define/application/field-paths.ts';
 import { program } from '../../../system-under-test/define/compiler.ts';
-
-test.each([
-  ['9007199254740992', '"9007199254740992"'],
-  ['[-9007199254740993,1000000000000000000]', '["-9007199254740993","1000000000000000000"]'],
-  ['{"a\\\\": 9007199254740993}', '{"a\\\\": "9007199254740993"}'],
-])('%s becomes %s', (text, quoted) => expect(quoteLargeIntegers(text)).toBe(quoted));
-
-test.each([
-  '9007199254740991',
-  '"\\" 9007199254740993"',
-  '[0.9007199254740993, 9007199254740993e-3]',
-  // Quotes would make these valid.
-  '{9007199254740993 : 1}',
-  '09007199254740993',
-])('%s stays as it is', (text) => expect(quoteLargeIntegers(text)).toBe(text));
 
 test('$parse keeps two 64-bit ids apart, as in the JSON values of Redis', async () => {
   const rows = ['{"id":9007199254740992}', '{"id":9007199254740993}'];
