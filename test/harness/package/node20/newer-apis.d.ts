@@ -14,9 +14,7 @@ declare namespace NodeJS {
 }
 
 declare module 'zlib' {
-  const zstdDecompressSync:
-    | ((bytes: Buffer, options?: { maxOutputLength?: number }) => Buffer)
-    | undefined;
+  const zstdDecompressSync: ((bytes: Buffer, options?: { maxOutputLength?: number }) => Buffer) | undefined;
   const createZstdDecompress: ((options?: { chunkSize?: number }) => Gunzip) | undefined;
 }
 
