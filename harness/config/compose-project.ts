@@ -2,7 +2,7 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import type { ComposeFields } from '../../system-under-test/contract/existing-cluster.ts';
+import type { ComposeProject } from '../../system-under-test/contract/existing-cluster.ts';
 import { standardPorts } from '../../system-under-test/contract/service.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { mockRoles, type Role, serviceRoles } from '../../system-under-test/contract/topology.ts';
@@ -130,7 +130,7 @@ export const forService = <Value extends string | number>(
   service: string,
 ): Value | undefined => (typeof given === 'object' ? given[service] : given);
 
-function requireServices(field: string, given: ComposeFields['port' | 'directory'], all: readonly Service[]): void {
+function requireServices(field: string, given: ComposeProject['port' | 'directory'], all: readonly Service[]): void {
   const names = all.map(({ name }) => name);
   const unknown = Object.keys(typeof given === 'object' ? given : {}).find((name) => !names.includes(name));
   if (unknown !== undefined) throw unknownName(`service in compose.${field}`, unknown, names);
@@ -150,7 +150,7 @@ function otherFilesOf(
 
 /** A system without `file` can only mean the running project. */
 function obstacleToJoining(
-  { file, join = file === undefined }: ComposeFields,
+  { file, join = file === undefined }: ComposeProject,
   otherFiles: readonly string[] | undefined,
 ): string | undefined {
   if (!join) return 'compose.join is not set';
@@ -179,9 +179,9 @@ const only = <Item>(items: readonly Item[]): Item | undefined => (items.length =
 const isSamePath = (labelled: string | undefined, path: string): boolean =>
   labelled !== undefined && existsSync(labelled) && realpathSync(labelled) === realpathSync(path);
 
-const filesOf = ({ file }: ComposeFields, folder = '.'): string[] => [file!].flat().map((one) => resolve(folder, one));
+const filesOf = ({ file }: ComposeProject, folder = '.'): string[] => [file!].flat().map((one) => resolve(folder, one));
 
-function callOf(given: ComposeFields, folder?: string, options: Readonly<Record<string, string>> = {}): ComposeCall {
+function callOf(given: ComposeProject, folder?: string, options: Readonly<Record<string, string>> = {}): ComposeCall {
   const { profiles = [] } = given;
   const files = filesOf(given, folder);
   const missing = files.find((one) => !existsSync(one));

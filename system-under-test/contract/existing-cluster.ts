@@ -1,14 +1,10 @@
 /** Clusters that are described elsewhere: in a Compose file, or as programs on hosts. */
 
-import type { Widened } from './widened.ts';
-
 /**
  * A Compose project, for `--environment compose`. faultline starts a copy with its own data, unless `join` is set. Each
  * option of the system is available to the Compose file as the variable `FAULTLINE_OPTION_NAME`.
  */
-export type ComposeProject = ComposeFields & Widened<'port'>;
-
-export interface ComposeFields {
+export interface ComposeProject {
   /** The Compose file, or several that override each other. Without it, `project` must be running. */
   readonly file?: string | readonly string[] | undefined;
   /** The project's name. Default: the name that Compose derives from the file. */

@@ -1,4 +1,4 @@
-export const hookNames = ['kill', 'start', 'pause', 'resume', 'cut', 'mend', 'probe'] as const;
+export const hookNames = ['kill', 'start', 'pause', 'resume', 'cut', 'heal', 'probe'] as const;
 export type HookName = (typeof hookNames)[number];
 
 /** A cluster that is managed outside the harness. */

@@ -1,7 +1,7 @@
 import type { AdminCommand } from './admin.ts';
 import type { Application } from './application.ts';
 import type { DiskHooks, LogOnDisk, NodeClocks } from './clocks-and-disks.ts';
-import type { ComposeFields, InFolder, SshHosts } from './existing-cluster.ts';
+import type { ComposeProject, InFolder, SshHosts } from './existing-cluster.ts';
 import type { External } from './external.ts';
 import type { Health, NodeStatus } from './health.ts';
 import type { Tls } from './http.ts';
@@ -95,7 +95,7 @@ export interface System<Connection = unknown> extends StartSteps {
   /** An already running cluster, for the `external` environment. */
   readonly external?: External;
   /** For the environments of the same names. */
-  readonly compose?: InFolder<ComposeFields>;
+  readonly compose?: InFolder<ComposeProject>;
   readonly ssh?: InFolder<SshHosts>;
   /** For systems whose clients do not speak HTTP. */
   readonly connections?: Connections<Connection>;

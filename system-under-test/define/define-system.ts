@@ -119,10 +119,8 @@ function probeOf({ probe }: Pick<SystemDefinition<unknown>, 'probe'>): Pick<Syst
   return { linkProbe: () => ({ request: latin1(probe.send), reply, encoding: 'latin1' }) };
 }
 
-function externalOf({ addresses, heal, ...commands }: ExternalNodes): External {
-  const given = { ...commands, mend: heal ?? commands.mend } as Partial<
-    Record<HookName, (about: object) => Awaitable<string>>
-  >;
+function externalOf({ addresses, ...commands }: ExternalNodes): External {
+  const given = commands as Partial<Record<HookName, (about: object) => Awaitable<string>>>;
   return {
     urls: addresses.map((address) => `tcp://${address}`),
     hooks: hookNames.filter((name) => given[name] !== undefined),

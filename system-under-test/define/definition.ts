@@ -8,7 +8,6 @@ import type { OptionDeclaration } from '../contract/options.ts';
 import type { RequestIds } from '../contract/request-ids.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
-import type { Widened } from '../contract/widened.ts';
 import type { ActionTarget, AdminDefinition, MembersDefinition, StartStep } from './actions/definition.ts';
 import type { InvariantDefinition, RaceDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
 import type { Awaitable } from './awaitable.ts';
@@ -287,12 +286,6 @@ export interface ExternalNodes {
   /** Undoes `cut`. */
   readonly heal?: OnLink;
   /**
-   * The earlier name of `heal`.
-   *
-   * @deprecated
-   */
-  readonly mend?: OnLink;
-  /**
    * The command must exit with 0 if `from` can reach `to`, and with 1 otherwise. Without it, partitions cannot be
    * verified.
    */
@@ -336,9 +329,7 @@ interface SystemParts<Client, Role extends string> {
    * Returns the command that starts a node. The process must stay in the foreground; faultline stops it. It may also be
    * the field `start` of a system file, with `{{templates}}`.
    */
-  readonly start?:
-    | ((launch: Launch & LaunchResources) => Awaitable<StartCommand>)
-    | (StartTemplates & Widened<'command'>);
+  readonly start?: ((launch: Launch & LaunchResources) => Awaitable<StartCommand>) | StartTemplates;
   /** True if nodes advertise their listen addresses to each other. Network faults then need namespaces, the tracer or containers. */
   readonly direct?: boolean;
   /** The operating-system user of local processes if faultline runs as root, for a server that refuses root. */

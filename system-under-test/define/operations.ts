@@ -1,6 +1,5 @@
 import type { Json } from '../contract/json.ts';
 import type { WatchMessage, WatchRequest } from '../contract/watch.ts';
-import type { Widened } from '../contract/widened.ts';
 import type { Awaitable } from './awaitable.ts';
 
 /** The third argument of an operation. */
@@ -141,11 +140,7 @@ export interface DefinedOperations<Client> {
    * lock. With `waitMs`, it may wait that long for the lock. Return a token beyond 2^53 as a decimal string; the other
    * operations then receive that string.
    */
-  readonly acquire?: Call<
-    Client,
-    LockRequest,
-    ({ readonly token: number | string } & Widened<'token'>) | { readonly held: true }
-  >;
+  readonly acquire?: Call<Client, LockRequest, { readonly token: number | string } | { readonly held: true }>;
   /** Renews a lock's lease. Returns false if the lease had already ended. */
   readonly renew?: Call<Client, Grant<number>, boolean>;
   /** Releases a lock. Returns false if the lease had already ended. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { hookNames } from '../contract/external.ts';
 import type { Topology } from '../contract/topology.ts';
 import { actionFieldsWithFunctions, type ValidActions } from './actions/fields.ts';
 import { startStepFieldsWithFunctions, type ValidStartSteps } from './actions/step-fields.ts';
@@ -180,7 +181,7 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
     throw new TypeError(`${system}: 'name' must contain only lower-case letters, digits and hyphens`);
   if (definition.nodes !== undefined && !(Number.isInteger(definition.nodes) && definition.nodes >= 1))
     throw new TypeError(`${system}: 'nodes' must be a whole number, as in nodes: 1 for a standalone server`);
-  requireExternal(definition.external, system);
+  requireExternal(definition.external, system, source);
   for (const [name, call] of Object.entries(definition.operations ?? {})) {
     if (!Object.hasOwn(operationForms, name))
       throw new TypeError(`${system}: unknown operation '${name}'; known: ${Object.keys(operationForms).join(', ')}`);
@@ -195,26 +196,7 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
       );
   }
   const { summary = 'defined in TypeScript' } = definition;
-  const usable = withoutUnusable(given, source) as typeof definition;
-  return { ...usable, summary, ...parse(source, definitionSchema, usable) } as Definition;
-}
-
-/** Release 0.1.0 ignored these fields as unknown, with a warning, so a definition that misuses one must still load. */
-const formerlyUnknown = ['afterStart', 'direct', 'sizes', 'tls', 'user'] as const;
-
-function withoutUnusable(given: Readonly<Record<string, unknown>>, source: Source): object {
-  const usable = { ...given };
-  for (const field of formerlyUnknown.filter((name) => given[name] !== undefined)) {
-    try {
-      if (given.roles !== undefined && notWithRoles.includes(field))
-        throw source.error([field], "this field cannot be combined with 'roles'");
-      parse(source, z.object({ [field]: definitionSchema.shape[field] }), given);
-    } catch (error) {
-      warnOnce(`${(error as Error).message}; '${field}' is ignored`, String(given.name));
-      delete usable[field];
-    }
-  }
-  return usable;
+  return { ...definition, summary, ...parse(source, definitionSchema, definition) } as Definition;
 }
 
 const notWithRoles = [
@@ -274,21 +256,26 @@ function requireStart(name: string, role: ValidRole): void {
   if (typeof address === 'string' && !address.includes('{{')) parseEndpoint(address, name);
 }
 
+const hook = z.custom((given) => typeof given === 'function', 'expected a function').optional();
+
+/** An unknown field is an error: if it is a misspelt hook, a fault would be missing, or would never be healed. */
+const externalSchema = z.object({
+  external: mapping({ addresses: z.unknown(), ...Object.fromEntries(hookNames.map((name) => [name, hook])) }),
+});
+
 const hookGroups = [
   ['kill', 'start', 'pause', 'resume'],
   ['cut', 'heal'],
 ] as const;
 
-function requireExternal(external: ExternalNodes | undefined, system: string): void {
+function requireExternal(external: ExternalNodes | undefined, system: string, source: Source): void {
   if (external === undefined) return;
   const { addresses } = external;
   const isValid = Array.isArray(addresses) && addresses.length > 0 && addresses.every((one) => /^\S+:\d+$/.test(one));
   if (!isValid) throw new TypeError(`${system}: 'external.addresses' must be a list, as in ['10.0.0.1:6379']`);
-  if (external.heal !== undefined && external.mend !== undefined)
-    throw new TypeError(`${system}: 'external' has both heal and its earlier name mend; remove mend`);
-  const hooks = { ...external, heal: external.heal ?? external.mend };
+  parse(source, externalSchema, { external });
   for (const names of hookGroups) {
-    if (new Set(names.map((name) => hooks[name] === undefined)).size > 1)
+    if (new Set(names.map((name) => external[name] === undefined)).size > 1)
       throw new TypeError(`${system}: 'external' needs all of ${names.join(', ')}, or none`);
   }
 }

@@ -235,7 +235,7 @@ class ExternalCluster implements RunningCluster {
   }
 
   async #healLink({ from, to }: Link): Promise<void> {
-    await this.#perform('mend', this.#linkVariables({ from, to }));
+    await this.#perform('heal', this.#linkVariables({ from, to }));
     this.#cut = without(this.#cut, [{ from, to }]);
     this.#plan.journal?.remove({ kind: 'cut', from, to });
   }
@@ -266,9 +266,7 @@ class ExternalCluster implements RunningCluster {
     const { exitCode, stderr } = await this.#run(name, variables);
     const target = variables.node ?? `${variables.from}>${variables.to}`;
     if (exitCode !== 0)
-      throw new EnvironmentError(
-        `the hook '${name === 'mend' ? 'heal' : name}' for ${target} exited with code ${exitCode}: ${stderr}`,
-      );
+      throw new EnvironmentError(`the hook '${name}' for ${target} exited with code ${exitCode}: ${stderr}`);
   }
 
   /** The command may contain a secret, so it is never logged or included in an error. */

@@ -96,11 +96,9 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
   return {
     hooks: Object.fromEntries(
       Object.entries(binding.external?.hooks ?? {}).flatMap(([name, command]) => {
-        const onLink = ['cut', 'heal', 'mend', 'probe'].includes(name);
+        const onLink = ['cut', 'heal', 'probe'].includes(name);
         const known = onLink ? ['from', 'fromHost', 'to', 'toHost'] : ['node', 'host'];
-        // `External` keeps the hook's name of release 0.1.0.
-        const hook = name === 'heal' ? 'mend' : name;
-        return command === undefined ? [] : [[hook, compiler.template(['external', 'hooks', name], command, known)]];
+        return command === undefined ? [] : [[name, compiler.template(['external', 'hooks', name], command, known)]];
       }),
     ),
     clients: binding.clients && compiler.template(['clients', 'command'], binding.clients.command, []),

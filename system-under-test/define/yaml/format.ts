@@ -111,20 +111,17 @@ const watch = fields({
 
 const operationNames = Object.keys(operationForms) as OperationName[];
 
-type HookField = HookName | 'heal';
-
-const hooks: Readonly<Record<HookField, string>> = {
+const hooks: Readonly<Record<HookName, string>> = {
   kill: 'kills {{node}}, whose address is {{host}}',
   start: 'restarts {{node}} with its existing data',
   pause: 'pauses {{node}}, as SIGSTOP does',
   resume: 'resumes {{node}}',
   cut: 'blocks all traffic from node {{from}} to node {{to}}, whose addresses are {{fromHost}} and {{toHost}}',
   heal: 'undoes cut',
-  mend: 'deprecated: use heal',
   probe: 'exits with 0 if {{from}} can reach {{to}}, and with 1 otherwise; without it, partitions cannot be verified',
 };
 
-const together = (given: Readonly<Record<string, unknown>>, names: readonly HookField[]): boolean =>
+const together = (given: Readonly<Record<string, unknown>>, names: readonly HookName[]): boolean =>
   new Set(names.map((name) => given[name] === undefined)).size === 1;
 
 const option = fields({
@@ -182,7 +179,7 @@ export const bindingSchema = fields({
       .describe('URLs of the nodes n1, n2, ...'),
     hooks: fields(
       Object.fromEntries(Object.entries(hooks).map(([name, text]) => [name, template.optional().describe(text)])) as {
-        readonly [Name in HookField]: z.ZodOptional<z.ZodString>;
+        readonly [Name in HookName]: z.ZodOptional<z.ZodString>;
       },
     )
       .default({})
@@ -190,14 +187,7 @@ export const bindingSchema = fields({
         (given) => together(given, ['kill', 'start', 'pause', 'resume']),
         'kill, start, pause and resume must be given together',
       )
-      .refine(
-        ({ heal, mend }) => heal === undefined || mend === undefined,
-        'mend is the earlier name of heal; remove mend',
-      )
-      .refine(
-        ({ cut, heal, mend }) => together({ cut, heal: heal ?? mend }, ['cut', 'heal']),
-        'cut and heal must be given together',
-      )
+      .refine((given) => together(given, ['cut', 'heal']), 'cut and heal must be given together')
       .describe('shell commands that inject faults; give kill, start, pause and resume together, and cut with heal'),
   })
     .optional()

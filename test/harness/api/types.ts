@@ -1,5 +1,13 @@
 /** Common mistakes must be type errors: `npm run types` fails if one of these lines compiles. */
-import { checkObject, defineConfig, defineFault, defineSystem, defineWorkload, run } from 'faultline';
+import {
+  type ComposeProject,
+  checkObject,
+  defineConfig,
+  defineFault,
+  defineSystem,
+  defineWorkload,
+  run,
+} from 'faultline';
 
 const start = () => ['./server'];
 const connect = async () => ({ get: async (key: string) => key.length, put: (value: number) => value });
@@ -33,6 +41,15 @@ defineSystem({ name: 'wrong-client', start, connect, operations: { read: (client
 
 // @ts-expect-error: a read has no value
 defineSystem({ name: 'wrong-argument', start, connect, operations: { read: (_, { value }) => value } });
+
+// @ts-expect-error: a token is a number or a string
+defineSystem({ name: 'wrong-token', start, connect, operations: { acquire: () => ({ token: true }) } });
+
+// @ts-expect-error: a command is a list
+defineSystem({ name: 'wrong-command', start: { command: './server' }, connect, operations: {} });
+
+// @ts-expect-error: a project may have a port for each service
+export const portOf = ({ port = 8080 }: ComposeProject): number => port;
 
 // @ts-expect-error: a listed system must come from defineSystem
 defineConfig({ systems: [{ name: 'plain', start, connect, operations: {} }] });

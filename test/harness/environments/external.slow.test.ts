@@ -43,7 +43,7 @@ external:
     kill: 'false'
     start: 'true'
     cut: 'true'
-    mend: 'true'
+    heal: 'true'
 secrets: [FAULTLINE_TEST_SECRET]
 headers: { authorization: 'Bearer {{secrets.FAULTLINE_TEST_SECRET}}' }
 serves: [read, write, cas]

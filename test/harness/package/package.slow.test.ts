@@ -8,7 +8,6 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
-import { checkPrograms, releases } from './released-programs.ts';
 import { pack, userPath } from './tarball.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -148,7 +147,7 @@ describe('the installed package on Node 20', () => {
       '50',
     ];
     expect(await faultline(0, 'simulate', ...runArgs, '--seeds', '1..2', '--jobs', '2')).toContain('2 seeds');
-    expect(await faultline(0, 'systems')).toContain('etcd');
+    expect(await faultline(0, 'list', 'systems')).toContain('etcd');
   });
 
   test("simulates a user's server in threads, with equal digests", async () => {
@@ -288,11 +287,6 @@ describe('an example, copied out of the package and run by the command on its pa
     const source = `import 'faultline/vitest';\nimport { expect } from 'vitest';\nexpect([]).toBeLinearizable('register');`;
     // Vitest's own declarations need those of Node.
     expect(await compile('matchers.ts', source, '--types', 'node')).toBe('');
-  });
-
-  // They share the examples' installation of Vitest and of Node's types.
-  describe.each(releases)('the programs that were written for %s', (release) => {
-    test('compile and run', { timeout: 120_000 }, () => checkPrograms(release, directory, root));
   });
 
   test('the page lists no other examples', () => {

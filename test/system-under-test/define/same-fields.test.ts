@@ -1,4 +1,4 @@
-import { expect, expectTypeOf, test, vi } from 'vitest';
+import { expect, expectTypeOf, test } from 'vitest';
 import type { z } from 'zod';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { StartStep } from '../../../system-under-test/define/actions/definition.ts';
@@ -103,11 +103,23 @@ test.each([
   ['user', { start, user: { name: 'admin' } }],
   ['direct', { ...withRoles, direct: true }],
   ['afterStart', { ...withRoles, afterStart: () => true }],
-])('a TypeScript definition with an unusable %s still loads, with a warning', (field, fields) => {
-  const warn = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const { tls, afterStart, processes } = inTypeScript(fields);
-  const warnings = warn.mock.calls.join();
-  warn.mockRestore();
-  expect([tls, afterStart, processes!.direct, processes!.user]).toEqual(Array(4).fill(undefined));
-  expect(warnings).toContain(`'${field}' is ignored`);
+])('a TypeScript definition with an unusable %s is refused', (field, fields) => {
+  expect(() => inTypeScript(fields)).toThrow(`defineSystem, 'it': ${field}`);
+});
+
+const external = { addresses: ['127.0.0.1:1'], cut: () => 'block' };
+const unblock = () => 'unblock';
+
+test('a TypeScript definition has the hooks of a system file', async () => {
+  const system = inTypeScript({ external: { ...external, heal: unblock } });
+  expect(system.external!.hooks).toEqual(['cut', 'heal']);
+  expect(await system.external!.hook('heal', {})).toBe('unblock');
+});
+
+test.each([
+  [{ mend: unblock }, /external\.mend: unknown field; known: .*heal/],
+  [{ heal: unblock, mend: unblock }, /external\.mend: unknown field/],
+  [{ heal: 'unblock' }, /external\.heal: expected a function/],
+])('a hook that would never be called is refused: %#', (hooks, message) => {
+  expect(() => inTypeScript({ external: { ...external, ...hooks } })).toThrow(message);
 });

@@ -20,13 +20,15 @@ describe('the hook that heals a link', () => {
   const file = (hooks: string) =>
     `name: lab\nsummary: s\nexternal: { urls: ['http://a:1'], hooks: { cut: a, ${hooks} } }\n`;
 
-  test.each(['heal', 'mend'])('may be called %s', async (name) => {
-    const { external } = bound(file(`${name}: 'unblock {{from}}'`));
-    expect(external!.hooks).toEqual(['cut', 'mend']);
-    expect(await external!.hook('mend', { from: 'n1' })).toBe('unblock n1');
+  test('gets the link', async () => {
+    const { external } = bound(file("heal: 'unblock {{from}}'"));
+    expect(external!.hooks).toEqual(['cut', 'heal']);
+    expect(await external!.hook('heal', { from: 'n1' })).toBe('unblock n1');
   });
 
-  test('may not be given under both names', () => expect(() => bound(file('heal: b, mend: c'))).toThrow(/remove mend/));
+  test.each(['mend: c', 'heal: b, mend: c'])('is refused under an unknown name: %s', (hooks) =>
+    expect(() => bound(file(hooks))).toThrow(/external\.hooks\.mend.*unknown field; known: .*heal/),
+  );
 });
 
 describe('requests', () => {

@@ -1,1 +1,0 @@
-export type { CustomModel } from 'faultline/checkers';
