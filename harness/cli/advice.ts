@@ -5,7 +5,7 @@ import { nemesisNames } from '../../nemesis/parse-nemesis.ts';
 import { systemNames } from '../config/systems.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { workloads } from '../workloads/catalogue.ts';
-import { acceptedCommands, commands } from './commands.ts';
+import { commands } from './commands.ts';
 
 /** Hints for options that users pass to the wrong command. */
 const misplacedOptionHints: Readonly<Record<string, string>> = {
@@ -18,7 +18,7 @@ const misplacedOptionHints: Readonly<Record<string, string>> = {
 export async function explainUsageError(given: readonly string[], message: string): Promise<UsageError> {
   const [command, ...words] = positionalsOf(given);
   if (command === undefined) return new UsageError(message);
-  const entry = acceptedCommands.find(({ usage }) => nameIn(usage) === command);
+  const entry = commands.find(({ usage }) => nameIn(usage) === command);
   if (entry === undefined)
     return unknownName(
       'command',

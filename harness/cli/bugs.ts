@@ -5,34 +5,22 @@ import { requestForBug } from '../campaign/scorecard/bug-request.ts';
 import { documentedOptionName } from '../config/option-aliases.ts';
 import { defaults } from '../run/plan.ts';
 import { unknownName } from '../support/errors.ts';
-import { exitCodes } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import { columns } from './columns.ts';
-import { type Command, flag, text, texts } from './command.ts';
+import type { Listing } from './lists.ts';
 
-/** `faultline list bugs`: lists the planted bugs, each with a command that catches it. */
-export const bugs: Command = {
-  options: (argv) =>
-    argv
-      .positional('name', { type: 'string', array: true, describe: 'bugs to list; default: all' })
-      .option('system', { type: 'string', describe: 'only the bugs of this system' })
-      .option('json', { type: 'boolean', describe: 'print JSON' }),
-  async run(args) {
-    const only = text(args, 'system');
-    if (only !== undefined && systems[only] === undefined) throw unknownName('system', only, Object.keys(systems));
-    const all = Object.values(systems)
-      .filter(({ name }) => only === undefined || name === only)
-      .flatMap((system) => system.bugs.map((bug) => ({ system: system.name, ...bug })));
-    const names = texts(args, 'name');
-    const known = all.map(({ name }) => name);
-    const unknown = names.find((name) => !known.includes(name));
-    if (unknown !== undefined) throw unknownName('bug', unknown, known);
-    const selected = names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
-    if (flag(args, 'json')) process.stdout.write(`${JSON.stringify(selected, null, 2)}\n`);
-    else process.stdout.write(selected.map(formatBug).join('\n'));
-    return exitCodes.pass;
-  },
-};
+/** Lists the named planted bugs, or all, each with a command that catches it. `only` selects one system. */
+export function listBugs(names: readonly string[], only: string | undefined): Listing {
+  if (only !== undefined && systems[only] === undefined) throw unknownName('system', only, Object.keys(systems));
+  const all = Object.values(systems)
+    .filter(({ name }) => only === undefined || name === only)
+    .flatMap((system) => system.bugs.map((bug) => ({ system: system.name, ...bug })));
+  const known = all.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw unknownName('bug', unknown, known);
+  const selected = names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
+  return { data: selected, formatted: selected.map(formatBug).join('\n') };
+}
 
 /** Omits options that have their default value. */
 export function commandCatching(system: string, bug: PlantedBug, workload?: string, requestTimeout?: string): string {

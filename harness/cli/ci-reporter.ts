@@ -28,12 +28,12 @@ export class CiReporter {
   readonly #commands: WorkflowCommands | undefined;
 
   /** @throws UsageError if a file is not writable, before any work is done. */
-  constructor(args: Args, environment = process.env) {
+  constructor(args: Args) {
     this.#junit = OutputFile.of(args, 'junit', 'junit');
     this.#summary = OutputFile.of(args, 'summary', 'summary');
-    this.#jobSummary = (this.#summary === undefined && environment.GITHUB_STEP_SUMMARY) || undefined;
+    this.#jobSummary = (this.#summary === undefined && process.env.GITHUB_STEP_SUMMARY) || undefined;
     // Use stderr because scripts parse stdout. Write to it directly because the usual helper escapes workflow commands.
-    if (environment.GITHUB_ACTIONS === 'true')
+    if (process.env.GITHUB_ACTIONS === 'true')
       this.#commands = new WorkflowCommands((line) => void process.stderr.write(`${line}\n`));
   }
 

@@ -8,7 +8,7 @@ import { exitCodes } from '../support/exit-codes.ts';
 import { adviseFor } from '../support/settings.ts';
 import { faultlineVersion } from '../support/version.ts';
 import { type Args, logToStderr, text, warnIgnored } from './command.ts';
-import { acceptedCommands, type CommandEntry } from './commands.ts';
+import { type CommandEntry, commands } from './commands.ts';
 import { Exit } from './exit.ts';
 import { commandUsage, configOption, mainUsage } from './help.ts';
 import { normaliseArguments } from './normalise-arguments.ts';
@@ -80,7 +80,7 @@ async function runCommand(): Promise<number> {
     .fail((message, error) => {
       throw error ?? new ParseError(message.replaceAll(/\s*\n\s*/g, ' '));
     });
-  for (const entry of acceptedCommands) {
+  for (const entry of commands) {
     const { usage, load } = entry;
     const options = async (argv: Argv) => {
       usageText = () => commandUsage(entry, width);

@@ -50,18 +50,14 @@ export const run: Command = {
         describe: 'print the tables of operations and faults after a violation too',
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
-      // Released flags, for a program that starts runs itself. faultline's own commands use `--child`.
-      .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
       .option('drawn-faults', {
         type: 'boolean',
         describe: 'skip the listed faults that do not apply, as a campaign does',
       })
-      .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' })
       .option('child', { type: 'boolean', hidden: true, describe: 'execute the runs of the parent process' }),
   async run(args) {
     if (flag(args, 'child')) return (await import('../campaign/work/serve-runs.ts')).serveRuns();
-    // The program that started the run writes the job summary and annotations.
-    const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
+    const ci = new CiReporter(args);
     const startedAt = now();
     try {
       const at = text(args, 'at');
@@ -86,16 +82,15 @@ async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
       `--base-port: expected a port from 1 to ${65_536 - plan.nodes.length} for ${plan.nodes.length} nodes, got ${basePort}`,
     );
   }
-  if (!flag(args, 'end-with-stdin')) warnIgnoredSettings(args, plan);
+  warnIgnoredSettings(args, plan);
   const stopOnViolation = flag(args, 'stop-on-violation');
   const store = resolve(requiredText(args, 'store'));
   requireWritable(store);
   const json = flag(args, 'json');
-  const interrupt = onInterrupt({ endWithStdin: flag(args, 'end-with-stdin') });
+  const interrupt = onInterrupt();
   try {
     const { signal } = interrupt;
-    const campaign = text(args, 'campaign');
-    const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, campaign, quiet: json });
+    const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, quiet: json });
     const { record, verdict, reportPath } = done;
     const parts = { run: record, verdict, reportPath, shrink: shrinkCommand(done), isBrief: !flag(args, 'details') };
     const summary = summarise(done);

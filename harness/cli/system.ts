@@ -1,16 +1,13 @@
-import { defaultSystemFile } from '../config/find.ts';
 import { networks } from '../config/request.ts';
-import { UsageError, unknownName } from '../support/errors.ts';
-import { type Command, flag, requiredText, text, warnIgnored } from './command.ts';
-import { clusterOptions, initCluster } from './init/cluster.ts';
+import { unknownName } from '../support/errors.ts';
+import { type Command, flag, requiredText, text } from './command.ts';
 import { givenNetwork, networkOption } from './run-options.ts';
 import { checkable, checkSystems } from './system-check.ts';
 
-/** `faultline system check FILE`. The released `system init`, which `init` replaces, still works, but the help omits it. */
+/** `faultline system check FILE`: starts a system, and finds the mistakes in its file. */
 export const system: Command = {
   options: (argv) =>
-    clusterOptions(argv)
-      .options({ command: { hidden: true }, image: { hidden: true }, compose: { hidden: true } })
+    argv
       .positional('action', { type: 'string', describe: 'check' })
       .positional('file', {
         type: 'string',
@@ -35,23 +32,11 @@ export const system: Command = {
       .option('json', { type: 'boolean', describe: 'print JSON' }),
   async run(args) {
     const action = requiredText(args, 'action');
-    if (action !== 'check' && action !== 'init') throw unknownName('action', action, ['check']);
-    const fromCompose = text(args, 'compose') !== undefined;
-    if (fromCompose && action === 'check')
-      throw new UsageError(
-        'to check a Compose project, use --environment compose; only faultline init takes --compose',
-      );
-    const file = text(args, 'file');
-    const workload = text(args, 'workload');
-    if (action === 'init') {
-      warnIgnored(args, ['environment', 'network', 'request-timeout', 'json'], 'it applies only to check');
-      return initCluster(args, file ?? (fromCompose ? 'system.yaml' : defaultSystemFile));
-    }
-    warnIgnored(args, ['command', 'image'], 'it applies only to init');
-    return checkSystems(file, {
+    if (action !== 'check') throw unknownName('action', action, ['check']);
+    return checkSystems(text(args, 'file'), {
       environment: text(args, 'environment'),
       network: givenNetwork(args),
-      workload,
+      workload: text(args, 'workload'),
       requestTimeout: text(args, 'request-timeout'),
       json: flag(args, 'json'),
     });

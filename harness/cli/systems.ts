@@ -10,8 +10,7 @@ import { requiredOperations, workloads, workloadsFor } from '../workloads/catalo
 import { maelstromWorkloads } from '../workloads/maelstrom/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { columns, truncatedColumns } from './columns.ts';
-import { type Command, text } from './command.ts';
-import { describeOptions, jsonOption, type OptionDescription, optionRow, printList } from './lists.ts';
+import { describeOptions, type Listing, type OptionDescription, optionRow } from './lists.ts';
 
 const headings = {
   reference: 'Reference systems (part of faultline, with planted bugs):',
@@ -21,20 +20,15 @@ const headings = {
 
 type Group = keyof typeof headings;
 
-/** `faultline list systems [name]`: lists all systems, or describes one. */
-export const systems: Command = {
-  options: (argv) =>
-    jsonOption(argv).positional('system', { type: 'string', describe: 'a name or a system file; default: list all' }),
-  async run(args) {
-    const name = text(args, 'system');
-    if (name === undefined) {
-      const all = systemNames().map(describeSystem);
-      return printList(args, all, formatList(all));
-    }
-    const system = describeSystem(name);
-    return printList(args, system, formatDetails(system, name));
-  },
-};
+/** Lists all systems, or describes the one with this name or file. */
+export function listSystems(name: string | undefined): Listing {
+  if (name === undefined) {
+    const all = systemNames().map(describeSystem);
+    return { data: all, formatted: formatList(all) };
+  }
+  const system = describeSystem(name);
+  return { data: system, formatted: formatDetails(system, name) };
+}
 
 interface SystemDescription {
   readonly name: string;
@@ -137,7 +131,7 @@ const maySimulate = ({ processes, simulation, maelstrom }: System, group: Group)
 function formatList(all: readonly SystemDescription[]): string {
   const sections = Object.entries(headings).map(([group, heading]) => {
     const rows = all.filter((system) => system.group === group).map(({ name, summary }) => [name, summary] as const);
-    const none = 'none; define them in faultline.config.ts, or see faultline system --help\n';
+    const none = 'none; define them in faultline.config.ts, or see faultline init --help\n';
     return `${heading}\n${rows.length === 0 ? none : truncatedColumns(rows)}`;
   });
   return [...sections, 'Options and workloads of one system: faultline list systems NAME\n'].join('\n');

@@ -37,7 +37,7 @@ function findSystem(name: string, runSecret: string | undefined): System {
   if (file !== undefined) return systemIn(relative('', file), runSecret);
   if (name.startsWith(maelstromPrefix)) return maelstromSystem(name);
   if (isModulePath(name)) return systemOfModule(name);
-  if (isSystemPath(name)) return systemIn(currentPath(name), runSecret);
+  if (isSystemPath(name)) return systemIn(name, runSecret);
   if (existsSync(`${name}.yaml`)) throw new UsageError(`unknown system '${name}': did you mean the file ${name}.yaml?`);
   throw unknownName('system', name, systemNames());
 }
@@ -106,10 +106,6 @@ function parsed(text: string, path: string): LocatedYaml {
     lastParsed = { text, yaml: LocatedYaml.parse(text, path, { textFields: /^options\..+\.worthTrying$/ }) };
   return lastParsed.yaml;
 }
-
-/** Stored runs and scripts may name a file of a clone by its path in release 0.1.0. */
-const currentPath = (path: string): string =>
-  existsSync(path) ? path : path.replace(/(?<=^|\/)(system-under-test)\/(?=raft-kv\/raft-kv\.yaml$)/, '$1/reference/');
 
 function systemIn(path: string, runSecret = freshSecret()): System {
   const folder = dirname(resolve(path));

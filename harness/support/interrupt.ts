@@ -10,24 +10,18 @@ function onSignal(name: NodeJS.Signals): void {
 }
 
 /**
- * Turns signals, uncaught errors and (with `endWithStdin`) the end of standard input into a request for an orderly
- * shutdown. A second signal changes nothing: `npx` and terminals often deliver one twice.
+ * Turns signals and uncaught errors into a request for an orderly shutdown. A second signal changes nothing: `npx` and
+ * terminals often deliver one twice.
  */
-export function onInterrupt(options: { readonly endWithStdin?: boolean } = {}): {
-  readonly signal: AbortSignal;
-  done(): void;
-} {
+export function onInterrupt(): { readonly signal: AbortSignal; done(): void } {
   const controller = new AbortController();
   if (listeners.size === 0) for (const name of signals) process.on(name, onSignal);
   listeners.add(controller);
-  const parentGone = (): void => controller.abort('stopped with its campaign');
-  if (options.endWithStdin) process.stdin.resume().once('end', parentGone).once('error', parentGone);
   return {
     signal: controller.signal,
     done() {
       listeners.delete(controller);
       if (listeners.size === 0) for (const name of signals) process.off(name, onSignal);
-      if (options.endWithStdin) process.stdin.destroy();
     },
   };
 }

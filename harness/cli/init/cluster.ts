@@ -49,7 +49,7 @@ export async function initCluster(args: Args, path: string): Promise<number> {
     throw new UsageError(`expected a service that keeps running in ${composeFile}, found none`);
   const isConfig = isModulePath(path);
   const compose = proposal && composeFields(proposal, relative(dirname(path), composeFile!), isConfig);
-  const isNamed = (args.file ?? args.path) !== undefined && basename(path) !== defaultSystemFile;
+  const isNamed = args.path !== undefined && basename(path) !== defaultSystemFile;
   const stem = basename(isNamed ? path : dirname(resolve(composeFile ?? path)));
   const words = (command ?? defaultCommand).split(/\s+(?![^{]*\}\})/);
   const image =

@@ -41,12 +41,12 @@ function writeHosts(hosts: readonly string[]): string {
 
 test('init proposes roles and ports in a file that loads, and never overwrites it', async () => {
   writeCompose(shop);
-  const { stdout } = await faultline('system init --compose compose.yaml');
+  const { stdout } = await faultline('init system.yaml --compose compose.yaml');
   expect(stdout).toContain('role app: nodes app1, app2; ports 3000\nclients use app, port 3000\nwrote system.yaml');
-  expect(JSON.parse((await faultline('systems system.yaml --json')).stdout).environments).toEqual(['compose']);
+  expect(JSON.parse((await faultline('list systems system.yaml --json')).stdout).environments).toEqual(['compose']);
   expect((await faultline('system check system.yaml')).stderr).toContain('or check it with --environment compose');
   writeFileSync(at('system.yaml'), 'mine');
-  expect((await faultline('system init --compose compose.yaml')).exitCode).toBe(exitCodes.usage);
+  expect((await faultline('init system.yaml --compose compose.yaml')).exitCode).toBe(exitCodes.usage);
   expect(readFileSync(at('system.yaml'), 'utf8')).toBe('mine');
 });
 
@@ -54,9 +54,9 @@ test.each(['yaml', 'ts'])('a starter file in %s loads even if the port and role 
   writeCompose({ a: {}, b: {} });
   mkdirSync(at('tests'));
   const file = `tests/it.${extension}`;
-  expect((await faultline(`system init ${file} --compose compose.yaml`)).stdout).toContain('set compose.clientsUse');
+  expect((await faultline(`init ${file} --compose compose.yaml`)).stdout).toContain('set compose.clientsUse');
   expect(readFileSync(at(file), 'utf8')).toMatch(/file: "\.\.\/compose\.yaml"[\s\S]*Fill in: the role/);
-  const { all } = await faultline(`systems ${extension === 'ts' ? `my-store --config ${file}` : file}`);
+  const { all } = await faultline(`list systems ${extension === 'ts' ? `my-store --config ${file}` : file}`);
   expect(all).toContain('Environments: compose\n');
 });
 

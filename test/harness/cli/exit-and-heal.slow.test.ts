@@ -90,7 +90,7 @@ describe('the exit code', () => {
     expect((await withClosedPipes(`${simulated} --workload register --rate 100`)).code).toBe(3);
     expect(JSON.parse(read('store/latest/verdict.json')).verdict).toBe('pass');
     expect(existsSync(at('store/latest/report.html'))).toBe(true);
-    for (const listing of ['--help', 'faults', 'export store/latest --format jepsen'])
+    for (const listing of ['--help', 'list faults', 'export store/latest --format jepsen'])
       expect((await withClosedPipes(listing)).code, listing).toBe(0);
   });
 

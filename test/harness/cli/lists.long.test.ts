@@ -45,26 +45,12 @@ test('--help lists every command once, and each command shows its examples', asy
   expect((await faultline('replay', '--help')).stdout).toContain('Examples:\n  faultline replay latest\n');
 });
 
-test.each([
-  'systems',
-  'systems raft-kv --json',
-  'workloads',
-  'faults --json',
-  'bugs --system paxos',
-  'bugs stale-follower-read leader-no-step-down',
-  'models',
-])('the released command %s prints the same as list', async (line) => {
-  const words = line.split(' ');
-  const [released, listed] = await Promise.all([faultline(...words), faultline('list', ...words)]);
-  expect(released.code, released.stderr).toBe(0);
-  expect(released.stdout.length).toBeGreaterThan(100);
-  expect([listed.code, listed.stdout]).toEqual([0, released.stdout]);
-});
-
-test('the help omits the commands that list and init replace', async () => {
-  const [main, system] = await Promise.all([faultline('--help'), faultline('system', '--help')]);
-  expect(main.stdout).not.toMatch(/^ {2}(systems|workloads|faults|bugs|models) /m);
-  expect(system.stdout).not.toMatch(/init|--command|--image/);
+test('bugs lists the named bugs, or those of one system', async () => {
+  const names = ['leader-no-step-down', 'stale-follower-read'];
+  const named: { name: string }[] = await jsonOf('list', 'bugs', ...names, '--system', 'raft-kv');
+  expect(named.map(({ name }) => name).sort()).toEqual(names);
+  const { stdout } = await faultline('list', 'bugs', '--system', 'paxos');
+  expect(new Set(stdout.match(/run --system \S+/g))).toEqual(new Set(['run --system paxos']));
 });
 
 test('list alone names its lists', async () => {

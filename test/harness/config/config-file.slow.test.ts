@@ -40,7 +40,7 @@ test('a config in TypeScript is found, and its imports resolve as in its project
     'names.ts': 'export enum Names { mine = "my-store" }\n',
     'faultline.config.ts': `import { Names } from './names';\n${config(`[${system('other')}, ${system('x').replace("'x'", 'Names.mine')}]`)}`,
   });
-  const [code, output] = await faultline(folder, 'systems');
+  const [code, output] = await faultline(folder, 'list', 'systems');
   expect([code, output]).toEqual([0, expect.stringMatching(/^my-store +of a test$/m)]);
   const [, unknown] = await faultline(folder, 'run', '--system', 'my-stroe', '--workload', 'register');
   expect(unknown).toContain("unknown system 'my-stroe': did you mean 'my-store'?");
@@ -51,8 +51,8 @@ test('--config selects another config', async () => {
     'faultline.config.mjs': config(`[${system('here')}]`),
     'there.js': config(`[${system('there')}]`),
   });
-  expect((await faultline(folder, 'systems'))[1]).toContain('\nhere ');
-  expect((await faultline(folder, 'systems', '--config', 'there.js'))[1]).toContain('\nthere ');
+  expect((await faultline(folder, 'list', 'systems'))[1]).toContain('\nhere ');
+  expect((await faultline(folder, 'list', 'systems', '--config', 'there.js'))[1]).toContain('\nthere ');
 });
 
 test.each([

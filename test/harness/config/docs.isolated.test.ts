@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, '../../..');
 const examplesOf = (page: string): string[] =>
   [...readFileSync(join(root, page), 'utf8').matchAll(/```ts\n([\s\S]*?)```/g)].map((match) => match[1]!);
 
-test('the examples of the manual, and the output of system init, have no type errors', () => {
+test('the examples of the manual, and the output of init, have no type errors', () => {
   // Without `paths`, the examples get the package's declarations, and the sources need not be checked again.
   execFileSync(process.execPath, ['harness/package/build.ts'], { cwd: root });
   const folder = mkdtempSync(join(root, '.types-'));

@@ -59,7 +59,7 @@ describe('the fault of the manual', () => {
   });
 
   test('is known by name like a built-in fault', async () => {
-    expect((await faultline('faults'))[1]).toMatch(/^slow-queries +every query takes 50 ms longer/m);
+    expect((await faultline('list', 'faults'))[1]).toMatch(/^slow-queries +every query takes 50 ms longer/m);
     expect((await run('slow-querys'))[1]).toContain("unknown fault 'slow-querys': did you mean 'slow-queries'?");
   });
 

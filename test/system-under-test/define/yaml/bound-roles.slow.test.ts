@@ -25,7 +25,7 @@ test('with lost replies, a retry is a violation', async () => {
 });
 
 test('systems lists the roles and their nodes', async () => {
-  const { stdout } = await faultline('systems', file);
+  const { stdout } = await faultline('list', 'systems', file);
   expect(stdout).toMatch(
     / db +db1\n +app +app1, app2; used by clients; depends on db\n +worker +worker1; depends on db\n/,
   );

@@ -52,7 +52,3 @@ test.each<Operation>([
       expect(meaning(await outcomeOf(byFile, operation, outcome)), JSON.stringify(outcome)).toEqual(expected);
   }
 });
-
-test('the path of the file in release 0.1.0 still resolves', () => {
-  expect(systemNamed('system-under-test/raft-kv/raft-kv.yaml').name).toBe(byFile.name);
-});
