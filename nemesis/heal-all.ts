@@ -11,7 +11,7 @@ import { linksIn } from './faults/link-scope.ts';
 export interface HealResult {
   readonly healed: boolean;
   /** Describes each failed repair. */
-  readonly troubles: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /** A node may be starting or stopping, and a busy host may respond late, even though nothing is wrong any more. */
@@ -27,9 +27,9 @@ function mayTouchLinks(fault: string): boolean {
  * its node is still starting.
  */
 export async function healAll(cluster: Cluster, after?: readonly string[]): Promise<HealResult> {
-  const troubles = await repair(cluster);
+  const errors = await repair(cluster);
   const { partitioning } = cluster;
-  if (partitioning !== undefined && troubles.length === 0) {
+  if (partitioning !== undefined && errors.length === 0) {
     let silent: readonly LinkProbe[] = [];
     let suspects: readonly Link[] = linksIn(cluster);
     for (let attempt = 1; attempt <= maxAttempts && suspects.length > 0; attempt++) {
@@ -37,14 +37,14 @@ export async function healAll(cluster: Cluster, after?: readonly string[]): Prom
       suspects = silent.map(({ link }) => link);
     }
     if (after?.some(mayTouchLinks) ?? true)
-      troubles.push(...silent.map(({ link, how }) => `link ${link.from}>${link.to} is still down: ${how}`));
+      errors.push(...silent.map(({ link, how }) => `link ${link.from}>${link.to} is still down: ${how}`));
   }
-  return { healed: troubles.length === 0, troubles };
+  return { healed: errors.length === 0, errors };
 }
 
 /** Undoes the actions of these capabilities, by default of all, without a measurement. Describes each failure. */
 export async function repair(cluster: Cluster, only?: readonly CapabilityName[]): Promise<string[]> {
-  const troubles: string[] = [];
+  const errors: string[] = [];
   const attempt = async ({ what, work }: Repair): Promise<boolean> => {
     for (let attempt = 1; ; attempt++) {
       try {
@@ -52,7 +52,7 @@ export async function repair(cluster: Cluster, only?: readonly CapabilityName[])
         return true;
       } catch (error) {
         if (attempt < maxAttempts) continue;
-        troubles.push(`${what}: ${error instanceof Error ? error.message : String(error)}`);
+        errors.push(`${what}: ${error instanceof Error ? error.message : String(error)}`);
         return false;
       }
     }
@@ -66,5 +66,5 @@ export async function repair(cluster: Cluster, only?: readonly CapabilityName[])
     // A change that is stuck would make each later one wait for its own timeouts.
     else for (const repair of repairs) if (!(await attempt(repair))) break;
   }
-  return troubles;
+  return errors;
 }

@@ -193,7 +193,7 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
     await makeUpForMissingEvidence([...tracks.values()], options.makeUp).catch((error: unknown) => errors.push(error));
   const endedAtMs = time.nowMs();
   const healing: HealResult =
-    faults.length > 0 ? await healAll(cluster, [...tracks.keys()]) : { healed: true, troubles: [] };
+    faults.length > 0 ? await healAll(cluster, [...tracks.keys()]) : { healed: true, errors: [] };
   if (errors.length > 0) throw errors[0];
   const reports = [...tracks.values()].map(reportOfTrack);
   return { faults: reports, faultProven: reports.every((report) => report.faultProven), endedAtMs, healing };

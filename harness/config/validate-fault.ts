@@ -26,8 +26,8 @@ export function requireFault(definition: FaultDefinition): void {
     throw new TypeError(
       `${fault}: 'name' must start with a letter and contain only lower-case letters, digits and hyphens`,
     );
-  const struck = asList<string>(strikes);
-  if (struck.length === 0 || struck.some((crowd) => !(targetSets as readonly string[]).includes(crowd)))
+  const named = asList<string>(strikes);
+  if (named.length === 0 || named.some((set) => !(targetSets as readonly string[]).includes(set)))
     throw new TypeError(`${fault}: 'strikes' must be one or more of ${targetSets.join(', ')}`);
   const [minMs, maxMs] = holdMs;
   if (!(minMs > 0 && maxMs >= minMs && Number.isFinite(maxMs)))

@@ -36,7 +36,7 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const { missing, statuses } = extraMs > 0 ? await started.untilRecovered(wait, extraMs) : first;
   state.statuses = statuses;
 
-  const healErrors = state.nemesis?.healing.troubles ?? [];
+  const healErrors = state.nemesis?.healing.errors ?? [];
   if (healErrors.length > 0) observer.report('heal-failed', `healing failed: ${healErrors.join('; ')}`);
   else if (missing === undefined) observer.recoveredNs = state.nowNs;
   if (missing === undefined && state.nowNs - fromNs > usualRecoveryMs * nsPerMs) recoveryTimeout?.recovered();

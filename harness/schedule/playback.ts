@@ -126,6 +126,6 @@ export async function playActions(
   const endedAtMs = stage.time.nowMs();
   // Any further wait would reorder the events of a simulation.
   const misses = hits.isEmpty ? undefined : await hits.misses();
-  const healing = request.nemesis === 'none' ? { healed: true, troubles: [] } : await healAll(cluster);
+  const healing = request.nemesis === 'none' ? { healed: true, errors: [] } : await healAll(cluster);
   return { faults: [], faultProven: true, endedAtMs, healing, ...(misses && { misses }) };
 }

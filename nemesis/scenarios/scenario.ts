@@ -113,9 +113,9 @@ export const faultOf = (scenario: Scenario, failoverMs = 0): Fault<ScenarioTarge
 
   /** A scenario has the cluster to itself, so it can heal everything. */
   async heal({ cluster }: Stage) {
-    const { healed, troubles } = await healAll(cluster);
-    const measured: Record<string, Json> = { troubles };
-    return healed ? proven('all nodes are running and connected', measured) : unproven(troubles.join('; '), measured);
+    const { healed, errors } = await healAll(cluster);
+    const measured: Record<string, Json> = { troubles: errors };
+    return healed ? proven('all nodes are running and connected', measured) : unproven(errors.join('; '), measured);
   },
 });
 

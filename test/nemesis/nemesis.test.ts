@@ -81,7 +81,7 @@ describe('a nemesis', () => {
     for (const fault of everything()) {
       const { report, cluster } = await trial({ faults: [fault] });
       expect(report.faultProven, fault.name).toBe(true);
-      expect(report.healing).toEqual({ healed: true, troubles: [] });
+      expect(report.healing).toEqual({ healed: true, errors: [] });
       expect(cluster.harm).toEqual([]);
     }
   });
@@ -169,7 +169,7 @@ describe('a nemesis', () => {
   test('reports what it could not heal', async () => {
     const { report } = await trial({ faults: [partition()], lies: { healsNothing: true } });
     expect(report.healing.healed).toBe(false);
-    expect(report.healing.troubles.join()).toContain('is still down');
+    expect(report.healing.errors.join()).toContain('is still down');
   });
 
   test('targets the only node of a cluster, even in a solo turn', () => {
@@ -455,9 +455,9 @@ test('healing reports failed repairs and completes the others', async () => {
   cluster.before = (what) => {
     if (what === 'start n2') throw new Error('its disk is broken');
   };
-  const { healed, troubles } = await healAll(cluster);
+  const { healed, errors } = await healAll(cluster);
   expect(healed).toBe(false);
-  expect(troubles[0]).toBe('start n2: its disk is broken');
+  expect(errors[0]).toBe('start n2: its disk is broken');
   expect(cluster.harm).toEqual(['n2 gone']);
 });
 
@@ -470,7 +470,7 @@ test('a link with one late reply is not mistaken for a cut one', async () => {
   };
   const partitioning = { cut: async () => undefined, probe };
   const healing = await healAll({ nodes: ['n1', 'n2'], clients: [], leader: async () => 'n1', partitioning });
-  expect(healing).toEqual({ healed: true, troubles: [] });
+  expect(healing).toEqual({ healed: true, errors: [] });
   expect(asked[1]).toEqual([{ from: 'n2', to: 'n1' }]);
 });
 

@@ -178,7 +178,7 @@ export class KeptTester {
     const { replayer, signal } = this.#options;
     const accepted = this.#options.accepted.filter(({ system }) => system === finding.system);
     const own = failuresIn(run.verdict.diagnosis).find((failure) => resembles(failure, finding));
-    const told = ({ headline, story = [] }: OtherFailure, directory = run.directory) => ({
+    const explained = ({ headline, story = [] }: OtherFailure, directory = run.directory) => ({
       why: headline,
       story: shortStory(story),
       directory,
@@ -186,12 +186,12 @@ export class KeptTester {
     const { suspect } = run.verdict;
     // Its messages name whichever nodes and keys were hit, but the replay has only its faults.
     if (suspect?.kind === finding.kinds[0] && this.#reasonFor(finding) !== undefined)
-      return { state: 'accepted', ...told(suspect) };
-    if (own !== undefined && this.#reasonFor(finding) === undefined) return { state: 'recurred', ...told(own) };
+      return { state: 'accepted', ...explained(suspect) };
+    if (own !== undefined && this.#reasonFor(finding) === undefined) return { state: 'recurred', ...explained(own) };
     const { newFinding, doubts } = await triage(run, accepted, { replayer, signal, own: finding });
     const [failure] = newFinding?.failures ?? [];
-    if (failure !== undefined) return { state: 'new', ...told(failure, newFinding?.directory) };
-    if (own !== undefined && !doubts.some(isSuspect)) return { state: 'accepted', ...told(own) };
+    if (failure !== undefined) return { state: 'new', ...explained(failure, newFinding?.directory) };
+    if (own !== undefined && !doubts.some(isSuspect)) return { state: 'accepted', ...explained(own) };
     return { ...run, ...defined(await readRunRecords(run.directory), 'a checked run has its records'), doubts };
   }
 }

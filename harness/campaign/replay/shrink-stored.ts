@@ -57,7 +57,7 @@ export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' |
 const choosingShare = 0.35;
 /** To stop the last cluster and write the report. */
 const maxClosingMs = 5000;
-const maxToldFaults = 12;
+const maxStoryFaults = 12;
 
 export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions): Promise<ShrinkOutcome> {
   const { limitMs, signal } = options;
@@ -138,7 +138,7 @@ async function withExample(
   const { diagnosis } = verdict;
   const failure = defined(recurrenceIn(verdict, sought), 'the best run shows the violation');
   const { story = [] } = failure;
-  const hasFewFaults = recipe === undefined && schedule.actions.length <= maxToldFaults;
+  const hasFewFaults = recipe === undefined && schedule.actions.length <= maxStoryFaults;
   const shrunk = {
     why: verdict.why,
     headline: failure.headline,

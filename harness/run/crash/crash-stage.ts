@@ -59,7 +59,7 @@ export class CrashStage {
       faults,
       faultProven: faults.every((fault) => fault.faultProven),
       endedAtMs: nowMs(this.time),
-      healing: { healed: true, troubles: [] },
+      healing: { healed: true, errors: [] },
     };
   }
 

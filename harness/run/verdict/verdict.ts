@@ -34,7 +34,7 @@ import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { unlessUnconverged } from './unconverged.ts';
 import { walkCoverage, walkNotes } from './walk-coverage.ts';
-import { loadStatsOf, weaknesses } from './weak-coverage.ts';
+import { loadStatsOf, weakCoverage } from './weak-coverage.ts';
 import { mayHaveCrashed, stayedUp, wellFormed } from './witnesses.ts';
 
 /** The checks of observations do no search. */
@@ -91,7 +91,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...(earlyEnd === undefined ? resizeCoverage(history.named) : []),
     ...(earlyEnd === undefined ? situationChecks(recordedRun) : []),
   ];
-  checks.push(...weaknesses(loadStatsOf(recordedRun, checks)));
+  checks.push(...weakCoverage(loadStatsOf(recordedRun, checks)));
 
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;

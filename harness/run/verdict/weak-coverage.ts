@@ -57,7 +57,7 @@ const maxIndeterminateShare = 2 / 3;
 const enoughPerSecond = 100;
 
 /** The ways in which a run provides less coverage than its duration suggests. */
-export function weaknesses({
+export function weakCoverage({
   counts,
   requestedRate = 0,
   opsPerSecond,

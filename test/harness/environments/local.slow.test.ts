@@ -357,7 +357,7 @@ describe('every fault takes effect on real processes, is proven, and heals', () 
       note: () => undefined,
       signal: new AbortController().signal,
     });
-    expect(report.healing).toEqual({ healed: true, troubles: [] });
+    expect(report.healing).toEqual({ healed: true, errors: [] });
     for (const { name, injections, skipped } of report.faults)
       expect(injections + skipped, name).toBeGreaterThanOrEqual(2);
     for (const node of cluster.nodes) expect(await cluster.processes!.state(node)).toBe('running');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { conclude } from '../../../../harness/run/verdict/conclude.ts';
-import { type LoadStats, weaknesses } from '../../../../harness/run/verdict/weak-coverage.ts';
+import { type LoadStats, weakCoverage } from '../../../../harness/run/verdict/weak-coverage.ts';
 
 const load: LoadStats = {
   counts: { read: { ok: 90, failed: 5, unknown: 5 } },
@@ -8,7 +8,7 @@ const load: LoadStats = {
   opsPerSecond: 1400,
   indeterminateShare: 0.1,
 };
-const reasonsFor = (change: Partial<LoadStats>) => weaknesses({ ...load, ...change }).map(({ what }) => what);
+const reasonsFor = (change: Partial<LoadStats>) => weakCoverage({ ...load, ...change }).map(({ what }) => what);
 
 test('a normal load is not weak evidence', () => {
   expect(reasonsFor({})).toEqual([]);
@@ -40,7 +40,7 @@ test('a small fraction of the requested rate is weak evidence, unless it is stil
 });
 
 test('a pass on weak evidence is reported as such and stays a pass', () => {
-  const coverage = weaknesses({ ...load, indeterminateShare: 0.7 });
+  const coverage = weakCoverage({ ...load, indeterminateShare: 0.7 });
   const { verdict, why } = conclude([], coverage);
   expect(verdict).toBe('pass');
   expect(why).toMatch(/^no violation, but on weak evidence: clients spent 70% /);
