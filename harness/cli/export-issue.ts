@@ -5,13 +5,12 @@ import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import type { Report } from '../report/data/report.ts';
-import { type TarEntry, tar } from '../report/export/tar.ts';
+import { tar } from '../report/export/tar.ts';
 import { issueMarkdown } from '../report/issue/issue.ts';
 import { readRunFiles } from '../report/run-files.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
 import { files, keptDataDirectory } from '../store/names.ts';
 import { UsageError } from '../support/errors.ts';
-import { now } from '../support/host.ts';
 import { logToStderr } from './command.ts';
 
 interface Violation {
@@ -47,23 +46,17 @@ export async function issueArchive(given: string): Promise<AsyncIterable<Buffer>
   const names = readdirSync(directory).filter(
     (name) => records.some((record) => record === name) || (isRedacted && name.endsWith('.log')),
   );
-  const data = join(directory, keptDataDirectory);
-  const hasData = existsSync(data);
+  const hasData = existsSync(join(directory, keptDataDirectory));
+  // The name stays hidden, so that the data does not travel on if the run is unpacked into a store.
+  if (hasData) names.push(keptDataDirectory);
   const replay = report.replay && { replay: [...report.replay.slice(0, -1), top] };
-  const entries: TarEntry[] = [
-    { name: `${top}/issue.md`, text: issueMarkdown({ ...report, ...replay }, diagnosis) },
-    ...names.map((name) => ({ name: `${top}/${name}`, path: join(directory, name) })),
-    ...Object.entries(report.issue?.record?.definitions ?? {}).map(([name, text]) => ({
-      name: `${top}/${files.system}/${basename(name)}`,
-      text,
-    })),
-    // The name stays hidden, so that the data does not travel on if the run is unpacked into a store.
-    ...(hasData ? [{ name: `${top}/${keptDataDirectory}`, path: data }] : []),
-  ];
+  const texts: [string, string][] = [['issue.md', issueMarkdown({ ...report, ...replay }, diagnosis)]];
+  for (const [name, text] of Object.entries(report.issue?.record?.definitions ?? {}))
+    texts.push([`${files.system}/${basename(name)}`, text]);
   logToStderr(`faultline: warning: ${hasData ? dataWarning : whyNoData(report)}`);
   if (!isRedacted) logToStderr('faultline: warning: the archive has no logs, because they may contain secrets');
   // An error destroys the last stream, whose reader then gets it.
-  return pipeline(tar(entries, now().getTime()), createGzip(), () => undefined);
+  return pipeline(tar({ top, directory, names, texts }), createGzip(), () => undefined);
 }
 
 const dataWarning =

@@ -11,10 +11,11 @@ const check = ['harness/cli/check/check.ts', 'checkers/sequential/stale-but-orde
 
 /** Nodes and their supervisors import these and the bundler's helpers, and nothing else of the layers. */
 const basics = ['harness/package/group-by.ts', 'checkers/history/tables/exact-number.ts'];
+const basicPackages = /@oxc-project\+runtime|node_modules\/parse-duration\//;
 
 /** A layer imports only earlier ones. It also gets those of its dependencies that are in no earlier layer. */
 const layers: Readonly<Record<string, (path: string, isInEveryCommand: boolean) => boolean>> = {
-  basics: (path) => basics.includes(path) || path.includes('@oxc-project+runtime'),
+  basics: (path) => basics.includes(path) || basicPackages.test(path),
   support: (path, isInEveryCommand) =>
     path.startsWith('harness/support/') || (isInEveryCommand && /^(nemesis|harness(?!\/cli))\//.test(path)),
   'checkers-core': (path) => path.startsWith('checkers/'),

@@ -1,47 +1,18 @@
+import parseDuration from 'parse-duration';
 import { UsageError } from './errors.ts';
 
-const durationUnits = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 const sizeUnits = { '': 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 } as const;
 
-/** Accepted spellings of each unit. */
-const unitNames: Readonly<Record<string, keyof typeof durationUnits>> = {
-  ms: 'ms',
-  msec: 'ms',
-  msecs: 'ms',
-  millisecond: 'ms',
-  milliseconds: 'ms',
-  s: 's',
-  sec: 's',
-  secs: 's',
-  second: 's',
-  seconds: 's',
-  m: 'm',
-  min: 'm',
-  mins: 'm',
-  minute: 'm',
-  minutes: 'm',
-  h: 'h',
-  hr: 'h',
-  hrs: 'h',
-  hour: 'h',
-  hours: 'h',
-  d: 'd',
-  day: 'd',
-  days: 'd',
-};
+/** parse-duration skips what it does not know, so it would read `1,5s` as 15 seconds and `1m 5x` as a minute. */
+const durationSyntax = /^(\d+(\.\d+)?\s*(ms|s|m|h|d|(millisecond|sec|second|min|minute|hr|hour|day)s?)\s*)+$/i;
 
 export const lacksUnit = (duration: string): boolean => /^\d+(\.\d+)?$/.test(duration.trim());
 
 /** Parses `250ms`, `20s`, `1.5m`, `1m30s` or `30 sec` into milliseconds. A bare number means seconds. */
 export function durationMs(text: string, what: string): number {
-  const clean = text.trim().toLowerCase();
-  if (lacksUnit(clean)) return positive(Number(clean) * 1000, text, what);
-  const parts = [...clean.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]+)\s*/g)];
-  const units = parts.map(([, , unit]) => (Object.hasOwn(unitNames, unit!) ? unitNames[unit!] : undefined));
-  if (parts.length === 0 || parts.map(([part]) => part).join('') !== clean || units.includes(undefined))
-    throw new UsageError(`${what}: '${text}' is not a duration: write it like 250ms, 20s or 1m30s`);
-  const sum = parts.reduce((sum, [, number], at) => sum + Number(number) * durationUnits[units[at]!], 0);
-  return positive(sum, text, what);
+  const withUnit = lacksUnit(text) ? `${text.trim()}s` : text.trim();
+  if (durationSyntax.test(withUnit)) return positive(parseDuration(withUnit)!, text, what);
+  throw new UsageError(`${what}: '${text}' is not a duration: write it like 250ms, 20s or 1m30s`);
 }
 
 /** No process can run in less memory. */

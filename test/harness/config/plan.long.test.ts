@@ -180,6 +180,7 @@ describe('units', () => {
     ['30 Sec', 30_000],
     ['1 min 30 s', 90_000],
     ['2 hours', 7_200_000],
+    ['1 day 2 hrs 3 mins 4 secs 5 milliseconds', 93_784_005],
   ])('%s, in an alternative spelling', (text, ms) => expect(durationMs(text, 'x')).toBe(ms));
 
   test.each([
@@ -187,7 +188,8 @@ describe('units', () => {
     ['2n', 10],
   ])('%s clients on five nodes', (text, count) => expect(concurrency(text, 5, 'x')).toBe(count));
 
-  test.each(['', '-1s', 'x', '0s', '0:30', '5 parsecs', 's 5'])('%j is not a duration', (text) => {
+  const malformed = ['', '-1s', 'x', '0s', '0:30', '5 parsecs', 's 5', '1,5s', '1m 5x', '5 mins ago', '1h30', '1 5s'];
+  test.each(malformed)('%j is not a duration', (text) => {
     expect(() => durationMs(text, '--time-limit')).toThrow(UsageError);
   });
 });

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { tar } from '../../../../harness/report/export/tar.ts';
 
-test('tar unpacks long names, any size, and links as links', async () => {
+test('tar unpacks long names, any size, and links as links, without their targets', async () => {
   const root = mkdtempSync(join(tmpdir(), 'faultline-test-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const deep = `${'é'.repeat(60)}/${'d'.repeat(200)}`;
@@ -14,11 +14,17 @@ test('tar unpacks long names, any size, and links as links', async () => {
   mkdirSync(join(root, 'in', deep), { recursive: true });
   for (const size of sizes) writeFileSync(join(root, 'in', deep, String(size)), Buffer.alloc(size, size + 1));
   symlinkSync(deep, join(root, 'in/link'));
-  const texts = Array.from({ length: 10 }, (_, at) => ({ name: `out/${'n'.repeat(82 + at)}`, text: `é${at}` }));
-  const input = await buffer(tar([{ name: 'out', path: join(root, 'in') }, ...texts], 1e12));
+  writeFileSync(join(root, 'secret'), 'planted');
+  writeFileSync(join(root, 'in/unlisted'), 'planted');
+  symlinkSync(join(root, 'secret'), join(root, 'in', deep, 'outside'));
+  execFileSync('mkfifo', [join(root, 'in', deep, 'pipe')]);
+  const texts = Array.from({ length: 10 }, (_, at) => ['n'.repeat(82 + at), `é${at}`] as const);
+  const archive = tar({ top: 'out', directory: join(root, 'in'), names: ['é'.repeat(60), 'link'], texts });
+  const input = await buffer(archive);
+  expect(input.includes('planted')).toBe(false);
   execFileSync('tar', ['-xf', '-', '-C', root], { input });
   for (const size of sizes)
     expect(readFileSync(join(root, 'out', deep, String(size))).equals(Buffer.alloc(size, size + 1))).toBe(true);
-  for (const { name, text } of texts) expect(readFileSync(join(root, name), 'utf8')).toBe(text);
+  for (const [name, text] of texts) expect(readFileSync(join(root, 'out', name), 'utf8')).toBe(text);
   expect(readlinkSync(join(root, 'out/link'))).toBe(deep);
 });
