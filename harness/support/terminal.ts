@@ -12,13 +12,8 @@ export interface TextOptions {
 
 type Style = Parameters<typeof styleText>[0];
 
-/** Whether to use colour: true for a TTY, subject to NO_COLOR, FORCE_COLOR and NODE_DISABLE_COLORS. */
-export function wantsColour(stream: NodeJS.WriteStream, environment = process.env): boolean {
-  const set = (name: string): boolean => (environment[name] ?? '') !== '';
-  if (set('NO_COLOR') || set('NODE_DISABLE_COLORS')) return false;
-  if (set('FORCE_COLOR')) return environment.FORCE_COLOR !== '0';
-  return stream.isTTY === true && environment.TERM !== 'dumb';
-}
+/** Node decides, by the terminal and by variables such as NO_COLOR and FORCE_COLOR. */
+export const wantsColour = (stream: NodeJS.WritableStream): boolean => styleText('red', 'text', { stream }) !== 'text';
 
 export interface Table {
   readonly header: readonly string[];

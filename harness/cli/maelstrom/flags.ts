@@ -1,4 +1,5 @@
-/** Maelstrom's flags and their parser. yargs would convert and reorder the arguments that are meant for the node. */
+/** Maelstrom's flags, read by `parseArgs`. yargs would convert and reorder the arguments that are meant for the node. */
+import { parseArgs } from 'node:util';
 import { latencyDistributions, topologies } from '../../../system-under-test/contract/maelstrom.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 
@@ -79,39 +80,30 @@ export type TestArguments = Parsed<keyof typeof testFlags>;
 
 /** @throws UsageError */
 export function parseFlags<Known extends Flags>(words: readonly string[], flags: Known): Parsed<keyof Known & string> {
-  const values = new Map<string, string[]>();
-  const positionals: string[] = [];
-  const rest = [...words];
-  for (let word = rest.shift(); word !== undefined && word !== '--'; word = rest.shift()) {
+  const options = Object.fromEntries(
+    Object.entries(flags).map(([name, { type, alias }]) => [
+      name,
+      { type: type ?? ('string' as const), multiple: true, ...(alias && { short: alias }) },
+    ]),
+  );
+  // Strict mode would refuse `--rate -1` as ambiguous, and suggests no names.
+  const { values, positionals, tokens } = parseArgs({ args: [...words], options, strict: false, tokens: true });
+  for (const token of tokens) {
+    if (token.kind === 'option-terminator') break;
+    const word = words[token.index]!;
     rejectTypographicDash(word, flags);
-    if (word === '-' || !word.startsWith('-')) {
-      positionals.push(word);
-      continue;
-    }
-    const [spelling, attached] = split(word);
-    const name = nameOf(spelling, flags);
-    if (name === undefined) throw unknownFlag(spelling, flags);
-    const takesValue = flags[name]!.type !== 'boolean';
-    if (!takesValue && attached !== undefined)
-      throw new UsageError(`${spelling}: expected no value, found '${attached}'`);
-    const value = takesValue ? (attached ?? rest.shift()) : 'true';
-    if (value === undefined || value === '' || (attached === undefined && nameOf(value, flags) !== undefined))
-      throw new UsageError(`${spelling}: expected a value, found ${value ? `'${value}'` : 'none'}`);
-    values.set(name, [...(values.get(name) ?? []), value]);
+    if (token.kind === 'positional') continue;
+    const { rawName, value, inlineValue } = token;
+    const name = nameOf(rawName, flags);
+    if (name === undefined) throw unknownFlag(rawName, flags);
+    if (flags[name]!.type === 'boolean') {
+      if (value !== undefined) throw new UsageError(`${rawName}: expected no value, found '${value}'`);
+    } else if (!value || (!inlineValue && nameOf(value, flags) !== undefined))
+      throw new UsageError(`${rawName}: expected a value, found ${value ? `'${value}'` : 'none'}`);
+    if (/^-\w=/.test(word)) throw new UsageError(`${word}: expected a space after ${rawName}, found '='`);
   }
-  const all = (name: string): readonly string[] => values.get(name) ?? [flags[name]!.default ?? []].flat();
-  return {
-    all,
-    last: (name) => all(name).at(-1),
-    has: (name) => values.has(name),
-    positionals: [...positionals, ...rest],
-  };
-}
-
-/** Splits `--rate=5`, `-wecho` and `-w=echo`. */
-function split(word: string): readonly [spelling: string, value: string | undefined] {
-  const [, spelling = word, value] = /^(--[^=]*)=(.*)$/s.exec(word) ?? /^(-[^-])=?(.+)$/s.exec(word) ?? [];
-  return [spelling, value];
+  const all = (name: string): readonly string[] => [values[name] ?? flags[name]!.default ?? []].flat().map(String);
+  return { all, last: (name) => all(name).at(-1), has: (name) => name in values, positionals };
 }
 
 const nameOf = (spelling: string, flags: Flags): string | undefined =>

@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { PassThrough } from 'node:stream';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { verdictLine } from '../../../harness/store/run-summary.ts';
 import { wantsColour } from '../../../harness/support/terminal.ts';
 import { sampleVerdict } from '../store/sample-run.ts';
@@ -10,17 +11,14 @@ test('a response from a system cannot move the cursor', () => {
 });
 
 describe('colour', () => {
-  const terminal = { isTTY: true } as NodeJS.WriteStream;
-  const pipe = { isTTY: false } as NodeJS.WriteStream;
   test.each([
-    ['a terminal', terminal, {}, true],
-    ['a pipe', pipe, {}, false],
-    ['a terminal under NO_COLOR', terminal, { NO_COLOR: '1' }, false],
-    ['a terminal under an empty NO_COLOR', terminal, { NO_COLOR: '' }, true],
-    ['a dumb terminal', terminal, { TERM: 'dumb' }, false],
-    ['a pipe under FORCE_COLOR', pipe, { FORCE_COLOR: '1' }, true],
-    ['both', terminal, { FORCE_COLOR: '1', NO_COLOR: '1' }, false],
-  ])('%s', (_, stream, environment, wanted) => {
-    expect(wantsColour(stream, environment)).toBe(wanted);
+    ['a terminal', true, undefined, true],
+    ['a pipe', false, undefined, false],
+    ['a terminal under FORCE_COLOR=0', true, '0', false],
+    ['a pipe under FORCE_COLOR=1', false, '1', true],
+  ])('%s', (_, isTTY, force, wanted) => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv('NO_COLOR', undefined).stubEnv('FORCE_COLOR', force);
+    expect(wantsColour(Object.assign(new PassThrough(), { isTTY }))).toBe(wanted);
   });
 });

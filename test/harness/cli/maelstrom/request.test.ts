@@ -76,6 +76,7 @@ test.each([
   ['--node-cuont 3', "unknown flag '--node-cuont': did you mean '--node-count'? see"],
   ['--rate', '--rate: expected a value, found none'],
   ['--rate --latency 5', "--rate: expected a value, found '--latency'"],
+  ['-n=a', "-n=a: expected a space after -n, found '='"],
   ['--rate -1', "--rate: expected a number of at least 0, found '-1'"],
   ['--log-stderr=false', "--log-stderr: expected no value, found 'false'"],
   ['--node-count 0', "--node-count: expected a whole number of at least 1, found '0'"],
