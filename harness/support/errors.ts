@@ -1,4 +1,4 @@
-import { distance } from 'fastest-levenshtein';
+import { typoDistance } from '../../checkers/history/misspelling.ts';
 
 /** An invalid request: exit code 64, and nothing was started. The message is one line. */
 export class UsageError extends Error {}
@@ -19,9 +19,3 @@ export function unknownName(kind: string, given: string, known: readonly string[
   const suggestion = nearest === undefined ? '' : `did you mean '${nearest.name}'? `;
   return new UsageError(`unknown ${kind} '${given}': ${suggestion}known: ${known.join(', ')}`);
 }
-
-/** The edit distance, counting a transposition as one edit rather than two. */
-const typoDistance = (given: string, meant: string): number =>
-  distance(given, meant) - (lettersOf(given) === lettersOf(meant) && given !== meant ? 1 : 0);
-
-const lettersOf = (word: string): string => [...word].sort().join('');
