@@ -1,4 +1,7 @@
-/** A certificate authority that exists only in memory, for one run. */
+/**
+ * A certificate authority that exists only in memory, for one run. It does not use `@peculiar/x509`, which needs a
+ * polyfill of the global `Reflect`, because this code also runs in the processes of users' tests.
+ */
 import { createHash, generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';

@@ -1,4 +1,7 @@
-/** Reads shell scripts without executing them: exactly, for a simulation, or approximately, to find what they name. */
+/**
+ * Reads shell scripts without executing them: exactly, for a simulation, or approximately, to find what they name.
+ * shell-quote joins the commands of separate lines, and expands variables before an earlier command can set them.
+ */
 
 interface SimpleCommand {
   /** Not yet expanded, since a command may set a variable for the next. */
