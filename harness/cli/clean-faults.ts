@@ -1,5 +1,5 @@
 /** The part of `faultline clean` that heals the faults in the journals of killed runs. */
-import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Cluster } from '../../nemesis/cluster.ts';
@@ -12,6 +12,7 @@ import { cleanHost } from '../environments/ssh/session.ts';
 import { healJournal } from '../run/heal-journal.ts';
 import { defined } from '../support/defined.ts';
 import { shellCommand } from '../support/format.ts';
+import { realPath } from '../support/paths.ts';
 import { isAlive } from '../support/process-table.ts';
 import { realTime } from '../support/real-time.ts';
 
@@ -89,7 +90,7 @@ async function cleanHosts(
   return remaining.length === 0;
 }
 
-const canonical = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+const canonical = (path: string): string => realPath(path) ?? path;
 
 /** Hooks and config files may use relative paths, so this works in the run's working directory. */
 async function heal(record: JournalRecord, journal: FaultJournal): Promise<string[]> {

@@ -9,12 +9,13 @@ import { mockRoles, type Role, serviceRoles } from '../../system-under-test/cont
 import { healthWithRoles } from '../../system-under-test/define/roles.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
+import { isWithin } from '../support/paths.ts';
 import { setting } from '../support/settings.ts';
 import type { Build } from './compose-builds.ts';
 import { type ComposeCall, findCompose, optionVariable } from './compose-command.ts';
 import { type ComposeNode, type ComposeRole, isReserved, lettersOf, rolesOf, stemOf } from './compose-roles.ts';
 import { configuredProject, containersOf, type ProjectContainer, type Service } from './compose-services.ts';
-import { type Connection, isWithin, type ShareList } from './compose-sharing.ts';
+import type { Connection, ShareList } from './compose-sharing.ts';
 
 export interface Definition {
   readonly call: ComposeCall;

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { UsageError } from '../support/errors.ts';
+import { isWithin } from '../support/paths.ts';
 import { boundDirectory, type Config, type ConfiguredService, containerIn, parseMount } from './compose-config.ts';
 
 /** `compose.share`, with absolute paths: what a copy uses as the files say, instead of getting its own. */
@@ -15,9 +16,6 @@ export interface Connection {
   /** The service uses the ports of this machine, where a running project has published its own. */
   readonly reachesHost?: true;
 }
-
-export const isWithin = (path: string, directory: string): boolean =>
-  path === directory || path.startsWith(`${directory.replace(/\/$/, '')}/`);
 
 export const sharesPath = (share: ShareList, path: string): boolean =>
   share.some((one) => typeof one === 'string' && isAbsolute(one) && isWithin(path, one));

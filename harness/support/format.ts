@@ -24,7 +24,7 @@ export const counted = (value: number, noun: string): string => `${count(value)}
 /** The arguments as one line that a POSIX shell reads back as the same arguments. */
 export const shellCommand = (command: readonly string[]): string => command.map(shellWord).join(' ');
 
-const shellWord = (word: string): string =>
+export const shellWord = (word: string): string =>
   /^[A-Za-z0-9_./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
 /**

@@ -1,8 +1,8 @@
 /** Starts a command in a run's private view of the files. */
-import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from '../../system-under-test/contract/nodes.ts';
 import type { UserIds } from './os-user.ts';
+import { realPath } from './paths.ts';
 
 /** Plain data, because client processes get it too. Without any field, commands see the machine's own files. */
 export interface ViewEntry {
@@ -60,5 +60,4 @@ const relocateAll = (entry: ViewEntry, texts: readonly [string, string | undefin
   Object.fromEntries(texts.map(([name, text = '']) => [name, relocate(entry, text)]));
 
 /** An absolute link below /proc/PID/root would lead back to the machine's own files. */
-const realDirectory = (directory: string): string =>
-  existsSync(directory) ? realpathSync(directory) : resolve(directory);
+const realDirectory = (directory: string): string => realPath(directory) ?? resolve(directory);

@@ -3,12 +3,13 @@
 import { relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
 import type { Notify } from '../../cluster/descriptor.ts';
-import { attempt, digestOfFile, isWithin, statsOf } from '../../config/programs/files.ts';
+import { digestOfFile } from '../../config/programs/files.ts';
 import { differingPrograms, type Fingerprint, fingerprintOf, type Program } from '../../config/programs/fingerprint.ts';
 import { isCode } from '../../config/programs/sources.ts';
 import { withKnownSecrets, withoutSecretOptions } from '../../config/secret-options.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { monotonicMs } from '../../support/host.ts';
+import { attempt, isWithin, statsOf } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { builtInCode, type Project } from './code-version.ts';
 import { isReference, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
@@ -106,7 +107,7 @@ export class CodeWatch {
     const edited = Object.keys(files).filter((name) => digestOfFile(pathOf(name)) !== files[name]);
     const added = [...this.#files.keys()].filter(isCode).map((path) => this.#nameOf(path));
     for (const name of [...edited, ...added.filter((one) => !Object.hasOwn(files, one))])
-      if (!written.some((output) => isWithin(output, pathOf(name)))) names.push(name);
+      if (!written.some((output) => isWithin(pathOf(name), output))) names.push(name);
     if (names.length === 0) for (const path of written) this.#addOutput(path);
     return [...new Set(names)];
   }
@@ -206,7 +207,7 @@ export class CodeWatch {
   }
 
   #isOutput(path: string): boolean {
-    return [...this.#outputs].some((output) => isWithin(output, path));
+    return [...this.#outputs].some((output) => isWithin(path, output));
   }
 
   #isSettings(path: string): boolean {

@@ -1,8 +1,8 @@
 /** A job never has the value of a secret option. Its worker has that in the system's definition, or from `--option`. */
-import { attempt } from '../../config/programs/files.ts';
 import { hiddenValue, valuesOf, withoutSecrets } from '../../config/secret-options.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { UsageError } from '../../support/errors.ts';
+import { attempt } from '../../support/paths.ts';
 import type { WorkUnit } from './unit.ts';
 
 type Options = Readonly<Record<string, string>>;

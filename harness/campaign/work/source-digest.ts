@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
-import { attempt, statsOf } from '../../config/programs/files.ts';
 import { filesUnder, nearestWith } from '../../config/programs/sources.ts';
 import { UsageError } from '../../support/errors.ts';
+import { attempt, statsOf } from '../../support/paths.ts';
 
 export const codeVersionVariable = 'FAULTLINE_CODE_VERSION';
 

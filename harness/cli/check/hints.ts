@@ -3,6 +3,7 @@ import { isKeyedTransaction } from '../../../checkers/history/formats/transactio
 import { ABSENT, type History } from '../../../checkers/history/history.ts';
 import { aliases } from '../../../checkers/history/plain-names.ts';
 import { isList } from '../../../checkers/history/tables/values.ts';
+import { shellWord } from '../../support/format.ts';
 import type { ReadSettings } from './read.ts';
 
 /** A file with more unknown names was probably made for another model. */
@@ -24,8 +25,8 @@ export function hintsFor(history: History, { operations, keyed, rename = {} }: R
     const renamed = inFile === name ? '' : `, read from "${inFile}"`;
     return (
       `the model has no operation "${name}"${renamed} (it has ${operations.join(', ')}); ` +
-      `if it means ${target}, add --rename ${quoted(`${inFile}=${target}`)}; ` +
-      `if it has no effect on the data, add --ignore ${quoted(inFile)}`
+      `if it means ${target}, add --rename ${shellWord(`${inFile}=${target}`)}; ` +
+      `if it has no effect on the data, add --ignore ${shellWord(inFile)}`
     );
   });
   const more = unknown.length - hints.length;
@@ -75,6 +76,3 @@ function closest(name: string, known: readonly string[], used: readonly string[]
   };
   return known.toSorted((a, b) => rank(a) - rank(b) || distance(lower, a) - distance(lower, b))[0]!;
 }
-
-const quoted = (argument: string): string =>
-  /^[\w=./-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;

@@ -1,7 +1,7 @@
 import { relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { $RefParser } from '@apidevtools/json-schema-ref-parser';
-import { attempt } from '../../config/programs/files.ts';
+import { attempt } from '../../support/paths.ts';
 import { mapping, type Project } from './project.ts';
 
 /**

@@ -1,11 +1,11 @@
 import { dirname, join, relative } from 'node:path';
 import { defaultSystemFile } from '../../config/find.ts';
-import { isDirectory } from '../../config/programs/files.ts';
 import { guardObstacle } from '../../environments/local/guard/node-guard.ts';
 import { UsageError } from '../../support/errors.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { shellCommand } from '../../support/format.ts';
 import { isModulePath } from '../../support/module-file.ts';
+import { isDirectory } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { type Command, text, warnIgnored } from '../command.ts';
 import { clusterOptions, initCluster } from './cluster.ts';

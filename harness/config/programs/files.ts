@@ -1,22 +1,8 @@
 /** Digests of single files, which are read again only when they may have changed. */
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
-import { sep } from 'node:path';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { now } from '../../support/host.ts';
-
-export function attempt<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
-export const statsOf = (path: string): Stats | undefined => attempt(() => statSync(path, { throwIfNoEntry: false }));
-export const isFile = (path: string): boolean => statsOf(path)?.isFile() === true;
-export const isDirectory = (path: string): boolean => statsOf(path)?.isDirectory() === true;
-export const isWithin = (directory: string, path: string): boolean =>
-  path === directory || path.startsWith(directory + sep);
+import { attempt, isFile, statsOf } from '../../support/paths.ts';
 
 /** Timestamps are coarse, so a file that was written this recently can change again and keep its timestamp. */
 const timestampResolutionMs = 1000;

@@ -1,9 +1,9 @@
 /** Identifies the programs that commands run, wherever their project is. */
 import { createHash } from 'node:crypto';
-import { realpathSync } from 'node:fs';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
-import { attempt, digestOfFile, isFile, isWithin, stampOf } from './files.ts';
+import { isFile, isWithin, realPath } from '../../support/paths.ts';
+import { digestOfFile, stampOf } from './files.ts';
 import { importsOf } from './imports.ts';
 import { type Named, namedFiles } from './named-files.ts';
 import { filesUnder, isCode } from './sources.ts';
@@ -41,14 +41,14 @@ export function fingerprintOf(commands: readonly StartedProgram[]): Fingerprint 
     namedFiles(command)
       .filter(
         ({ path, kind }) =>
-          !(command.dataDirectory && isWithin(command.dataDirectory, path)) &&
+          !(command.dataDirectory && isWithin(path, command.dataDirectory)) &&
           !(kind === 'installed' && command.isInContainer),
       )
       .map((named) => ({ ...named, name: nameOf(named, resolve(command.directory ?? '')) })),
   );
   const pathsOf = (wanted: Named['kind']) => found.filter(({ kind }) => kind === wanted).map(({ path }) => path);
   const outputs = [...new Set(pathsOf('output'))];
-  const isOutput = (path: string): boolean => outputs.some((output) => isWithin(output, path));
+  const isOutput = (path: string): boolean => outputs.some((output) => isWithin(path, output));
   const settings = new Set(pathsOf('settings'));
   const stamps = new Map<string, string | undefined>();
   // Directories too, because a new file can change what a name refers to.
@@ -88,7 +88,7 @@ function filesOf(
   isOutput: (path: string) => boolean,
   note: (path: string) => void,
 ): { base: string; files: string[] } {
-  const real = (file: string): string => attempt(() => realpathSync(file)) ?? file;
+  const real = (file: string): string => realPath(file) ?? file;
   if (kind === 'installed') return { base: dirname(path), files: [path] };
   if (kind === 'program') {
     const base = dirname(real(path));

@@ -5,7 +5,8 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { firstLineOf } from '../../support/first-line.ts';
-import { attempt, isFile, perFile, statsOf } from './files.ts';
+import { attempt, isFile, statsOf } from '../../support/paths.ts';
+import { perFile } from './files.ts';
 import { nearestWith } from './sources.ts';
 
 const programName = /\.([cm]?[jt]sx?|py|pyz|rb|sh|bash|lua|php|pl|exs?|clj|java|jar|war|dll|so|node|wasm|exe)$/;

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
 import { firstLineOf } from '../../support/first-line.ts';
+import { attempt, isDirectory, isFile, isWithin } from '../../support/paths.ts';
 import { type PackageCommand, packageCommand, type Scripts, scriptsIn } from '../commands/package-scripts.ts';
 import { approximateCommands, approximateWord } from '../commands/shell.ts';
-import { attempt, isDirectory, isFile, isWithin } from './files.ts';
 import { isProgram, languageOf, moduleAt, pythonImports, pythonModulesAt } from './imports.ts';
 import { isCode, nearestWith } from './sources.ts';
 
@@ -149,7 +149,8 @@ class Search {
       }
     }
     if (!isFile(path)) return;
-    if (systemDirectory.test(path) && !isWithin(scope.directory, path)) {
+    const isInProject = scope.directory !== '/' && isWithin(path, scope.directory);
+    if (systemDirectory.test(path) && !isInProject) {
       if (isMain) this.#add(path, 'installed', scope);
       return;
     }
@@ -258,12 +259,12 @@ class Search {
         .map((word) => resolve(scope.directory, word)),
       ...Array.from(settings.matchAll(/"outDir"\s*:\s*"([^"]+)"/g), ([, name]) => resolve(project, name!)),
     ];
-    for (const path of outputs) if (!isWithin(path, project)) this.#add(path, 'output', scope);
+    for (const path of outputs) if (!isWithin(project, path)) this.#add(path, 'output', scope);
     // The sources may be outside the project of the working directory, as in `go run ../server`.
     for (const word of words.filter((one) => one.startsWith('..') || isAbsolute(one))) {
       const path = resolve(scope.directory, word);
       const directory = isDirectory(path) ? path : dirname(path);
-      const other = isWithin(project, path) || outputs.includes(path) ? undefined : nearestWith(buildFiles, directory);
+      const other = isWithin(path, project) || outputs.includes(path) ? undefined : nearestWith(buildFiles, directory);
       if (other !== undefined) this.#add(other, 'sources', scope);
     }
   }

@@ -1,8 +1,8 @@
 /** Finds the source files of a project. */
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { attempt, isDirectory } from './files.ts';
+import { attempt, isDirectory, realPath } from '../../support/paths.ts';
 
 const codeName =
   /\.([cm]?[jt]sx?|py|go|rs|java|kt|scala|clj|c|cc|cpp|h|hpp|cs|rb|exs?|erl|hs|ml|zig|lua|php|swift|sh|sql|proto|gradle)$/;
@@ -31,7 +31,7 @@ export function filesUnder(
   let entries = 0;
 
   function visit(directory: string): void {
-    const real = attempt(() => realpathSync(directory));
+    const real = realPath(directory);
     if (real === undefined || visited.has(real)) return;
     visited.add(real);
     const found = attempt(() => readdirSync(directory, { withFileTypes: true })) ?? [];

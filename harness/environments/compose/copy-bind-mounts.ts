@@ -3,7 +3,7 @@
  * files may belong to any user, and be on the engine's host. The volume mirrors absolute paths, so mounts that overlap
  * still do.
  */
-import { realpathSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import type Docker from 'dockerode';
 import {
@@ -15,8 +15,9 @@ import {
   unescaped,
 } from '../../config/compose-config.ts';
 import { composeLabels } from '../../config/compose-services.ts';
-import { isWithin, type ShareList, sharesPath, sharesResource } from '../../config/compose-sharing.ts';
+import { type ShareList, sharesPath, sharesResource } from '../../config/compose-sharing.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { isWithin, realPath } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { configuredDockerHost, isRemoteHost } from '../engine/context.ts';
 import { ensureImage } from '../engine/image.ts';
@@ -78,13 +79,7 @@ export async function withCopiedBindMounts(config: Config, options: CopyOptions)
   };
 }
 
-function withoutLinks(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return join(withoutLinks(dirname(path)), basename(path));
-  }
-}
+const withoutLinks = (path: string): string => realPath(path) ?? join(withoutLinks(dirname(path)), basename(path));
 
 /** A path that this user may not search can still exist. */
 function isMissing(path: string): boolean {

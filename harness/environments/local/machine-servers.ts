@@ -1,11 +1,11 @@
 /** Finds the servers of this machine in the kernel's tables, without sending them anything. Linux only. */
-import { existsSync, realpathSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname } from 'node:path';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { socketsOf } from '../../network/socket-owners.ts';
 import { isLoopback, isWildcard, tcpListeners } from '../../network/socket-table.ts';
+import { realPath } from '../../support/paths.ts';
 import { allPids, textOf } from '../../support/process-scan.ts';
 import { databaseAtPort, databaseNamed, type KnownDatabase } from './known-databases.ts';
 
@@ -48,7 +48,7 @@ export function serverAt(to: Endpoint): LocalServer | undefined {
 /** The server of a Unix socket. Its name identifies a database whose process is hidden or not running. */
 export function serverAtPath(path: string): LocalServer {
   const listeners = textOf('/proc/net/unix').matchAll(/^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)$/gm);
-  const real = (one: string): string => (existsSync(one) ? realpathSync(one) : one);
+  const real = (one: string): string => realPath(one) ?? one;
   const inode = [...listeners].find(([, , bound]) => real(bound!) === real(path))?.[1];
   const pid = inode === undefined ? undefined : holderOf(inode);
   const names = [programOf(pid), basename(path, '.sock'), basename(dirname(path))];

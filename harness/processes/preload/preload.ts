@@ -1,8 +1,9 @@
 /** Loads a hook into every Node.js, Python and Ruby process of a command, through environment variables. */
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
 import { root } from '../../support/installation.ts';
+import { attempt, isFile } from '../../support/paths.ts';
 import { readTextFile } from '../../support/text-file.ts';
 
 /** Relative to faultline's root. They are not bundled, so `files` in package.json must list them. */
@@ -45,20 +46,10 @@ const joined = (parts: readonly (string | undefined)[], separator: string): stri
 const quoted = (path: string): string => (/[\s"]/.test(path) ? JSON.stringify(path) : path);
 
 function settingsIn(directory: string): string {
-  const names = unlessUnreadable(() => readdirSync(directory)) ?? [];
+  const names = attempt(() => readdirSync(directory)) ?? [];
+  // A secret manager may provide `.env` as a pipe, which only the application may read.
   return names
     .filter((name) => /^\.env\b|\.env$|^package\.json$/.test(name) && isFile(join(directory, name)))
-    .map((name) => unlessUnreadable(() => readTextFile(join(directory, name), 'settings')))
+    .map((name) => attempt(() => readTextFile(join(directory, name), 'settings')))
     .join('\n');
-}
-
-/** A secret manager may provide `.env` as a pipe, which only the application may read. */
-const isFile = (path: string): boolean => unlessUnreadable(() => statSync(path).isFile()) === true;
-
-function unlessUnreadable<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

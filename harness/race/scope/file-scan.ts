@@ -1,6 +1,7 @@
 /** Finds changed files by their times, which needs no earlier scan to compare with. */
-import { fstatSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { fstatSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { attempt } from '../../support/paths.ts';
 
 export interface Scan {
   /** Files, and directories with a trailing slash. Shallow ones first. */
@@ -22,19 +23,6 @@ const log = /^(logs?|log\.txt|nohup\.out)$|\.log([.-][\d.-]+)?$/;
 /** Databases also write to their shared memory for a reader. */
 export const isToolFile = (path: string): boolean =>
   /^\/dev\/shm\/|-shm$/.test(path) || path.split('/').some((name) => log.test(name) || toolDirectory.test(name));
-
-/** A file may vanish at any time. */
-function attempt<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
-export const realPath = (path: string): string | undefined => attempt(() => realpathSync(path));
-
-export const isWithin = (path: string, directory: string): boolean => join(path, '/').startsWith(join(directory, '/'));
 
 /** `root` is a directory or a file. */
 export function changedFiles(root: string, { excluded, isChanged, maxEntries = 20_000 }: ScanOptions): Scan {

@@ -3,7 +3,8 @@ import { dirname, join } from 'node:path';
 import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { ChangedFile } from '../../cluster/environment.ts';
-import { changedFiles, isToolFile, isWithin, realPath } from './file-scan.ts';
+import { isWithin, realPath } from '../../support/paths.ts';
+import { changedFiles, isToolFile } from './file-scan.ts';
 
 export type Launch = NodeLaunch & { readonly command: Command };
 

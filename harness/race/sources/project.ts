@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { isWithin, realPath } from '../../support/paths.ts';
 import type { CallOrigin, Frame } from '../attribution/calls.ts';
-import { isWithin, realPath } from '../scope/file-scan.ts';
 import type { Location } from './locations.ts';
 
 /** Each continues "no source line for a statement". */

@@ -40,11 +40,7 @@ const typeOf = (argument: string, operation: OperationName): Json =>
 export function openApi(): Json {
   // A feed needs a stream, which this contract does not define.
   const names = (Object.keys(operationForms) as OperationName[]).filter(canBeServed);
-  const paths = new Map<string, readonly OperationName[]>();
-  for (const name of names) {
-    const path = `/v1/${routeNames[name] ?? name}`;
-    paths.set(path, [...(paths.get(path) ?? []), name]);
-  }
+  const paths = Map.groupBy(names, (name) => `/v1/${routeNames[name] ?? name}`);
   return {
     openapi: '3.1.0',
     info: {

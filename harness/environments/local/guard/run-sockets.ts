@@ -1,11 +1,12 @@
 /** Distinguishes the sockets of a run on the machine's network from those of other programs. Linux only. */
 
-import { readlinkSync, realpathSync, statSync } from 'node:fs';
+import { readlinkSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
 import { socketsOf } from '../../../network/socket-owners.ts';
 import { isWildcard, readSocketTable, tcpListeners } from '../../../network/socket-table.ts';
+import { realPath, statsOf } from '../../../support/paths.ts';
 import { textOf } from '../../../support/process-scan.ts';
 import { ifExists } from '../../../tracer/disk/inodes.ts';
 import { readSocketPath } from '../../../tracer/network/socket-address.ts';
@@ -48,7 +49,7 @@ export class RunSockets {
   /** `name` is a real path, or an abstract name. The server of a path may be in another network namespace. */
   isForeignUnix(name: string): boolean {
     const isAbstract = name.startsWith('@');
-    if (!isAbstract && !isSocket(name)) return false;
+    if (!isAbstract && !statsOf(name)?.isSocket()) return false;
     const rows = textOf('/proc/net/unix').matchAll(/^(?:\S+ +){6}(\d+) (.+)$/gm);
     const found = [...rows].filter(([, , bound = '']) => bound === name || realPathOf(bound) === name);
     const inodes = found.map(([, inode = '']) => inode);
@@ -65,22 +66,8 @@ export class RunSockets {
 
 const isOfHarness = (inodes: readonly string[]): boolean => socketsOf(process.pid).some((one) => inodes.includes(one));
 
-function isSocket(path: string): boolean {
-  try {
-    return statSync(path).isSocket();
-  } catch {
-    return false;
-  }
-}
-
 /** The path itself if the machine lacks it, as it does a socket in the run's view. */
-export function realPathOf(path: string): string {
-  try {
-    return path.startsWith('/') ? realpathSync(path) : path;
-  } catch {
-    return path;
-  }
-}
+export const realPathOf = (path: string): string => (path.startsWith('/') ? (realPath(path) ?? path) : path);
 
 /** The real path or the abstract name in the address of a Unix socket. Empty if it has neither. */
 export function socketNameOf(thread: number, pointer = 0, length = 0): string {

@@ -1,6 +1,7 @@
 import { lstatSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import type { ChangedFile } from '../../../cluster/environment.ts';
+import { attempt } from '../../../support/paths.ts';
 import { namesIn } from '../../../support/process-scan.ts';
 
 /** Lists all but the directories below `directory`, as if that were at `shownAs`. `skips` gets the paths as shown. */
@@ -15,10 +16,4 @@ export function listFiles(directory: string, shownAs: string, skips?: (path: str
 }
 
 /** Undefined if a node has just removed the file, or has locked its directory. */
-export function statsOf(path: string): Stats | undefined {
-  try {
-    return lstatSync(path);
-  } catch {
-    return undefined;
-  }
-}
+export const statsOf = (path: string): Stats | undefined => attempt(() => lstatSync(path));

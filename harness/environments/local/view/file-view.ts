@@ -1,5 +1,6 @@
 /** What the processes of a run see of the machine's files. Their changes end with the run. */
 import type { ChangedFile } from '../../../cluster/environment.ts';
+import { isWithin } from '../../../support/paths.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
 import type { FileView as TracedView } from '../../../tracer/file-view.ts';
 
@@ -19,9 +20,6 @@ export interface ViewOptions {
   /** What the system file allows the run to change, and the Unix sockets that it may use. */
   readonly shared: readonly string[];
 }
-
-export const isWithin = (path: string, directory: string): boolean =>
-  path === directory || path.startsWith(directory.endsWith('/') ? directory : `${directory}/`);
 
 /** For a system that has turned the guard off, and for the reference systems, which use only their directories. */
 export const machineFiles = (dataRoot: string): FileView => ({

@@ -18,9 +18,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { isWithin } from '../../../support/paths.ts';
 import { namesIn } from '../../../support/process-scan.ts';
 import { statsOf } from './changed-files.ts';
-import { isWithin } from './file-view.ts';
 import type { Mount, MountRequest } from './mount-table.ts';
 
 /** These hold no files of the user. */

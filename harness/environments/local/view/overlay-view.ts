@@ -1,13 +1,15 @@
 /** A copy-on-write view of all files, in a mount namespace. It needs Linux 5.11, but not root. */
-import { existsSync, mkdirSync, realpathSync, statfsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ChangedFile } from '../../../cluster/environment.ts';
 import { Namespace } from '../../../network/hosts/namespace.ts';
+import { shellWord } from '../../../support/format.ts';
 import { userCache } from '../../../support/installation.ts';
+import { isWithin, realPath } from '../../../support/paths.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
 import { listFiles } from './changed-files.ts';
-import { type FileView, isWithin, type ViewOptions } from './file-view.ts';
+import type { FileView, ViewOptions } from './file-view.ts';
 import { formatFstab, type MountRequest, readMounts } from './mount-table.ts';
 import { OverlayTree } from './overlay-tree.ts';
 
@@ -22,8 +24,7 @@ export interface OverlayOptions extends ViewOptions {
 }
 
 const isRoot = (): boolean => process.getuid?.() === 0;
-const realPaths = (paths: readonly string[]): string[] =>
-  paths.filter((path) => existsSync(path)).map((path) => realpathSync(path));
+const realPaths = (paths: readonly string[]): string[] => paths.flatMap((path) => realPath(path) ?? []);
 
 export class OverlayView implements FileView {
   readonly entry: ViewEntry;
@@ -82,7 +83,7 @@ async function mountTree(namespace: Namespace, { dataRoot, folder, shared }: Vie
   const base = join(dataRoot, '.view');
   mkdirSync(base);
   const isInMemory = statfsSync(base).type === overlayType;
-  await namespace.run(isInMemory ? `mount -t tmpfs tmpfs ${quoted(base)}` : ':');
+  await namespace.run(isInMemory ? `mount -t tmpfs tmpfs ${shellWord(base)}` : ':');
   const prefix = `/proc/${namespace.pid}/root`;
   const writable = realPaths([folder, homedir(), tmpdir(), '/tmp', '/var/tmp', userCache()]);
   const mounts = readMounts(namespace.pid).filter(({ path }) => path !== base);
@@ -90,7 +91,7 @@ async function mountTree(namespace: Namespace, { dataRoot, folder, shared }: Vie
   const mountAll = (requests: readonly MountRequest[]): Promise<void> => {
     // One process mounts all of them, and leaves the machine's mtab alone.
     writeFileSync(join(prefix, base, 'fstab'), formatFstab(requests));
-    return namespace.run(`cd ${quoted(base)}\nmount -n -c -a -T fstab`);
+    return namespace.run(`cd ${shellWord(base)}\nmount -n -c -a -T fstab`);
   };
   await mountAll(tree.requests).catch((error: unknown) =>
     mountAll(readOnlyInstead(tree, namespace.pid, [folder, dataRoot], error)),
@@ -102,7 +103,7 @@ async function mountTree(namespace: Namespace, { dataRoot, folder, shared }: Vie
     ...(isInMemory ? [tree.bind(base, 'bind')] : []),
   ]);
   // The old root lies on top of the new one, until it is detached. See pivot_root(2).
-  await namespace.run(`cd ${quoted(tree.root)}\npivot_root . .\numount -n -c -l .`);
+  await namespace.run(`cd ${shellWord(tree.root)}\npivot_root . .\numount -n -c -l .`);
   return tree;
 }
 
@@ -113,5 +114,3 @@ function readOnlyInstead(tree: OverlayTree, pid: number, needed: readonly string
   if (missing.some(({ path }) => needed.some((one) => isWithin(one, path)))) throw error;
   return missing.filter(({ path }) => existsSync(path)).map(({ path }) => tree.bind(path, 'bind,ro'));
 }
-
-const quoted = (path: string): string => `'${path.replaceAll("'", "'\\''")}'`;

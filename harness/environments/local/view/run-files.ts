@@ -5,8 +5,9 @@ import { resolve } from 'node:path';
 import type { ChangedFile, ClusterPlan } from '../../../cluster/environment.ts';
 import { needsGuard } from '../../../config/guarded-systems.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
+import { isWithin, realPath } from '../../../support/paths.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
-import { type FileView, isWithin, machineFiles, type ViewOptions } from './file-view.ts';
+import { type FileView, machineFiles, type ViewOptions } from './file-view.ts';
 import { OverlayView } from './overlay-view.ts';
 import { ProjectCopy } from './project-copy.ts';
 
@@ -34,13 +35,13 @@ export class RunFiles implements FileView {
   async open(parent: readonly string[] = []): Promise<void> {
     const { system, storeDirectory } = this.#plan;
     if (!needsGuard(system)) return;
-    const folder = realPath(system.processes?.folder ?? '.');
+    const folder = resolved(system.processes?.folder ?? '.');
     const sockets = (system.allowedServers ?? []).filter((server) => server.startsWith('/') && existsSync(server));
-    this.#shared = [...(system.allowedWrites ?? []).map((path) => created(folder, path)), ...sockets.map(realPath)];
+    this.#shared = [...(system.allowedWrites ?? []).map((path) => created(folder, path)), ...sockets.map(resolved)];
     const options = { dataRoot: this.#dataRoot, folder, shared: this.#shared };
     const overlay = await openOverlay(options, parent);
     this.#view =
-      typeof overlay === 'string' ? new ProjectCopy({ ...options, store: realPath(storeDirectory) }) : overlay;
+      typeof overlay === 'string' ? new ProjectCopy({ ...options, store: resolved(storeDirectory) }) : overlay;
   }
 
   /** Present without namespaces. Only the tracer then keeps the nodes from the other files. */
@@ -101,7 +102,7 @@ export async function openOverlay(options: ViewOptions, parent: readonly string[
   return OverlayView.open({ ...options, parent }).catch(({ message }: Error) => message);
 }
 
-const realPath = (path: string): string => (existsSync(path) ? realpathSync(path) : resolve(path));
+const resolved = (path: string): string => realPath(path) ?? resolve(path);
 
 /** A path of `allowWrites` that is missing becomes a directory. */
 function created(folder: string, given: string): string {

@@ -1,10 +1,11 @@
 /** Reads an HTTP Archive, as browsers and Playwright export it. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { parseRecord } from '../../../store/run-record.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { counted } from '../../../support/format.ts';
+import { isWithin } from '../../../support/paths.ts';
 import { readTextFile } from '../../../support/text-file.ts';
 import { isSafeMethod, maxRecordedBodyBytes, type RawMessage, Recording } from './recording.ts';
 
@@ -116,7 +117,7 @@ const omit = (headers: RawMessage['headers'], omitted: string): RawMessage['head
 function attachedBody(directory: string, name: string): Buffer {
   const path = realpathSync(resolve(directory, name.replaceAll('\\', '/')));
   const stats = statSync(path);
-  if (!path.startsWith(join(realpathSync(directory), sep)) || !stats.isFile())
+  if (!isWithin(path, realpathSync(directory)) || !stats.isFile())
     throw new Error("expected a file inside the HAR file's directory");
   // Beyond the limit, the recording uses only the length.
   return stats.size > maxRecordedBodyBytes ? Buffer.alloc(maxRecordedBodyBytes + 1) : readFileSync(path);

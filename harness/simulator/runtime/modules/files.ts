@@ -1,5 +1,6 @@
 /** The files that modules are loaded from: the host's, which are read once per thread, or those of a simulated disk. */
 import hostFs from 'node:fs';
+import { isWithin } from '../../../support/paths.ts';
 import { ThreadCache } from './thread-cache.ts';
 
 export interface Files {
@@ -46,6 +47,3 @@ export class Disk {
     return this.isChanged(path) ? this.simulated : hostFiles;
   }
 }
-
-const isWithin = (path: string, directory: string): boolean =>
-  (path[directory.length] === '/' || path[directory.length] === '\\') && path.startsWith(directory);

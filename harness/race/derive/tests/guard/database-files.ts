@@ -3,6 +3,7 @@ import { closeSync, constants, existsSync, openSync, readSync, realpathSync, sta
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { defined } from '../../../../support/defined.ts';
+import { isWithin } from '../../../../support/paths.ts';
 import { type StorageRule, storageRules } from '../../../../tracer/disk/calls.ts';
 import { openFlagsOf, pathOf } from '../../../../tracer/disk/changes.ts';
 import type { TraceEvent } from '../../../../tracer/protocol.ts';
@@ -29,8 +30,6 @@ export const fileRules: readonly StorageRule[] = storageRules
     action: 'pass',
     ...(rule.when && { when: [{ argument: rule.detail!, mask: writes }] }),
   }));
-
-const isWithin = (path: string, directory: string): boolean => path.startsWith(join(directory, '/'));
 
 export class DatabaseFiles {
   readonly #folder: string;
