@@ -3,7 +3,10 @@
  * drawn.
  */
 
-/** Mulberry32 (Tommy Ettinger): 32 bits of state, enough for choosing targets. Not cryptographically secure. */
+/**
+ * Mulberry32 (Tommy Ettinger): 32 bits of state, enough for choosing targets. Not cryptographically secure. A stored
+ * schedule has only the seed of a damage to files, so another generator would damage other bytes in its replay.
+ */
 export function stream(seed: number, name: string): RandomSource {
   let state = hash(`${seed}/${name}`);
   return () => {

@@ -1,13 +1,16 @@
 import type { Random } from '../../contract/world.ts';
 
+/** A generator that is seeded by hashing a string. */
+export const seededRandom = (seed: string): Random => ({
+  next: sfc32([hashOf(`${seed}/a`), hashOf(`${seed}/b`), hashOf(`${seed}/c`)], 12),
+});
+
 /**
- * A seeded generator: sfc32 (Chris Doty-Humphrey, PractRand), seeded by hashing a string. Suitable for timeouts and
- * schedules, not for secrets. Equal seeds give equal sequences on every host.
+ * sfc32 (Chris Doty-Humphrey, PractRand), without its first `warmUp` numbers. Uniform in [0, 1), and not for secrets.
+ * Stored simulations replay only if every seed keeps its sequence, on every host.
  */
-export function seededRandom(seed: string): Random {
-  let a = hashOf(`${seed}/a`);
-  let b = hashOf(`${seed}/b`);
-  let c = hashOf(`${seed}/c`);
+export function sfc32(state: readonly [number, number, number], warmUp: number): () => number {
+  let [a, b, c] = state;
   let counter = 1;
   const next = (): number => {
     const sum = (((a + b) | 0) + counter) | 0;
@@ -17,8 +20,8 @@ export function seededRandom(seed: string): Random {
     c = (((c << 21) | (c >>> 11)) + sum) | 0;
     return (sum >>> 0) / 2 ** 32;
   };
-  for (let warmUp = 0; warmUp < 12; warmUp++) next();
-  return { next };
+  for (let skipped = 0; skipped < warmUp; skipped++) next();
+  return next;
 }
 
 /** FNV-1a with a final avalanche (murmur3's), 32 bits. */
