@@ -1,5 +1,5 @@
 import type { FaultSpec } from './fault-list.ts';
-import { faultVariants } from './parse-nemesis.ts';
+import type { FaultKind } from './faults/kind.ts';
 import type { RandomSource } from './random.ts';
 import { between, pick } from './random.ts';
 
@@ -11,12 +11,13 @@ const singleVariantProbability = 0.35;
  * also varies by run. Omitting faults lets a run reach states that those faults would always prevent (Groce et al.,
  * Swarm testing, ISSTA 2012; TigerBeetle's simulator).
  */
-export function drawMixture(random: RandomSource, nodes: number, isPossible: (fault: string) => boolean): FaultSpec[] {
+export function drawMixture(random: RandomSource, nodes: number, kinds: readonly FaultKind[]): FaultSpec[] {
   const share = between(random, 0.15, 0.85);
-  return faultVariants(nodes)
-    .filter(([name]) => isPossible(name))
+  return kinds
     .filter(() => random() < share)
-    .map(([name, variants]) =>
-      variants.length > 0 && random() < singleVariantProbability ? { name, variant: pick(random, variants) } : { name },
-    );
+    .map(({ name, variants: all, survivableVariants }) => {
+      const variants = survivableVariants?.(nodes) ?? all;
+      const hasOneVariant = variants.length > 0 && random() < singleVariantProbability;
+      return hasOneVariant ? { name, variant: pick(random, variants) } : { name };
+    });
 }

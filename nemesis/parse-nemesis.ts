@@ -11,7 +11,7 @@ import type { Cluster } from './cluster.ts';
 import type { Fault } from './fault.ts';
 import { splitDuration, withDuration } from './fault-length.ts';
 import { compilePattern, splitFaults, splitTrigger, walkName } from './fault-list.ts';
-import { faultKindNamed, faultKinds } from './faults/catalogue.ts';
+import { faultKindNamed, faultKinds, mixedKinds } from './faults/catalogue.ts';
 import type { FaultFactory, FaultSettings } from './faults/kind.ts';
 import { withNeedOfLeader } from './faults/leader-variant.ts';
 import { shapeNames, shapes } from './faults/partition-shapes.ts';
@@ -83,12 +83,6 @@ summaries.push([walkName, walkSummary]);
 /** The name and summary of every fault. A summary lists the variants. Faults from the config come last. */
 export const faultSummaries: readonly Summary[] = summaries;
 
-/** The faults of `all` for every system, with the variants that a correct cluster of this size survives. */
-export const faultVariants = (nodes: number): readonly (readonly [name: string, variants: readonly string[]])[] =>
-  faultKinds
-    .filter(({ inAll }) => inAll === 'always')
-    .map(({ name, variants, survivableVariants }) => [name, survivableVariants?.(nodes) ?? variants]);
-
 /** The names that scenarios declare, which planted bugs refer to. A config may not reuse these. */
 export const scenarioNames: readonly string[] = scenarios.map(({ name }) => name);
 
@@ -137,7 +131,9 @@ export function parseNemesis(text: string, settings: FaultSettings = defaultFaul
     const problem = pattern === undefined ? undefined : problemOfTrigger(name, pattern);
     if (problem !== undefined) return { kind: 'unknown', why: problem };
     if (names.length === 1 && name === 'all') {
-      const all = every(settings).map((fault) => (length === undefined ? fault : withDuration(fault, length)));
+      const all = mixedKinds(settings)
+        .map(({ make }) => make(undefined, settings))
+        .map((fault) => (length === undefined ? fault : withDuration(fault, length)));
       if (all.every((fault) => fault !== undefined)) return { kind: 'all', faults: all };
       return { kind: 'unknown', why: invalidDuration(name, length) };
     }
@@ -240,14 +236,6 @@ export function choose(nemesis: Exclude<Nemesis, { kind: 'unknown' }>, cluster: 
 
 const invalidDuration = (name: string, length = ''): string =>
   `invalid duration "${length}" for ${name}: expected ${name}=10s, a range such as ${name}=5s..20s, or ${name}=10s+30s for a 30 s gap after each fault`;
-
-function every(settings: FaultSettings): Fault[] {
-  const applies = { always: true, 'plugged-in': settings.pluggedIn, topology: settings.hasTopology };
-  return faultKinds
-    .filter(({ inAll }) => inAll && applies[inAll])
-    .filter(({ byNameIfPluggedIn }) => !(byNameIfPluggedIn && settings.pluggedIn))
-    .map(({ make }) => make(undefined, settings));
-}
 
 const expectedNames = (): string =>
   `expected none, all, or a list of ${[...faultKinds, ...ownFaults].map(({ name }) => name).join(', ')}`;

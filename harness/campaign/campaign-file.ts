@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { faultKinds } from '../../nemesis/faults/catalogue.ts';
 import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import { fields } from '../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
@@ -19,7 +18,7 @@ import {
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
-import { type WorkloadSettings, workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
+import { type WorkloadSettings, workloadsFor } from '../workloads/catalogue.ts';
 import { allowsFault } from '../workloads/exclusions.ts';
 import { contextOf, type RunSetup } from './drawn-run.ts';
 import { jobOf, type RaceJob } from './races/jobs.ts';
@@ -69,7 +68,9 @@ const matrix = fields({
 
 export type Matrix = z.output<typeof matrix> & Pick<RunRequest, 'hasDrawnFaults'>;
 
-const campaignWorkloads = workloadNamesWith('inDefaultCampaign');
+/** A matrix has a run for each pair of these, so it takes only the most common ones. */
+const standardWorkloads = ['register', 'set', 'counter', 'lock', 'fenced-lock'];
+const standardFaults = ['partition', 'kill', 'pause', 'clock'];
 
 /** The fields of a matrix that the flags of `run` set. Those without a flag are absent. */
 export type RunSettings = Pick<
@@ -229,22 +230,21 @@ function loadOf(given: Matrix, system: string, workload: string): Pick<RunReques
 export const readCampaignFile = (path: string): readonly Matrix[] =>
   parseCampaign(readTextFile(path, 'campaign file'), path);
 
-/** The default campaign workloads that the system supports, or all of its workloads if it supports none of them. */
+/** The standard workloads that the system supports, or all of its workloads if it supports none of them. */
 export function defaultWorkloads(system: string, settings: WorkloadSettings = {}): readonly string[] {
   if (system.startsWith(maelstromPrefix))
     throw new UsageError(`${system}: expected a campaign file that names its workload, as in 'workloads: broadcast'`);
   const offered = workloadsFor(systemNamed(system), settings).map(({ name }) => name);
-  const usual = campaignWorkloads.filter((name) => offered.includes(name));
+  const usual = standardWorkloads.filter((name) => offered.includes(name));
   return usual.length > 0 ? usual : offered;
 }
 
 /** The usual faults, each for a run of its own. */
 export function defaultNemeses(setup: RunSetup): readonly string[] {
   const context = contextOf(setup);
-  const single = faultKinds.filter(({ inDefaultCampaign }) => inDefaultCampaign).map(({ name }) => name);
   // `all` would kill Maelstrom nodes, which usually keep their data in memory.
   const all = setup.system.maelstrom === undefined ? ['all'] : [];
-  return ['none', ...single, ...all].filter((fault) => allowsFault(fault, context));
+  return ['none', ...standardFaults, ...all].filter((fault) => allowsFault(fault, context));
 }
 
 /** Parses one matrix or a list of matrices. */

@@ -91,7 +91,6 @@ export const matrixWorkloads = ({ system, settings, isolation }: CampaignOverrid
 
 export function matrixRuns(overrides: CampaignOverrides, wantedNodes: number = defaults.nodes): DefaultRun[] {
   const setups = matrixWorkloads(overrides).map((workload) => setupOf(overrides, workload, wantedNodes));
-  // Seeds count up, so new runs go at the end.
   return [...setups.flatMap(usualRuns), ...clockRuns(setups), ...setups.flatMap(failoverRun).slice(0, 1)];
 }
 
@@ -105,8 +104,8 @@ function runWith(name: string, setup: RunSetup): DefaultRun[] {
 function usualRuns(setup: RunSetup): DefaultRun[] {
   const names = ['all', ...defaultNemeses(setup).filter((name) => name !== 'all')];
   const runs = names.flatMap((name) => runWith(name, setup));
-  // The swarms and scenarios of a reference system reach a stale leader in far less time.
-  if (!staleLeaderWorkloads.includes(setup.workload) || setup.system.simulation !== undefined) return runs;
+  const isOmitted = staleLeaderKind.whyNotMixed?.({ pluggedIn: setup.system.simulation === undefined }) !== undefined;
+  if (isOmitted || !staleLeaderWorkloads.includes(setup.workload)) return runs;
   return [...runs, ...runWith(staleLeaderKind.name, withOptionalLinks(setup))];
 }
 

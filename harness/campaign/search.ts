@@ -5,7 +5,7 @@
 
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { type FaultSpec, walkBaseFaults, walkName } from '../../nemesis/fault-list.ts';
-import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
+import { faultKindNamed, mixedKinds } from '../../nemesis/faults/catalogue.ts';
 import { resizeName } from '../../nemesis/faults/resize.ts';
 import { isOwnFault } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
@@ -22,9 +22,10 @@ import { hasElectingRole } from '../run/availability/needs.ts';
 import { defaults } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
 import { durationMs } from '../support/units.ts';
-import { workloadNamed, workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
+import { requiredOperations, workloadNamed, workloadNamesWith, workloadsFor } from '../workloads/catalogue.ts';
 import { allowedOptions, allowsFault, exclusionOf } from '../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../workloads/fault-obstacles.ts';
+import type { Workload } from '../workloads/workload.ts';
 import type { CampaignOverrides, Matrix } from './campaign-file.ts';
 import { type DefaultRun, matrixOf, matrixRuns, matrixWorkloads, setupOf } from './default-matrix.ts';
 import { contextOf, type RunSetup } from './drawn-run.ts';
@@ -256,37 +257,33 @@ const aborts: Readonly<Record<string, string>> = {
   bank: 'counter-txn-abort',
 };
 
-/** The usual workloads, and one of each other family. */
+/** These add little to a workload of the search that has the same operations, and each would cost two more runs. */
+const variations = ['wr', 'write-skew', 'long-fork', 'sessions', 'pn-counter', 'archive', 'deletes'];
+
+/** The workloads of the matrix, one with transactions, and every other that is not a variation. */
 export function searchedWorkloads(overrides: CampaignOverrides): string[] {
   const { system: name = defaults.system, settings, isolation } = overrides;
   if (settings?.workloads !== undefined) return settings.workloads;
-  const context = { system: systemNamed(name), options: settings?.options, isolation };
-  const offered = workloadsFor(context.system, context).map((workload) => workload.name);
-  const withTransactions = Object.keys(aborts).filter((workload) => offered.includes(workload));
+  const system = systemNamed(name);
+  const offered = workloadsFor(system, { options: settings?.options, isolation });
+  const withTransactions = Object.keys(aborts).filter((name) => offered.some((workload) => workload.name === name));
   const transactions =
-    withTransactions.find((workload) => hasBuiltIn(context.system, String(aborts[workload]))) ?? withTransactions[0];
-  const others = ['unfenced-lock', 'queue', 'log', 'idempotency'].filter((workload) => offered.includes(workload));
-  const hasFeed =
-    ['feed-put', 'feed-watch'].every((operation) => Object.hasOwn(context.system.operations, operation)) &&
-    exclusionOf({ kind: 'workload', workload: workloadNamed('watch') }, context) === undefined;
-  const hasListings =
-    ['write', 'scan-prefix'].every((operation) => hasBuiltIn(context.system, operation)) &&
-    !workloadNamed('listing').isOwn &&
-    exclusionOf({ kind: 'workload', workload: workloadNamed('listing') }, context) === undefined;
-  // A user's own operation `lookup` may mean anything.
-  const placement = context.system.simulation !== undefined && offered.includes('placement') ? ['placement'] : [];
+    withTransactions.find((workload) => hasBuiltIn(system, String(aborts[workload]))) ?? withTransactions[0];
+  // A user's own operation, such as `lookup`, may mean anything. Only those of brokers have unmistakable names.
+  const isKnown = (workload: Workload): boolean =>
+    ['queue', 'log'].includes(workload.name) || requiredOperations(workload).every((f) => hasBuiltIn(system, f));
+  const others = offered
+    .filter(isKnown)
+    .map((workload) => workload.name)
+    .filter((name) => ![...variations, ...withTransactions, manyKeys].includes(name) && !workloadNamed(name).isOwn);
   // A config may replace either with a workload of its own.
   const hasManyKeys =
     !['register', manyKeys].some((workload) => workloadNamed(workload).isOwn) &&
-    exclusionOf({ kind: 'workload', workload: workloadNamed(manyKeys) }, context) === undefined;
+    offered.includes(workloadNamed(manyKeys));
   const usual = matrixWorkloads(overrides).flatMap((workload) =>
     workload === 'register' && hasManyKeys ? [workload, manyKeys] : workload,
   );
-  return [
-    ...new Set(
-      [...usual, transactions ?? [], hasFeed ? 'watch' : [], others, placement, hasListings ? 'listing' : []].flat(),
-    ),
-  ];
+  return [...new Set([...usual, transactions ?? [], others].flat())];
 }
 
 type Deal = (deck: string, cards: readonly string[]) => string;
@@ -311,8 +308,6 @@ function drawOptions({ options }: System, deal: Deal, workload: string): Record<
 }
 
 const scenarioFaults = [...walkBaseFaults, 'power', 'link', 'slow-disk', 'membership', 'admin', 'data-loss'];
-/** These follow their own rhythm beside the walk. */
-const sideFaults = ['disk', 'connection-reset', 'stuck-disk'];
 /** The decks of the other faults that a walk drives. */
 const drivenFaults: Readonly<Record<string, readonly ('yes' | 'no')[]>> = {
   power: ['yes', 'yes', 'no'],
@@ -325,14 +320,20 @@ const drivenFaults: Readonly<Record<string, readonly ('yes' | 'no')[]>> = {
   membership: ['yes', 'no', 'no'],
 };
 
+/** `drawFaults` has its own rules for the first two. Most runs lack the containers or the second version for the others. */
+const notSideFaults = ['client-pause', 'data-loss', 'slow-cpu', 'upgrade'];
+/** Every other fault that needs no run of its own. These follow their own rhythm beside the walk. */
+const sideFaults = mixedKinds({})
+  .map(({ name }) => name)
+  .filter((name) => ![...walkBaseFaults, ...Object.keys(drivenFaults), ...notSideFaults].includes(name));
+
 /** The faults that a search of any length could combine with each workload. */
 export const walkFaults = [...walkBaseFaults, ...Object.keys(drivenFaults), ...sideFaults, 'client-pause'];
 
 function drawFaults(deal: Deal, setup: RunSetup, coversWorkload: boolean): string[] {
   const context = contextOf(setup);
   const isNeeded = (fault: string): boolean =>
-    coversWorkload &&
-    (faultKindNamed(fault)?.inDefaultCampaign === true || ['power', 'admin', 'lost-reply'].includes(fault));
+    coversWorkload && ['clock', 'power', 'admin', 'lost-reply'].includes(fault);
   const driven = Object.entries(drivenFaults).flatMap(([fault, cards]) =>
     deal(fault, cards) === 'yes' || isNeeded(fault) ? fault : [],
   );

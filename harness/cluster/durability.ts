@@ -10,7 +10,7 @@
  * - Unsynced data reaches the disk independently of them, in whole sectors. Appended data survives as a prefix.
  * - Linux writes everything back after about 30 s (`vm.dirty_expire_centisecs`).
  *
- * Seeds depend on this model. Traced disks also see ranges and mappings: see `tracer/disk/unsynced-changes.ts`.
+ * Replays of stored runs depend on this model. Traced disks also see ranges and mappings: see `tracer/disk/unsynced-changes.ts`.
  */
 import { integer, pick, type Random } from '../support/random.ts';
 

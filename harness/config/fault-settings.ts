@@ -3,14 +3,14 @@ import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkName } from '../../nemesis/fault-list.ts';
 import { faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
-import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
+import type { FaultSettings } from '../../nemesis/faults/kind.ts';
 import { messageDefects } from '../../nemesis/faults/link-target.ts';
 import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/parse-nemesis.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 
-/** The names that `--nemesis` can target in this system, and what `all` includes for it. */
+/** The names that `--nemesis` can target in this system. */
 export function faultSettingsFor(
   { health, simulation, topology, processes }: System,
   nodes: readonly string[],
@@ -24,16 +24,14 @@ export function faultSettingsFor(
     sizes: clusterSizes(processes),
     groups: Object.fromEntries([...roles, ...single]),
     pluggedIn: simulation === undefined,
-    hasTopology: topology !== undefined,
   };
 }
 
-function mayUse(capability: CapabilityName, nemesis: string, hasTopology: boolean): boolean {
+function mayUse(capability: CapabilityName, nemesis: string): boolean {
   const names = splitFaults(nemesis).map(faultNameIn);
   if (names.some((name) => scenarioNeeds(name, capability))) return true;
-  const isInAll = ({ inAll }: FaultKind): boolean => inAll !== undefined && (inAll !== 'topology' || hasTopology);
   return faultKinds
-    .filter((kind) => names.includes(kind.name) || (names.includes('all') && isInAll(kind)))
+    .filter(({ name }) => names.includes(name) || names.includes('all'))
     .some(({ actions }) => actions.some((action) => definitionOf(action).capability === capability));
 }
 
@@ -48,7 +46,7 @@ export function capabilitiesUsedBy(nemesis: string): CapabilityName[] | undefine
 }
 
 /** Whether the run may slow down the links between its nodes. */
-export const shapesLinks = (nemesis: string): boolean => mayUse('linkQualities', nemesis, true);
+export const shapesLinks = (nemesis: string): boolean => mayUse('linkQualities', nemesis);
 
 /** Whether the run names a defect of links that only datagrams can have, in a system that may use them. */
 export const needsDatagrams = (nemesis: string, system: System): boolean =>
@@ -56,8 +54,7 @@ export const needsDatagrams = (nemesis: string, system: System): boolean =>
   splitFaults(nemesis).some((fault) => messageDefects.some((defect) => fault.trim().startsWith(`link:${defect}`)));
 
 /** Whether the run may inject faults into the connections of its clients. */
-export const disruptsClients = (nemesis: string, { topology }: System): boolean =>
-  mayUse('connections', nemesis, topology !== undefined);
+export const disruptsClients = (nemesis: string): boolean => mayUse('connections', nemesis);
 
 /** Whether the nodes run a user's program, whose file format the harness does not know. */
 export const hasOpaqueFiles = ({ processes }: System): boolean => processes?.fixedPorts !== undefined;

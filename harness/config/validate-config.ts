@@ -1,5 +1,5 @@
 import { actionKinds } from '../../nemesis/actions/action.ts';
-import { faultVariants, scenarioNames } from '../../nemesis/parse-nemesis.ts';
+import { scenarioNames } from '../../nemesis/parse-nemesis.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import type { Config } from './config.ts';
@@ -42,10 +42,14 @@ export function requireOwnName(name: string, taken: readonly string[], where = '
   if (taken.includes(name)) throw new UsageError(`${where}'${name}' is a built-in system: choose another name`);
 }
 
-/** Action names are reserved too, because nemesis entries in a history use both kinds of name. */
+/**
+ * A config's fault replaces any other built-in fault of its name. Action names are reserved too, because nemesis entries
+ * in a history use both kinds of name.
+ */
 const taken: readonly string[] = [
   ...['none', 'all', ...Object.keys(actionKinds)],
-  ...faultVariants(1).map(([name]) => name),
+  ...['partition', 'kill', 'pause', 'clock', 'link', 'slow-disk', 'power', 'slow-cpu'],
+  ...['membership', 'disk', 'data-loss', 'admin', 'client-pause'],
   ...scenarioNames,
 ];
 

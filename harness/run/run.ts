@@ -313,7 +313,7 @@ function clusterPlan(run: RunOptions): ClusterPlan {
   const { system, reference, nodes, options, bugs, seed, workload, concurrency } = plan;
   const clientProcesses = workload.clients === 'processes' ? concurrency : 0;
   const ports = basePort === undefined ? {} : { basePort };
-  const proxiesClients = !environmentNamed(plan.environment).hasOnlyOwnFaults && disruptsClients(plan.nemesis, system);
+  const proxiesClients = !environmentNamed(plan.environment).hasOnlyOwnFaults && disruptsClients(plan.nemesis);
   const proxiesNodes = proxiesClients || shapesLinks(plan.nemesis);
   const where = { runDirectory, storeDirectory, proxiesClients, proxiesNodes, compose: plan.compose, ...ports };
   const upgraded = plan.upgraded === undefined ? {} : { upgraded: plan.upgraded };

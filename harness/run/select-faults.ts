@@ -9,7 +9,7 @@ import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import { choose, defaultFaultSettings, parseNemesis, withParts } from '../../nemesis/parse-nemesis.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
-import { notInAll, type SkipReason } from '../cluster/tracing.ts';
+import { byName, type SkipReason } from '../cluster/tracing.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import type { SkippedFault } from '../store/run-record.ts';
@@ -65,14 +65,12 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
       `${given}: membership also deletes data, so with damaged files a majority could lose it; use separate runs`,
     );
   if (nemesis.kind === 'faults') return { faults: choice.faults, skipped: [] };
-  const skipped = faultKinds.flatMap(({ name, make, needs }) => {
+  const skipped = faultKinds.flatMap(({ name, make, whyNotMixed }) => {
     const included = nemesis.faults.find((fault) => fault.name === name);
     if (included !== undefined)
       return excludedFrom(plan, name) ?? impossible(included, plan, cluster, running) ?? tooLong(included, plan) ?? [];
-    // Clients get their proxies only in a run that names such a fault, so the cluster cannot show that it is possible.
-    const obstacle =
-      needs === 'connections' ? undefined : impossible(make(undefined, settings), plan, cluster, running);
-    return obstacle ?? { name, ...notInAll() };
+    const reason = defined(whyNotMixed?.(settings), 'all omits a fault only for a reason');
+    return impossible(make(undefined, settings), plan, cluster, running) ?? { name, reason, remedy: byName() };
   });
   return without({ faults: choice.faults, skipped: [] }, skipped);
 }

@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { stuckDisk } from '../../nemesis/faults/stuck-disk.ts';
 import { runFaults } from '../../nemesis/nemesis.ts';
 import { choose, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
@@ -31,7 +30,7 @@ export async function tryFaults(environment: Environment): Promise<readonly Doct
   let running: RunningCluster | undefined;
   try {
     running = await environment.start(
-      { system, nodes, options: {}, bugs: [], seed, clientProcesses: 1, traced, ...where },
+      { system, nodes, options: {}, bugs: [], seed, clientProcesses: 1, proxiesClients: true, traced, ...where },
       signal,
     );
     const { missing } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady();
@@ -50,7 +49,7 @@ export async function tryFaults(environment: Environment): Promise<readonly Doct
 async function injectAll(running: RunningCluster, { time }: Environment): Promise<readonly DoctorCheck[]> {
   const { cluster } = running;
   const all = parseNemesis('all') as Extract<ReturnType<typeof parseNemesis>, { kind: 'all' }>;
-  const choice = choose({ ...all, faults: [...all.faults, stuckDisk()] }, cluster);
+  const choice = choose(all, cluster);
   if (choice.kind === 'impossible') return [{ what: 'faults', state: choice.why, ok: false }];
   const { faults, leftOut } = choice;
   const over = new AbortController();

@@ -1,5 +1,5 @@
 import { chosenSize } from '../../system-under-test/contract/nodes.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
+import { offersOperation, type System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
@@ -30,7 +30,7 @@ import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
 import { checkAdmin, checkClock, checkMembership } from './members-and-clock.ts';
-import { isOwnOperation, offersOperation, tryWorkload } from './own-operations.ts';
+import { isOwnOperation, tryWorkload } from './own-operations.ts';
 import { checkRequestIds } from './request-ids.ts';
 import { NotTried, placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
 

@@ -2,11 +2,10 @@
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
 import { defaultFaultSettings } from '../../nemesis/parse-nemesis.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
+import { offersOperation, type System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { notInAll, type SkipReason } from '../cluster/tracing.ts';
 import { usualRemedy } from '../run/select-faults.ts';
-import { offersOperation } from './own-operations.ts';
 
 export interface Gap extends SkipReason {
   readonly kind: 'guarantee' | 'fault';

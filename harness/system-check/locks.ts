@@ -1,5 +1,5 @@
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
-import { offersOperation } from './own-operations.ts';
+import { offersOperation } from '../../system-under-test/contract/system.ts';
 import { sampleLeaseMs } from './sample-operations.ts';
 import { type Expected, type Experiment, type Step, SystemFileError, type Trial } from './trial.ts';
 

@@ -1,7 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
+import { isOwnVersion, type System } from '../../system-under-test/contract/system.ts';
 import { operationForms } from '../../system-under-test/define/operation-forms.ts';
 import { Client } from '../client/client.ts';
 import { explainTimeout } from '../client/request-timeout.ts';
@@ -22,16 +22,6 @@ const workers = 2;
 /** Whether a system defines the operation under `ownOperations`. */
 export const isOwnOperation = (system: System, name: string): boolean =>
   !Object.hasOwn(operationForms, name) || isOwnVersion(system, name);
-
-/** An own `read` or `write` is what the workloads of that name use, but these came later and may mean something else. */
-const isOwnVersion = ({ hasOwnDelete, ownOperationNames }: System, name: string): boolean =>
-  ['delete', 'compare-and-delete'].includes(name)
-    ? hasOwnDelete === true
-    : /^scan-|-abort$/.test(name) && ownOperationNames?.includes(name) === true;
-
-/** Whether the system has this operation, with the meaning that the experiments assume. */
-export const offersOperation = (system: System, name: string): boolean =>
-  Object.hasOwn(system.operations, name) && !isOwnVersion(system, name);
 
 /**
  * Performs the first operations of a workload's load, and its final operations. Only the workload's checkers know the right

@@ -2,8 +2,7 @@
 
 import type { Json } from '../../system-under-test/contract/json.ts';
 import { allowedLeaseMs } from '../../system-under-test/contract/leases.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
-import { offersOperation } from './own-operations.ts';
+import { offersOperation, type System } from '../../system-under-test/contract/system.ts';
 import type { Step } from './trial.ts';
 
 export interface Sample {

@@ -1,6 +1,6 @@
 import { defaultMaelstromSettings } from '../../system-under-test/contract/maelstrom.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
+import { offersOperation, type System } from '../../system-under-test/contract/system.ts';
 import { defined } from '../support/defined.ts';
 import { unknownName } from '../support/errors.ts';
 import { isModulePath } from '../support/module-file.ts';
@@ -58,7 +58,7 @@ export const supportedWorkloads = (system: System): readonly Workload[] =>
     (workload) =>
       workload.onRequest !== true &&
       (workload !== requestsWorkload || system.application !== undefined) &&
-      requiredOperations(workload).every((name) => Object.hasOwn(system.operations, name)),
+      requiredOperations(workload).every((name) => offersOperation(system, name)),
   );
 
 export type WorkloadSettings = Pick<RunContext, 'options' | 'isolation'>;

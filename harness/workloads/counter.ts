@@ -19,7 +19,7 @@ export const counter: Workload = {
   name: 'counter',
   summary: 'add to rotating counters, retrying after a lost response with the same request id, and read; linearizable',
   operations: ['add', 'read'],
-  traits: { inDefaultCampaign: true, showsEveryLoss: true, weakReadCheckers: finalReadCheckers },
+  traits: { showsEveryLoss: true, weakReadCheckers: finalReadCheckers },
   object: 'counter',
   clients: 'in-process',
   sessions: true,

@@ -14,7 +14,6 @@ export const deletes: Workload = {
   name: 'deletes',
   summary: 'write keys and delete some of them later; eventually, no node has a deleted key or lacks another',
   operations: ['read', 'write', 'delete'],
-  onRequest: true,
   options: {
     'settle-ms': {
       summary: 'how long the nodes get to converge before the final reads, in milliseconds',

@@ -119,10 +119,11 @@ function whyUnsupported(need: FaultKind['needs'], { system, cluster }: Subject):
     case 'membership':
     case 'administration':
     case 'clientProcesses':
+      return unless(hosting !== 'virtual' || isReference, 'it is not simulated');
     case 'stalls':
     case 'shutdown':
     case 'upgrades':
-      return unless(hosting !== 'virtual' || isReference, 'it is not simulated');
+      return unless(hosting !== 'virtual', 'it is not simulated');
     default:
       return undefined;
   }

@@ -62,7 +62,7 @@ export const fencedLock: Workload = {
   name: 'fenced-lock',
   summary: 'clients that may be paused update a resource with the fencing token of its lock; no update lost',
   operations: ['acquire', 'fenced-read', 'fenced-write', 'release'],
-  traits: { inDefaultCampaign: true, unsuitableReads: ['sequential', 'eventual'] },
+  traits: { unsuitableReads: ['sequential', 'eventual'] },
   clients: 'processes',
   concurrencyMax: 6,
   sessions: true,

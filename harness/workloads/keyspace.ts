@@ -21,7 +21,6 @@ export const keyspace: Workload = {
   operations: ['read', 'write'],
   occasional: ['delete'],
   traits: { weakReadCheckers: weakRegisterCheckers },
-  onRequest: true,
   options: { 'value-bytes': valueBytesOption },
   configured(options, { reads, hasOwnDelete }) {
     // As in `register`.

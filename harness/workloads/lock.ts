@@ -87,7 +87,7 @@ export const lock: Workload = {
   summary:
     'acquire, renew, release and abandon short and long leases; tokens in order, no two definite holders, linearizable',
   operations: ['acquire', 'renew', 'release'],
-  traits: { inDefaultCampaign: true, exposesStaleLeader: true },
+  traits: { exposesStaleLeader: true },
   optional: ['renew'],
   clients: 'in-process',
   sessions: true,

@@ -22,7 +22,7 @@ export const register: Workload = {
   summary:
     'read, write, compare-and-set and delete registers, with clients that race for each condition; linearizable per key',
   operations: ['read', 'write', 'cas'],
-  traits: { inDefaultCampaign: true, exposesStaleLeader: true, isBasic: true, weakReadCheckers: weakRegisterCheckers },
+  traits: { exposesStaleLeader: true, isBasic: true, weakReadCheckers: weakRegisterCheckers },
   optional: ['cas'],
   occasional: ['delete', 'compare-and-delete'],
   clients: 'in-process',

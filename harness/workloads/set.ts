@@ -22,7 +22,7 @@ export const set: Workload = {
   summary:
     'add unique elements to rotating sets and read them whole; no lost, stale, duplicate, phantom or reordered elements',
   operations: ['add', 'read'],
-  traits: { inDefaultCampaign: true, showsEveryLoss: true, isBasic: true, weakReadCheckers: weakSetCheckers },
+  traits: { showsEveryLoss: true, isBasic: true, weakReadCheckers: weakSetCheckers },
   object: 'set',
   clients: 'in-process',
   sessions: false,

@@ -17,7 +17,6 @@ export type WeakReads = Exclude<ReadGuarantee, 'linearizable'>;
 
 /** How the harness selects and adapts a built-in workload. */
 interface WorkloadTraits {
-  readonly inDefaultCampaign?: true;
   /** A leader may respond from local state without going through its log, so campaigns add `stale-leader` runs. */
   readonly exposesStaleLeader?: true;
   /** It is best at showing lost writes and stale reads, which scenarios cause, so a search prefers it. */
@@ -83,10 +82,7 @@ export interface Workload {
   recordedOperation?(operation: ClientOperation): ClientOperation;
   /** Corrects the `result` of a successful operation before it is recorded. @internal */
   recordedResult?(f: string, result: Value): Value | undefined;
-  /**
-   * Campaigns and swarms run it only on request: not every system with these operations guarantees the property, or
-   * existing seeds must keep their workloads.
-   */
+  /** Campaigns and swarms run it only by name, because a correct system with these operations may lack the property. */
   readonly onRequest?: true;
   /** The kind of object that the operations act on, if their names are ambiguous. */
   readonly object?: ObjectKind;

@@ -54,8 +54,6 @@ export const adminKind: FaultKind<AdminTarget> = {
   variants: [],
   hasOwnTarget: true,
   make: admin,
-  inAll: 'always',
-  byNameIfPluggedIn: true,
   needs: 'administration',
   remedy: "set the field 'admin', and use local processes, containers or Compose",
   actions: ['administer'],

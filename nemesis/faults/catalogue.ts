@@ -7,7 +7,7 @@ import { dataLossKind } from './data-loss.ts';
 import { diskKind } from './disk.ts';
 import { gracefulRestartKind } from './graceful-restart.ts';
 import { killKind } from './kill.ts';
-import type { FaultKind } from './kind.ts';
+import type { FaultKind, FaultSettings } from './kind.ts';
 import { linkKind } from './link.ts';
 import { membershipKind } from './membership.ts';
 import { partitionKind } from './partition.ts';
@@ -21,7 +21,7 @@ import { staleLeaderKind } from './stale-leader.ts';
 import { stuckDiskKind } from './stuck-disk.ts';
 import { upgradeKind } from './upgrade.ts';
 
-/** The built-in faults. Seeds depend on this order, so add new ones at the end. */
+/** The built-in faults. */
 export const faultKinds: readonly FaultKind[] = [
   partitionKind,
   killKind,
@@ -37,14 +37,18 @@ export const faultKinds: readonly FaultKind[] = [
   adminKind,
   clientPauseKind,
   staleLeaderKind,
-  stuckDiskKind,
-  upgradeKind,
   lostReplyKind,
   connectionResetKind,
+  stuckDiskKind,
+  upgradeKind,
   skewedLeaderKind,
   gracefulRestartKind,
   resizeKind,
 ];
+
+/** The faults that `all` and swarms mix, as far as a cluster supports them. */
+export const mixedKinds = (settings: Pick<FaultSettings, 'pluggedIn'>): FaultKind[] =>
+  faultKinds.filter((kind) => kind.whyNotMixed?.(settings) === undefined);
 
 /** Undefined for scenarios and user-defined faults. */
 export const faultKindNamed = (name: string): FaultKind | undefined => faultKinds.find((kind) => kind.name === name);

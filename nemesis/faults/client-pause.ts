@@ -38,7 +38,6 @@ export const clientPauseKind: FaultKind<ClientPauseTarget> = {
   variants: [],
   hasOwnTarget: true,
   make: (_, settings) => clientPause(settings),
-  inAll: 'always',
   needs: 'clientProcesses',
   remedy: (setting) => `use ${setting('workload', 'fenced-lock')}, on processes or containers`,
   actions: ['pause-client'],

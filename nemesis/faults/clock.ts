@@ -202,7 +202,6 @@ export const clockKind: FaultKind<ClockTarget, ClockChange['kind']> = {
   traces: 'clock',
   variants: clockChanges,
   make: clock,
-  inAll: 'always',
   needs: 'clocks',
   remedy: (setting) => `use ${setting('environment', 'local')} or docker`,
   actions: ['step-clock', 'bend-clocks'],
@@ -212,5 +211,4 @@ export const clockKind: FaultKind<ClockTarget, ClockChange['kind']> = {
         ? { kind: 'bend-clocks', node, rate: change.rate }
         : { kind: 'step-clock', node, byMs: change.byMs },
     ),
-  inDefaultCampaign: true,
 };

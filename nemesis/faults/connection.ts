@@ -109,7 +109,6 @@ function connectionFault<Target extends ConnectionTarget>(
 
 /** A connection that hangs blocks its client. */
 const traits = {
-  inAll: 'topology',
   needs: 'connections',
   remedy: (setting: NameSetting) => `use ${setting('environment', 'local')} or docker`,
   mayInterrupt: 'nodes',

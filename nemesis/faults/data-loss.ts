@@ -89,7 +89,6 @@ export const dataLossKind: FaultKind<KillTarget | DamageTarget, TargetSet> = {
   variants: minorityTargetSets,
   make: (only) => orFileDamage(dataLoss(only), 'wipe', only),
   combines: ['kill'],
-  inAll: 'always',
   needs: 'dataLoss',
   remedy: 'use membership:replace, which adds an empty node under a new identity',
   actions: ['destroy-data', 'damage-files'],

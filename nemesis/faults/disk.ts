@@ -241,7 +241,6 @@ export const diskKind: FaultKind<DiskTarget | DamageTarget, Variant> = {
   variants,
   make: makeVariant,
   combines: ['kill'],
-  inAll: 'always',
   needs: 'space',
   remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk', 'fail-disk', 'damage-files'],

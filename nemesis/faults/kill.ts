@@ -51,11 +51,9 @@ export const kill = (only?: TargetSet): Fault<KillTarget> => ({
 export const killKind: FaultKind<KillTarget, TargetSet> = {
   name: 'kill',
   ...byTargetSet(kill),
-  inAll: 'always',
   needs: 'durability',
   remedy: (setting) => `use ${setting('environment', 'local')} or docker`,
   actions: ['kill'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
   stopsNodes: true,
-  inDefaultCampaign: true,
 };

@@ -31,9 +31,7 @@ export interface FaultSettings {
   readonly nodes?: readonly string[];
   /** The names whose links can be targeted. */
   readonly groups?: NodeGroups;
-  /** The system's nodes run different programs, so `all` has the faults for topologies as well. */
-  readonly hasTopology?: boolean;
-  /** The system is not a reference system, so `all` has the faults for plugged-in systems as well. */
+  /** The system is not a reference system. */
   readonly pluggedIn?: boolean;
   /** Whether a random walk must not use this fault or scenario. */
   readonly isExcluded?: (name: string) => boolean;
@@ -60,15 +58,8 @@ type Feature = CapabilityName | 'durability' | 'shutdown' | 'leader' | 'sizes';
 
 export interface FaultKind<Target extends Json = Json, Variant extends string = string>
   extends FaultFactory<Target, Variant> {
-  /**
-   * The systems for which `all` and swarms include the fault: all of them, those that are not reference systems, or those
-   * with roles. Absent if it runs only by name. Setting it changes what existing seeds select.
-   */
-  readonly inAll?: 'always' | 'plugged-in' | 'topology';
-  /** Restricts `inAll` to the reference systems. */
-  readonly byNameIfPluggedIn?: true;
-  /** The default campaign also runs the fault alone. */
-  readonly inDefaultCampaign?: true;
+  /** Why `all` and swarms omit the fault even where it is possible. By default, they mix it with the others. */
+  whyNotMixed?(settings: Pick<FaultSettings, 'pluggedIn'>): string | undefined;
   /** In a search, the fault gets runs of its own with this time limit, because it lasts longer than a step of a walk. */
   readonly searchTimeLimit?: string;
   /** The system calls that the tracer must intercept to inject the fault into a user's program. */

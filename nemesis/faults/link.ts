@@ -147,7 +147,6 @@ export const linkKind: FaultKind<LinkTarget, LinkDefect> = {
       return accountsFor(args, [defect, scope, delayMs]) ? link(defect, { scope, delayMs }) : undefined;
     },
   },
-  inAll: 'always',
   usesLinks: true,
   needs: 'linkQualities',
   remedy: (setting) => `use ${setting('environment', 'docker')}`,

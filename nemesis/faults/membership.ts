@@ -130,7 +130,6 @@ export const membershipKind: FaultKind<MembershipTarget, MemberChange> = {
   make: membership,
   // A removed node is killed, and so is a leader that does not remove itself.
   combines: ['kill'],
-  inAll: 'always',
   needs: 'membership',
   remedy: "set the field 'members', and start three or more processes or containers",
   actions: ['add', 'take-out', 'hand-over', 'order'],

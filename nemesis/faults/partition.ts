@@ -198,13 +198,11 @@ export const partitionKind: FaultKind<PartitionTarget, ShapeName> = {
       return scope && args.length === 1 ? partitionScope(scope) : undefined;
     },
   },
-  inAll: 'always',
   usesLinks: true,
   needs: 'partitioning',
   remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['cut'],
   actionsOf: ({ cut }) => [{ kind: 'cut', links: cut }],
-  inDefaultCampaign: true,
   survivableVariants: (nodes) => shapeNames.filter((shape) => shapes[shape].minNodes <= nodes),
   // With roles, a particular shape may separate only nodes that never connect.
   variantForProgram: (shape, hasTopology) => (hasTopology ? undefined : shape),

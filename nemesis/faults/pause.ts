@@ -61,11 +61,9 @@ export async function resumeAndVerify(capability: Pausing, names: readonly NodeN
 export const pauseKind: FaultKind<PauseTarget, TargetSet> = {
   name: 'pause',
   ...byTargetSet(pause),
-  inAll: 'always',
   needs: 'processes',
   remedy: (setting) => `use ${setting('environment', 'local')} or docker`,
   actions: ['pause'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'pause', node })),
   stopsNodes: true,
-  inDefaultCampaign: true,
 };

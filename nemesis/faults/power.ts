@@ -50,7 +50,6 @@ export const powerKind: FaultKind<KillTarget, TargetSet> = {
   traces: 'storage',
   ...byTargetSet(power),
   combines: ['kill'],
-  inAll: 'always',
   needs: 'power',
   remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['kill'],

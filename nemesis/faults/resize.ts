@@ -91,6 +91,7 @@ export const resizeKind: FaultKind<ResizeTarget, 'restarts'> = {
   variants: ['restarts'],
   make: resize,
   combines: ['membership', 'kill'],
+  whyNotMixed: () => 'its run starts with only some nodes as members',
   usesLinks: true,
   needs: 'sizes',
   remedy: "set the field 'members', and list a smaller size in 'sizes'",

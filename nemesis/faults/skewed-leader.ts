@@ -75,6 +75,7 @@ export const skewedLeaderKind: FaultKind<SkewedLeaderTarget> = {
   hasOwnTarget: true,
   make: (_, settings) => skewedLeader(settings),
   combines: [partitionKind.name, clockKind.name],
+  whyNotMixed: () => 'it combines partition and clock, and no other fault may overlap it',
   needs: 'leader',
   remedy: "report the leader in 'status', and use three or more nodes that support partition and clock",
   actions: ['cut', 'step-clock'],

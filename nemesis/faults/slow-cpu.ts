@@ -81,7 +81,6 @@ const throttledSince = (capability: Processors, before: readonly ThrottledTime[]
 export const slowCpuKind: FaultKind<SlowCpuTarget, TargetSet> = {
   name: 'slow-cpu',
   ...byTargetSet(slowCpu),
-  inAll: 'always',
   needs: 'processors',
   remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['starve-cpu'],

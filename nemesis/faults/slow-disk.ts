@@ -100,7 +100,6 @@ export const slowDiskKind: FaultKind<SlowDiskTarget, TargetSet> = {
   name: 'slow-disk',
   traces: 'storage',
   ...byTargetSet(slowDisk),
-  inAll: 'always',
   needs: 'disks',
   remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['slow-syncs'],

@@ -138,8 +138,8 @@ export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
   hasOwnTarget: true,
   make: (_, settings) => staleLeader(settings),
   combines: ['partition', 'pause'],
-  // For reference systems, swarms and scenarios reach such states in far less time.
-  inAll: 'plugged-in',
+  whyNotMixed: ({ pluggedIn }) =>
+    pluggedIn ? undefined : 'in a reference system, scenarios reach such states in far less time',
   usesLinks: true,
   needs: 'leader',
   remedy: "report the leader in 'status', and use three or more nodes that can be partitioned and paused",

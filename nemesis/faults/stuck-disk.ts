@@ -63,7 +63,6 @@ export const stuckDiskKind: FaultKind<StuckDiskTarget, TargetSet> = {
   name: 'stuck-disk',
   traces: 'storage',
   ...byTargetSet(stuckDisk),
-  inAll: 'plugged-in',
   needs: 'stalls',
   remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['stall-syncs'],

@@ -51,7 +51,6 @@ async function roll(
 export const upgradeKind: FaultKind<UpgradeTarget, TargetSet> = {
   name: 'upgrade',
   ...byTargetSet(upgrade),
-  inAll: 'plugged-in',
   needs: 'upgrades',
   remedy: (setting) => `add ${setting('option', 'NAME=OLD..NEW')}, with ${setting('environment', 'local')} or docker`,
   actions: ['upgrade'],

@@ -150,6 +150,16 @@ export interface System<Connection = unknown> extends StartSteps {
 export const hasBuiltIn = (system: Pick<System, 'operations' | 'ownOperationNames'>, name: string): boolean =>
   Object.hasOwn(system.operations, name) && !system.ownOperationNames?.includes(name);
 
+/** An own `read` or `write` is what the workloads of that name use, but an own delete, scan or abort may differ. */
+export const isOwnVersion = ({ hasOwnDelete, ownOperationNames }: System, name: string): boolean =>
+  ['delete', 'compare-and-delete'].includes(name)
+    ? hasOwnDelete === true
+    : /^scan-|-abort$/.test(name) && ownOperationNames?.includes(name) === true;
+
+/** Like `hasBuiltIn`, but accepts the own operations that `isOwnVersion` does not name. */
+export const offersOperation = (system: System, name: string): boolean =>
+  Object.hasOwn(system.operations, name) && !isOwnVersion(system, name);
+
 export interface LinkProbeBytes {
   readonly request: string;
   /** One character per byte. */

@@ -55,11 +55,3 @@ test.each(['partition:dbs', 'link:loss:500ms', 'link:delay:0ms', 'link:delay:11s
 test('a fault between nodes that never talk is impossible', () => {
   expect(faultOf('partition:app1-app2').possible(cluster)).toMatch(/no link matches 'app1-app2'/);
 });
-
-test('all includes connection faults only for systems with a topology', () => {
-  const namesIn = (hasTopology: boolean) => {
-    const all = parseNemesis('all', { ...settings, pluggedIn: true, hasTopology });
-    return all.kind === 'all' ? all.faults.map(({ name }) => name) : [];
-  };
-  expect(namesIn(true)).toEqual([...namesIn(false), 'lost-reply', 'connection-reset']);
-});

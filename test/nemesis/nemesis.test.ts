@@ -406,6 +406,11 @@ describe('a nemesis spec', () => {
       'data-loss',
       'admin',
       'client-pause',
+      'lost-reply',
+      'connection-reset',
+      'stuck-disk',
+      'upgrade',
+      'graceful-restart',
     ]);
   });
 

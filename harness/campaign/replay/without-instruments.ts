@@ -69,7 +69,7 @@ function hadRemovableInstruments({ system, environment, nemesis, nodes, request 
   if (environmentNamed(environment).nodes !== 'processes' || request.network === 'direct') return false;
   const { clock, storage } = tracedCallsFor(nemesis, system, nodes);
   const hadTracer = clock || storage || system.speed !== undefined;
-  return whyNotDirect(system) === undefined && (nodes.length > 1 || hadTracer || disruptsClients(nemesis, system));
+  return whyNotDirect(system) === undefined && (nodes.length > 1 || hadTracer || disruptsClients(nemesis));
 }
 
 function bare(recorded: Schedule, untilMs: number): Schedule {

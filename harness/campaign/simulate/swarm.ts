@@ -68,7 +68,7 @@ function swarmWorkloads(system: System, { options, isolation }: SwarmSettings): 
   const isSupported = (workload: Workload): boolean =>
     workloads.includes(workload)
       ? builtIn.includes(workload)
-      : operationNames(workload).every((name) => Object.hasOwn(system.operations, name));
+      : !workload.onRequest && operationNames(workload).every((name) => Object.hasOwn(system.operations, name));
   const supported = system.simulation === undefined ? knownWorkloads().filter(isSupported) : builtIn;
   const exclusions = supported.map((workload) =>
     exclusionOf({ kind: 'workload', workload }, { system, options, isolation }),

@@ -38,7 +38,6 @@ export const listing: Workload = {
   occasional: [abortOperation],
   traits: { unsuitableReads: ['sequential', 'eventual'] },
   situations: [continuedScans],
-  onRequest: true,
   clients: 'in-process',
   sessions: false,
   attempts: 1,

@@ -33,8 +33,6 @@ export const watchWorkload: Workload = {
   summary: 'put and delete keys while watchers subscribe and resume; no lost, repeated, reordered or invented events',
   operations: ['put', 'watch'],
   occasional: ['delete', 'batch', 'compact'],
-  // Swarms and campaigns choose among the other workloads, and their seeds must keep their meaning.
-  onRequest: true,
   object: 'feed',
   clients: 'in-process',
   sessions: false,

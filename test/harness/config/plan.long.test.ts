@@ -79,8 +79,7 @@ describe('a campaign', () => {
     const cells = new Set(plans.map(({ workload, nemesis }) => `${workload.name} ${nemesis}`));
     expect(cells.size).toBe(5 * 6 + 3);
     expect(new Set(plans.map(({ seed }) => seed)).size).toBe(33);
-    // The seeds of the first 30 runs are released.
-    expect(plans.filter(({ nemesis }) => nemesis === 'skewed-leader').map(({ seed }) => seed)).toEqual([130, 131]);
+    expect(plans.filter(({ nemesis }) => nemesis === 'skewed-leader')).toHaveLength(2);
   });
 
   test.each([

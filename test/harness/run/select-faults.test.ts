@@ -14,7 +14,8 @@ const planOf = (request: Partial<RunRequest>) =>
 const namesOf = (list: readonly { name: string }[]) => list.map(({ name }) => name).sort();
 
 test.each([
-  [{ system: 'raft-kv' }, 'stuck-disk', /not part of 'all'/],
+  [{ system: 'raft-kv' }, 'stale-leader', /scenarios reach such states/],
+  [{ system: 'etcd' }, 'skewed-leader', /no other fault may overlap it/],
   [{ system: 'etcd', timeLimit: '10s' }, 'stale-leader', /too short/],
   [{ system: 'etcd' }, 'stale-leader', /no node reports/],
   [{ system: 'etcd', nodes: 1 }, 'partition', /one node/],
