@@ -4,10 +4,10 @@ import { record } from '../../nemesis/actions/recording.ts';
 import { replayActions } from '../../nemesis/actions/replay.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { runFaults } from '../../nemesis/nemesis.ts';
-import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { FakeCluster } from './fake-cluster.ts';
+import { possibleFaults } from './possible-faults.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 const limitMs = 20_000;
@@ -36,18 +36,18 @@ async function watched(work: (cluster: Cluster, time: VirtualTime) => Promise<un
 
 const recorded = (names: string, seed: number): Promise<Watched> =>
   watched((cluster, time) => {
-    const nemesis = parseNemesis(names);
-    if (nemesis.kind === 'unknown') throw new Error(nemesis.why);
-    const { faults } = nemesis;
+    // The fake restarts a node in no time, so the actions of a rolling restart would coincide, and have no order.
+    const faults = possibleFaults(names).filter(({ name }) => !['graceful-restart', 'upgrade'].includes(name));
     const random = stream(seed, 'nemesis');
     const plan = schedule(faults, limitMs, seed);
     return runFaults({ cluster, faults, schedule: plan, time, random, note: () => undefined, signal });
   });
 
-const replayed = (actions: readonly Action[]): Promise<Watched> =>
-  watched((cluster, time) =>
-    replayActions({ cluster, actions, untilMs: limitMs, time, note: () => undefined, signal }),
-  );
+function replayed(actions: readonly Action[]): Promise<Watched> {
+  // A slow heal can delay the last actions beyond the limit.
+  const untilMs = Math.max(limitMs, ...actions.map(({ atMs }) => atMs + 1000));
+  return watched((cluster, time) => replayActions({ cluster, actions, untilMs, time, note: () => undefined, signal }));
+}
 
 describe('actions', () => {
   test.each([...Array(20).keys()])('reproduce the effect of the original faults, seed %i', async (seed) => {

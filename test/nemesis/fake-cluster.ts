@@ -109,7 +109,9 @@ export class FakeCluster implements Cluster {
   readonly processes = {
     kill: async (node: NodeName) => {
       this.#act(`kill ${node}`);
-      if (!this.#lies.killsNothing) this.#of(node).process = 'gone';
+      if (this.#lies.killsNothing) return;
+      this.#of(node).process = 'gone';
+      this.#stalledAtMs.delete(node);
     },
     stop: async (node: NodeName) => {
       await this.processes.kill(node);
@@ -234,7 +236,7 @@ export class FakeCluster implements Cluster {
   readonly stalls = {
     stall: async (node: NodeName) => {
       this.#act(`stall ${node}`);
-      if (!this.#lies.stallsNothing) this.#stalledAtMs.set(node, this.#time.nowMs());
+      if (!this.#lies.stallsNothing && this.#of(node).process !== 'gone') this.#stalledAtMs.set(node, this.#time.nowMs());
     },
     release: async (node: NodeName) => void this.#stalledAtMs.delete(node),
     waitingMs: async (node: NodeName) => this.#time.nowMs() - (this.#stalledAtMs.get(node) ?? this.#time.nowMs()),

@@ -16,6 +16,7 @@ import { schedule } from '../../nemesis/schedule.ts';
 import { randomWalk } from '../../nemesis/walk/random-walk.ts';
 import { FakeCluster, type Lies } from './fake-cluster.ts';
 import { targetingContext } from './targeting-context.ts';
+import { possibleFaults } from './possible-faults.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 interface Note {
@@ -51,11 +52,7 @@ async function trial({ faults, limitMs = 20_000, seed = 1, lies = {}, size = 5, 
   return { report: await time.run(work), notes, cluster, endedAtMs: time.nowMs() };
 }
 
-const everything = (): readonly Fault[] => {
-  const nemesis = parseNemesis('all');
-  if (nemesis.kind !== 'all') throw new Error('all is a nemesis');
-  return nemesis.faults;
-};
+const everything = (): readonly Fault[] => possibleFaults('all');
 const named = (report: NemesisReport, name: string) => report.faults.find((fault) => fault.name === name)!;
 
 describe('a nemesis', () => {
@@ -393,7 +390,7 @@ describe('a nemesis spec', () => {
     const { nodes, clients, leader, processes } = new FakeCluster(time);
     const nemesis = parseNemesis('all');
     const choice = nemesis.kind === 'unknown' ? undefined : choose(nemesis, { nodes, clients, leader, processes });
-    expect(choice?.kind === 'chosen' && choice.faults.map(({ name }) => name)).toEqual(['kill', 'pause']);
+    expect(choice?.kind === 'chosen' && choice.faults.map(({ name }) => name)).toEqual(['kill', 'pause', 'graceful-restart']);
     expect(choice?.kind === 'chosen' && choice.leftOut.map(({ name }) => name)).toEqual([
       'partition',
       'clock',
@@ -410,7 +407,6 @@ describe('a nemesis spec', () => {
       'connection-reset',
       'stuck-disk',
       'upgrade',
-      'graceful-restart',
     ]);
   });
 

@@ -54,7 +54,7 @@ describe('a schedule', () => {
       fc.property(fc.integer({ min: 20_000, max: 120_000 }), fc.integer(), (limitMs, seed) => {
         for (const fault of faults) {
           const turns = schedule([fault], limitMs, seed);
-          for (const { forMs } of turns) {
+          for (const { forMs } of turns.filter(({ solo }) => !solo)) {
             expect(forMs).toBeGreaterThanOrEqual(fault.rhythm.holdMs[0]);
             expect(forMs).toBeLessThanOrEqual(fault.rhythm.holdMs[1]);
           }

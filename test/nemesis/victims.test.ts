@@ -2,16 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../nemesis/fault.ts';
 import { targetSets } from '../../nemesis/faults/targets.ts';
-import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { shuffledChoices } from '../../nemesis/shuffled-choices.ts';
 import { FakeCluster } from './fake-cluster.ts';
+import { possibleFaults } from './possible-faults.ts';
 import { targetingContext } from './targeting-context.ts';
 import { VirtualTime } from './virtual-time.ts';
 
-const nemesis = parseNemesis('all');
-if (nemesis.kind !== 'all') throw new Error('all is a nemesis');
-const onNodes = nemesis.faults.filter(({ name }) => name !== 'client-pause' && name !== 'admin');
+const onNodes = possibleFaults('all').filter(({ name }) => name !== 'client-pause' && name !== 'admin');
 
 describe('a solo fault', () => {
   test.each(onNodes.map((fault) => [fault.name, fault] as const))(
