@@ -236,7 +236,8 @@ export class FakeCluster implements Cluster {
   readonly stalls = {
     stall: async (node: NodeName) => {
       this.#act(`stall ${node}`);
-      if (!this.#lies.stallsNothing && this.#of(node).process !== 'gone') this.#stalledAtMs.set(node, this.#time.nowMs());
+      if (!this.#lies.stallsNothing && this.#of(node).process !== 'gone')
+        this.#stalledAtMs.set(node, this.#time.nowMs());
     },
     release: async (node: NodeName) => void this.#stalledAtMs.delete(node),
     waitingMs: async (node: NodeName) => this.#time.nowMs() - (this.#stalledAtMs.get(node) ?? this.#time.nowMs()),

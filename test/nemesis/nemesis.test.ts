@@ -15,8 +15,8 @@ import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { randomWalk } from '../../nemesis/walk/random-walk.ts';
 import { FakeCluster, type Lies } from './fake-cluster.ts';
-import { targetingContext } from './targeting-context.ts';
 import { possibleFaults } from './possible-faults.ts';
+import { targetingContext } from './targeting-context.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 interface Note {
@@ -390,7 +390,11 @@ describe('a nemesis spec', () => {
     const { nodes, clients, leader, processes } = new FakeCluster(time);
     const nemesis = parseNemesis('all');
     const choice = nemesis.kind === 'unknown' ? undefined : choose(nemesis, { nodes, clients, leader, processes });
-    expect(choice?.kind === 'chosen' && choice.faults.map(({ name }) => name)).toEqual(['kill', 'pause', 'graceful-restart']);
+    expect(choice?.kind === 'chosen' && choice.faults.map(({ name }) => name)).toEqual([
+      'kill',
+      'pause',
+      'graceful-restart',
+    ]);
     expect(choice?.kind === 'chosen' && choice.leftOut.map(({ name }) => name)).toEqual([
       'partition',
       'clock',

@@ -153,7 +153,14 @@ describe.runIf(process.platform === 'linux')('local processes', () => {
   test('all lists the faults that it skips', async () => {
     const { why, faults, skippedFaults, dir } = await expectPass('local', 'all', 'route=given', 1);
     expect(why).not.toContain('every kind of fault');
-    expect(faults.map(({ name }) => name)).toEqual(['kill', 'pause', 'clock', 'lost-reply', 'connection-reset', 'graceful-restart']);
+    expect(faults.map(({ name }) => name)).toEqual([
+      'kill',
+      'pause',
+      'clock',
+      'lost-reply',
+      'connection-reset',
+      'graceful-restart',
+    ]);
     for (const name of ['power', 'slow-disk', 'stuck-disk', 'disk'])
       expect(skippedFaults).toContainEqual(expect.objectContaining({ name, remedy: 'name it in --nemesis' }));
     expect(JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')).skippedFaults).toEqual(skippedFaults);
