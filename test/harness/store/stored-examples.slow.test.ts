@@ -7,6 +7,7 @@ import { unpackInspection } from '../../../harness/report/data/inspection.ts';
 import { unpackReport } from '../../../harness/report/data/report.ts';
 import type { StoreUpdate } from '../../../harness/report/overview/updates.ts';
 import { serve } from '../../../harness/serve/server.ts';
+import { readRecipe } from '../../../harness/store/recurrence.ts';
 import { CommandHost } from '../../support/command-host.ts';
 import { writeProject } from '../../support/project.ts';
 import { canRun } from '../race/suite/installed.ts';
@@ -65,6 +66,13 @@ interface StoredVerdict {
   readonly diagnosis?: { readonly headline: string };
 }
 
+interface StoredRecord {
+  readonly system: string;
+  readonly environment: string;
+  readonly timeLimitMs: number;
+  readonly faults: readonly unknown[];
+}
+
 interface StoredOperation {
   readonly f: string;
   readonly key?: string;
@@ -73,6 +81,12 @@ interface StoredOperation {
 interface StoredEvent extends StoredOperation {
   readonly type: string;
 }
+
+interface ScheduledOperation extends StoredOperation {
+  readonly atMs: number;
+}
+
+const labelOf = ({ f, key }: StoredOperation): string => `${f} ${key}`;
 
 const invocationsIn = (run: string): StoredEvent[] =>
   read(run, 'history.jsonl')
@@ -103,7 +117,7 @@ const soakRun = 'soak-b527a191/store/raft-kv-register-partition/20270108T194021.
 
 /** The runs whose replay has another verdict. */
 const replayedVerdicts: Readonly<Record<string, StoredVerdict['verdict']>> = {
-  // The stale read was in the progress test, whose operations are not in the schedule.
+  // The stale read was in the progress test, whose operations a replay generates again.
   'campaign-23b536e/store/raft-kv-register-partition/20270108T193954.668Z-2': 'pass',
   // The stale read was recorded after the time limit, at which a replay stops.
   [soakRun]: 'undecided',
@@ -117,11 +131,11 @@ test('the README describes every example', () => {
   expect(runs).toHaveLength(28);
 });
 
-describe.each(runs)('$example, $id', ({ example, store, id, name }) => {
+describe.each(runs.map((run) => [run.name, run] as const))('%s', (name, { example, store, id }) => {
   const original = join(examples, name);
   const run = `${store}/${id}`;
   const stored = JSON.parse(read(original, 'verdict.json')) as StoredVerdict;
-  const record = JSON.parse(read(original, 'run.json')) as { system: string; environment: string; faults: unknown[] };
+  const record = JSON.parse(read(original, 'run.json')) as StoredRecord;
   const invocations = invocationsIn(original);
 
   test('is listed, judged and reported as it was stored', async () => {
@@ -158,12 +172,14 @@ describe.each(runs)('$example, $id', ({ example, store, id, name }) => {
     const after = pageOf(join(replay, 'report.html'));
     expect(new Set(faultsOn(after))).toEqual(new Set(faultsOn(before)));
     if (record.faults.length > 0) expect(faultsOn(after)).not.toEqual([]);
-    if (environment !== 'simulated' || name === soakRun) return;
+    if (environment !== 'simulated') return;
 
     expect(faultsOn(after)).toHaveLength(faultsOn(before).length);
-    const { operations } = JSON.parse(read(original, 'schedule.json')) as { operations: StoredOperation[] };
-    const labelsOf = (all: StoredOperation[]): string[] => all.map(({ f, key }) => `${f} ${key}`).sort();
-    expect(labelsOf(invocationsIn(replay).slice(0, operations.length))).toEqual(labelsOf(operations));
+    const { operations } = JSON.parse(read(original, 'schedule.json')) as { operations: ScheduledOperation[] };
+    const ofLoad = operations.filter(({ atMs }) => atMs < record.timeLimitMs);
+    const issued = Map.groupBy(invocationsIn(replay), labelOf);
+    for (const [label, { length }] of Map.groupBy(ofLoad, labelOf))
+      expect(issued.get(label)?.length, label).toBeGreaterThanOrEqual(length);
   });
 });
 
@@ -203,9 +219,8 @@ test('a soak is served with its failures and their shrunk run', async () => {
 
 test.each([
   ['violation-13afd272', 'latest', 'node tags.mjs 24996'],
-  ['violation-13afd272', 'latest', 'curl -X PUT http://127.0.0.1:24996/'],
+  ['requests-548e95a6', 'latest', 'curl -X PUT http://127.0.0.1:26046/sx0/2'],
   ['reproduction-e47334c1', 'store/tags-set-kill/20270108T194112.521Z-1', 'It reproduced in 3 of 3 replays.'],
-  ['kept-7dbf449f', 'store/tags-set-kill/20270108T194826.265Z-1', 'failed in 6 of 6 runs'],
 ])('the bug report of %s, %s has "%s"', async (example, run, part) => {
   const exported = await open(example).faultline(`export ${run} --format issue`);
   expect(exported).toMatchObject({ code: 0, text: expect.stringContaining(part) });
@@ -225,6 +240,11 @@ test.each([
 ])('the finding of %s recurs', async (example, message) => {
   const tested = await open(example).faultline('test');
   expect(tested).toMatchObject({ code: 1, text: expect.stringContaining(message) });
+});
+
+test('keep can read the recipe of a shrunk run', async () => {
+  const recipe = await readRecipe(join(examples, 'kept-7dbf449f/store/tags-set-kill/20270108T194826.265Z-1'));
+  expect(recipe).toMatchObject({ kind: 'lost write', request: { nemesis: 'kill' }, rate: { failed: 5, replays: 5 } });
 });
 
 describe('races', () => {
