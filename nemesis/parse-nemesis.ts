@@ -16,7 +16,6 @@ import type { FaultFactory, FaultSettings } from './faults/kind.ts';
 import { withNeedOfLeader } from './faults/leader-variant.ts';
 import { shapeNames, shapes } from './faults/partition-shapes.ts';
 import { aimOfTrigger } from './faults/trigger-aim.ts';
-import { documentedScenarioName } from './scenario-aliases.ts';
 import { scenarios } from './scenarios/catalogue.ts';
 import { faultOf, type Scenario } from './scenarios/scenario.ts';
 import { randomWalk, walkFactory, walkSummary, walkVariantIn } from './walk/random-walk.ts';
@@ -45,10 +44,9 @@ let ownFaults: readonly OwnFault[] = [];
 
 /** Whether a fault of this name can only come from a config. */
 export const isOwnFault = (name: string): boolean =>
-  ownFaults.some((fault) => fault.name === name) || !(builtInNames.includes(name) || scenarioNames.includes(name));
+  ownFaults.some((fault) => fault.name === name) || !builtInNames.includes(name);
 
-const scenarioNamed = (name: string): Scenario | undefined =>
-  scenarios.find((known) => known.name === name || documentedScenarioName(known.name) === name);
+const scenarioNamed = (name: string): Scenario | undefined => scenarios.find((known) => known.name === name);
 
 /** Whether this is the name of a scenario that uses the capability. */
 export const scenarioNeeds = (name: string, capability: CapabilityName): boolean =>
@@ -69,7 +67,7 @@ const factoryOf = (name: string): FaultFactory | undefined => {
       name,
       variants: [],
       hasOwnTarget: true,
-      make: (_, { failoverMs }) => ({ ...faultOf(scenario, failoverMs), name }),
+      make: (_, { failoverMs }) => faultOf(scenario, failoverMs),
     };
   return name === walkName ? walkFactory : faultKindNamed(name);
 };
@@ -89,12 +87,8 @@ export const faultVariants = (nodes: number): readonly (readonly [name: string, 
     .filter(({ inAll }) => inAll === 'always')
     .map(({ name, variants, survivableVariants }) => [name, survivableVariants?.(nodes) ?? variants]);
 
-/** The names that scenarios declare, which planted bugs refer to. A config may not reuse these. */
-export const scenarioNames: readonly string[] = scenarios.map(({ name }) => name);
-
-/** By documented name. */
 export const scenarioSummaries: readonly (readonly [name: string, summary: string])[] = scenarios.map(
-  ({ name, summary }) => [documentedScenarioName(name), summary],
+  ({ name, summary }) => [name, summary],
 );
 
 const builtInNames: readonly string[] = [
@@ -106,7 +100,7 @@ const builtInNames: readonly string[] = [
 ];
 const names = [...builtInNames];
 
-/** The documented names for `--nemesis`, without variants. */
+/** The names for `--nemesis`, without variants. */
 export const nemesisNames: readonly string[] = names;
 
 /** Registers the config's faults in this process, replacing any registered earlier. */

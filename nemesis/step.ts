@@ -4,7 +4,7 @@ import type { Cluster, NodeName } from './cluster.ts';
 export interface RecordedStep {
   /** Counts the steps of the walk, from 1. */
   readonly number: number;
-  /** Counts the episodes, from 1. The walk heals its faults between them. Absent in earlier releases. */
+  /** Counts the episodes, from 1. The walk heals its faults between them. */
   readonly episode?: number;
   readonly name: string;
   /** The seed of the step's own random stream. */

@@ -106,7 +106,7 @@ export async function simulate(given: SimulateOptions, loadApi: LoadApi): Promis
     store: resolve(store),
     signal: given.signal ?? new AbortController().signal,
   });
-  const bySeed = new Map([...summary.livenessFailures, ...summary.violations].map((one) => [one.seed, one]));
+  const bySeed = new Map([...summary.progressFailures, ...summary.violations].map((one) => [one.seed, one]));
   const failures = [...bySeed.values()]
     .sort((a, b) => a.seed - b.seed)
     .map(({ seed, why, headline = why, replay }) => ({ seed, headline, ...(replay !== undefined && { replay }) }));

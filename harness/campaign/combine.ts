@@ -18,12 +18,12 @@ export interface JudgedRun {
 export const tallySchema = z.object({
   /** The runs with a violation, and with an error. */
   failed: z.number(),
-  broken: z.number().default(0),
+  broken: z.number(),
   /** The blind and the suspect runs, and the latter alone. */
   undecided: z.number(),
-  suspect: z.number().default(0),
+  suspect: z.number(),
   /** The thin runs, apart from those that an accepted finding has cut short. */
-  thin: z.number().default(0),
+  thin: z.number(),
   /** For each requirement, the runs that met it minus those that missed it. */
   coverage: z.record(z.string(), z.number()),
 });

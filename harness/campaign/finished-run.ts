@@ -6,7 +6,6 @@ import { detailLines } from '../report/race/text.ts';
 import { invariantDetails } from '../report/story-text.ts';
 import { situationNotes } from '../run/verdict/situations.ts';
 import type { OtherFailure } from '../store/diagnosis.ts';
-import { worstClassOf } from '../store/doubts.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { prunePass } from '../store/prune-pass.ts';
 import { endOf } from '../store/run-summary.ts';
@@ -30,7 +29,7 @@ export async function campaignRun(store: string, campaign: string, run: Finished
 function withDoubts(entry: CampaignRun, run: FinishedRun): CampaignRun {
   const doubts = doubtsOfFinished(run);
   if (entry.verdict !== 'undecided' || doubts.length === 0) return entry;
-  return { ...entry, doubts: [...doubts], ...(worstClassOf(doubts) === 'thin' && { isTolerable: true }) };
+  return { ...entry, doubts: [...doubts] };
 }
 
 /** A run whose violations are all accepted passes. Otherwise, its entry is about those that are new. */
@@ -107,7 +106,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     : { ...withoutDirectory(run), ...outcomeOf(summary), id };
   const verdict = await readVerdictRecord(summary.dir);
   // A campaign lists the situations that none of its runs reached.
-  const ofSituations = verdict.ok ? situationNotes(verdict.record.vacuity) : [];
+  const ofSituations = verdict.ok ? situationNotes(verdict.record.coverage) : [];
   const notes = (verdict.ok ? notesOf(verdict.record) : (summary.notes ?? [])).filter(
     (note) => !ofSituations.includes(note),
   );

@@ -1,7 +1,6 @@
 /** Presents the runs and the kept findings of a campaign to `combine`, and explains what it has tolerated. */
 import { faultNameIn, withoutDurations } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
-import { type Doubt, doubt } from '../store/doubts.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { count, counted } from '../support/format.ts';
 import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from './combine.ts';
@@ -18,10 +17,6 @@ export interface Judgement {
 
 export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
   verdict === 'interrupted' ? 'undecided' : verdict;
-
-/** Earlier releases stored only whether nothing suggested that the system had failed. */
-export const doubtsOfRun = ({ doubts, isTolerable, headline }: CampaignRun): readonly Doubt[] =>
-  doubts ?? (isTolerable ? [doubt('few-operations', headline)] : []);
 
 /** The flags that change the system, or what it is checked for. */
 const setupFlag = /^--(system|option|bug|isolation|progress-within)$/;
@@ -40,7 +35,7 @@ function requirementsOf(run: CampaignRun): { readonly key: string; readonly name
 }
 
 function judged(run: CampaignRun): JudgedRun {
-  const outcome = { verdict: endedAs(run.verdict), doubts: doubtsOfRun(run) };
+  const outcome = { verdict: endedAs(run.verdict), doubts: run.doubts ?? [] };
   const isPass = run.verdict === 'pass' && !run.isTrial;
   const counts = isPass || (classOf(outcome) === 'thin' && !isCutShort(outcome));
   return { ...outcome, shown: Object.fromEntries(counts ? requirementsOf(run).map(({ key }) => [key, isPass]) : []) };

@@ -70,6 +70,6 @@ function mergeShards(shards: readonly SeedsRecord[]): MergedSeeds {
   };
 }
 
-/** Earlier releases did not store the request of a seed that only missed a condition. */
+/** Undefined if the record has none, as for a seed that passed. */
 const requestIn = ({ requests }: SeedsRecord, seed: number): RunRequest | undefined =>
   requests.find((one) => one.seed === seed);

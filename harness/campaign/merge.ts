@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { markLatest, readVerdictRecord } from '../store/layout.ts';
-import { doubtsOf } from '../store/run-doubts.ts';
+import { markLatest } from '../store/layout.ts';
 import { storedRuns } from '../store/stored-runs.ts';
 import { defined } from '../support/defined.ts';
 import { mergeCampaignRecords, planOf } from './merge-records.ts';
@@ -45,7 +44,7 @@ export async function mergeStores(
   const changed = [...groups.values()].filter(
     (own) => own.length > 1 || incoming.includes(defined(own[0], 'no group is empty')),
   );
-  const campaigns = await Promise.all(mergeCampaignRecords(changed.flat()).map((one) => withDoubts(target, one)));
+  const campaigns = mergeCampaignRecords(changed.flat());
   for (const campaign of campaigns) await saveCampaign(target, campaign);
   const superseded = existing.filter(
     (one) => changed.flat().includes(one) && !campaigns.some(({ id }) => id === one.id),
@@ -56,16 +55,6 @@ export async function mergeStores(
   // Merging a store with only itself reports its latest campaign.
   const reported = campaigns.length === 0 && stores.includes(target) ? existing.slice(0, 1) : campaigns;
   return { campaigns: [...reported].sort((a, b) => (a.id < b.id ? -1 : 1)), notes };
-}
-
-/** The records of earlier releases lack the doubts of their runs. */
-async function withDoubts(store: string, campaign: CampaignRecord): Promise<CampaignRecord> {
-  const runs = campaign.runs.map(async (run) => {
-    if (run.verdict !== 'undecided' || run.doubts !== undefined || run.id === '') return run;
-    const read = await readVerdictRecord(join(store, run.id));
-    return read.ok ? { ...run, doubts: doubtsOf(read.record) } : run;
-  });
-  return { ...campaign, runs: await Promise.all(runs) };
 }
 
 async function saveCampaign(target: string, campaign: CampaignRecord): Promise<void> {

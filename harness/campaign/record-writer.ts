@@ -44,7 +44,7 @@ export class CampaignRecordWriter {
     const shard = beginning.sharding === undefined ? '' : `-shard${beginning.sharding.here[0]}`;
     const id = resumedId ?? (await newId(store, `${compactTime(startedAt)}${shard}`));
     const writer = new CampaignRecordWriter(store, {
-      version: 1,
+      version: 2,
       id,
       startedAt: startedAt.toISOString(),
       ...beginning,

@@ -12,8 +12,6 @@ import { readRecord, writeRecord } from './record-file.ts';
 /**
  * The campaign record, `store/campaigns/<id>/campaign.json`. It holds everything that the campaign's page and table
  * show, so both still work after runs are deleted. Runs that never got a directory are recorded only here.
- *
- * Fields added after version 1 are optional, and unknown fields are dropped.
  */
 const campaignRun = z.object({
   /** The run's directory relative to the store, with forward slashes. Empty if the run created none. */
@@ -72,12 +70,10 @@ const campaignRun = z.object({
       }),
     )
     .exactOptional(),
-  /** Of an undecided run, after accepted findings were applied. Read them with `doubtsOfRun`. */
+  /** Of an undecided run, after accepted findings were applied. */
   doubts: z.array(doubtSchema).exactOptional(),
   /** A trial that measured the system, and found something. It was not planned. */
   isTrial: z.literal(true).exactOptional(),
-  /** The run is thin. */
-  isTolerable: z.literal(true).exactOptional(),
   /** See `RunDot`. */
   missing: z.literal(true).exactOptional(),
   accepted: z.array(z.string()).exactOptional(),
@@ -134,7 +130,7 @@ const scope = z.object({
 export type CampaignScope = z.infer<typeof scope>;
 
 const campaignRecordSchema = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   /** The start time, `20261222T152601.053Z`. Its runs store it as `RunRecord.campaign`. */
   id: z.string(),
   startedAt: z.string(),
@@ -179,20 +175,13 @@ export const campaignsDirectoryName = 'campaigns';
 export const campaignDirectory = (store: string, id: string): string =>
   join(resolve(store), campaignsDirectoryName, id);
 
-/** Without `hasProjectCommits`, the commits of the runs are faultline's own, and are dropped. */
-const storedCampaign = campaignRecordSchema
-  .extend({ hasProjectCommits: z.boolean().optional() })
-  .transform(({ hasProjectCommits, ...campaign }) =>
-    hasProjectCommits ? campaign : { ...campaign, runs: campaign.runs.map(({ commit: _, ...run }) => run) },
-  );
-
 const pathOf = (store: string, id: string): string => join(campaignDirectory(store, id), 'campaign.json');
 
 export const writeCampaignRecord = (store: string, campaign: CampaignRecord): Promise<void> =>
-  writeRecord(pathOf(store, campaign.id), { ...campaign, hasProjectCommits: true }, 2);
+  writeRecord(pathOf(store, campaign.id), campaign, 2);
 
 export const readCampaign = (store: string, id: string): Promise<CampaignRecord | undefined> =>
-  readRecord(pathOf(store, id), storedCampaign);
+  readRecord(pathOf(store, id), 'campaign', campaignRecordSchema);
 
 /** Oldest first. */
 export const campaignIds = async (store: string): Promise<string[]> =>

@@ -11,7 +11,7 @@ import { resultOfSearch } from './crash/result.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { formatFailureGroup } from './format.ts';
 import { gapsOf, missingRuns } from './gaps.ts';
-import { doubtsOfRun, endedAs, judgeCampaign } from './judge.ts';
+import { endedAs, judgeCampaign } from './judge.ts';
 import { resultsOfKept } from './kept/output.ts';
 import type { PlannedRun } from './planning.ts';
 import { commandOfJob } from './races/jobs.ts';
@@ -29,7 +29,7 @@ export function resultsOf({ store, record, overview }: FinishedCampaign, planned
   const { tolerated, lines } = judgeCampaign(record);
   const undecided = runs.filter((run) => endedAs(run.verdict) === 'undecided' && !tolerated.has(run));
   const { suspects = [], others = [] } = Object.groupBy(undecided, (run) =>
-    doubtsOfRun(run).some(isSuspect) ? 'suspects' : 'others',
+    run.doubts?.some(isSuspect) ? 'suspects' : 'others',
   );
   const kept = resultsOfKept(record.kept ?? [], store, new Date(startedAt));
   const cases = runs.map((run) => ({ ...caseOf(run, pathOf), ...(tolerated.has(run) && { isTolerated: true }) }));
@@ -107,7 +107,7 @@ function caseOf(run: CampaignRun, pathOf: (id: string) => string): CiCase {
     group: `${system}.${workload}`,
     name: `${run.races ? `${seedOrRaces(run)} ` : ''}${run.isTrial ? 'trial' : (walkIn(nemesis) ?? nemesis)} ${repetition}`,
     verdict: endedAs(verdict),
-    doubts: doubtsOfRun(run),
+    doubts: run.doubts ?? [],
     seconds: wallMs / 1000,
     headline,
     ...(explanation.length > 0 && { explanation }),

@@ -14,7 +14,7 @@ import type { SeedsSummary } from './simulate/summary.ts';
  * together, so every seed's report is kept. The runs are not stored, because a seed reproduces its run.
  */
 const seedsRecordSchema = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   id: z.string(),
   system: z.string(),
   /** The request without its seeds. Identical for the shards of one simulation. */
@@ -47,7 +47,7 @@ interface SimulatedShard extends Pick<SeedsRecord, 'system' | 'question' | 'titl
 export async function writeShardRecord(store: string, simulated: SimulatedShard): Promise<void> {
   const { startedAt, summary, shard, requestOf, reports, system, question, title, from, to } = simulated;
   await writeSeedsRecord(store, {
-    version: 1,
+    version: 2,
     id: `${compactTime(startedAt)}-shard${shard.index}`,
     system,
     question,
@@ -70,7 +70,7 @@ export const writeSeedsRecord = (store: string, record: SeedsRecord): Promise<vo
 /** Reads the seed records of a store, skipping unreadable ones. */
 export async function readSeedsRecords(store: string): Promise<SeedsRecord[]> {
   const read = await Promise.all(
-    (await campaignIds(store)).map((id) => readRecord(pathOf(store, id), seedsRecordSchema)),
+    (await campaignIds(store)).map((id) => readRecord(pathOf(store, id), 'seeds', seedsRecordSchema)),
   );
   return read.filter((record) => record !== undefined);
 }

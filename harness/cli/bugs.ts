@@ -1,8 +1,6 @@
-import { documentedNemesis } from '../../nemesis/scenario-aliases.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
 import { requestForBug } from '../campaign/scorecard/bug-request.ts';
-import { documentedOptionName } from '../config/option-aliases.ts';
 import { defaults } from '../run/plan.ts';
 import { unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -38,10 +36,10 @@ export const bugs: Command = {
 export function commandCatching(system: string, bug: PlantedBug, workload?: string, requestTimeout?: string): string {
   const { workload: defaultWorkload, nemesis, nodes, timeLimit, options } = requestForBug(system, bug);
   return [
-    `npx faultline run --system ${system} --workload ${workload ?? defaultWorkload} --nemesis ${documentedNemesis(nemesis)}`,
+    `npx faultline run --system ${system} --workload ${workload ?? defaultWorkload} --nemesis ${nemesis}`,
     ...(nodes === defaults.nodes ? [] : [`--nodes ${nodes}`]),
     ...(timeLimit === defaults.timeLimit ? [] : [`--time-limit ${timeLimit}`]),
-    ...Object.entries(options).map(([name, value]) => `--option ${documentedOptionName(system, name)}=${value}`),
+    ...Object.entries(options).map(([name, value]) => `--option ${name}=${value}`),
     ...(requestTimeout === undefined ? [] : [shellCommand(['--request-timeout', requestTimeout])]),
     `--bug ${bug.name}`,
   ].join(' ');

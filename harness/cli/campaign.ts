@@ -90,10 +90,8 @@ export const campaign: Command = {
       systemsOf,
     );
     const { choices, startedAt } = checkpoint;
-    // A checkpoint with a seed and no plan is from a release whose default campaign was the matrix.
-    choices.plan ??= request.matrix || choices.seed !== undefined ? 'matrix' : 'default';
     choices.seed ??= seed;
-    const chosen = { ...request, freshSeed: Number(choices.seed), matrix: choices.plan === 'matrix' };
+    const chosen = { ...request, freshSeed: Number(choices.seed) };
     const unfitted = choices.seed === seed ? fresh : planCampaign(chosen);
     const timedRunsOf = (planned: PlannedCampaign): TimedRuns | undefined =>
       forMs === undefined ? undefined : new TimedRuns(planned, forMs, checkpoint);

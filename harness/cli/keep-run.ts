@@ -29,7 +29,6 @@ import { isSuspect, isSuspectKind } from '../store/doubts.ts';
 import { readActions } from '../store/read-actions.ts';
 import { readRecipe } from '../store/recurrence.ts';
 import { readReproduction } from '../store/reproduction.ts';
-import { doubtsOf } from '../store/run-doubts.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
@@ -160,7 +159,7 @@ async function keepWithoutReplay(system: string, failure: OtherFailure, args: Ar
   if (failure.messages === undefined) return { lines: [problem, tooRareAdvice] };
   if (args.accept === undefined)
     return { lines: [problem, tooRareAdvice, 'With --accept REASON, it is accepted by its message.'] };
-  const path = await write({ version: 1, system, ...identityOf(failure, [], []), needs: [] }, commentOn(failure), args);
+  const path = await write({ version: 3, system, ...identityOf(failure, [], []), needs: [] }, commentOn(failure), args);
   return { path, lines: [problem, 'It is accepted by its message.'] };
 }
 
@@ -175,7 +174,7 @@ async function keepSuspect(directory: string, args: Args): Promise<Kept | undefi
   const actions = (await readActions(directory))?.actions ?? [];
   const open =
     verdict.diagnosis === undefined || kind !== undefined
-      ? doubtsOf(verdict)
+      ? verdict.doubts
       : doubtsAfterAccepting(verdict, accepted, faultsIn({ actions })).doubts;
   const suspects = open.filter((one) => isSuspect(one) && (kind === undefined || one.kind === kind));
   const [first] = suspects;
@@ -196,7 +195,7 @@ async function keepSuspect(directory: string, args: Args): Promise<Kept | undefi
     suspects.map((one) => ({ kind: one.kind, messages: [one.what] })),
   );
   const comment = [first.what, ...(first.story ?? []).map((line) => `  ${line}`)];
-  const path = await write({ version: 1, system: record.system, ...identity, needs }, comment, args);
+  const path = await write({ version: 3, system: record.system, ...identity, needs }, comment, args);
   const scope = needs.length === 0 ? 'in any run' : `in runs with ${formatList(needs)}`;
   return { path, lines: [problem, `It is accepted by its message, ${scope}: ${first.what}`] };
 }

@@ -10,11 +10,11 @@ import { recurs } from '../campaign/replay/same-violation.ts';
 import { weakerChecks } from '../campaign/replay/weaker-checks.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { RunRequest } from '../run/plan.ts';
-import { readSchedule } from '../schedule/schedule-file.ts';
 import { doubt, isSuspect, mostSeriousFirst } from '../store/doubts.ts';
 import { files } from '../store/names.ts';
 import { type Reproduction, writeReproduction } from '../store/reproduction.ts';
 import type { RunRecord } from '../store/run-record.ts';
+import { readSchedule } from '../store/schedule-file.ts';
 import { defined } from '../support/defined.ts';
 import { counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -142,7 +142,7 @@ async function storeRate(replays: Replays, original: ReplayedRun): Promise<strin
   if ((stored?.failed ?? 0) > 0 || hasOtherSettings(replays) || checked.length < 2 || failed === 0) return [];
   const rate = { failed, replays: checked.length };
   try {
-    await writeReproduction(directory, { version: 1, ...rate, ...conditionsOf(request) });
+    await writeReproduction(directory, { version: 2, ...rate, ...conditionsOf(request) });
     await writeReport(directory);
   } catch (error) {
     // The run may be in another user's store.

@@ -13,7 +13,6 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { isSuspect } from '../store/doubts.ts';
 import { files } from '../store/names.ts';
 import { readReproduction } from '../store/reproduction.ts';
-import { doubtsOf } from '../store/run-doubts.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { defined } from '../support/defined.ts';
@@ -175,7 +174,7 @@ async function replaySchedule(
 /** A violation, then a suspect, then any other doubt. */
 function gravityOf({ verdict }: StoredRun): number {
   if (verdict.verdict === 'violation') return 3;
-  return doubtsOf(verdict).some(isSuspect) ? 2 : Number(verdict.verdict === 'undecided');
+  return verdict.doubts.some(isSuspect) ? 2 : Number(verdict.verdict === 'undecided');
 }
 
 /** Without the history, which may be large. */

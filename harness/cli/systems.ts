@@ -3,7 +3,6 @@ import type { MaelstromProgram } from '../../system-under-test/contract/maelstro
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Topology } from '../../system-under-test/contract/topology.ts';
 import { pluggedIn } from '../config/built-in-systems.ts';
-import { documentedOptionName } from '../config/option-aliases.ts';
 import { systemNamed, systemNames } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
 import { requiredOperations, workloads, workloadsFor } from '../workloads/catalogue.ts';
@@ -79,10 +78,7 @@ function describeSystem(nameOrPath: string): SystemDescription {
       ({ name, summary }) => ({ name, summary }),
     ),
     ...(onRequest.length > 0 && { onRequest }),
-    options: describeOptions(system.options).map((option) => ({
-      ...option,
-      name: documentedOptionName(system.name, option.name),
-    })),
+    options: describeOptions(system.options),
     bugs: system.bugs.map(({ name }) => name),
     ...(system.topology && describeRoles(system.topology)),
   };

@@ -1,5 +1,5 @@
 import { actionKinds } from '../../nemesis/actions/action.ts';
-import { faultVariants, scenarioNames } from '../../nemesis/parse-nemesis.ts';
+import { faultVariants } from '../../nemesis/parse-nemesis.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import type { Config } from './config.ts';
@@ -46,7 +46,6 @@ export function requireOwnName(name: string, taken: readonly string[], where = '
 const taken: readonly string[] = [
   ...['none', 'all', ...Object.keys(actionKinds)],
   ...faultVariants(1).map(([name]) => name),
-  ...scenarioNames,
 ];
 
 /** `fail` throws. */

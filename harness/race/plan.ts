@@ -13,7 +13,6 @@ import { durationMs } from '../support/units.ts';
 import type { DerivationPlan } from './derive/derived-races.ts';
 import { type RecordingRequest, sourceOf } from './derive/record/source.ts';
 import { storedRaces } from './derive/report/saved-races.ts';
-import { orderToReplay } from './execution/stored-order.ts';
 import type { RaceTask } from './search/decide.ts';
 
 export const raceDefaults = { environment: 'local', nemesis: 'none', preemptions: 2, timeLimit: '5m' } as const;
@@ -82,7 +81,7 @@ export function planReplay(
       found.find((result) => result.race === race.name),
       'each race has a result',
     );
-    const orders = findings.map(orderToReplay);
+    const orders = findings.map(({ order }) => order);
     const size = Math.max(
       requests.length,
       ...orders.flatMap((order) => order.requests.map((lane) => lane + 1 - (order.caused?.length ?? 0))),

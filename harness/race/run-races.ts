@@ -50,7 +50,7 @@ export async function runRaces(plan: RacePlan, run: RaceRun): Promise<StoredRace
 export function recordOf({ cluster, settings }: RacePlan, start: Date, results: RaceVerdict[] = []): RaceRecord {
   const { name } = cluster.system;
   return {
-    version: 1,
+    version: 2,
     name,
     startedAt: start.toISOString(),
     settings: withoutSecretOptions(settings),

@@ -1,9 +1,11 @@
 import { createReadStream } from 'node:fs';
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { History } from '../../checkers/history/history.ts';
 import { HistoryBuilder } from '../../checkers/history/history-builder.ts';
 import { isNamedEvent } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
+import { migrateHistory } from '../store/migrate.ts';
 import { files } from '../store/names.ts';
 import { readHistoryFile } from '../store/read-history-file.ts';
 
@@ -20,7 +22,8 @@ export interface RunHistory {
 export async function readRunHistory(path: string): Promise<RunHistory> {
   try {
     const read = readHistoryFile(path, { format: 'jsonl', keyed: false });
-    if (read.kind === 'history' && read.warnings.length === 0) return { history: read.history, problems: [] };
+    if (read.kind === 'history' && read.warnings.length === 0)
+      return { history: migrateHistory(read.history, dirname(path)), problems: [] };
     return await readLeniently(path);
   } catch (error) {
     return { history: new HistoryBuilder().build(), problems: [unreadable(error)] };
@@ -51,7 +54,7 @@ async function readLeniently(path: string): Promise<RunHistory> {
     }
   }
   return {
-    history: builder.build(),
+    history: migrateHistory(builder.build(), dirname(path)),
     problems: malformed.length === 0 ? [] : [describeMalformedLines(malformed, line)],
   };
 }

@@ -134,7 +134,9 @@ function overloadLines({ run, verdict, reportPath }: SummaryParts): string[] {
 
 export function noteLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): string[] {
   if (verdict === undefined) return [];
-  const oversized = verdict.vacuity.filter(({ kind, what }) => kind === 'response-size' && !verdict.why.includes(what));
+  const oversized = verdict.coverage.filter(
+    ({ kind, what }) => kind === 'response-size' && !verdict.why.includes(what),
+  );
   const notes = [...oversized.map(({ what }) => what), ...mergedNotes(notesOf(verdict))];
   return notes.map((note) => briefLine('note       ', note, placeOf(reportPath)));
 }
@@ -178,7 +180,7 @@ function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
   );
   const violations = findings.filter((finding) => finding.verdict === 'violation');
   const undecided = findings.filter((finding) => finding.verdict === 'undecided');
-  const unmet = verdict.vacuity.filter(({ ok, what }) => !ok && !verdict.why.includes(what));
+  const unmet = verdict.coverage.filter(({ ok, what }) => !ok && !verdict.why.includes(what));
   // A run stops at the first violated invariant, so its coverage is incomplete by design.
   const missing = verdict.diagnosis?.invariant === undefined ? unmet : [];
   return [
@@ -198,7 +200,7 @@ function briefFindingLines(verdict: VerdictRecord): string[] {
     ({ checker, isRestatement }) => !isRestatement && !others.some((one) => one.checker === checker && !ofHistory(one)),
   );
   // A run stops at the first violated invariant by design.
-  const earlyEnds = verdict.vacuity.filter(
+  const earlyEnds = verdict.coverage.filter(
     ({ kind, ok }) => kind === 'completed' && !ok && !verdict.diagnosis?.invariant,
   );
   return [

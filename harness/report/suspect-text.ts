@@ -1,7 +1,6 @@
 /** The lines of a run's summary about its doubts. */
 import { dirname, relative } from 'node:path';
 import { type Doubt, isSuspect } from '../store/doubts.ts';
-import { doubtsOf } from '../store/run-doubts.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
 import { shellCommand } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -14,11 +13,11 @@ const meanings = {
 
 /** The class of an undecided run, and the story of a suspect. */
 export function doubtLines(verdict: VerdictRecord | undefined): string[] {
-  const [first] = verdict?.verdict === 'undecided' ? doubtsOf(verdict) : [];
+  const [first] = verdict?.verdict === 'undecided' ? verdict.doubts : [];
   if (first === undefined) return [];
   const story = (first.story ?? []).map((line) => `  ${oneLine(line)}`);
   // Allowing the doubt would not supply the operations that the run lacks after a fault.
-  const unserved = (verdict?.vacuity ?? []).filter(({ ok, kind }) => !ok && kind === 'load-during-fault');
+  const unserved = (verdict?.coverage ?? []).filter(({ ok, kind }) => !ok && kind === 'load-during-fault');
   const settling = settlingLines(
     first,
     unserved.flatMap(({ subject }) => subject ?? []),
@@ -41,6 +40,6 @@ export const acceptCommand = (run: string): string[] => ['npx', 'faultline', 'ke
 
 /** Empty unless the run is suspect. */
 export function acceptLines(verdict: VerdictRecord | undefined, reportPath: string | undefined): string[] {
-  if (verdict?.verdict !== 'undecided' || reportPath === undefined || !doubtsOf(verdict).some(isSuspect)) return [];
+  if (verdict?.verdict !== 'undecided' || reportPath === undefined || !verdict.doubts.some(isSuspect)) return [];
   return [`accept  ${oneLine(shellCommand(acceptCommand(relative('', dirname(reportPath)))))}`];
 }

@@ -61,10 +61,10 @@ export function checkRun(
 function analysisOf(
   state: RunState,
   recordedRun: RecordedRun,
-  { verdict, findings, notes = [], doubts: [first, ...others] = [] }: VerdictRecord,
+  { verdict, findings, notes = [], doubts: [first, ...others] }: VerdictRecord,
   unexcused: readonly Finding[],
   all: readonly RecordedStatement[] | undefined,
-): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers' | 'notes' | 'doubts' | 'suspect'> {
+): Partial<Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers' | 'notes' | 'doubts' | 'suspect'>> {
   const { history } = recordedRun;
   const facts = factsOf(history, recordedRun);
   const redactor = state.options.plan.system.application?.redactor;

@@ -54,7 +54,7 @@ export async function loadWithFaults(
   const { time } = environment;
   const clients = state.activeClients;
   const recording = state.activeRecording;
-  const limits = (schedule?.majority ?? true) ? progressLimits(state) : undefined;
+  const limits = (schedule?.progressTest ?? true) ? progressLimits(state) : undefined;
   const endNs = time.nowNs() + Math.round((script === undefined ? plan.timeLimitMs : maxScriptMs) * nsPerMs);
 
   const loadOver = new AbortController();
@@ -324,7 +324,7 @@ async function loseMinority(
     respondsAfterMs: health.progress?.answersAfterMs?.(plan.options),
     watchResponses: () => clients.watchResponses(),
     begin: () => {
-      state.phase('majority');
+      state.phase('progress');
       return clients.watch(1);
     },
     queryStatuses: () => queryStatuses({ running, nodes: plan.nodes, onRequest }),

@@ -5,7 +5,6 @@
 import { whyNotDirect } from '../config/networks.ts';
 import type { Network } from '../config/request.ts';
 import { isSuspect } from '../store/doubts.ts';
-import { doubtsOf } from '../store/run-doubts.ts';
 import { setting } from '../support/settings.ts';
 import type { RunPlan, RunRequest } from './plan.ts';
 import type { RunOutcome } from './run.ts';
@@ -25,7 +24,7 @@ const assumedBound = '5s';
 const looksWrong = ({ verdict, infrastructureError }: ControlOutcome): boolean =>
   infrastructureError === undefined &&
   (verdict.verdict === 'violation' ||
-    doubtsOf(verdict).some((one) => isSuspect(one) && !['unproven-violation', 'not-ready'].includes(one.kind)));
+    verdict.doubts.some((one) => isSuspect(one) && !['unproven-violation', 'not-ready'].includes(one.kind)));
 
 const successesOf = ({ record }: ControlOutcome): number =>
   Object.values(record.operations)
@@ -35,7 +34,7 @@ const successesOf = ({ record }: ControlOutcome): number =>
 /** A short run may lack coverage, but it must have served about as many operations as one that failed. */
 function passes(control: ControlOutcome, minSuccesses: number): boolean {
   if (control.verdict.verdict !== 'undecided') return control.verdict.verdict === 'pass';
-  return doubtsOf(control.verdict).every((one) => one.class === 'thin') && successesOf(control) >= minSuccesses;
+  return control.verdict.doubts.every((one) => one.class === 'thin') && successesOf(control) >= minSuccesses;
 }
 
 /** A planted bug and a documented limit explain a finding well enough. */

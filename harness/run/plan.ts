@@ -3,7 +3,6 @@ import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { resizeName } from '../../nemesis/faults/resize.ts';
 import { nemesisNames, parseNemesis } from '../../nemesis/parse-nemesis.ts';
-import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { fitsTimeLimit } from '../../nemesis/schedule.ts';
 import { maxClusterSize, requestedSize } from '../../system-under-test/contract/nodes.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
@@ -14,7 +13,6 @@ import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
 import { markPublic } from '../config/inherited-secrets.ts';
-import { declaredOptionName, documentedOptionName } from '../config/option-aliases.ts';
 import { networks, type RunPlan, type RunRequest } from '../config/request.ts';
 import {
   declaredValues,
@@ -241,7 +239,7 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
   if (nemesis.kind === 'unknown') {
     const unknownFault = splitFaults(text)
       .map(faultNameIn)
-      .find((kind) => !nemesisNames.includes(documentedScenarioName(kind)));
+      .find((kind) => !nemesisNames.includes(kind));
     if (unknownFault === undefined || unknownFault === '') throw new UsageError(`--nemesis: ${nemesis.why}`);
     throw unknownName('fault', unknownFault, nemesisNames);
   }
@@ -268,7 +266,7 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
     );
   if (changing === undefined && upgrades && nemesis.kind === 'faults')
     throw new UsageError(
-      `--nemesis upgrade: specify the option to change, as in ${setting('option', 'NAME=OLD..NEW')}; options of '${system.name}': ${optionNames(system).join(', ') || 'none'}`,
+      `--nemesis upgrade: specify the option to change, as in ${setting('option', 'NAME=OLD..NEW')}; options of '${system.name}': ${Object.keys(system.options).join(', ') || 'none'}`,
     );
   const pauses = nemesis.kind === 'faults' && nemesis.faults.some(({ name }) => name === 'client-pause');
   if (pauses && workload.clients !== 'processes') {
@@ -365,23 +363,19 @@ function optionsOf(
     Object.assign(options, planted.options);
   }
   for (const [name, given] of Object.entries(request.options)) {
-    const key = declaredOptionName(system, name);
-    const values = system.options[key]?.values?.includes(given) ? [given] : given.split('..');
+    const values = system.options[name]?.values?.includes(given) ? [given] : given.split('..');
     if (values.length > 2 || values[0] === values[1])
       throw new UsageError(
         `--option ${name}: ${quotedOption(name, given)} must be one value, or two different ones as OLD..NEW`,
       );
     const value = defined(values.at(side), 'an option has a value');
     const declared =
-      system.options[key] ?? fail(unknownName(`option of system '${system.name}'`, name, optionNames(system)));
+      system.options[name] ?? fail(unknownName(`option of system '${system.name}'`, name, Object.keys(system.options)));
     checkOptionValue(name, value, declared);
-    options[key] = value;
+    options[name] = value;
   }
   return options;
 }
-
-const optionNames = ({ name, options }: System): string[] =>
-  Object.keys(options).map((option) => documentedOptionName(name, option));
 
 function wholeNumber(value: number, what: string, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;

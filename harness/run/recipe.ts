@@ -5,7 +5,6 @@
 import type { Action } from '../../nemesis/actions/action.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkIn } from '../../nemesis/fault-list.ts';
-import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import type { RecordedStep } from '../../nemesis/step.ts';
 import { backToBack, slowDown, withFault } from '../../nemesis/walk/episodes.ts';
 import { delayLinksStep, scenariosIn } from '../../nemesis/walk/recipe-rounds.ts';
@@ -97,7 +96,7 @@ const isOperation = ({ name }: RecordedStep): boolean => name === backToBack || 
 function stepsOfEpisode(episode: readonly RecordedStep[], actions: readonly Action[]): RecipeStep[] {
   const hasOperations = episode.some(isOperation);
   const steps = episode.map(({ name, seed, group }) => ({
-    name: name === slowDown && hasOperations ? delayLinksStep : tokenOf(documentedScenarioName(name)),
+    name: name === slowDown && hasOperations ? delayLinksStep : tokenOf(name),
     seed,
     ...(group !== undefined && { group: tokenOf(group) }),
   }));

@@ -24,7 +24,7 @@ export function recordOf(state: RunState): RunRecord {
   const minCounts = minCountsOf(plan);
   const tested = [...(state.options.programs?.() ?? []), ...state.tested];
   return {
-    version: 1,
+    version: 2,
     faultline,
     ...(commit === undefined ? {} : { commit }),
     system: plan.system.name,

@@ -268,21 +268,18 @@ function crashScriptOf(state: RunState, started: StartedSystem): CrashScript | u
 
 async function secure(state: RunState, started: StartedSystem): Promise<void> {
   const { topology } = state.options.plan.system;
-  if (appliesRowSecurity(state.options)) await started.applyRowSecurity();
+  if (!state.options.schedule?.bypassesRowSecurity) await started.applyRowSecurity();
   else if (topology?.roles.some((role) => role.applyRowSecurity !== undefined))
     state.observer.note([
       'the recorded run bypassed row-level security, and so does this replay. PostgreSQL now has another user, so the timing may differ',
     ]);
 }
 
-const appliesRowSecurity = ({ schedule }: RunOptions): boolean =>
-  schedule?.servers === undefined || schedule.appliesRowSecurity === true;
-
 /** Checks a finished run. */
 export function outcomeOf({ state, observations: observed, statements }: UncheckedRun): RunOutcome {
   const { recording, tested, redactor, interrupted } = state;
   const servers = state.isVirtualTime && tested.length > 0 && { servers: tested };
-  const security = servers && appliesRowSecurity(state.options) && { appliesRowSecurity: true as const };
+  const security = state.options.schedule?.bypassesRowSecurity && { bypassesRowSecurity: true as const };
   const schedule = recording && { ...withNetwork(recording.schedule, state), ...servers, ...security };
   // An interrupt may also arrive during an earlier attempt at this check.
   const interrupt = interrupted === undefined ? [] : [{ kind: 'interrupted' as const, what: interrupted }];
@@ -388,7 +385,7 @@ function recordingOf(state: RunState, running: RunningCluster, leader: string | 
     ? loggingPowerLosses(running.cluster, time, violationRecorder.powerLosses)
     : running.cluster;
   const recordsActionLeaders = !state.isVirtualTime || watchesLeader === true;
-  const after = state.options.trial ? { majority: true, final: true, stopsAtCrash: true as const } : schedule;
+  const after = state.options.trial ? { progressTest: true, final: true, stopsAtCrash: true as const } : schedule;
   const spares = sparesOf(plan, schedule);
   return new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after, spares });
 }

@@ -9,8 +9,8 @@ interface RunPhases {
 }
 
 /**
- * Ends the schedule of a run that stopped during its load at that point. Schedules of older versions, and those of a
- * simulated crash, have the time limit that was requested.
+ * Ends the schedule of a run that stopped during its load at that point. The schedule of a simulated crash, for
+ * example, has the time limit that was requested.
  */
 export function endingWithRun(schedule: Schedule, { phases }: RunPhases): Schedule {
   const { request, endedMs, operations } = schedule;

@@ -11,8 +11,8 @@ import { durationMs } from '../support/units.ts';
 import { type Sighting, withSightedLeaders } from './action-leaders.ts';
 import type { Election, Leadership, Schedule, ScheduledOperation } from './schedule.ts';
 
-type FinalPhases = Pick<Schedule, 'majority' | 'final' | 'stopsAtCrash'>;
-const allFinalPhases: FinalPhases = { majority: true, final: true };
+type FinalPhases = Pick<Schedule, 'progressTest' | 'final' | 'stopsAtCrash'>;
+const allFinalPhases: FinalPhases = { progressTest: true, final: true };
 
 export interface ScheduleRecordingOptions {
   readonly plan: RunPlan;
@@ -57,7 +57,11 @@ export class ScheduleRecording implements StepRecorder {
     const beganNs = time.nowNs();
     this.#beganMs = beganNs / nsPerMs;
     this.#request = plan.request;
-    this.#after = { majority: after.majority, final: after.final, ...(after.stopsAtCrash && { stopsAtCrash: true }) };
+    this.#after = {
+      progressTest: after.progressTest,
+      final: after.final,
+      ...(after.stopsAtCrash && { stopsAtCrash: true }),
+    };
     this.leader = leader;
     this.#nowMs = () => (time.nowNs() - beganNs) / nsPerMs;
     this.#actions = record(cluster, this.#nowMs);
@@ -127,7 +131,7 @@ export class ScheduleRecording implements StepRecorder {
   /** Makes a replay end now too, without the progress test. */
   loadStopped(): void {
     this.loadEnded();
-    this.#after = { ...this.#after, majority: false };
+    this.#after = { ...this.#after, progressTest: false };
   }
 
   /** Stops recording operations. Those after the load are the same in every run. */
@@ -141,7 +145,7 @@ export class ScheduleRecording implements StepRecorder {
     const recorded = this.#actions.actions().filter(({ kind, atMs }) => kind !== 'add' || atMs < endedMs);
     const actions = absentFromStart(recorded, this.#spares);
     return {
-      version: 1,
+      version: 2,
       request: this.#request,
       leaders: this.#leaders,
       ...(this.#elections.length > 0 && { elections: this.#elections }),

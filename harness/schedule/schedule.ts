@@ -12,7 +12,6 @@ import { ms, node } from '../../nemesis/actions/definition.ts';
 import { compilePattern } from '../../nemesis/fault-list.ts';
 import type { AwaitedElection, RecordedStep } from '../../nemesis/step.ts';
 import { type RecordedTrigger, triggerAims } from '../../nemesis/trigger.ts';
-import { isNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
 import { networks, type RunRequest } from '../config/request.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
 
@@ -32,7 +31,7 @@ export interface Leadership extends Span {
 export type Election = AwaitedElection & Span;
 
 export interface Schedule {
-  readonly version: 1;
+  readonly version: 2;
   readonly request: RunRequest;
   /**
    * The observed leaders over time, starting with the leader at the start of the load. If a replay starts with another
@@ -46,15 +45,15 @@ export interface Schedule {
    * Whether the progress test follows: on virtual time, a majority must make progress under load without the other
    * nodes. Its actions and operations are recorded too, but a replay derives them from the seed again.
    */
-  readonly majority: boolean;
+  readonly progressTest: boolean;
   /** Whether clients run the workload's final operations after everything is healed. */
   readonly final: boolean;
   /** The run ends soon after a node has crashed, without recovery and final operations. */
   readonly stopsAtCrash?: true;
   /** The digests of the database servers that ran in the simulation. Other builds may give another history. */
   readonly servers?: readonly { readonly name: string; readonly digest: string }[];
-  /** With `servers`. Older simulations did not look for row-level security, which takes virtual time. */
-  readonly appliesRowSecurity?: true;
+  /** The run did not look for row-level security, which takes virtual time, so its replays must not either. */
+  readonly bypassesRowSecurity?: true;
   /** When all faults had ended. Anything still active then is healed. */
   readonly endedMs: number;
   readonly actions: readonly Action[];
@@ -136,43 +135,27 @@ export const requestSchema = z.strictObject({
   readyWithin: z.string().exactOptional(),
 } satisfies Record<keyof RunRequest, z.ZodType>);
 
-const file = z.strictObject({
-  version: z.literal(1),
+export const scheduleSchema: z.ZodType<Schedule> = z.strictObject({
+  version: z.literal(2),
   request: requestSchema,
   leaders: z.array(z.strictObject({ node, atMs: ms, untilMs: ms })),
   elections: z.array(election).exactOptional(),
-  majority: z.boolean(),
+  progressTest: z.boolean(),
   final: z.boolean(),
   stopsAtCrash: z.literal(true).exactOptional(),
   servers: z.array(z.object({ name: z.string(), digest: z.string() })).exactOptional(),
-  appliesRowSecurity: z.literal(true).exactOptional(),
+  bypassesRowSecurity: z.literal(true).exactOptional(),
   endedMs: ms,
-  deeds: z.array(action),
+  actions: z.array(action),
   operations: z.array(operation),
 });
-/** Version 1 calls actions `deeds`. */
-export const scheduleSchema = file.transform(({ deeds, ...rest }): Schedule => ({ ...rest, actions: deeds }));
-
-export function parseSchedule(text: string): { readonly schedule: Schedule } | { readonly problem: string } {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch (error) {
-    return { problem: `not JSON: ${(error as Error).message}` };
-  }
-  // The file, its list of operations and the operation enclose each value.
-  if (isNestedTooDeeply(json, maxNesting + 3))
-    return { problem: `a value is nested more than ${maxNesting} levels deep (the nesting limit)` };
-  const parsed = scheduleSchema.safeParse(json);
-  return parsed.success ? { schedule: parsed.data } : { problem: z.prettifyError(parsed.error) };
-}
 
 /** JSON with a line for each action and each operation. */
 export function serialiseSchedule({ actions, operations, ...head }: Schedule): string {
   const lines = (items: readonly unknown[]): string =>
     items.length === 0 ? '[]' : `[\n${items.map((item) => `    ${JSON.stringify(item)}`).join(',\n')}\n  ]`;
   const fields = Object.entries(head).map(([name, value]) => `  "${name}": ${JSON.stringify(value)}`);
-  return `{\n${[...fields, `  "deeds": ${lines(actions)}`, `  "operations": ${lines(operations)}`].join(',\n')}\n}\n`;
+  return `{\n${[...fields, `  "actions": ${lines(actions)}`, `  "operations": ${lines(operations)}`].join(',\n')}\n}\n`;
 }
 
 /** A schedule without its client operations. */

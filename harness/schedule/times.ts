@@ -56,7 +56,12 @@ export function between(schedule: Schedule, fromMs: number, untilMs: number): Sc
 /** Drops the progress test, and treats its actions and operations as part of the ordinary load. */
 export function withoutProgressTest(schedule: Schedule): Schedule {
   const endMs = Math.floor(defined(timesOf(schedule).at(-1), 'a schedule has an end')) + 1;
-  return { ...schedule, majority: false, endedMs: endMs, request: { ...schedule.request, timeLimit: `${endMs}ms` } };
+  return {
+    ...schedule,
+    progressTest: false,
+    endedMs: endMs,
+    request: { ...schedule.request, timeLimit: `${endMs}ms` },
+  };
 }
 
 /** Ends the load shortly after a time. Undefined if it has ended by then. */

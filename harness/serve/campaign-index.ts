@@ -1,6 +1,7 @@
 import { headOf } from '../campaign/campaign-page.ts';
 import { campaignDirectory, campaignIds, readCampaign } from '../campaign/record.ts';
 import type { CampaignHead } from '../report/overview/updates.ts';
+import { skipNewer } from '../store/migrate.ts';
 import { lastChangeMs } from './last-change.ts';
 import type { RunIndex } from './run-index.ts';
 
@@ -38,7 +39,7 @@ export class CampaignIndex {
   }
 
   async #read(id: string): Promise<void> {
-    const campaign = await readCampaign(this.#store, id);
+    const campaign = await readCampaign(this.#store, id).catch(skipNewer);
     if (campaign === undefined) return;
     this.#heads.set(id, headOf(campaign));
     for (const [i, run] of campaign.runs.entries()) {

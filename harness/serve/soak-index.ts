@@ -2,6 +2,7 @@ import { formatSize } from '../campaign/simulate/shrink-seed.ts';
 import { isActive, isSilent, readSoakRecord, type SoakRecord, soakIds, soakPath } from '../campaign/soak/record.ts';
 import { doubtsOf, mostFrequentFirst, soakVerdict } from '../campaign/soak/summary.ts';
 import type { SoakView } from '../report/overview/soak.ts';
+import { skipNewer } from '../store/migrate.ts';
 import { now } from '../support/host.ts';
 import { lastChangeMs } from './last-change.ts';
 
@@ -26,7 +27,8 @@ export class SoakIndex {
     const entries = (await soakIds(this.#store)).slice(0, maxSoaks).map(async (id) => {
       const known = this.#known.get(id);
       const changedMs = lastChangeMs(soakPath(this.#store, id));
-      const record = known?.changedMs === changedMs ? known.record : await readSoakRecord(this.#store, id);
+      const record =
+        known?.changedMs === changedMs ? known.record : await readSoakRecord(this.#store, id).catch(skipNewer);
       return [id, { changedMs, record }] as const;
     });
     this.#known = new Map(await Promise.all(entries));

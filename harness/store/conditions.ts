@@ -1,8 +1,8 @@
-/** The conditions for a pass, as stored under `vacuity` in `verdict.json`. Code reads `kind`; `name` is for display. */
+/** The conditions for a pass, as stored under `coverage` in `verdict.json`. Code reads `kind`; `name` is for display. */
 import { z } from 'zod';
 import { doubtKindSchema } from './doubt-schema.ts';
 
-/** The released name of each kind. The star stands for its subject: an operation, a fault or an invariant. */
+/** The name of each kind. The star stands for its subject: an operation, a fault or an invariant. */
 const namePatterns = {
   completed: 'completed',
   ready: 'ready',
@@ -27,11 +27,11 @@ const namePatterns = {
 } as const;
 
 export type ConditionKind = keyof typeof namePatterns;
-const kinds = Object.keys(namePatterns) as ConditionKind[];
+export const conditionKinds = Object.keys(namePatterns) as ConditionKind[];
 
-const check = z.object({
+export const coverageCheckSchema = z.object({
   name: z.string(),
-  kind: z.enum(kinds),
+  kind: z.enum(conditionKinds),
   subject: z.string().exactOptional(),
   ok: z.boolean(),
   /** How often a situation occurred. */
@@ -65,36 +65,10 @@ const check = z.object({
 });
 
 /** One condition, and whether it was met. */
-export type CoverageCheck = z.infer<typeof check>;
+export type CoverageCheck = z.infer<typeof coverageCheckSchema>;
 type Condition = Pick<CoverageCheck, 'name' | 'kind' | 'subject'>;
 
 export function condition(kind: ConditionKind, subject?: string): Condition {
   const pattern = namePatterns[kind];
   return subject === undefined ? { name: pattern, kind } : { name: pattern.replace('*', () => subject), kind, subject };
-}
-
-/** Records without `kind` have only text, from which their other fields are restored. */
-export const coverageCheckSchema = check
-  .extend({ kind: z.enum([...kinds, 'replayed-faults']).optional() })
-  .transform(({ kind, ...stored }): CoverageCheck => {
-    // Replays once had one condition for all their faults.
-    if (kind === 'replayed-faults' || stored.name === 'replayed faults') return { ...stored, kind: 'fault-effect' };
-    return kind === undefined ? migrate(stored) : { ...stored, kind };
-  });
-
-function migrate(stored: Omit<CoverageCheck, 'kind'>): CoverageCheck {
-  const { name, what } = stored;
-  const migrated: CoverageCheck = { ...stored, ...conditionNamed(name) };
-  if (what.includes('--request-timeout')) migrated.timedOut = true;
-  if (migrated.kind === 'completed' && what.includes('the request never succeeded')) migrated.cause = 'failing request';
-  if (migrated.kind === 'completed' && what.includes('never connected to')) migrated.cause = 'unused service';
-  return migrated;
-}
-
-function conditionNamed(name: string): Condition {
-  for (const kind of kinds) {
-    const match = new RegExp(`^${namePatterns[kind].replace('*', '(.*)')}$`, 's').exec(name);
-    if (match !== null) return condition(kind, match[1]);
-  }
-  throw new Error('the last pattern matches every name');
 }

@@ -1,18 +1,21 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import type { z } from 'zod';
 import { walkIn } from '../../nemesis/fault-list.ts';
 import { withoutSecretOptions } from '../config/secret-options.ts';
 import { type Schedule, serialiseSchedule } from '../schedule/schedule.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import { replaceLink } from './latest.ts';
+import { type Format, migrating } from './migrate.ts';
 import { compactTime, fileName, files, latest } from './names.ts';
 import {
-  parseRunRecord,
-  parseVerdictRecord,
+  parseRecord,
   type ReadResult,
   type RunRecord,
+  runRecordSchema,
   serialise,
   type VerdictRecord,
+  verdictRecordSchema,
 } from './run-record.ts';
 
 export interface RunName {
@@ -59,18 +62,20 @@ export const writeSchedule = (directory: string, schedule: Schedule): Promise<vo
     serialiseSchedule({ ...schedule, request: withoutSecretOptions(schedule.request) }),
   );
 export const readRunRecord = (directory: string): Promise<ReadResult<RunRecord>> =>
-  readRecord(join(directory, files.run), parseRunRecord);
+  readRecord(join(directory, files.run), 'run', runRecordSchema);
 export const readVerdictRecord = (directory: string): Promise<ReadResult<VerdictRecord>> =>
-  readRecord(join(directory, files.verdict), parseVerdictRecord);
+  readRecord(join(directory, files.verdict), 'verdict', verdictRecordSchema);
 
-export async function readRecord<T>(path: string, parse: (text: string) => ReadResult<T>): Promise<ReadResult<T>> {
-  try {
-    return parse(await readFile(path, 'utf8'));
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    return { ok: false, missing: code === 'ENOENT' || code === 'ENOTDIR', problem: message };
-  }
-}
+/** @throws NewerFormatError */
+export const readRecord = <T>(path: string, format: Format, schema: z.ZodType<T>): Promise<ReadResult<T>> =>
+  readFile(path, 'utf8').then(
+    (text) => parseRecord(migrating(format, schema, path), text),
+    ({ code, message }: NodeJS.ErrnoException) => ({
+      ok: false,
+      missing: code === 'ENOENT' || code === 'ENOTDIR',
+      problem: message,
+    }),
+  );
 
 const groupName = (run: RunName): string =>
   [run.system, run.workload, walkIn(run.nemesis) ?? run.nemesis].map(fileName).join('-');

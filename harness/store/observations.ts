@@ -1,13 +1,13 @@
 /**
  * What a run observed besides its history, as stored in `observations.json`. Times are nanoseconds on the history's
- * clock. Every field that is added after version 1 must be optional.
+ * clock.
  */
 import { join } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomic } from './atomic-file.ts';
 import { readRecord } from './layout.ts';
 import { files } from './names.ts';
-import { parseRecord, type ReadResult } from './run-record.ts';
+import type { ReadResult } from './run-record.ts';
 
 const list = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
 const names = list(z.string());
@@ -51,7 +51,7 @@ const statusSample = z.object({
   node: z.string(),
   ...interval,
   count: z.number(),
-  /** Of several statuses: when the first one arrived, and when the last one was requested. */
+  /** Of several statuses of a leader: when the first one arrived, and when the last one was requested. */
   firstResponseNs: z.number().optional(),
   lastRequestNs: z.number().optional(),
   /** The node did not respond, or was not ready. */
@@ -235,7 +235,7 @@ const repeatedRequest = z.object({
 const operationsByNode = z.record(z.string(), list(z.number()));
 
 const schema = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   isVirtualTime: flag,
   /** The load repeated a schedule. */
   isReplay: flag,
@@ -251,8 +251,10 @@ const schema = z.object({
   convergenceMs: z.number().optional(),
   minorityTest: minorityTest.optional(),
   crashes: list(crash),
-  /** The verdict decides which of these are crashes too. Absent in the runs of earlier releases. */
-  exitsUnderFaults: list(exitUnderFault).optional(),
+  /** The verdict decides which of these are crashes too. */
+  exitsUnderFaults: list(exitUnderFault),
+  /** Exits of which only the time is known. One during a disk fault excuses the errors that the node logged before. */
+  exitsWithoutCause: list(z.object(nodeAt)).optional(),
   assertions: list(assertion),
   protocolErrors: list(z.object({ f: z.string().exactOptional(), error: z.string() })),
   /** The node that the workload chose for a final operation, and the one that redirected an operation. */
@@ -312,4 +314,4 @@ export async function observationsIn(directory: string): Promise<Observations | 
 }
 
 export const readObservations = (directory: string): Promise<ReadResult<Observations>> =>
-  readRecord(join(directory, files.observations), (text) => parseRecord(schema, text));
+  readRecord(join(directory, files.observations), 'observations', schema);

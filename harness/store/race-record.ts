@@ -1,10 +1,12 @@
-/** `races.json`: what one `faultline race` found. Fields that are added after version 1 must be optional. */
+/** `races.json`: what one `faultline race` found. */
+
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
 import { readTextFile } from '../support/text-file.ts';
+import { migrating } from './migrate.ts';
 import { files } from './names.ts';
 import { parseRecord } from './run-record.ts';
 
@@ -187,7 +189,7 @@ const settings = z.object({
 });
 
 export const raceRecordSchema = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   name: z.string(),
   startedAt: z.string(),
   settings,
@@ -218,7 +220,7 @@ export function readRaceRecord(path: string): RaceRecord {
     throw new UsageError(
       `the races in '${dirname(path)}' have no ${files.races}: faultline race is still running, was killed, or could not start the system; see the logs there`,
     );
-  const read = parseRecord(raceRecordSchema, readTextFile(path, 'record of races'));
+  const read = parseRecord(migrating('races', raceRecordSchema, path), readTextFile(path, 'record of races'));
   if (read.ok) return read.record;
   throw new UsageError(`${path} is not a record of races: ${oneLine(read.problem)}`);
 }

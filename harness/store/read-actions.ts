@@ -2,8 +2,8 @@ import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { FaultSchedule } from '../schedule/schedule.ts';
-import { parseSchedule } from '../schedule/schedule.ts';
 import { files } from './names.ts';
+import { parseSchedule } from './schedule-file.ts';
 
 const operationsMarker = '  "operations": [';
 
@@ -13,7 +13,8 @@ const operationsMarker = '  "operations": [';
  */
 export async function readActions(directory: string): Promise<FaultSchedule | undefined> {
   let head = '';
-  const input = createReadStream(join(directory, files.schedule));
+  const path = join(directory, files.schedule);
+  const input = createReadStream(path);
   try {
     for await (const line of createInterface({ input })) {
       if (line.startsWith(operationsMarker)) {
@@ -27,6 +28,6 @@ export async function readActions(directory: string): Promise<FaultSchedule | un
   } finally {
     input.destroy();
   }
-  const parsed = parseSchedule(head);
+  const parsed = parseSchedule(head, path);
   return 'schedule' in parsed ? { actions: parsed.schedule.actions, leaders: parsed.schedule.leaders } : undefined;
 }

@@ -2,6 +2,7 @@ import { closeSync, constants, existsSync, openSync, readFileSync, readSync, rea
 import { join } from 'node:path';
 import type { z } from 'zod';
 import { runHead, type StoredHead, type VerdictHead, verdictHead } from './head.ts';
+import { type Format, migrating } from './migrate.ts';
 import { files } from './names.ts';
 import { headOfRaces, unfinishedRaces } from './race-head.ts';
 import { raceRecordSchema } from './race-record.ts';
@@ -13,23 +14,31 @@ export function readHead(directory: string, followsLinks = false): StoredHead | 
     const path = join(directory, name);
     return followsLinks && existsSync(path) ? realpathSync(path) : path;
   };
-  const run = read(pathOf(files.run), 'faults', runHead);
+  const run = read(pathOf(files.run), 'run', 'faults', runHead);
   if (run !== undefined) return { kind: 'run', run, verdict: readVerdictHead(pathOf(files.verdict)) };
   if (kindOf(directory) !== 'races') return undefined;
-  const record = read(pathOf(files.races), undefined, raceRecordSchema);
+  const record = read(pathOf(files.races), 'races', undefined, raceRecordSchema);
   if (record !== undefined) return headOfRaces(record);
   const unfinished = unfinishedRaces(directory);
   return unfinished && { kind: 'races', run: unfinished, verdict: undefined };
 }
 
 function readVerdictHead(path: string): VerdictHead | undefined {
-  const head = read(path, 'findings', verdictHead);
+  const head = read(path, 'verdict', 'findings', verdictHead);
   // The diagnosis may also come after the findings.
-  return head?.verdict === 'violation' && head.diagnosis === undefined ? read(path, undefined, verdictHead) : head;
+  return head?.verdict === 'violation' && head.diagnosis === undefined
+    ? read(path, 'verdict', undefined, verdictHead)
+    : head;
 }
 
 /** Parses the fields before `next`, or all fields if `next` is undefined. */
-function read<Head>(path: string, next: string | undefined, schema: z.ZodType<Head>): Head | undefined {
+function read<Head>(
+  path: string,
+  format: Format,
+  next: string | undefined,
+  current: z.ZodType<Head>,
+): Head | undefined {
+  const schema = migrating(format, current, path);
   let file: number | undefined;
   try {
     file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);

@@ -8,6 +8,7 @@ import { withKnownSecrets, withoutSecretOptions } from '../config/secret-options
 import { requestSchema } from '../schedule/schedule.ts';
 import { UsageError } from '../support/errors.ts';
 import { writeFileAtomic } from './atomic-file.ts';
+import { migrating, NewerFormatError } from './migrate.ts';
 import { files } from './names.ts';
 import { symptomsSchema } from './reproduction.ts';
 
@@ -34,7 +35,7 @@ export const measuredRecipeSchema = z.strictObject({
 });
 
 const schema = measuredRecipeSchema.extend({
-  version: z.literal(1),
+  version: z.literal(2),
   /** The kind of violation that was sought. */
   kind: z.string(),
   seen: symptomsSchema,
@@ -52,10 +53,11 @@ export const writeRecipe = (directory: string, recipe: StoredRecipe): Promise<vo
 export async function readRecipe(directory: string): Promise<StoredRecipe | undefined> {
   const path = join(directory, files.recipe);
   try {
-    const recipe = schema.parse(JSON.parse(await readFile(path, 'utf8')));
+    const recipe = migrating('recipe', schema, path).parse(JSON.parse(await readFile(path, 'utf8')));
     return { ...recipe, request: withKnownSecrets(recipe.request) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if (error instanceof NewerFormatError) throw error;
     throw new UsageError(`${path} cannot be read: delete it, and shrink the run again`, { cause: error });
   }
 }

@@ -1,9 +1,11 @@
 /** How often the replays of a stored run show its violation. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../support/errors.ts';
 import { writeFileAtomic } from './atomic-file.ts';
+import { migrating, NewerFormatError } from './migrate.ts';
 import { files } from './names.ts';
 
 /** The replays of a shrunk run in which one kind of fault was changed. */
@@ -33,10 +35,10 @@ const cause = z.object({
 
 const schema = z
   .object({
-    version: z.literal(1),
+    version: z.literal(2),
     failed: z.int().nonnegative(),
     replays: z.int().positive(),
-    /** The time of those replays. Absent in earlier releases. */
+    /** The time of those replays, if it was measured. */
     seconds: z.number().nonnegative().exactOptional(),
     environment: z.string(),
     /** A digest of the system file and the config, in which a fix may be made. */
@@ -56,9 +58,10 @@ export const writeReproduction = (directory: string, reproduction: Reproduction)
 export async function readReproduction(directory: string): Promise<Reproduction | undefined> {
   const path = join(directory, files.reproduction);
   try {
-    return schema.parse(JSON.parse(await readFile(path, 'utf8')));
+    return migrating('reproduction', schema, path).parse(JSON.parse(await readFile(path, 'utf8')));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if (error instanceof NewerFormatError) throw error;
     throw new UsageError(`${path} cannot be read: delete it, and measure the rate again`, { cause: error });
   }
 }

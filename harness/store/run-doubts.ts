@@ -1,4 +1,4 @@
-/** Turns the unmet conditions and the undecided findings of a run into doubts, for new runs and for old ones alike. */
+/** Turns the unmet conditions and the undecided findings of a run into doubts. */
 import { excusePhrase } from '../../checkers/verdict.ts';
 import type { ConditionKind, CoverageCheck } from './conditions.ts';
 import { type Doubt, type DoubtKind, doubt, mostSeriousFirst } from './doubts.ts';
@@ -34,21 +34,18 @@ const ofCauses: Readonly<Partial<Record<NonNullable<CoverageCheck['cause']>, Dou
   busy: 'overload',
 };
 
-/** By the released names of the run's own checks. */
+/** By the names of the run's own checks. */
 const ofCheckers = new Map<string, DoubtKind>([
   ['nodes stayed up', 'unexplained-exit'],
   ['one leader per term', 'unproven-violation'],
   ['final operations', 'no-recovery'],
 ]);
 
-type Evidence = Pick<VerdictRecord, 'vacuity' | 'findings'>;
+type Evidence = Pick<VerdictRecord, 'coverage' | 'findings'>;
 
-/** The most serious first. A run with a violation can have doubts too, which matter once that is accepted. */
-export const doubtsOf = (verdict: Evidence & Pick<VerdictRecord, 'doubts'>): Doubt[] =>
-  verdict.doubts ?? deriveDoubts(verdict);
-
-export function deriveDoubts({ vacuity, findings }: Evidence): Doubt[] {
-  const unmet = vacuity.filter(({ ok }) => !ok);
+/** The most serious first. */
+export function deriveDoubts({ coverage, findings }: Evidence): Doubt[] {
+  const unmet = coverage.filter(({ ok }) => !ok);
   const lacks = (kind: ConditionKind): boolean => unmet.some((check) => check.kind === kind);
   const all = [
     ...unmet.map((check) => doubt(kindOfCheck(check), check.what, check)),

@@ -8,9 +8,7 @@ import { doubtSchema } from './doubt-schema.ts';
 import { reachedSchema } from './reached.ts';
 
 /**
- * The records stored next to a run's history: `run.json` (what was done) and `verdict.json` (the result). Later
- * versions of faultline must read both, so every field added after version 1 is optional, and unknown fields are
- * dropped.
+ * The records stored next to a run's history: `run.json` (what was done) and `verdict.json` (the result).
  *
  * Fields named `...Ns` are nanoseconds since the start of the run on the harness's monotonic clock, as in the history.
  */
@@ -36,7 +34,7 @@ const faultEvidence = z.object({
   unmeasurable: z.literal(true).exactOptional(),
   /** Present if the injection did not hit the system. */
   remedy: z.string().exactOptional(),
-  /** See `Miss`. Absent in the runs of earlier releases. */
+  /** See `Miss`. */
   miss: z.enum(['bypassed', 'unconfirmed', 'inapplicable']).exactOptional(),
   /** The raw measurement: a JSON object, or text with a unit. */
   measured: z.string(),
@@ -88,7 +86,7 @@ const minCounts = z.object({ ok: z.number(), duringFault: z.number() });
 const tested = z.object({ name: z.string(), digest: z.string() });
 
 export const runRecordSchema = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   faultline: z.object({ version: z.string(), commit: z.string().exactOptional() }),
   /** See `projectCommit`. */
   commit: z.string().exactOptional(),
@@ -107,7 +105,7 @@ export const runRecordSchema = z.object({
   /** The list as given on the command line, `none` for a run without faults. */
   nemesis: z.string(),
   environment: z.string(),
-  /** How local nodes reached each other. Absent for a single node. Earlier releases had only proxies. */
+  /** How local nodes reached each other. Absent for a single node. */
   network: z.string().exactOptional(),
   /** What local processes changed outside their directories, in the run's private view. It names only the first. */
   changedFiles: z.object({ count: z.number(), paths: z.array(z.string()) }).exactOptional(),
@@ -210,7 +208,7 @@ const figures = z.object({
 });
 
 export const verdictRecordSchema = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   verdict: z.enum(['pass', 'violation', 'undecided']),
   why: z.string(),
   /** Present for a violation. */
@@ -224,8 +222,8 @@ export const verdictRecordSchema = z.object({
   figures: figures.exactOptional(),
   /** Unusual responses among those that a violation depends on. */
   unusualAnswers: z.array(unusualResponse).exactOptional(),
-  /** Read them with `doubtsOf`, since the runs of earlier releases lack them. */
-  doubts: z.array(doubtSchema).exactOptional(),
+  /** The most serious first. A run with a violation can have doubts too, which matter once that is accepted. */
+  doubts: z.array(doubtSchema),
   /** The first doubt of an undecided run in real time, if it `isLasting`. Its `kind` is that of the doubt. */
   suspect: otherFailureSchema.exactOptional(),
   /** Remarks on what the run tested. No verdict depends on them. */
@@ -233,8 +231,7 @@ export const verdictRecordSchema = z.object({
   /** Most frequent first. Absent if every operation succeeded. */
   errors: z.array(frequentError).exactOptional(),
   findings: z.array(finding),
-  /** The coverage checks, under their released name. */
-  vacuity: z.array(coverageCheckSchema),
+  coverage: z.array(coverageCheckSchema),
   checkMs: z.number(),
 });
 
@@ -275,7 +272,6 @@ export type ReadResult<T> =
 
 export const serialise = (record: RunRecord | VerdictRecord): string => `${JSON.stringify(record, null, 2)}\n`;
 export const parseRunRecord = (text: string): ReadResult<RunRecord> => parseRecord(runRecordSchema, text);
-export const parseVerdictRecord = (text: string): ReadResult<VerdictRecord> => parseRecord(verdictRecordSchema, text);
 
 export function parseRecord<T>(schema: z.ZodType<T>, text: string): ReadResult<T> {
   let json: unknown;

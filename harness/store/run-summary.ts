@@ -3,7 +3,6 @@ import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
 import { type Doubt, doubtRules } from './doubts.ts';
 import { invariantsIn } from './invariants.ts';
-import { doubtsOf } from './run-doubts.ts';
 import type { FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
 import type { TrialResult } from './trial-result.ts';
 
@@ -51,12 +50,6 @@ export interface RunSummary {
    * violation.
    */
   readonly infrastructureError?: string;
-  /**
-   * The earlier name of `infrastructureError`.
-   *
-   * @deprecated
-   */
-  readonly trouble?: string;
 }
 
 /** A run that an overload left undecided. */
@@ -75,19 +68,15 @@ interface SummaryInput {
   readonly infrastructureError?: string;
 }
 
-/** JSON output has the error under both its names. */
-export const errorFields = (error: string | undefined): Pick<RunSummary, 'infrastructureError' | 'trouble'> =>
-  error === undefined ? {} : { infrastructureError: error, trouble: error };
-
-function weakEvidenceIn({ vacuity }: VerdictRecord): Pick<RunSummary, 'weakEvidence'> {
-  const weakEvidence = vacuity.filter(({ weak }) => weak).map(({ what }) => what);
+function weakEvidenceIn({ coverage }: VerdictRecord): Pick<RunSummary, 'weakEvidence'> {
+  const weakEvidence = coverage.filter(({ weak }) => weak).map(({ what }) => what);
   return weakEvidence.length === 0 ? {} : { weakEvidence };
 }
 
 /** A repetition that passes must not replace a suspect. */
 function overloadIn(record: VerdictRecord): Pick<RunSummary, 'overload'> {
-  const overload = record.vacuity.find(({ cause }) => cause === 'overload');
-  const explainsAll = doubtsOf(record).every((one) => one.class === 'thin' || doubtRules[one.kind].followsOverload);
+  const overload = record.coverage.find(({ cause }) => cause === 'overload');
+  const explainsAll = record.doubts.every((one) => one.class === 'thin' || doubtRules[one.kind].followsOverload);
   return overload !== undefined && record.verdict === 'undecided' && explainsAll ? { overload: overload.what } : {};
 }
 
@@ -105,7 +94,7 @@ export const summarise = ({
   ...(verdict.diagnosis && { diagnosis: verdict.diagnosis }),
   ...isolationIn(verdict),
   ...(invariantsIn(verdict.findings).length > 0 && { invariants: invariantsIn(verdict.findings) }),
-  ...(doubtsOf(verdict).length > 0 && { doubts: doubtsOf(verdict) }),
+  ...(verdict.doubts.length > 0 && { doubts: verdict.doubts }),
   ...(verdict.notes && { notes: verdict.notes }),
   ...weakEvidenceIn(verdict),
   ...(infrastructureError === undefined && overloadIn(verdict)),
@@ -120,7 +109,7 @@ export const summarise = ({
   opsPerSecond: run.opsPerSecond,
   ...(verdict.latencies && { latencies: verdict.latencies }),
   ...(verdict.availability && { availability: verdict.availability }),
-  ...errorFields(infrastructureError),
+  ...(infrastructureError !== undefined && { infrastructureError }),
 });
 
 function isolationIn({ findings }: VerdictRecord): Pick<RunSummary, 'isolation'> {

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { writeFileAtomic } from './atomic-file.ts';
 import { readRecord } from './layout.ts';
 import { files } from './names.ts';
-import { parseRecord, type ReadResult } from './run-record.ts';
+import type { ReadResult } from './run-record.ts';
 
 const texts = z.record(z.string(), z.string());
 
@@ -101,7 +101,7 @@ export const writeViolationRecord = (directory: string, record: ViolationRecord)
   writeFileAtomic(join(directory, files.violation), `${JSON.stringify(record, undefined, 2)}\n`);
 
 export const readViolationRecord = (directory: string): Promise<ReadResult<ViolationRecord>> =>
-  readRecord(join(directory, files.violation), (text) => parseRecord(schema, text));
+  readRecord(join(directory, files.violation), 'violation', schema);
 
 /** `requests.json`: the requests of the operations nearest to the violation, for the timeline. */
 const requests = z.object({ version: z.literal(1), operations: z.array(operationExchanges), isPartial: z.boolean() });
@@ -112,4 +112,4 @@ export const writeRequests = (directory: string, record: StoredRequests): Promis
   writeFileAtomic(join(directory, files.requests), `${JSON.stringify(record)}\n`);
 
 export const readRequests = (directory: string): Promise<ReadResult<StoredRequests>> =>
-  readRecord(join(directory, files.requests), (text) => parseRecord(requests, text));
+  readRecord(join(directory, files.requests), 'requests', requests);

@@ -1,5 +1,4 @@
 import { nemesisNames, withParts } from '../../nemesis/parse-nemesis.ts';
-import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { type KnownLimit, optInFaults } from '../../system-under-test/contract/known-limit.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
@@ -29,7 +28,7 @@ export function applicableLimits(
 }
 
 export const isLimitOfFault = (limit: KnownLimit, fault: string): boolean =>
-  limit.faults.some((name) => withParts(documentedScenarioName(fault)).includes(documentedScenarioName(name)));
+  limit.faults.some((name) => withParts(fault).includes(name));
 
 /** The first known limit of the system that such a run exceeds. */
 export const exceededLimit = (
@@ -43,7 +42,7 @@ export const exceededLimit = (
 /** @throws UsageError for a misspelt name in `excludeFaults` */
 export function checkExcludedFaults({ knownLimits = [] }: SystemLimits): void {
   for (const { faults, source } of knownLimits) {
-    const unknown = faults.find((fault) => ![...nemesisNames, ...optInFaults].includes(documentedScenarioName(fault)));
+    const unknown = faults.find((fault) => ![...nemesisNames, ...optInFaults].includes(fault));
     if (unknown !== undefined)
       throw new UsageError(`${source}: ${unknownName('fault', unknown, nemesisNames).message}`);
   }

@@ -9,7 +9,7 @@ import type { Scenario } from './scenario.ts';
  * the configuration they know.
  */
 export const concurrentConfigChanges: Scenario = {
-  name: 'two-orders',
+  name: 'concurrent-config-changes',
   summary: 'a leader with one follower is asked to remove two of the others, which elect their own leader',
   sizes: [5],
   needs: ['partitioning', 'membership'],

@@ -10,7 +10,7 @@ const syncMs = 150;
  * change the same configuration, and disjoint majorities accept their changes.
  */
 export const crossTermConfigChanges: Scenario = {
-  name: 'rival-orders',
+  name: 'cross-term-config-changes',
   summary:
     'a leader adds a server but replicates the change only to it; the next leader removes the first before committing anything',
   sizes: [5],

@@ -9,7 +9,7 @@ const syncMs = 500;
  * writes remain on only one disk.
  */
 export const interruptedViewChange: Scenario = {
-  name: 'half-informed',
+  name: 'interrupted-view-change',
   summary: 'a deposed leader learns of its successor, which crashes before sending its log',
   sizes: [3],
   needs: ['partitioning', 'processes', 'disks'],

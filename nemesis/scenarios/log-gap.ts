@@ -11,7 +11,7 @@ const syncMs = 60;
  * that entry yet (Paxos Made Simple, 3): the next leader knows only the later one.
  */
 export const logGap: Scenario = {
-  name: 'missed-entry',
+  name: 'log-gap',
   summary: 'the followers restart and miss entries, and the leader is partitioned before they catch up',
   sizes: [3],
   needs: ['partitioning', 'processes', 'disks'],

@@ -6,7 +6,7 @@ import type { Scenario } from './scenario.ts';
  * must not make progress, since neither has the writes (VR Revisited 4.3).
  */
 export const lostReplica: Scenario = {
-  name: 'lost-witness',
+  name: 'lost-replica',
   summary: 'of the two nodes with the latest writes, one loses its data and the other crashes',
   sizes: [3],
   needs: ['partitioning', 'processes', 'dataLoss'],

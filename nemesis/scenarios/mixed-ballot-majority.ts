@@ -12,7 +12,7 @@ const electionWaitMs = 3000;
  * leader may find another value in its slot, from an intermediate ballot (Paxos Made Simple, 2.3).
  */
 export const mixedBallotMajority: Scenario = {
-  name: 'same-entry',
+  name: 'mixed-ballot-majority',
   summary: 'a majority has accepted an entry under different ballots, and a node with a conflicting entry is elected',
   sizes: [5],
   needs: ['partitioning', 'processes', 'disks'],

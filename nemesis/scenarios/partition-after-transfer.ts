@@ -10,7 +10,7 @@ const syncMs = 60;
  * of its successor.
  */
 export const partitionAfterTransfer: Scenario = {
-  name: 'abdication',
+  name: 'partition-after-transfer',
   summary: 'a leader is partitioned right after starting a leadership transfer',
   sizes: [3, 5],
   needs: ['partitioning', 'disks', 'membership'],

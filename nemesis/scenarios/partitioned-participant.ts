@@ -6,7 +6,7 @@ import type { Scenario } from './scenario.ts';
  * isolated, so it misses the commit that the others receive (Skeen and Stonebraker 1983).
  */
 export const partitionedParticipant: Scenario = {
-  name: 'cut-off-voter',
+  name: 'partitioned-participant',
   summary: 'a participant that has voted in transactions is partitioned before it learns their outcome',
   sizes: [3],
   needs: ['partitioning', 'disks'],

@@ -5,7 +5,7 @@ import type { Scenario } from './scenario.ts';
  * the participants have timed out. Its clients are still waiting when it resumes (Skeen 1981).
  */
 export const pausedCoordinator: Scenario = {
-  name: 'sleeping-coordinator',
+  name: 'paused-coordinator',
   summary: 'a coordinator is paused after the participants have voted, and resumes after they have timed out',
   sizes: [3],
   needs: ['processes', 'disks'],

@@ -9,7 +9,7 @@ const roundsMs = 120;
  * were sent before the pause. They do not prove that it is still the leader (Raft dissertation 6.4; etcd issue 20418).
  */
 export const pausedLeader: Scenario = {
-  name: 'sleeping-leader',
+  name: 'paused-leader',
   summary: 'a leader is paused while its successor is elected, and then gets late responses to its old requests',
   sizes: [3],
   needs: ['partitioning', 'processes'],

@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
  * confirm them too, although a successor has since acknowledged writes (etcd issue 20418).
  */
 export const readIndexRetry: Scenario = {
-  name: 'second-acks',
+  name: 'read-index-retry',
   summary: 'a deposed leader gets a retried ReadIndex request, and counts late responses to the first one',
   sizes: [5],
   needs: ['partitioning', 'processes'],

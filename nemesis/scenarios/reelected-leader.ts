@@ -8,7 +8,7 @@ import type { Scenario } from './scenario.ts';
  * responses to rely on.
  */
 export const reelectedLeader: Scenario = {
-  name: 'double-reign',
+  name: 'reelected-leader',
   summary: 'a re-elected leader gets late responses to messages from its first term, and is then partitioned',
   sizes: [3],
   needs: ['partitioning', 'linkQualities', 'membership'],

@@ -11,7 +11,7 @@ const syncMs = 3000;
  * must assume that the lease may still be valid, and refuse (Raft dissertation 6.4.1).
  */
 export const restartedVoter: Scenario = {
-  name: 'forgetful-voter',
+  name: 'restarted-voter',
   summary: 'the leader is partitioned just as a voter restarts, while a candidate is requesting its vote',
   sizes: [3],
   needs: ['partitioning', 'processes', 'disks'],

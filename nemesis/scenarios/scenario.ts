@@ -23,7 +23,6 @@ import { intBetween, shuffled, stream } from '../random.ts';
 import { ScenarioContext, ScenarioMissed } from './context.ts';
 
 export interface Scenario {
-  /** The released name, which stored runs and seeds depend on. `scenario-aliases.ts` maps it to the documented one. */
   readonly name: string;
   /** One line that describes the resulting state. */
   readonly summary: string;

@@ -8,7 +8,7 @@ import type { Scenario } from './scenario.ts';
  * majority.
  */
 export const selfRemovingLeader: Scenario = {
-  name: 'leader-on-leave',
+  name: 'self-removing-leader',
   summary: 'a leader removes itself and continues with one follower, while the other two already form a majority',
   sizes: [4],
   needs: ['partitioning', 'membership'],

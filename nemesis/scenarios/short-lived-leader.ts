@@ -11,7 +11,7 @@ const laterMs = 250;
  * expose them, not even from its own state (Paxos Made Simple, 2.3).
  */
 export const shortLivedLeader: Scenario = {
-  name: 'short-reign',
+  name: 'short-lived-leader',
   summary: 'a node with uncommitted entries is elected, and is partitioned before any other node has persisted them',
   sizes: [3],
   needs: ['partitioning', 'processes', 'disks'],

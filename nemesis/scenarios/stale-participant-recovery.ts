@@ -5,7 +5,7 @@ import type { Scenario } from './scenario.ts';
  * state that is older than their decisions.
  */
 export const staleParticipantRecovery: Scenario = {
-  name: 'early-return',
+  name: 'stale-participant-recovery',
   summary: 'a node crashes, then all others do; it recovers first and runs alone for a while',
   sizes: [3],
   needs: ['processes', 'disks'],

@@ -3,7 +3,7 @@ import type { Scenario } from './scenario.ts';
 
 /** The old leader can learn of its successor only from the responses to its own requests (Raft 5.1). */
 export const unawareLeader: Scenario = {
-  name: 'deaf-leader',
+  name: 'unaware-leader',
   summary: 'a deposed leader is partitioned from its successor, but gets responses from a follower in the new term',
   sizes: [3],
   needs: ['partitioning'],

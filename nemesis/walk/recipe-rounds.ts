@@ -3,7 +3,6 @@
  * replace a share of them and vary the delays.
  */
 import { logBetween, pick, type RandomSource } from '../random.ts';
-import { documentedScenarioName } from '../scenario-aliases.ts';
 import { scenarios } from '../scenarios/catalogue.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { delayAllLinks, drawConditions } from './conditions.ts';
@@ -78,7 +77,7 @@ const kinds = new Map<string, StepKind>([
   ],
   ...scenarios
     .filter(({ leaderless }) => !leaderless)
-    .map((scenario): [string, StepKind] => [documentedScenarioName(scenario.name), ofScenario(scenario)]),
+    .map((scenario): [string, StepKind] => [scenario.name, ofScenario(scenario)]),
 ]);
 
 const memberChanges = ['replace a member', 'remove a member', 'add a member', 'transfer leadership'];

@@ -15,9 +15,9 @@ export interface PlantedBug {
   readonly options: Readonly<Record<string, string>>;
   /**
    * How the bug is detectable: in the client history (`history`), only by white-box inspection of node state (`state`),
-   * or because the cluster never recovers (`liveness`). A safety bug counts as caught when a history shows it.
+   * or because the cluster never recovers (`progress`). A safety bug counts as caught when a history shows it.
    */
-  readonly shownBy: 'history' | 'state' | 'liveness';
+  readonly shownBy: 'history' | 'state' | 'progress';
   /** The test configuration that must catch the bug. */
   readonly caughtBy: {
     readonly workload: string;

@@ -30,7 +30,7 @@ test("the README's simulation finds and shrinks the crash with the code for macO
   expect(code, stderr).toBe(1);
   const { violations, shrunk } = JSON.parse(stdout);
   expect(violations[0].why).toMatch(/crashed .* BUG: revision \d+ not locked/);
-  expect(shrunk.to).toEqual({ deeds: 1, operations: 2 });
+  expect(shrunk.to).toEqual({ actions: 1, operations: 2 });
   const replayed = await faultline('replay', 'latest', '--store', store.path, '--json');
   expect(JSON.parse(replayed.stdout)).toMatchObject([{ violations: 1, digest: shrunk.digest }]);
 });

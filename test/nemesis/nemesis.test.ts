@@ -426,7 +426,7 @@ describe('a nemesis spec', () => {
       membership().aim(targetingContext(some, stream(seed, 'members'), { solo: seed % 2 === 0 })),
     );
     expect(new Set(drawn.map((target) => target?.change))).toEqual(new Set(['replace']));
-    const scenario = parseNemesis('two-orders');
+    const scenario = parseNemesis('concurrent-config-changes');
     expect(
       scenario.kind === 'faults' && scenario.faults[0]!.possible({ ...some, partitioning: {} as never }),
     ).toContain('commands to specific nodes');

@@ -12,7 +12,7 @@
 #   28.795 s  client 805 reads s15 at n2: 48 elements, 63 is missing
 # To test it: npx faultline test
 
-version: 2
+version: 3
 system: ceph
 kinds: [stale read]
 needs: [partition, pause]

@@ -10,7 +10,7 @@
 #   8.149 s  the lease of 3 s, requested at 5.149 s, is due to end
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: etcd
 kinds: [lock held twice, lock lost]
 needs: [pause]
@@ -23,7 +23,7 @@ replay:
     guarantees: {operations: [acquire, renew, release]}
     status: {fields: [term], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: etcd
       workload: lock
@@ -38,10 +38,10 @@ replay:
       bugs: []
       options: {}
     leaders: [{node: n2, atMs: 0, untilMs: 2823.302774}]
-    majority: false
+    progressTest: false
     final: true
     endedMs: 6794.258383
-    deeds:
+    actions:
       - {kind: pause, node: n2, atMs: 2826.769925, untilMs: 5470.113521, leader: n2}
     operations:
       - {atMs: 16.47329, client: 0, f: acquire, key: long0, value: {owner: p0, ttlMs: 10000}, node: n1}

@@ -4,7 +4,7 @@
 #   5.545 s  n3 logs: panic: failed to find local ID in cluster members
 # To test it: npx faultline test
 
-version: 2
+version: 3
 system: default-etcd
 kinds: [error in log]
 messages:

@@ -6,7 +6,7 @@
 #   15.078 s  client 5 reads k364 at n1: null
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: garage
 kinds: [lost write, stale read]
 needs: [slow-disk]
@@ -20,7 +20,7 @@ replay:
     guarantees: {operations: [read, write], logErrors: [panicked at]}
     status: {fields: [], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: garage.yaml
       workload: keyspace
@@ -35,10 +35,10 @@ replay:
       options: {value-bytes: '16384'}
       requestTimeout: 500ms
     leaders: []
-    majority: false
+    progressTest: false
     final: true
     endedMs: 5032.451306
-    deeds:
+    actions:
       - {kind: slow-syncs, node: n1, delayMs: 39, atMs: 4.615605, untilMs: 1076.968023}
       - {kind: slow-syncs, node: n2, delayMs: 39, atMs: 6.515232, untilMs: 1078.415155}
       - {kind: slow-syncs, node: n3, delayMs: 39, atMs: 8.366774, untilMs: 1083.82413}

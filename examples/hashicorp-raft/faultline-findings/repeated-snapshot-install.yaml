@@ -6,7 +6,7 @@
 #   5.397 s  n3 reports the index that it still has at the end
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: hashicorp-raft
 kinds: [no recovery]
 needs: [admin, partition]
@@ -20,7 +20,7 @@ replay:
     guarantees: {operations: [add, read], needs: {serving: [n1, n2, n3], required: [], quorum: majority}}
     status: {fields: [applied, digest], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: hashicorp-raft.yaml
       workload: set
@@ -36,10 +36,10 @@ replay:
       options: {trailing-logs: '4'}
     leaders: [{node: n3, atMs: 0, untilMs: 1110.561414}, {node: n2, atMs: 2243.971114, untilMs: 2243.971114}]
     elections: [{candidates: [n2, n1], leader: n2, atMs: 587.660054, untilMs: 2244.214019}]
-    majority: false
+    progressTest: false
     final: true
     endedMs: 3415.720328
-    deeds:
+    actions:
       - {kind: cut, links: [[n1, n3], [n3, n1]], atMs: 574.019933, untilMs: 2315.600359, leader: n3, step: {number: 1, episode: 1, name: compacted-successor, seed: 1280382531}}
       - {kind: cut, links: [[n2, n3], [n3, n2]], atMs: 574.019933, untilMs: 3417.517171, leader: n3, step: {number: 1, episode: 1, name: compacted-successor, seed: 1280382531}}
       - {kind: administer, order: snapshot, choice: 0.5, outcome: {node: n2, succeeded: true}, atMs: 2315.070687, untilMs: 2315.070687, leader: n2, step: {number: 1, episode: 1, name: compacted-successor, seed: 1280382531}}

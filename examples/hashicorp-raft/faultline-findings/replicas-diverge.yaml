@@ -10,7 +10,7 @@
 #   85.918 s  n3 reports the digest 01b39f3f56348234ba2c8a6e810ea38fc9282513f004d43fba04f238950efe85 at index 672
 # To test it: npx faultline test
 
-version: 2
+version: 3
 system: hashicorp-raft
 kinds: [replicas differ, lost write, causal reverse]
 needs: [clock, link, membership, partition]

@@ -7,7 +7,7 @@
 #   5.335 s  the links n3→n1 and n1→n3 are restored
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: hashicorp-raft
 kinds: [no recovery]
 needs: [admin, partition]
@@ -21,7 +21,7 @@ replay:
     guarantees: {operations: [add, read], needs: {serving: [n1, n2, n3], required: [], quorum: majority}}
     status: {fields: [applied, digest], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: hashicorp-raft.yaml
       workload: set
@@ -37,10 +37,10 @@ replay:
       options: {trailing-logs: '4'}
     leaders: [{node: n1, atMs: 0, untilMs: 1070.6723}, {node: n3, atMs: 3034.017542, untilMs: 3451.483399}]
     elections: [{candidates: [n2, n3], leader: n3, atMs: 615.038842, untilMs: 3298.958856}]
-    majority: false
+    progressTest: false
     final: true
     endedMs: 4469.847759
-    deeds:
+    actions:
       - {kind: cut, links: [[n3, n1], [n1, n3]], atMs: 613.684436, untilMs: 3384.522462, leader: n1, step: {number: 1, episode: 1, name: compacted-successor, seed: 1280382531}}
       - {kind: cut, links: [[n2, n1], [n1, n2]], atMs: 613.684436, untilMs: 4471.635155, leader: n1, step: {number: 1, episode: 1, name: compacted-successor, seed: 1280382531}}
       - {kind: administer, order: snapshot, choice: 0.16666666666666666, outcome: {node: n1, succeeded: true}, atMs: 3357.079926, untilMs: 3357.079926, leader: n3, step: {number: 1, episode: 1, name: compacted-successor, seed: 1280382531}}

@@ -5,7 +5,7 @@
 #   4.655 s  the disk of n3 is no longer full
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: hashicorp-raft
 kinds: [no recovery]
 needs: [disk]
@@ -19,7 +19,7 @@ replay:
     guarantees: {operations: [add, read], needs: {serving: [n1, n2, n3], required: [], quorum: majority}}
     status: {fields: [applied, digest], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: hashicorp-raft.yaml
       workload: set
@@ -35,10 +35,10 @@ replay:
       options: {}
       failover: 2s
     leaders: [{node: n2, atMs: 0, untilMs: 634.309421}]
-    majority: false
+    progressTest: false
     final: true
     endedMs: 2568.519669
-    deeds:
+    actions:
       - {kind: fill-disk, node: n3, atMs: 651.760766, untilMs: 2064.155738, leader: n2}
     operations:
       - {atMs: 11.345025, client: 4, f: read, key: s1, node: n2}

@@ -6,7 +6,7 @@
 #   64.498 s  client 52 adds 57 to s34 at n3: failed (HTTP 503: leadership transfer in progress )
 # To test it: npx faultline test
 
-version: 2
+version: 3
 system: hashicorp-raft
 kinds: [no progress]
 needs: [membership, partition]

@@ -12,7 +12,7 @@
 #   26.582 s  n3 crashes: ==> Error starting agent: setting up server node ID failed: uuid string is wrong length
 # To test it: npx faultline test
 
-version: 2
+version: 3
 system: nomad
 kinds: [node crashed]
 messages:

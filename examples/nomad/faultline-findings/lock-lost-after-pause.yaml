@@ -13,7 +13,7 @@
 #   95.515 s  the lease of 10 s, requested at 85.515 s, is due to end
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: nomad
 kinds: [lock held twice]
 needs: [pause]
@@ -26,7 +26,7 @@ replay:
     guarantees: {operations: [acquire, renew, release]}
     status: {fields: [term, applied], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: nomad.yaml
       workload: unfenced-lock
@@ -41,10 +41,10 @@ replay:
       bugs: []
       options: {lock-delay: 1ns}
     leaders: [{node: n1, atMs: 0, untilMs: 53255.319446}, {node: n2, atMs: 78267.837623, untilMs: 79251.97303}]
-    majority: false
+    progressTest: false
     final: true
     endedMs: 86053.669511
-    deeds:
+    actions:
       - {kind: pause, node: n1, atMs: 53256.048825, untilMs: 75241.383094, leader: n1}
       - {kind: pause, node: n2, atMs: 79258.207228, untilMs: 86004.916766, leader: n2}
     operations:

@@ -5,7 +5,7 @@
 #   42.774 s  the lease of 10 s, requested at 32.774 s, is due to end
 # To test it: npx faultline test
 
-version: 2
+version: 3
 system: nomad
 kinds: [lock held twice]
 needs: []

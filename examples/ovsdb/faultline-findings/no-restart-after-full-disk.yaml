@@ -6,7 +6,7 @@
 #   6.080 s  n3 crashes: 00001|ovsdb_server|WARN|failed to open database '…/test.db': ovsdb error: error reading record 16 from test log: record 16 advances commit index to 10 but last log index is 8
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: ovsdb
 kinds: [node crashed]
 messages:
@@ -22,7 +22,7 @@ replay:
     guarantees: {operations: [add, read]}
     status: {fields: [], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: ovsdb
       workload: set
@@ -36,11 +36,11 @@ replay:
       bugs: []
       options: {}
     leaders: [{node: n1, atMs: 0, untilMs: 2113.269404}]
-    majority: false
+    progressTest: false
     final: true
     stopsAtCrash: true
     endedMs: 3349.220145
-    deeds:
+    actions:
       - {kind: kill, node: n3, atMs: 82.958473, untilMs: 112.852446, leader: n1}
       - {kind: fill-disk, node: n3, atMs: 575.511195, untilMs: 1767.530953}
       - {kind: kill, node: n2, atMs: 2114.285342, untilMs: 2395.122484, leader: n1}

@@ -4,7 +4,7 @@
 #   135.939 s  monitor1 crashes
 # To test it: npx faultline test
 
-version: 1
+version: 3
 system: pg-auto-failover
 kinds: [node crashed]
 messages:
@@ -20,7 +20,7 @@ replay:
     guarantees: {operations: [read, write]}
     status: {fields: [], groups: 0}
   schedule:
-    version: 1
+    version: 2
     request:
       system: pg-auto-failover
       workload: register
@@ -35,11 +35,11 @@ replay:
       bugs: []
       options: {}
     leaders: [{node: db2, atMs: 0, untilMs: 6313.587385}]
-    majority: false
+    progressTest: false
     final: true
     stopsAtCrash: true
     endedMs: 11494.687947
-    deeds:
+    actions:
       - {kind: kill, node: monitor1, power: true, atMs: 1907.751884, untilMs: 3943.310374, leader: db2}
       - {kind: kill, node: monitor1, power: true, atMs: 6404.789145, untilMs: 8195.099734, leader: db2}
       - {kind: kill, node: monitor1, atMs: 9415.518838, untilMs: 9415.920479}

@@ -18,7 +18,7 @@ export function resultsOfSeeds({ system, title, startedAt, summary }: SimulatedS
     verdict,
     seeds,
     violations,
-    livenessFailures,
+    progressFailures,
     undecided,
     nondeterministic = [],
     notShown,
@@ -34,7 +34,7 @@ export function resultsOfSeeds({ system, title, startedAt, summary }: SimulatedS
     });
   const problems = [
     ...violations.map(problem('violation', 'violation')),
-    ...livenessFailures.map(problem('violation', 'no progress')),
+    ...progressFailures.map(problem('violation', 'no progress')),
     ...undecided.map((one) => problem('undecided', isSuspectSeed(one) ? 'suspect' : 'undecided')(one)),
     ...nondeterministic.map((one) =>
       problem('undecided', 'not deterministic')({ seed: one.seed, why: formatDivergence(one).join('\n') }),
@@ -42,7 +42,7 @@ export function resultsOfSeeds({ system, title, startedAt, summary }: SimulatedS
   ];
   const open = notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`];
   const differing = nondeterministic.length === 0 ? '' : `, ${nondeterministic.length} not deterministic`;
-  const headline = `${violations.length + livenessFailures.length} of ${seeds} seeds failed${undecided.length === 0 ? '' : `, ${undecided.length} undecided`}${differing}`;
+  const headline = `${violations.length + progressFailures.length} of ${seeds} seeds failed${undecided.length === 0 ? '' : `, ${undecided.length} undecided`}${differing}`;
   return {
     title: 'faultline simulate',
     startedAt,

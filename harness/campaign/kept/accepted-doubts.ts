@@ -1,7 +1,6 @@
 /** The doubts that are left of a run whose violations are all accepted. Pure. */
 import { failuresIn } from '../../store/diagnosis.ts';
 import { type Doubt, doubt, doubtRules, isSuspect } from '../../store/doubts.ts';
-import { doubtsOf } from '../../store/run-doubts.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { nsPerSecond } from '../../support/time.ts';
 import { patternOf } from '../replay/same-violation.ts';
@@ -27,7 +26,7 @@ export function doubtsAfterAccepting(
   accepted: readonly Identity[],
   faults: readonly string[],
 ): Remainder {
-  const all = doubtsOf(verdict);
+  const all = verdict.doubts;
   const matchOf = (one: Doubt): Identity | undefined =>
     accepted.find(
       ({ kinds, messages = [], needs }) =>
@@ -51,7 +50,7 @@ export function doubtsAfterAccepting(
     (one) => (one.class === 'thin' ? 'thin' : 'serious'),
   );
   // No acceptance supplies an operation that never succeeded.
-  const [missing] = [...verdict.vacuity.filter(({ ok, kind }) => !ok && isAboutOperations(kind)), ...thin];
+  const [missing] = [...verdict.coverage.filter(({ ok, kind }) => !ok && isAboutOperations(kind)), ...thin];
   const cutShort = missing && doubt('cut-short', `an accepted finding cut the run short: ${missing.what}`);
   return { doubts: [...serious, ...(cutShort ? [cutShort] : [])], accepted: names };
 }

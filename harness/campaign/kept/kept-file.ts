@@ -1,13 +1,15 @@
-/** The file of a kept finding: YAML in the user's repository. Version 2 adds `recipe`, and only a file with one has it. */
+/** The file of a kept finding: YAML in the user's repository. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { Document, isMap, isSeq, parseDocument, visit } from 'yaml';
 import { z } from 'zod';
+import { parse } from '../../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
 import type { RunRequest } from '../../run/plan.ts';
-import { type Schedule, scheduleSchema } from '../../schedule/schedule.ts';
+import { scheduleSchema } from '../../schedule/schedule.ts';
 import { writeFileAtomic } from '../../store/atomic-file.ts';
+import { migrate } from '../../store/migrate.ts';
 import { measuredRecipeSchema } from '../../store/recurrence.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
@@ -24,7 +26,7 @@ const ofAnyTest = {
 };
 
 const fields = z.strictObject({
-  version: z.literal([1, 2], { error: 'expected 1 or 2; a file of a later format needs a later release of faultline' }),
+  version: z.literal(3),
   /** The system's name, as in the records of its runs. */
   system: z.string(),
   /** The kinds of violation that the finding shows, the main one first. */
@@ -72,7 +74,8 @@ export const nameOfKept = (path: string): string => basename(path, extname(path)
 /** The paths in the schedule are those of the checkout that the file is in. @throws UsageError */
 export function readKept(path: string): KeptFinding {
   try {
-    const { replay, recipe, ...content } = LocatedYaml.parse(readTextFile(path, 'kept finding'), path).as(schema);
+    const yaml = LocatedYaml.parse(readTextFile(path, 'kept finding'), path);
+    const { replay, recipe, ...content } = parse(yaml, schema, migrate('kept', yaml.content, path));
     const located = replay && { ...replay, schedule: inProject(replay.schedule, projectOf(path)) };
     const test = { ...(located && { replay: located }), ...(recipe && { recipe: inProject(recipe, projectOf(path)) }) };
     return { ...content, ...test, name: nameOfKept(path), path };
@@ -106,12 +109,11 @@ const filesIn = (directory: string): string[] =>
     .map((name) => join(directory, name));
 
 /** These are written with a line for each entry. Everything inside them is on one line. */
-const blocks = ['replay', 'recipe', 'checked', 'schedule', 'request', 'messages', 'deeds', 'operations'];
+const blocks = ['replay', 'recipe', 'checked', 'schedule', 'request', 'messages', 'actions', 'operations'];
 
 /** `story` becomes the comment at the top. */
 export function serialiseKept({ replay, ...head }: KeptContent, story: readonly string[]): string {
-  const stored = replay && { replay: { ...replay, schedule: storedSchedule(replay.schedule) } };
-  const document = new Document({ ...head, ...stored }, { aliasDuplicateObjects: false });
+  const document = new Document({ ...head, ...(replay && { replay }) }, { aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, { key, value }) {
       if (!isMap(value) && !isSeq(value)) return undefined;
@@ -143,9 +145,3 @@ export async function writeIdentity(
   }
   await writeFileAtomic(path, document.toString(style));
 }
-
-const storedSchedule = ({ actions, operations, ...head }: Schedule): object => ({
-  ...head,
-  deeds: actions,
-  operations,
-});

@@ -79,7 +79,7 @@ async function measureReplay(shrunk: FailedRun, options: MeasureOptions): Promis
       ? `That is too rare for a test to confirm a fix, which would take ${describeNeed(replay)}.`
       : `A test replays it up to ${counted(needed, 'time')}.`;
   return {
-    content: { version: 1, needs, replay },
+    content: { version: 3, needs, replay },
     seen: [...(stored?.cause?.seen ?? []), ...sampler.seen],
     sentence: `${frequency} ${test}`,
     isTooRare: needed === undefined && replaysOfRare(replay) === 0,
@@ -109,7 +109,7 @@ async function measureRecipe(shrunk: FailedRun, stored: StoredRecipe, options: M
   const advice = isLong ? `, so it needs a higher limit than faultline test --for ${maxRecipeTest}, the default` : '';
   return {
     content: {
-      version: 2,
+      version: 3,
       needs: [...new Set(needs)].sort(),
       recipe: { rate, ...leftOut(requiredOptions), checked: baselineOf(shrunk.records), ...subject },
     },

@@ -92,5 +92,5 @@ function underLoadOf(run: Schedule, kept: Schedule, leadMs: number): Schedule | 
     node: names.includes(node) ? node : (names[before.indexOf(node) % names.length] ?? node),
   }));
   const { stopsAtCrash: _, ...rest } = faults;
-  return { ...rest, request, operations, majority: false, final: true };
+  return { ...rest, request, operations, progressTest: false, final: true };
 }

@@ -23,12 +23,7 @@ export function jobOf(races: RacePlan, selection: Selection, recording: Recordin
   const { system, nodes } = races.cluster;
   const { faults, timeLimitMs, ...settings } = races.settings;
   const { origin, ignore = [], accept = [], accepted = [], acceptAll, disable = [] } = recording;
-  // Without these, the job is the one that earlier releases resume and accept.
-  const optional = {
-    ...(disable.length > 0 && { disable }),
-    ...(accepted.length > 0 && { accepted }),
-    ...(acceptAll && { acceptAll }),
-  };
+  const rules = { ignore, accept, accepted, disable, ...(acceptAll && { acceptAll }) };
   const nemesis = faults.join(',') || 'none';
   const request: RaceUnit['request'] = {
     ...settings,
@@ -38,7 +33,7 @@ export function jobOf(races: RacePlan, selection: Selection, recording: Recordin
     nodes: nodes.length,
     timeLimit: `${timeLimitMs / 1000}s`,
     ...selection,
-    ...(races.audit && { derived: { source: digestOfSource(recording), origin, ignore, accept, ...optional } }),
+    ...(races.audit && { derived: { source: digestOfSource(recording), origin, ...rules } }),
   };
   const { environment } = settings;
   return { races, request, system, workload: { name: 'races' }, nemesis, environment, nodes, seed: 0, bugs: [] };

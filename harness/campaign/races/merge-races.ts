@@ -31,7 +31,7 @@ export async function mergeRaces(
   const damaged: string[] = [];
   for (const store of stores)
     for (const path of (await runsIn(store)).map((id) => join(store, id, files.races)).filter(existsSync)) {
-      const record = await readRecord(path, raceRecordSchema);
+      const record = await readRecord(path, 'races', raceRecordSchema);
       if (record === undefined) damaged.push(`cannot read ${path}; its races are not counted`);
       else if (record.sharding !== undefined) shards.set(JSON.stringify(record), record);
     }

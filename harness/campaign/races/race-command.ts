@@ -77,7 +77,7 @@ export class RaceCommand {
   async run(executor: Executor): Promise<StoredRaces> {
     const { store, signal, checkpoint, shard, request } = this.#options;
     const head = recordOf(this.#plan, checkpoint.startedAt);
-    const interrupted = await readRecord(join(this.#directory, files.races), raceRecordSchema);
+    const interrupted = await readRecord(join(this.#directory, files.races), 'races', raceRecordSchema);
     const notes = [...(interrupted?.notes ?? [])];
     const jobs = this.#jobs();
     const doubts: RaceVerdict[] = [];

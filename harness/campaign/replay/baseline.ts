@@ -7,14 +7,13 @@ import { doubtKindSchema } from '../../store/doubt-schema.ts';
 import { type Doubt, doubtRules } from '../../store/doubts.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
 import { guaranteesSchema, type Observations, readObservations } from '../../store/observations.ts';
-import { doubtsOf } from '../../store/run-doubts.ts';
 import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { readLateSuccesses, type Successes } from './late-operations.ts';
 
 export interface RunRecords {
   readonly record: RunRecord;
   readonly verdict: VerdictRecord;
-  /** Absent for a run of an earlier release. */
+  /** Absent if the run has no such file. */
   readonly observations?: Observations | undefined;
   /** Only for a run that failed: the successes of its load that a replay does not repeat. */
   readonly lateSuccesses?: Successes | undefined;
@@ -64,11 +63,8 @@ export function baselineOf({ record, verdict, observations, lateSuccesses = {} }
   ]);
   // Without a bound, the checker of progress appears only when it fails.
   const violated = verdict.findings.filter((one) => one.verdict === 'violation' && one.checker !== progressChecker);
-  const shareable = doubtsOf(verdict).filter(({ kind }) => doubtRules[kind].isShareable);
-  // Earlier releases had only a note.
-  const hasMissedRoles = [...shareable.map(({ what }) => what), ...(verdict.notes ?? [])].some((text) =>
-    text.startsWith(missedRolesNote),
-  );
+  const shareable = verdict.doubts.filter(({ kind }) => doubtRules[kind].isShareable);
+  const hasMissedRoles = shareable.some(({ what }) => what.startsWith(missedRolesNote));
   const doubts = shareable
     .filter(({ kind }) => kind !== 'untested-fault' && kind !== 'missed-role')
     .map(({ kind, subject }) => ({ kind, ...(subject !== undefined && { subject }) }));

@@ -1,6 +1,5 @@
 /** Whether replays without a violation show that it is gone. A replay must test about as much as the run that failed. */
 import { type Doubt, doubt, doubtRules } from '../../store/doubts.ts';
-import { doubtsOf } from '../../store/run-doubts.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import type { ExitOutcome } from '../../support/exit-codes.ts';
 import { counted } from '../../support/format.ts';
@@ -12,7 +11,7 @@ import { weakerChecks } from './weaker-checks.ts';
 export function doubtsOfReplay(
   replay: RunRecords,
   failed: Baseline,
-  own: readonly Doubt[] = doubtsOf(replay.verdict),
+  own: readonly Doubt[] = replay.verdict.doubts,
 ): Doubt[] {
   const shortfall = missingSuccesses(replay, failed);
   return [
@@ -58,6 +57,6 @@ export function judgeReplays(replays: readonly (readonly Doubt[])[], needed: num
  * roles are not compared.
  */
 export const isEvidenceOfAbsence = (verdict: VerdictRecord): boolean =>
-  doubtsOf(verdict).every((one) => one.kind !== 'untested-check' && (one.class === 'thin' || isExpected(one)));
+  verdict.doubts.every((one) => one.kind !== 'untested-check' && (one.class === 'thin' || isExpected(one)));
 
 const isExpected = ({ kind }: Doubt): boolean => kind === 'missed-role' || kind === 'outside-server';

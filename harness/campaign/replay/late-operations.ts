@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import type { History } from '../../../checkers/history/history.ts';
 import { readRunHistory } from '../../report/read-run-history.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { readSchedule } from '../../schedule/schedule-file.ts';
 import { limitMs } from '../../schedule/times.ts';
 import { files } from '../../store/names.ts';
+import { readSchedule } from '../../store/schedule-file.ts';
 import { UsageError } from '../../support/errors.ts';
 
 export type Successes = Readonly<Record<string, number>>;
@@ -20,7 +20,7 @@ export async function readLateSuccesses(directory: string): Promise<Successes> {
     throw error;
   }
   // The operations of a progress test also follow the time limit, but a replay generates them again.
-  if (schedule.majority) return {};
+  if (schedule.progressTest) return {};
   const endMs = limitMs(schedule);
   const count = schedule.operations.filter(({ atMs }) => atMs >= endMs).length;
   if (count === 0) return {};

@@ -1,11 +1,11 @@
 /** When a run showed its violation, in the times of a schedule. */
 import { join } from 'node:path';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { readSchedule } from '../../schedule/schedule-file.ts';
 import { limitMs } from '../../schedule/times.ts';
 import type { OtherFailure } from '../../store/diagnosis.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
+import { readSchedule } from '../../store/schedule-file.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { CheckedRun } from './attempts.ts';
 import { recurrenceIn, type Sought } from './same-violation.ts';

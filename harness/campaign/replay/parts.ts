@@ -30,7 +30,7 @@ export class RunParts {
   readonly whole: Schedule;
 
   constructor(given: Schedule) {
-    const schedule = withActionLeaders(given.majority ? withoutProgressTest(given) : given);
+    const schedule = withActionLeaders(given.progressTest ? withoutProgressTest(given) : given);
     // The durations of the faults need not fit into a shorter time limit, and `2n` would change with the nodes.
     const request = { ...schedule.request, nemesis: withoutDurations(schedule.request.nemesis) };
     this.whole = { ...schedule, request: { ...request, concurrency: String(plan(request).concurrency) } };

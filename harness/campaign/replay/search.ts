@@ -127,7 +127,7 @@ async function search<Subject extends Repeatable>(
     const hasFailed = recurs(run.verdict, sought);
     const momentsMs = hasFailed ? await options.momentsOf(run, subject, sought) : [];
     if (hasFailed) failed++;
-    if (run.verdict.vacuity.some(({ cause }) => cause === 'overload')) overloaded++;
+    if (run.verdict.coverage.some(({ cause }) => cause === 'overload')) overloaded++;
     if (failed === 0 && (overloaded === maxOverloaded || isRateLost(replays))) onOverload?.();
     if (keyOf(trial.removed) === keyOf(candidates.best ?? [])) missesOfBest = hasFailed ? 0 : missesOfBest + 1;
     if (failed > 0 && isRateLost(missesOfBest)) replayer.runAlone?.();

@@ -49,7 +49,7 @@ export async function shrinkRecipe(work: Work, chosen: NonNullable<Choice['chose
   const run = isConfirmed ? await bestOf(search, chosen.example, work) : chosen.example.run;
   const [recipe, rate] = isConfirmed ? [sampler.subject, sampler.recurrence] : [whole, before];
   const seen = [...chosen.sampler.seen, ...sampler.seen];
-  const stored = { version: 1, kind: sought.kind, ...recipe, rate, seen } as const;
+  const stored = { version: 2, kind: sought.kind, ...recipe, rate, seen } as const;
   await writeRecipe(defined(run, 'a recipe that was chosen has failed').directory, stored);
   const command = shellCommand([...commandOf(plan(recipe.request)), '--stop-on-violation']);
   return { search, run, recipe: { command, rate }, perMinute: perMinute(rate) };

@@ -3,10 +3,10 @@
 import { join } from 'node:path';
 import { isSchedule } from '../../run/recipe.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { readSchedule } from '../../schedule/schedule-file.ts';
 import { limitMs as loadMsOf } from '../../schedule/times.ts';
 import { files } from '../../store/names.ts';
 import { writeReproduction } from '../../store/reproduction.ts';
+import { readSchedule } from '../../store/schedule-file.ts';
 import { counted } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { sizeOf } from '../simulate/shrink-failure.ts';
@@ -64,7 +64,7 @@ export async function shrinkSchedule(work: Work, chosen: Choice['chosen']): Prom
   const measured = await measure(subject, { ...work, signal: until(endMs, signal) });
   if (measured === undefined) return { search, run: best };
   const { rate, seconds, cause } = measured;
-  await writeReproduction(best.directory, { version: 1, ...rate, seconds, ...conditionsOf(schedule.request), cause });
+  await writeReproduction(best.directory, { version: 2, ...rate, seconds, ...conditionsOf(schedule.request), cause });
   return { search, run: best, rate, cause, perMinute: perMinute({ ...rate, seconds }) };
 }
 

@@ -6,7 +6,7 @@ import { counted } from '../../support/format.ts';
 import type { TrialRunner } from './measure.ts';
 import type { Trial } from './score.ts';
 
-const observers = { history: 'clients', liveness: 'progress', state: 'internal state' } as const;
+const observers = { history: 'clients', progress: 'progress', state: 'internal state' } as const;
 
 export interface BlindScore {
   readonly bug: string;
@@ -37,7 +37,7 @@ export async function measureBlind(
   const trial = trials.find(isVisible) ?? trials.find(({ catches }) => catches.length > 0);
   const name = bug?.name ?? 'none';
   if (trial === undefined) return { bug: name, caughtBy: 'nothing' };
-  const best = (['history', 'liveness'] as const).find((kind) =>
+  const best = (['history', 'progress'] as const).find((kind) =>
     trial.catches.some(({ evidence }) => evidence === kind),
   );
   const { workload, nemesis } = requestOf(trial.seed);

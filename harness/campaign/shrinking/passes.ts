@@ -30,7 +30,7 @@ const sliceMs = 250;
 
 const progressTest: ShrinkPass = {
   name: 'demand',
-  size: ({ majority }) => (majority ? 1 : 0),
+  size: ({ progressTest }) => (progressTest ? 1 : 0),
   without: withoutProgressTest,
 };
 

@@ -59,5 +59,5 @@ function completionOf(invocation: number, events: readonly HistoryEvent[]): numb
 /** Chooses among violated checkers: evidence from the client history, then from node state, then lack of progress. */
 export function primaryChecker(violations: readonly { readonly checker: string }[]): string | undefined {
   const by = (evidence: Catch['evidence']) => violations.find(({ checker }) => evidenceOf(checker) === evidence);
-  return (by('history') ?? by('state') ?? by('liveness'))?.checker;
+  return (by('history') ?? by('state') ?? by('progress'))?.checker;
 }

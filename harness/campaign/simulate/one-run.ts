@@ -14,7 +14,6 @@ import type { Schedule } from '../../schedule/schedule.ts';
 import { retryStalled } from '../../simulator/core/stalled.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { Doubt } from '../../store/doubts.ts';
-import { doubtsOf } from '../../store/run-doubts.ts';
 import type { Finding, SkippedFault, VerdictKind } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
@@ -47,8 +46,8 @@ export interface SeedReport {
    * The verdict on progress: a healthy majority must make progress in time, and every node must serve again after
    * healing.
    */
-  readonly liveness: VerdictKind;
-  /** Of an undecided seed. Read them with `doubtsOfSeed`, since the reports of earlier releases lack them. */
+  readonly progress: VerdictKind;
+  /** Of an undecided seed. */
   readonly doubts?: readonly Doubt[];
   /** The coverage requirements for a pass, and whether the run met each one (`coverage.ts`). */
   readonly shown: Readonly<Record<string, boolean>>;
@@ -189,17 +188,17 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     checker === progressChecker ? 'progress' : 'safety',
   );
   // A run that ended at its violation had no chance to meet the requirements.
-  const hasEndedEarly = verdict.vacuity.some(({ kind, ok }) => kind === 'completed' && !ok);
-  const hasMissedBound = verdict.vacuity.some(({ kind, ok }) => kind === 'progress' && !ok);
-  const coverage = hasEndedEarly && verdict.verdict === 'violation' ? [] : verdict.vacuity;
+  const hasEndedEarly = verdict.coverage.some(({ kind, ok }) => kind === 'completed' && !ok);
+  const hasMissedBound = verdict.coverage.some(({ kind, ok }) => kind === 'progress' && !ok);
+  const coverage = hasEndedEarly && verdict.verdict === 'violation' ? [] : verdict.coverage;
   return {
     seed,
     verdict: verdict.verdict,
     why: verdict.why,
     ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
     safety: worstVerdict(safety),
-    liveness: hasMissedBound ? 'undecided' : worstVerdict(progress),
-    ...(verdict.verdict === 'undecided' && { doubts: doubtsOf(verdict) }),
+    progress: hasMissedBound ? 'undecided' : worstVerdict(progress),
+    ...(verdict.verdict === 'undecided' && { doubts: verdict.doubts }),
     shown: Object.fromEntries(coverage.map(({ name, ok }) => [name, ok])),
     events,
     virtualSeconds,

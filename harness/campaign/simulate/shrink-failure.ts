@@ -17,7 +17,7 @@ import { inThisThread, type Trial, type TrialJob, type TrialRunner } from './tri
 
 export interface ScheduleSize {
   /** The number of fault actions. The field name is part of the `--json` output. */
-  readonly deeds: number;
+  readonly actions: number;
   readonly operations: number;
 }
 
@@ -138,7 +138,7 @@ async function causeOf(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   // The progress test injects faults of its own.
-  if (schedule.majority) return undefined;
+  if (schedule.progressTest) return undefined;
   if (schedule.actions.length === 0) return 'It needs no fault.';
   const needed: string[] = [];
   for (const [fault, own] of Map.groupBy(schedule.actions, ({ kind }) => usualFaultOf(kind))) {
@@ -156,6 +156,6 @@ async function causeOf(
 const jobOf = (schedule: Schedule): TrialJob => ({ kind: 'trial', request: schedule.request, schedule });
 
 export const sizeOf = ({ actions, operations }: Schedule): ScheduleSize => ({
-  deeds: actions.length,
+  actions: actions.length,
   operations: operations.length,
 });

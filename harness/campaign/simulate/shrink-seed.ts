@@ -15,8 +15,8 @@ export interface ShrunkSeed extends Omit<ShrunkFailure, 'schedule'>, Omit<Stored
   readonly replay: string;
 }
 
-export const formatSize = ({ deeds, operations }: ShrunkFailure['to']): string =>
-  `${counted(deeds, 'fault')}, ${counted(operations, 'operation')}`;
+export const formatSize = ({ actions, operations }: ShrunkFailure['to']): string =>
+  `${counted(actions, 'fault')}, ${counted(operations, 'operation')}`;
 
 /** Only `replay --shrink` has a time limit. */
 export type ShrinkStop = EarlyStop | 'time-limit' | 'error';
@@ -50,10 +50,10 @@ export async function shrinkSeed(
   let lastPrintedMs = monotonicMs();
   const failure = await shrinkFailure(request, {
     ...options,
-    onSmaller({ deeds, operations }, runs) {
+    onSmaller({ actions, operations }, runs) {
       if (monotonicMs() - lastPrintedMs < progressEveryMs) return;
       lastPrintedMs = monotonicMs();
-      notify(`shrinking: ${formatSize({ deeds, operations })} after ${counted(runs, 'run')}`);
+      notify(`shrinking: ${formatSize({ actions, operations })} after ${counted(runs, 'run')}`);
     },
   });
   if (failure === undefined) return undefined;

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { plan } from '../../run/plan.ts';
 import { runAndStore } from '../../run/stored-run.ts';
 import { files } from '../../store/names.ts';
-import { errorFields } from '../../store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { requireWritable } from '../../support/host.ts';
 import { historyDigest } from './one-run.ts';
@@ -38,6 +37,6 @@ export async function storeShrunk(failure: ShrunkFailure, store: string): Promis
   } catch (error) {
     // Report the failure even if it cannot be stored.
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
-    return errorFields(error.message);
+    return { infrastructureError: error.message };
   }
 }

@@ -5,16 +5,7 @@ import { counted, shellCommand } from '../../support/format.ts';
 import { type Divergence, formatDivergence } from './divergence.ts';
 import type { SeedReport } from './one-run.ts';
 import { digestOf } from './seeds.ts';
-import {
-  addReport,
-  doubtsOfSeed,
-  isUndecided,
-  judgeSeeds,
-  noTotals,
-  noteLines,
-  reachedBy,
-  type Totals,
-} from './totals.ts';
+import { addReport, isUndecided, judgeSeeds, noTotals, noteLines, reachedBy, type Totals } from './totals.ts';
 
 export interface SeedFailure {
   readonly seed: number;
@@ -33,7 +24,7 @@ export interface SeedsSummary extends Pick<Totals, 'notes' | 'skippedFaults'> {
   readonly verdict: VerdictKind;
   readonly seeds: number;
   readonly violations: readonly SeedFailure[];
-  readonly livenessFailures: readonly SeedFailure[];
+  readonly progressFailures: readonly SeedFailure[];
   /** The suspect seeds, and then the blind ones. */
   readonly undecided: readonly SeedFailure[];
   /** Seeds whose two runs differ. Absent if there are none. */
@@ -65,7 +56,7 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
       seed: report.seed,
       why: whyOf(report),
       ...report.told,
-      ...(report.verdict === 'undecided' && { doubts: doubtsOfSeed(report) }),
+      ...(report.doubts && { doubts: report.doubts }),
       ...(report.divergence === undefined && replayOf(requestOf(report.seed))),
     }));
   const undecided = failuresOf(reports.filter(isUndecided)).sort(
@@ -81,9 +72,9 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
     verdict,
     seeds: reports.length,
     violations: failuresOf(reports.filter(({ safety }) => safety === 'violation')),
-    livenessFailures: failuresOf(
-      reports.filter(({ liveness }) => liveness === 'violation'),
-      ({ catches, why }) => catches.find(({ evidence }) => evidence === 'liveness')?.why ?? why,
+    progressFailures: failuresOf(
+      reports.filter(({ progress }) => progress === 'violation'),
+      ({ catches, why }) => catches.find(({ evidence }) => evidence === 'progress')?.why ?? why,
     ),
     undecided,
     ...(nondeterministic.length > 0 && { nondeterministic }),
@@ -118,11 +109,11 @@ function doubtsOf({ verdict, undecided, nondeterministic, notShown }: SeedsSumma
 }
 
 export function formatSeedsSummary(summary: SeedsSummary): string {
-  const { seeds, violations, livenessFailures, undecided, notShown, reached } = summary;
+  const { seeds, violations, progressFailures, undecided, notShown, reached } = summary;
   const { virtualSeconds, wallSeconds, events, digest, nondeterministic = [], notShownExample: example } = summary;
   const failures = [
     ...violations.map((one) => ({ kind: 'violation', ...one })),
-    ...livenessFailures.map((one) => ({ kind: 'no progress', ...one })),
+    ...progressFailures.map((one) => ({ kind: 'no progress', ...one })),
     ...undecided.map((one) => ({ kind: isSuspectSeed(one) ? 'suspect' : 'undecided', ...one })),
   ];
   const speed = virtualSeconds / wallSeconds;
@@ -138,7 +129,7 @@ export function formatSeedsSummary(summary: SeedsSummary): string {
     ...(example === undefined ? [] : [`  seed ${example.seed}: ${example.why}`, `  ${example.replay ?? ''}`]),
     ...noteLines(summary),
     ...(never.length === 0 ? [] : [`never reached: ${never.join(', ')}`]),
-    `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${doubtsOf(summary)}`,
+    `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(progressFailures.length, 'progress failure')}, ${doubtsOf(summary)}`,
     `${Math.round((60 * seeds) / wallSeconds)} seeds a minute, ${speed.toFixed(speed < 1 ? 2 : 0)} times real time, ${events} events, digest ${digest.slice(0, 16)}`,
     '',
   ].join('\n');

@@ -2,9 +2,6 @@
 import { z } from 'zod';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { skippedFaultLines } from '../../report/skipped-text.ts';
-import { coverageCheckSchema } from '../../store/conditions.ts';
-import { type Doubt, doubt, mostSeriousFirst } from '../../store/doubts.ts';
-import { deriveDoubts } from '../../store/run-doubts.ts';
 import { skippedFaultSchema, type VerdictKind } from '../../store/run-record.ts';
 import { addRun, classOf, combine, emptyTally, type JudgedRun, tallySchema } from '../combine.ts';
 import type { SeedReport } from './one-run.ts';
@@ -34,17 +31,7 @@ export const noTotals = (): Totals => ({
   reached: {},
 });
 
-/** For a report of an earlier release, they are derived from its conditions and the verdicts of its checkers. */
-export function doubtsOfSeed({ verdict, doubts, shown, safety, why }: SeedReport): readonly Doubt[] {
-  if (doubts !== undefined || verdict !== 'undecided') return doubts ?? [];
-  const vacuity = Object.entries(shown).map(([name, ok]) => coverageCheckSchema.parse({ name, ok, what: why }));
-  return mostSeriousFirst([
-    ...deriveDoubts({ vacuity, findings: [] }),
-    ...(safety === 'undecided' ? [doubt('unchecked', why)] : []),
-  ]);
-}
-
-const judged = (report: SeedReport): JudgedRun => ({ ...report, doubts: doubtsOfSeed(report) });
+const judged = (report: SeedReport): JudgedRun => ({ ...report, doubts: report.doubts ?? [] });
 
 /** True for a suspect or a blind seed, which no other seed makes up for. */
 export const isUndecided = (report: SeedReport): boolean => (classOf(judged(report)) ?? 'thin') !== 'thin';

@@ -10,7 +10,7 @@ import { noTotals, totalsSchema } from '../simulate/totals.ts';
 export const soaksDirectoryName = 'soaks';
 
 const command = z.array(z.string());
-const size = z.object({ deeds: z.number(), operations: z.number() });
+const size = z.object({ actions: z.number(), operations: z.number() });
 const listedSeed = z.object({
   seed: z.number(),
   why: z.string(),
@@ -52,7 +52,7 @@ const group = z.object({
 });
 
 const soakRecordSchema = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   /** Unique across machines, and sorted by time. */
   id: z.string().regex(/^\w[\w.-]*$/),
   system: z.string(),
@@ -114,7 +114,7 @@ export type ListedSeed = z.infer<typeof listedSeed>;
 type Head = 'id' | 'system' | 'title' | 'question' | 'code' | 'submitter' | 'startedAt' | 'durationMs' | 'firstSeed';
 
 export const newSoakRecord = (head: Pick<SoakRecord, Head>): SoakRecord => ({
-  version: 1,
+  version: 2,
   ...head,
   state: 'running',
   updatedAt: head.startedAt,
@@ -140,7 +140,7 @@ export const writeSoakRecord = (store: string, record: SoakRecord): Promise<void
   writeRecord(soakPath(store, record.id), record);
 
 export const readSoakRecord = (store: string, id: string): Promise<SoakRecord | undefined> =>
-  readRecord(soakPath(store, id), soakRecordSchema);
+  readRecord(soakPath(store, id), 'soak', soakRecordSchema);
 
 /** Newest first. */
 export async function soakIds(store: string): Promise<string[]> {

@@ -51,7 +51,7 @@ export async function shrinkExample({ request, toBeat, store, maxRuns }: ShrinkJ
   const failure = await shrinkFailure(request, { maxRuns, signal, keepsKind: true });
   if (failure === undefined) return { problem: `seed ${request.seed} did not fail again in a new thread` };
   const { to: size, headline, sentence, story, stoppedEarly } = failure;
-  if (toBeat !== undefined && (size.deeds - toBeat.deeds || size.operations - toBeat.operations) >= 0) return {};
+  if (toBeat !== undefined && (size.actions - toBeat.actions || size.operations - toBeat.operations) >= 0) return {};
   const { directory, notReproduced, infrastructureError } = await storeShrunk(failure, store);
   if (directory === undefined) return { problem: `the shrunk run was not stored: ${infrastructureError}` };
   const run = relative(store, directory);

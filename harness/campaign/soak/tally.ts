@@ -5,7 +5,7 @@ import { formatDivergence } from '../simulate/divergence.ts';
 import type { SeedReport } from '../simulate/one-run.ts';
 import { isShrinkable, isViolation } from '../simulate/seeds.ts';
 import { isSuspectSeed } from '../simulate/summary.ts';
-import { addReport, doubtsOfSeed, isUndecided } from '../simulate/totals.ts';
+import { addReport, isUndecided } from '../simulate/totals.ts';
 import type { ListedSeed, SoakExample, SoakGroup, SoakRecord } from './record.ts';
 
 export const maxListed = 20;
@@ -20,7 +20,7 @@ export function tallyReport(record: SoakRecord, report: SeedReport, request: Run
   addReport(record.totals, report);
   if (isUndecided(report)) {
     // Suspects come first, so that blind seeds do not crowd them out of the list.
-    const all = [...record.undecided, { seed, why, doubts: [...doubtsOfSeed(report)], ...replayOf(report, request) }];
+    const all = [...record.undecided, { seed, why, doubts: [...(report.doubts ?? [])], ...replayOf(report, request) }];
     record.undecided = all.sort((a, b) => Number(isSuspectSeed(b)) - Number(isSuspectSeed(a))).slice(0, maxListed);
   }
   if (divergence) list(record.nondeterministic, () => ({ seed, why: formatDivergence(divergence).join('\n') }));

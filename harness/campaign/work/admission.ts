@@ -4,7 +4,6 @@ import { z } from 'zod';
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
-import { declaredOptionName } from '../../config/option-aliases.ts';
 import { hiddenValue, withoutSecrets } from '../../config/secret-options.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
@@ -238,6 +237,6 @@ function requireKnown(request: UnitRequest, hidden: RunRequest['options']): void
 function isListed(request: UnitRequest, option: string, value: string): boolean {
   const system = systemNamed(request.system, simulatedSecret);
   const workload = 'preemptions' in request ? undefined : workloadNamed(request.workload);
-  const { values = [] } = system.options[declaredOptionName(system, option)] ?? workload?.options?.[option] ?? {};
+  const { values = [] } = system.options[option] ?? workload?.options?.[option] ?? {};
   return values.includes(value) || value.split('..').every((side) => values.includes(side));
 }

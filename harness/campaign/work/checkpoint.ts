@@ -3,6 +3,7 @@
  * each other line has one result or the state of the code. The file is removed when the command ends without an
  * interruption. A soak counts its results in its record, so its checkpoint has only the state of the code.
  */
+
 import { createHash, randomBytes } from 'node:crypto';
 import {
   appendFileSync,
@@ -18,6 +19,7 @@ import {
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { z } from 'zod';
+import { migrate, NewerFormatError } from '../../store/migrate.ts';
 import { compactTime } from '../../store/names.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -26,7 +28,7 @@ import { codeState } from './code-watch.ts';
 import { type CommandCode, requireSameCode } from './command-code.ts';
 
 const header = z.object({
-  version: z.literal(1),
+  version: z.literal(2),
   /** Unique across machines. */
   id: z.string(),
   startedAt: z.string(),
@@ -101,9 +103,14 @@ export class Checkpoint {
   static async open(options: CheckpointOptions, path = pathsOf(options).at(-1)): Promise<Checkpoint | undefined> {
     if (path === undefined) return undefined;
     let checkpoint: Checkpoint | undefined;
+    let version: unknown;
     for await (const line of createInterface({ input: createReadStream(path) })) {
-      if (checkpoint !== undefined) checkpoint.#load(line);
-      else checkpoint = new Checkpoint(options, parsedHeader(line, path));
+      const json = jsonIn(line);
+      // Only the header has the version of the file.
+      version ??= json?.version;
+      const current = migrate('checkpoint', { ...json, version }, path);
+      if (checkpoint !== undefined) checkpoint.#load(current);
+      else checkpoint = new Checkpoint(options, parsedHeader(current, path));
     }
     return checkpoint;
   }
@@ -112,7 +119,7 @@ export class Checkpoint {
   async findStale(newCode: () => CommandCode): Promise<void> {
     for (const path of pathsOf(this.#options).filter((one) => one !== this.#path)) {
       const error = await Checkpoint.resume({ ...this.#options, code: newCode() }, path).catch((thrown) => thrown);
-      if (error instanceof UsageError) this.#stale.push(path);
+      if (error instanceof UsageError && !(error instanceof NewerFormatError)) this.#stale.push(path);
     }
   }
 
@@ -137,7 +144,7 @@ export class Checkpoint {
     try {
       if (this.#state === 'new') {
         const { id, startedAt, choices } = this;
-        const first = { version: 1, id, startedAt: startedAt.toISOString(), code: this.code.version(), choices };
+        const first = { version: 2, id, startedAt: startedAt.toISOString(), code: this.code.version(), choices };
         const text = `${JSON.stringify(first)}\n${this.#stateLine()}${this.#unwritten}`;
         this.#created = mkdirSync(dirname(this.#path), { recursive: true });
         this.#state = 'stored';
@@ -177,8 +184,7 @@ export class Checkpoint {
     return `${start}${JSON.stringify({ codeState: watch.state, changed: watch.changed })}\n`;
   }
 
-  #load(line: string): void {
-    const json = jsonIn(line);
+  #load(json: unknown): void {
     const { data } = entry.safeParse(json);
     if (data === undefined) {
       this.earlierCode = stateLine.safeParse(json).data ?? this.earlierCode;
@@ -216,7 +222,7 @@ function appendToExisting(path: string, text: string): void {
   }
 }
 
-function jsonIn(line: string): unknown {
+function jsonIn(line: string): Readonly<Record<string, unknown>> | undefined {
   try {
     return JSON.parse(line);
   } catch {
@@ -224,8 +230,8 @@ function jsonIn(line: string): unknown {
   }
 }
 
-function parsedHeader(line: string, path: string): CheckpointHeader {
-  const { data } = header.safeParse(jsonIn(line));
+function parsedHeader(json: unknown, path: string): CheckpointHeader {
+  const { data } = header.safeParse(json);
   if (data !== undefined) return data;
   throw new UsageError(`${path}:1: expected the header of a checkpoint; omit --resume to start again`);
 }

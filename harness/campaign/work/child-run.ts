@@ -6,7 +6,6 @@ import { outlivesRun } from '../../environments/catalogue.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { argumentsOf } from '../../run/plan.ts';
 import type { Wait } from '../../run/waits.ts';
-import { errorFields } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
 import { isModulePath } from '../../support/module-file.ts';
@@ -66,7 +65,7 @@ async function execute(
   }
   if (exitCode !== exitCodes.error || summary.infrastructureError !== undefined) return { kind: 'summary', summary };
   // The run has a verdict, but its process also hit an uncaught error.
-  return { kind: 'summary', summary: { ...summary, ...errorFields(why ?? exit) } };
+  return { kind: 'summary', summary: { ...summary, infrastructureError: why ?? exit } };
 }
 
 /** Extracts the cause of a failure from a run's stderr: the last error message, or else the last line. */

@@ -31,7 +31,7 @@ export function concludeRun(
   ofWorkload: readonly PropertyResult[],
   history: History,
 ): { readonly verdict: Verdict; readonly results: readonly PropertyResult[] } {
-  const { verdict, why, findings, vacuity, notes } = verdictOf(history, findingsOf(ofWorkload, history));
+  const { verdict, why, findings, coverage, notes } = verdictOf(history, findingsOf(ofWorkload, history));
   const isOfNodes = ({ checker, own }: Finding): boolean => !own && isWitness(checker);
   // The run's circumstances may have excused a violation.
   const judged = findings
@@ -43,7 +43,7 @@ export function concludeRun(
   const ofNodes = findings
     .filter(isOfNodes)
     .filter((one) => one.verdict !== 'pass' || one.checker === assertionsChecker || 'notes' in fieldsOf(one.details));
-  const unmet = vacuity.find(({ ok }) => !ok);
+  const unmet = coverage.find(({ ok }) => !ok);
   const ofCoverage: Finding = {
     checker: 'run evidence',
     verdict: unmet === undefined ? 'pass' : 'undecided',

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { historyPage } from '../../report/write-report.ts';
+import { deriveDoubts } from '../../store/run-doubts.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { describeCaughtError } from '../../support/terminal.ts';
@@ -19,7 +20,15 @@ export async function writeCheckReport(
   const why = verdict.kind === 'pass' ? '' : verdict.why;
   try {
     const findings = findingsOf(results, history);
-    const record: VerdictRecord = { version: 1, verdict: verdict.kind, why, findings, vacuity: [], checkMs };
+    const evidence = { findings, coverage: [] };
+    const record: VerdictRecord = {
+      version: 2,
+      verdict: verdict.kind,
+      why,
+      doubts: deriveDoubts(evidence),
+      ...evidence,
+      checkMs,
+    };
     await to.write(await historyPage(history, basename(file), record));
     return undefined;
   } catch (error) {

@@ -53,12 +53,14 @@ export async function checksOfRun(path: string, isolation?: string): Promise<rea
 }
 
 async function runCheckOf(directory: string, run: RunRecord, workload: Workload): Promise<PropertyCheck> {
-  const [{ readObservations }, { readActions }, { verdictOf }, { concludeFromRecords }] = await Promise.all([
-    import('../../store/observations.ts'),
-    import('../../store/read-actions.ts'),
-    import('../../run/verdict/verdict.ts'),
-    import('../../run/verdict/conclude.ts'),
-  ]);
+  const [{ readObservations }, { readActions }, { verdictOf }, { concludeFromRecords }, { migrateHistory }] =
+    await Promise.all([
+      import('../../store/observations.ts'),
+      import('../../store/read-actions.ts'),
+      import('../../run/verdict/verdict.ts'),
+      import('../../run/verdict/conclude.ts'),
+      import('../../store/migrate.ts'),
+    ]);
   const [observed, schedule] = await Promise.all([readObservations(directory), readActions(directory)]);
   if (!observed.ok && !observed.missing)
     throw new UsageError(
@@ -66,7 +68,11 @@ async function runCheckOf(directory: string, run: RunRecord, workload: Workload)
     );
   if (observed.ok && (schedule !== undefined || !run.phases.some(({ name }) => name === 'load'))) {
     const records = { run, observations: observed.record, schedule, workload };
-    return { kind: 'run', verdictOf: (history, findings) => verdictOf({ ...records, history }, findings) };
+    return {
+      kind: 'run',
+      verdictOf: (history, findings) =>
+        verdictOf({ ...records, history: migrateHistory(history, directory) }, findings),
+    };
   }
   const verdict = await storedVerdict(directory);
   return {

@@ -47,7 +47,7 @@ interface Results {
 }
 
 export function resultsOf(run: CheckedRun, evidence: Evidence): Results {
-  const { figures, vacuity } = run.verdict;
+  const { figures, coverage } = run.verdict;
   const { byF } = evidence.stats;
   // A `crash` of a Kafka client never succeeds, and an interrupted run may end before the first success.
   const neverOk = lacks(run.verdict, 'completed')
@@ -56,8 +56,8 @@ export function resultsOf(run: CheckedRun, evidence: Evidence): Results {
   const outcome = mostSevere([outcomeOf(run), neverOk.length > 0 ? 'violation' : 'pass']);
   const parts = partsOf(run.verdict, evidence);
   const part = (name: keyof typeof parts): EdnMap => judged(parts[name]);
-  const missing = vacuity.flatMap(({ ok, what }) => (ok ? [] : [what]));
-  const rate = vacuity.find(({ kind, weak }) => kind === 'rate' && weak);
+  const missing = coverage.flatMap(({ ok, what }) => (ok ? [] : [what]));
+  const rate = coverage.find(({ kind, weak }) => kind === 'rate' && weak);
   const total = (type: keyof Counts): number => [...byF.values()].reduce((sum, counts) => sum + counts[type], 0);
   const map = {
     ':perf': { ':valid?': true },
@@ -81,8 +81,8 @@ export function resultsOf(run: CheckedRun, evidence: Evidence): Results {
   return { map, outcome, remarks };
 }
 
-const lacks = ({ vacuity }: Pick<VerdictRecord, 'vacuity'>, check: ConditionKind): boolean =>
-  vacuity.some(({ kind, ok }) => kind === check && !ok);
+const lacks = ({ coverage }: Pick<VerdictRecord, 'coverage'>, check: ConditionKind): boolean =>
+  coverage.some(({ kind, ok }) => kind === check && !ok);
 
 /** Maelstrom crashes if a node does not reply to `init`. */
 function outcomeOf({ verdict, infrastructureError }: CheckedRun): ExitOutcome {

@@ -21,14 +21,12 @@ import { watchFailure } from './watches.ts';
  * Interprets a finding: what failed, all affected operations, and a counterexample. Undefined if the finding is not a
  * violation.
  *
- * The finding may come from an older run on disk. Takes O(n log n) in the number of operations; part of that work is
- * needed only if the finding does not list all affected operations.
+ * Takes O(n log n) in the number of operations; part of that work is needed only if the finding does not list all
+ * affected operations.
  */
 export function failureOf(finding: Finding, history: History): Failure | undefined {
   if (finding.verdict !== 'violation') return undefined;
   if (finding.own) return genericFailure(new Evidence(finding, history));
-  // Older runs of Maelstrom nodes name this checker, whose details have other kinds of violation.
-  if (finding.checker === 'eventual-set') return failureOf({ ...finding, checker: 'broadcast', details: {} }, history);
   const witness = runCheckExplainers[finding.checker];
   if (witness !== undefined) return witness(finding, history);
   const evidence = new Evidence(finding, history);

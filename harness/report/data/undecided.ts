@@ -15,7 +15,7 @@ export interface UndecidedReasons {
 
 /** Explains an undecided run: first the unmet coverage checks, then the undecided checkers. */
 export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?: CrashRecord): UndecidedReasons {
-  const unmet = (verdict?.vacuity ?? []).filter(({ ok }) => !ok);
+  const unmet = (verdict?.coverage ?? []).filter(({ ok }) => !ok);
   const undecided = (verdict?.findings ?? []).filter((finding) => finding.verdict === 'undecided');
   // A run stops when it misses its crash point, and the miss has its own remedy.
   const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed' && !crash?.isMissed);
@@ -27,7 +27,7 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ kind, cause }) => cause === 'errors' || cause === 'no effect' || blocking.includes(kind)))
     advice.delete(longer());
-  if (verdict?.vacuity.some(({ kind, weak }) => kind === 'recovered' && weak) && advice.delete(longer()))
+  if (verdict?.coverage.some(({ kind, weak }) => kind === 'recovered' && weak) && advice.delete(longer()))
     advice.add("The system stopped before the run had tested enough. List the fault that stops it in 'excludeFaults'.");
   if (unmet.some(({ kind }) => kind === 'progress')) advice.delete(outageAdvice(availability));
   return {

@@ -13,11 +13,11 @@ const consequences = {
 
 /** Present if the machine could not keep the rate, or the harness was badly delayed, and that may explain the verdict. */
 export function overloadOf(
-  { verdict, vacuity, diagnosis }: VerdictRecord,
+  { verdict, coverage, diagnosis }: VerdictRecord,
   run: Pick<RunRecord, 'reads'> | undefined,
 ): { what: string; advice: string } | undefined {
   if (diagnosis !== undefined && run?.reads !== 'eventual' && isWrongAtAnySpeed(diagnosis.kind)) return undefined;
-  const check = vacuity.find(({ cause }) => cause === 'overload');
+  const check = coverage.find(({ cause }) => cause === 'overload');
   return (
     check && {
       what: check.what,

@@ -4,7 +4,7 @@ import { Evidence } from './evidence.tsx';
 
 /** Shows the run's coverage: a one-line summary and the checks behind it. */
 export function FairTest({ report }: { readonly report: Report }) {
-  const checks = report.verdict?.vacuity ?? [];
+  const checks = report.verdict?.coverage ?? [];
   if (checks.length === 0) return null;
   const missing = checks.filter(({ ok }) => !ok);
   const weak = checks.filter((check) => check.weak);

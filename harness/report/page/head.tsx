@@ -1,7 +1,6 @@
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { isSuspect } from '../../store/doubts.ts';
-import { doubtsOf } from '../../store/run-doubts.ts';
 import type { UnusualResponse, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import { recordOf } from '../data/fields.ts';
@@ -102,7 +101,7 @@ function headlineOf({ verdict }: Report): string {
     case 'pass':
       return 'No violation found';
     case 'undecided':
-      return doubtsOf(verdict).some(isSuspect)
+      return verdict.doubts.some(isSuspect)
         ? 'The system looked wrong, but the run has no proof'
         : 'Neither a violation nor a pass is proven';
     case 'violation':
@@ -128,7 +127,7 @@ function describeFeed({ findings }: VerdictRecord): string {
 
 function UndecidedDetails({ report }: { readonly report: Report }) {
   const { missing, advice } = undecidedReasonsOf(report, report.run?.crash);
-  const [first] = report.verdict === undefined ? [] : doubtsOf(report.verdict);
+  const [first] = report.verdict === undefined ? [] : report.verdict.doubts;
   return (
     <div class="open-questions">
       <p>{first === undefined || first.class === 'thin' ? 'Missing evidence:' : `Doubts (${first.class}):`}</p>

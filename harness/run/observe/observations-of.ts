@@ -19,7 +19,7 @@ export function observationsOf(
   collectReports(state, running);
   const ofNodes = running?.protocolErrors?.() ?? [];
   return {
-    version: 1,
+    version: 2,
     isVirtualTime: state.isVirtualTime || undefined,
     isReplay: state.options.schedule && true,
     guarantees: guaranteesOf(state),

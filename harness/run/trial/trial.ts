@@ -6,7 +6,6 @@ import { sep } from 'node:path';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import { incidentIn } from '../../store/observations.ts';
-import { doubtsOf } from '../../store/run-doubts.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
@@ -42,7 +41,7 @@ export async function runTrial(
   const { result, run } = await onFittingNetwork(plan, options);
   if (run === undefined) return { result };
   const { directory, verdict } = run;
-  if (verdict.verdict === 'violation' || (doubtsOf(verdict).some(isSuspect) && !options.triesSpeed))
+  if (verdict.verdict === 'violation' || (verdict.doubts.some(isSuspect) && !options.triesSpeed))
     return { result, finding: { ...run, reportPath: await publish(options.store, directory) } };
   await discard(directory);
   return { result };
@@ -104,7 +103,7 @@ async function tryOnce(plan: RunPlan, options: TrialOptions, doubtsNetwork: bool
   const { verdict, observations } = run;
   if (loadEndMs !== undefined) result.afterLoadMs = monotonicMs() - loadEndMs;
   const [crash] = observations.crashes;
-  const suspect = doubtsOf(verdict).find(isSuspect);
+  const suspect = verdict.doubts.find(isSuspect);
   const incident = incidentIn(observations, 'infrastructure-error', 'failed-start', 'not-ready', 'distortion');
   const problem = crash
     ? `${crash.node} terminated with ${crash.how}`

@@ -13,20 +13,20 @@ import type { RecordedRun } from './recorded-run.ts';
 
 export function conclude(findings: readonly Finding[], coverage: readonly CoverageCheck[]): VerdictRecord {
   const violation = findings.find(({ verdict }) => verdict === 'violation')?.why;
-  const doubts = deriveDoubts({ findings: [...findings], vacuity: [...coverage] });
+  const doubts = deriveDoubts({ findings: [...findings], coverage: [...coverage] });
   const why = doubts.length > 0 ? whyUndecided(doubts, coverage) : undefined;
   return {
-    version: 1,
+    version: 2,
     verdict: violation !== undefined ? 'violation' : why !== undefined ? 'undecided' : 'pass',
     why: violation ?? why ?? whyPassed(coverage),
     doubts,
     findings: [...findings],
-    vacuity: [...coverage],
+    coverage: [...coverage],
     checkMs: 0,
   };
 }
 
-/** For a run without observations: one of an earlier release keeps its conditions and its findings about the nodes. */
+/** For a run without observations. It keeps the conditions and the findings about the nodes of its stored verdict. */
 export function concludeFromRecords(
   { run, history, workload }: Pick<RecordedRun, 'run' | 'history' | 'workload'>,
   verdict: VerdictRecord | undefined,
@@ -35,14 +35,14 @@ export function concludeFromRecords(
   const what =
     verdict === undefined ? 'the run has no verdict: it is still running, or was killed' : lostHistory(run, history);
   const incomplete = what === undefined ? [] : [{ ...condition('completed'), ok: false, what }];
-  const { findings = [], vacuity = [] } = verdict ?? {};
+  const { findings = [], coverage = [] } = verdict ?? {};
   const ofNodes = findings.filter(({ checker, own }) => !own && isWitness(checker));
-  // The first releases did not check this.
+  // The history alone shows this.
   const failedFinal = ofNodes.some(({ checker }) => checker === finalChecker)
     ? undefined
     : failedFinalOperations(history, workload);
   if (failedFinal) ofNodes.push({ checker: finalChecker, verdict: 'undecided', why: failedFinal.what, operations: [] });
-  return conclude([...ofWorkload, ...ofNodes], [...incomplete, ...vacuity]);
+  return conclude([...ofWorkload, ...ofNodes], [...incomplete, ...coverage]);
 }
 
 /** Describes a history that has fewer operations than its run completed. */

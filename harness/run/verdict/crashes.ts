@@ -25,7 +25,7 @@ export const infrastructureErrorIn = (observations: Observations): string | unde
   incidentIn(observations, 'infrastructure-error')?.what ??
   observations.crashes.flatMap((crash) => limitBehind(crash, observations) ?? [])[0] ??
   observations.exitsUnderFaults
-    ?.filter((exit) => isOutOfMemory(exit, observations))
+    .filter((exit) => isOutOfMemory(exit, observations))
     .map((exit) => oomBehind(exit, observations))[0] ??
   incidentIn(observations, 'failed-start')?.what;
 

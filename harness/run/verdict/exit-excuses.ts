@@ -41,7 +41,7 @@ const namesDamage = /corrupt|checksum|crc|truncat|damage|malformed/i;
 /** Of several faults, the one that explains the exit best counts. */
 export function judgeExits(run: RecordedRun): JudgedExit[] {
   const { observations } = run;
-  const exits = (observations.exitsUnderFaults ?? []).filter((exit) => !isOutOfMemory(exit, observations));
+  const exits = observations.exitsUnderFaults.filter((exit) => !isOutOfMemory(exit, observations));
   return [...exits, ...failedShutdowns(run)].map((exit) => {
     const rulings = programError.test(exit.how) ? [] : exit.faults.map((fault) => rulingOn(exit, fault, run));
     const { outcome, why } =

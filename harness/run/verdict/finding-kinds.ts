@@ -1,4 +1,4 @@
-/** Classifies findings by the released identifiers of their checkers. */
+/** Classifies findings by the names of their checkers. */
 import { assertionsChecker } from './assertions.ts';
 import { limitsChecker } from './figures.ts';
 import { finalChecker } from './final-operations.ts';
@@ -19,7 +19,7 @@ export const isWitness = (checker: string): boolean =>
   [progressChecker, ...stateCheckers, wellFormedChecker, repeatsChecker, limitsChecker, finalChecker].includes(checker);
 
 /** The kind of evidence behind a checker's finding: the client history, node state (white-box), or lack of progress. */
-export function evidenceOf(checker: string): 'history' | 'state' | 'liveness' {
-  if (checker === progressChecker) return 'liveness';
+export function evidenceOf(checker: string): 'history' | 'state' | 'progress' {
+  if (checker === progressChecker) return 'progress';
   return stateCheckers.includes(checker) ? 'state' : 'history';
 }

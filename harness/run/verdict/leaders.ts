@@ -113,18 +113,16 @@ function isProof([earlier, later]: Rivals, history: History, isWrite: (f: string
   return hasWritten(later, statusDelayNs);
 }
 
-/** A status may lag behind the node's state. Earlier releases also did not record how long each one took. */
+/** A status may lag behind the node's state. */
 const statusDelayNs = 400e6;
 
 const lengthOf = ({ first, last }: Claim): number => last.toNs - first.fromNs;
 
 /** The claim had begun by this time, however slow its first status was. */
-const seenNs = ({ first }: Claim): number =>
-  first.count === 1 ? first.toNs : (first.firstResponseNs ?? first.fromNs + statusDelayNs);
+const seenNs = ({ first }: Claim): number => first.firstResponseNs ?? first.toNs;
 
 /** The claim lasted at least until this time. */
-const confirmedNs = ({ last }: Claim): number =>
-  last.count === 1 ? last.fromNs : (last.lastRequestNs ?? last.toNs - statusDelayNs);
+const confirmedNs = ({ last }: Claim): number => last.lastRequestNs ?? last.fromNs;
 
 function describe([earlier, later]: Rivals): string {
   const during = ({ first, last }: Claim): string =>

@@ -42,16 +42,13 @@ const diskFailuresOf = (run: RecordedRun, node: string): Interval[] =>
 
 /** A change of membership is a normal operation, and excuses no line. */
 function stopsOf(run: RecordedRun, exits: readonly JudgedExit[], node: string, failures: readonly Interval[]): Stop[] {
-  const { exitsUnderFaults, processes } = run.observations;
-  // Earlier releases stored an excused exit only as a process event.
-  if (exitsUnderFaults === undefined)
-    return processes
-      .filter((one) => one.node === node && one.event === 'exit' && one.how !== 'SIGKILL')
-      .filter(({ atNs }) => failures.some((failure) => includes(failure, atNs)))
-      .map(({ atNs }) => ({ node, atNs, logTail: '' }));
-  return exits
+  const withoutCause = (run.observations.exitsWithoutCause ?? [])
+    .filter((exit) => exit.node === node && failures.some((failure) => includes(failure, exit.atNs)))
+    .map((exit) => ({ ...exit, logTail: '' }));
+  const excused = exits
     .filter((exit) => exit.node === node && exit.outcome !== 'crash')
     .filter(({ faults }) => faults.some(({ kind }) => ['disk', 'healed-disk', 'damaged-files'].includes(kind)));
+  return [...excused, ...withoutCause];
 }
 
 /** Whether the line that arrived at `ns` came from the process that stopped, under its fault, with no recovery between. */

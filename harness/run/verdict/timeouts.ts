@@ -33,11 +33,11 @@ function concerns({ f, outcome }: FrequentError, { kind, subject }: CoverageChec
 
 /** Without faults, timeouts may also explain why a checker could not decide. */
 export function timeoutNotes(
-  { verdict, vacuity }: VerdictRecord,
+  { verdict, coverage }: VerdictRecord,
   errors: readonly FrequentError[],
   { nemesis, timeoutMs }: { readonly nemesis: string; readonly timeoutMs: number },
 ): string[] {
-  if (verdict !== 'undecided' || nemesis !== 'none' || vacuity.some(({ ok, timedOut }) => !ok && timedOut)) return [];
+  if (verdict !== 'undecided' || nemesis !== 'none' || coverage.some(({ ok, timedOut }) => !ok && timedOut)) return [];
   const count = errors.filter(({ example }) => isTimeout(example)).reduce((sum, error) => sum + error.count, 0);
   return count === 0 ? [] : [withTimeoutHint(`${counted(count, 'operation')} timed out`, timeoutMs)];
 }

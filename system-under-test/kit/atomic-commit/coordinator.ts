@@ -81,7 +81,7 @@ export interface CoordinatorParts {
   /** How long the first attempt waits for the locks of one participant. */
   readonly lockWaitMs: number;
   /** How long the first attempt waits for votes. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly onRetry: () => void;
 }
 
@@ -233,7 +233,7 @@ export class Coordinator {
     seen: Json[],
     scaledTimeout: (baseMs: number) => number,
   ): Promise<Outcome | 'aborted'> {
-    const { participants, protocol, rules, lockWaitMs, patienceMs } = this.#parts;
+    const { participants, protocol, rules, lockWaitMs, timeoutMs } = this.#parts;
     const abort = (): void => {
       for (const { node } of branches) participants.abort(node, transaction);
     };
@@ -248,7 +248,7 @@ export class Coordinator {
         seen[places[at]!] = rules.seen(seen[places[at]!], micro);
     }
     const writers = branches.filter(({ ops }) => !isReadOnly(ops)).map(({ node }) => node);
-    const voteMs = Math.max(patienceMs, scaledTimeout(patienceMs));
+    const voteMs = Math.max(timeoutMs, scaledTimeout(timeoutMs));
     const votes = await Promise.all(
       branches.map(({ node }) => participants.prepare(node, transaction, writers, voteMs)),
     );

@@ -141,7 +141,7 @@ export class CommitNode<Own extends ProtocolRequest> {
 
   async #open(failed: (error: Error) => void): Promise<void> {
     const { id, members, world, rules, options, reached } = this.#parts;
-    const { patienceMs: timeoutMs, lockWaitMs } = options;
+    const { timeoutMs, lockWaitMs } = options;
     this.#protocol = await this.#parts.protocol({
       id,
       world,
@@ -160,7 +160,7 @@ export class CommitNode<Own extends ProtocolRequest> {
       rules,
       requestMs,
       lockWaitMs,
-      patienceMs: timeoutMs,
+      timeoutMs,
       incarnation: this.incarnation,
       clock: world.clock,
       random: world.random,
@@ -181,7 +181,7 @@ export class CommitNode<Own extends ProtocolRequest> {
   async #call<Reply>(
     node: NodeId,
     request: CommonRequest | Own,
-    waitMs = this.#parts.options.patienceMs,
+    waitMs = this.#parts.options.timeoutMs,
   ): Promise<Reply | undefined> {
     return (await this.#messenger.call(node, request, waitMs)) as Reply | undefined;
   }
@@ -204,15 +204,15 @@ export class CommitNode<Own extends ProtocolRequest> {
   #watch(): void {
     if (this.#stopped) return;
     const { world, options, rules, reached } = this.#parts;
-    const { doubtMs } = options;
+    const { inDoubtTimeoutMs } = options;
     for (const work of [...this.#participant.open()]) {
       const waitedMs = world.clock.monotonicMs() - work.sinceMs;
       if (waitedMs >= abandonMs && rules.mayAbortAlone(work.state)) {
         reached('abandoned');
         void this.#participant.end(work.transaction, 'aborted');
-      } else if (waitedMs >= doubtMs && work.state !== 'working') void this.#resolve(work);
+      } else if (waitedMs >= inDoubtTimeoutMs && work.state !== 'working') void this.#resolve(work);
     }
-    world.clock.after(Math.min(doubtMs / 2, scanIntervalMs), () => this.#watch());
+    world.clock.after(Math.min(inDoubtTimeoutMs / 2, scanIntervalMs), () => this.#watch());
   }
 
   async #resolve(work: Work): Promise<void> {

@@ -9,12 +9,12 @@ export const optionDeclarations = {
     default: '500',
     worthTrying: ['50', '500'],
   },
-  'patience-ms': {
+  'timeout-ms': {
     summary: 'initial timeout for a vote or response from another node, in milliseconds',
     default: '200',
     worthTrying: ['50', '200'],
   },
-  'doubt-ms': {
+  'in-doubt-timeout-ms': {
     summary: 'how long a participant waits for a decision before it queries the outcome, in milliseconds',
     default: '250',
     worthTrying: ['50', '250'],
@@ -23,13 +23,13 @@ export const optionDeclarations = {
 
 export interface CommitOptions {
   readonly lockWaitMs: number;
-  readonly patienceMs: number;
-  readonly doubtMs: number;
+  readonly timeoutMs: number;
+  readonly inDoubtTimeoutMs: number;
 }
 
 /** @throws TypeError if a value is invalid */
 export const parseOptions = (given: Readonly<Record<string, string>>): CommitOptions => ({
   lockWaitMs: wholeNumber('lock-wait-ms', given, optionDeclarations),
-  patienceMs: wholeNumber('patience-ms', given, optionDeclarations),
-  doubtMs: wholeNumber('doubt-ms', given, optionDeclarations),
+  timeoutMs: wholeNumber('timeout-ms', given, optionDeclarations),
+  inDoubtTimeoutMs: wholeNumber('in-doubt-timeout-ms', given, optionDeclarations),
 });

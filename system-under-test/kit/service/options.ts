@@ -20,7 +20,7 @@ export const optionDeclarations = {
     default: '1024',
     worthTrying: ['1', '8', '1024'],
   },
-  'sessions-max': {
+  'max-sessions': {
     summary: 'maximum number of sessions; the least recently used one expires first',
     default: '10000',
   },
@@ -53,7 +53,7 @@ export function parseOptions(given: Readonly<Record<string, string>>): ServiceOp
       maxEntries: wholeNumber('append-entries', given, optionDeclarations),
     },
     snapshotEntries: wholeNumber('snapshot-entries', given, optionDeclarations),
-    maxSessions: wholeNumber('sessions-max', given, optionDeclarations),
+    maxSessions: wholeNumber('max-sessions', given, optionDeclarations),
     requestTimeoutMs: wholeNumber('request-timeout-ms', given, optionDeclarations),
   };
 }

@@ -156,7 +156,7 @@ const healthCheckLies: Bug = {
       'n3 can no longer receive messages but keeps reporting that it is healthy. It stays in the plan, and calls sent to it never get a response.',
     replaces: 'rule isAble',
     options: {},
-    shownBy: 'liveness',
+    shownBy: 'progress',
     caughtBy: { workload: 'calls', nemesis: 'none', checker: 'makes progress', timeLimit: '5s' },
   },
   wrong: { isAble: () => true },

@@ -22,7 +22,7 @@ export interface ConnectionsParts {
   readonly network: Network;
   readonly rules: BalancerRules;
   /** Timeout for a backend's response. */
-  readonly answerMs: number;
+  readonly backendTimeoutMs: number;
   /** Passes a call to this node's backend. */
   readonly serve: (call: string, respond: (ending: CallResult) => void) => void;
 }
@@ -40,7 +40,7 @@ export class Connections {
 
   /** Sends the call once, without retries. */
   request(backend: NodeId, call: string): Promise<BackendResponse> {
-    const { clock, answerMs } = this.#parts;
+    const { clock, backendTimeoutMs } = this.#parts;
     let connection = 0;
     while (this.#waiting.has(`${backend} ${connection}`)) connection++;
     const name = `${backend} ${connection}`;
@@ -50,7 +50,7 @@ export class Connections {
         this.#waiting.delete(name);
         resolve(response);
       };
-      const timer = clock.after(answerMs, () => settle({ call, ending: undefined }));
+      const timer = clock.after(backendTimeoutMs, () => settle({ call, ending: undefined }));
       this.#waiting.set(name, { call, settle });
       this.#send(backend, { connection, call });
     });

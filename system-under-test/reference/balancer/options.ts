@@ -2,7 +2,7 @@ import type { OptionDeclaration } from '../../contract/options.ts';
 import { requireKnown, wholeNumber } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService, parseOptions as parseServiceOptions } from '../../kit/service/options.ts';
 
-const { 'sessions-max': _, ...logOptions } = ofService;
+const { 'max-sessions': _, ...logOptions } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {
@@ -11,7 +11,7 @@ export const optionDeclarations = {
     default: '20',
     worthTrying: ['1', '20', '100'],
   },
-  'answer-ms': {
+  'backend-timeout-ms': {
     summary: 'how long a balancer waits for a response on top of work-ms, in milliseconds',
     default: '300',
     worthTrying: ['100', '300'],
@@ -25,7 +25,7 @@ export const optionDeclarations = {
 
 export interface BalancerOptions {
   readonly workMs: number;
-  readonly answerMs: number;
+  readonly backendTimeoutMs: number;
   readonly capacity: number;
 }
 
@@ -35,7 +35,7 @@ export function parseOptions(given: Readonly<Record<string, string>>): BalancerO
   parseServiceOptions(given);
   const workMs = wholeNumber('work-ms', given, optionDeclarations);
   const capacity = wholeNumber('capacity', given, optionDeclarations);
-  return { workMs, answerMs: workMs + wholeNumber('answer-ms', given, optionDeclarations), capacity };
+  return { workMs, backendTimeoutMs: workMs + wholeNumber('backend-timeout-ms', given, optionDeclarations), capacity };
 }
 
 /**

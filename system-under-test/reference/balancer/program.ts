@@ -29,7 +29,7 @@ export const program: NodeProgram = {
   async start(hosting) {
     const { id, members, world, reached } = hosting;
     const { clock } = world;
-    const { workMs, answerMs, capacity } = parseOptions(hosting.options);
+    const { workMs, backendTimeoutMs, capacity } = parseOptions(hosting.options);
     const rules = plant(hosting.bugs, { rules: correctRules, bugs });
     const failed = once(hosting.fatal);
     const partOf = partsOfWorld(world);
@@ -43,7 +43,7 @@ export const program: NodeProgram = {
       if (!isInService()) backend.leave();
     };
     const serve: Backend['handle'] = (call, respond) => backend.handle(call, respond);
-    const connections = new Connections({ ...common, network: callsWorld.network, answerMs, serve });
+    const connections = new Connections({ ...common, network: callsWorld.network, backendTimeoutMs, serve });
     const plan = () => ({ epoch: routing.plan.epoch, backends: routing.backends });
     const balancer = new Balancer({ ...common, random: callsWorld.random, connections, plan });
 

@@ -80,7 +80,12 @@ const gcLiveChunk: Bug = {
     replaces: 'rule isGarbage',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'archive', nemesis: 'pause', checker: 'linearizable', options: { 'upkeep-ms': '50' } },
+    caughtBy: {
+      workload: 'archive',
+      nemesis: 'pause',
+      checker: 'linearizable',
+      options: { 'repair-interval-ms': '50' },
+    },
   },
   wrong: { isGarbage: (status) => status !== 'in-use' },
 };

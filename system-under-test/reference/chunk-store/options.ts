@@ -2,7 +2,7 @@ import type { OptionDeclaration } from '../../contract/options.ts';
 import { oneOf, requireKnown, wholeNumber } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService, parseOptions as parseServiceOptions } from '../../kit/service/options.ts';
 
-const { 'sessions-max': _, ...metadataOptions } = ofService;
+const { 'max-sessions': _, ...metadataOptions } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {
@@ -24,12 +24,12 @@ export const optionDeclarations = {
     default: '2',
     worthTrying: ['1', '2', '100'],
   },
-  'write-lasts-ms': {
+  'write-timeout-ms': {
     summary: 'an uncommitted write is revoked after one to two times this long, in milliseconds',
     default: '3000',
     worthTrying: ['500', '3000'],
   },
-  'upkeep-ms': {
+  'repair-interval-ms': {
     summary: 'how often a node deletes garbage chunks and fetches missing ones, in milliseconds',
     default: '500',
     worthTrying: ['50', '500'],
@@ -44,8 +44,8 @@ export interface ChunkOptions {
   readonly isLeased: boolean;
   readonly leaseMs: number;
   readonly chunkSize: number;
-  readonly writeLastsMs: number;
-  readonly upkeepMs: number;
+  readonly writeTimeoutMs: number;
+  readonly repairIntervalMs: number;
 }
 
 /** Throws a TypeError if an option is invalid. */
@@ -58,7 +58,7 @@ export function parseOptions(given: Readonly<Record<string, string>>): ChunkOpti
     isLeased: oneOf('chunks', given, optionDeclarations.chunks) === 'leased',
     leaseMs,
     chunkSize: wholeNumber('chunk-size', given, optionDeclarations),
-    writeLastsMs: wholeNumber('write-lasts-ms', given, optionDeclarations),
-    upkeepMs: wholeNumber('upkeep-ms', given, optionDeclarations),
+    writeTimeoutMs: wholeNumber('write-timeout-ms', given, optionDeclarations),
+    repairIntervalMs: wholeNumber('repair-interval-ms', given, optionDeclarations),
   };
 }

@@ -44,9 +44,9 @@ export const program: NodeProgram = {
     const metadataWorld = { ...metadataPart, disk: rules.metadataDisk(metadataPart.disk, clock) };
     const { metadata, machine } = await startMetadata(
       { ...hosting, fatal, world: metadataWorld },
-      options.writeLastsMs,
+      options.writeTimeoutMs,
     );
-    const upkeep = new Upkeep({ server, metadata, machine, rules, clock, everyMs: options.upkeepMs });
+    const upkeep = new Upkeep({ server, metadata, machine, rules, clock, everyMs: options.repairIntervalMs });
 
     return {
       perform: requestsTo({
@@ -78,7 +78,7 @@ export const program: NodeProgram = {
 type MetadataHosting = Omit<Hosting, 'world'> & Pick<Parameters<typeof startReplicated>[1], 'world'>;
 
 /** The metadata is replicated on all nodes, so, like the chunks, it survives disk loss on a minority. */
-async function startMetadata(hosting: MetadataHosting, writeLastsMs: number) {
+async function startMetadata(hosting: MetadataHosting, writeTimeoutMs: number) {
   let machine!: MetadataMachine;
   const metadata = await startReplicated<object, MetadataOperation, string>(
     {
@@ -87,7 +87,7 @@ async function startMetadata(hosting: MetadataHosting, writeLastsMs: number) {
       protocol: (options) => viewstamped(options, consensusRules),
       application(_, surroundings) {
         machine = new MetadataMachine(surroundings);
-        return { machine, overseer: new Reservations(surroundings, machine, writeLastsMs) };
+        return { machine, overseer: new Reservations(surroundings, machine, writeTimeoutMs) };
       },
     },
     { ...hosting, bugs: [] },

@@ -2,7 +2,7 @@ import type { OptionDeclaration } from '../../contract/options.ts';
 import { requireKnown, wholeNumber } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService, parseOptions as parseServiceOptions } from '../../kit/service/options.ts';
 
-const { 'sessions-max': _, ...consensusOptions } = ofService;
+const { 'max-sessions': _, ...consensusOptions } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {

@@ -73,7 +73,7 @@ const acceptBelowPromise: Bug = {
     replaces: 'paxos rule mayAccept',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'register', nemesis: 'deaf-leader', checker: 'linearizable', nodes: 3 },
+    caughtBy: { workload: 'register', nemesis: 'unaware-leader', checker: 'linearizable', nodes: 3 },
   },
   plant: wrongRules({ mayAccept: () => true }),
 };
@@ -105,7 +105,7 @@ export const learnByValue: Bug = {
     options: {},
     // Few entries ever conflict, and their writes are indeterminate, so the history does not show the bug.
     shownBy: 'state',
-    caughtBy: { workload: 'set', nemesis: 'same-entry', checker: 'replicas agree' },
+    caughtBy: { workload: 'set', nemesis: 'mixed-ballot-majority', checker: 'replicas agree' },
   },
   plant: wrongRules({ countsFor: ({ entry }, proposed) => entry.term === proposed.entry.term }),
 };
@@ -139,7 +139,7 @@ const gapSkipApply: Bug = {
     shownBy: 'history',
     caughtBy: {
       workload: 'set',
-      nemesis: 'missed-entry',
+      nemesis: 'log-gap',
       checker: 'set-full',
       nodes: 3,
       options: { 'heartbeat-ms': '100' },
@@ -159,7 +159,7 @@ const readWithoutWriteBack: Bug = {
     replaces: 'paxos rule mustProposeAgain',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'set', nemesis: 'short-reign', checker: 'set-full', nodes: 3 },
+    caughtBy: { workload: 'set', nemesis: 'short-lived-leader', checker: 'set-full', nodes: 3 },
   },
   plant: wrongRules({ mustProposeAgain: () => false }),
 };

@@ -103,7 +103,7 @@ export const learnByValue: Bug = {
       nemesis: 'link',
       checker: 'linearizable',
       nodes: 3,
-      options: { 'patience-ms': '50', 'backoff-ms': '1' },
+      options: { 'timeout-ms': '50', 'backoff-ms': '1' },
     },
   },
   wrong: {

@@ -3,7 +3,7 @@ import { requireKnown, wholeNumber } from '../../kit/node/options.ts';
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {
-  'patience-ms': {
+  'timeout-ms': {
     summary:
       'how long a proposer waits for a majority before starting a higher ballot, in milliseconds; doubles each time',
     default: '500',
@@ -30,7 +30,7 @@ export interface PaxosOptions {
 export function parseOptions(given: Readonly<Record<string, string>>): PaxosOptions {
   requireKnown(given, optionDeclarations);
   return {
-    ballotTimeoutMs: wholeNumber('patience-ms', given, optionDeclarations),
+    ballotTimeoutMs: wholeNumber('timeout-ms', given, optionDeclarations),
     backoffMs: wholeNumber('backoff-ms', given, optionDeclarations),
     requestTimeoutMs: wholeNumber('request-timeout-ms', given, optionDeclarations),
   };

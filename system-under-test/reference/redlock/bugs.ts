@@ -135,7 +135,7 @@ const noUnlockOnFailure: Bug = {
       'Several clients request the lock at once, and each gets some stores. Before those locks expire, the next clients again get some stores. No client ever gets a majority.',
     replaces: 'rule undoesFailures',
     options: {},
-    shownBy: 'liveness',
+    shownBy: 'progress',
     caughtBy: { workload: 'unfenced-lock', nemesis: 'none', checker: 'makes progress', nodes: 9 },
   },
   wrong: { undoesFailures: () => false },

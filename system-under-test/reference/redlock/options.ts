@@ -20,8 +20,8 @@ export const optionDeclarations = {
     default: 'independent',
     values: ['independent', 'replicated'],
   },
-  'ttl-most-ms': { summary: 'maximum TTL of a lock, in milliseconds', default: '2000' },
-  'patience-ms': {
+  'max-ttl-ms': { summary: 'maximum TTL of a lock, in milliseconds', default: '2000' },
+  'timeout-ms': {
     summary: 'how long a client waits for each store, in milliseconds',
     default: '200',
     worthTrying: ['100', '200'],
@@ -43,7 +43,7 @@ export function parseOptions(given: Readonly<Record<string, string>>): RedlockOp
     persistence: oneOf('persistence', given, optionDeclarations.persistence),
     restart: oneOf('restart', given, optionDeclarations.restart),
     stores: oneOf('stores', given, optionDeclarations.stores),
-    maxTtlMs: wholeNumber('ttl-most-ms', given, optionDeclarations),
-    storeTimeoutMs: wholeNumber('patience-ms', given, optionDeclarations),
+    maxTtlMs: wholeNumber('max-ttl-ms', given, optionDeclarations),
+    storeTimeoutMs: wholeNumber('timeout-ms', given, optionDeclarations),
   };
 }

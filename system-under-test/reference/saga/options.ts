@@ -2,16 +2,16 @@ import type { OptionDeclaration } from '../../contract/options.ts';
 import { wholeNumber } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService } from '../../kit/service/options.ts';
 
-const { 'sessions-max': _, ...logOptions } = ofService;
+const { 'max-sessions': _, ...logOptions } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {
-  'patience-ms': {
+  'timeout-ms': {
     summary: 'timeout for a step before the pivot, after which its saga is compensated, in milliseconds',
     default: '200',
     worthTrying: ['50', '200', '1000'],
   },
-  'again-ms': {
+  'retry-ms': {
     summary: 'retry interval for steps and compensations, in milliseconds',
     default: '100',
     worthTrying: ['20', '100'],
@@ -26,15 +26,15 @@ export const optionDeclarations = {
 
 export interface SagaOptions {
   readonly stepTimeoutMs: number;
-  readonly againMs: number;
+  readonly retryMs: number;
   readonly credit: number;
 }
 
 /** Throws a TypeError if an option is invalid. */
 export function parseOptions(given: Readonly<Record<string, string>>): SagaOptions {
   return {
-    stepTimeoutMs: wholeNumber('patience-ms', given, optionDeclarations),
-    againMs: wholeNumber('again-ms', given, optionDeclarations),
+    stepTimeoutMs: wholeNumber('timeout-ms', given, optionDeclarations),
+    retryMs: wholeNumber('retry-ms', given, optionDeclarations),
     credit: wholeNumber('credit', given, optionDeclarations),
   };
 }

@@ -17,7 +17,7 @@ export const program = coordinatedProgram<SagaRules, Saga, SagaOperation, Reques
   milestones,
   rules,
   bugs,
-  retryMs: (given) => parseOptions(given).againMs,
+  retryMs: (given) => parseOptions(given).retryMs,
   participant: (parts, given) => Books.open({ ...parts, credit: parseOptions(given).credit }),
   lifecycle: courseOf,
   driver: (parts, given) => new Orchestrator({ ...parts, stepTimeoutMs: parseOptions(given).stepTimeoutMs }),

@@ -115,7 +115,7 @@ const leaseLostStillIssuing: Bug = {
       workload: 'unique-ids',
       nemesis: 'partition,clock:jump',
       checker: 'unique-ids',
-      options: { workers: '6', 'ahead-ms': '500' },
+      options: { workers: '6', 'reserve-ms': '500' },
     },
   },
   wrong: { reaches: () => true },

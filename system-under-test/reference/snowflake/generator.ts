@@ -90,7 +90,7 @@ export class Generator {
 
   #claim(nowMs: number): void {
     const { node, clock, rules, options } = this.#parts;
-    const untilMs = nowMs + options.aheadMs;
+    const untilMs = nowMs + options.reserveMs;
     this.#propose({ op: 'claim', node, nowMs, untilMs }, (worker) => {
       if (typeof worker !== 'number') {
         this.#borrowed = { wallMs: (worker as AllTaken).takenUntilMs + 1, monotonicMs: clock.monotonicMs() };
@@ -104,8 +104,8 @@ export class Generator {
   /** Extends a range halfway through, so that clients never wait for the extension. */
   #extendIfDue({ worker, untilMs: knownMs }: Range, nowMs: number): void {
     const { node, options } = this.#parts;
-    if (nowMs < knownMs - options.aheadMs / 2) return;
-    const untilMs = nowMs + options.aheadMs;
+    if (nowMs < knownMs - options.reserveMs / 2) return;
+    const untilMs = nowMs + options.reserveMs;
     this.#propose({ op: 'extend', node, worker, knownMs, untilMs }, (isExtended) => {
       if (isExtended === true)
         this.#ranges = this.#ranges.map((range) => (range.worker === worker ? { ...range, untilMs } : range));

@@ -3,7 +3,7 @@ import { wholeNumber } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService } from '../../kit/service/options.ts';
 import { sequenceBits, workerBits } from './id.ts';
 
-const { 'sessions-max': _, ...common } = ofService;
+const { 'max-sessions': _, ...common } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {
@@ -17,7 +17,7 @@ export const optionDeclarations = {
     default: String(2 ** sequenceBits),
     worthTrying: ['1', '2', String(2 ** sequenceBits)],
   },
-  'ahead-ms': {
+  'reserve-ms': {
     summary: "how far into the future a worker's IDs are granted to a node, in milliseconds",
     default: '3000',
     worthTrying: ['500', '3000'],
@@ -28,7 +28,7 @@ export const optionDeclarations = {
 export interface IdOptions {
   readonly workers: number;
   readonly maxSequence: number;
-  readonly aheadMs: number;
+  readonly reserveMs: number;
   readonly requestTimeoutMs: number;
 }
 
@@ -42,7 +42,7 @@ export function parseOptions(given: Readonly<Record<string, string>>): IdOptions
   return {
     workers: upTo('workers', 2 ** workerBits),
     maxSequence: upTo('ids-per-ms', 2 ** sequenceBits) - 1,
-    aheadMs: wholeNumber('ahead-ms', given, optionDeclarations),
+    reserveMs: wholeNumber('reserve-ms', given, optionDeclarations),
     requestTimeoutMs: wholeNumber('request-timeout-ms', given, optionDeclarations),
   };
 }

@@ -2,16 +2,16 @@ import type { OptionDeclaration } from '../../contract/options.ts';
 import { wholeNumber } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService } from '../../kit/service/options.ts';
 
-const { 'sessions-max': _, ...logOptions } = ofService;
+const { 'max-sessions': _, ...logOptions } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {
-  'patience-ms': {
+  'timeout-ms': {
     summary: 'timeout for reserving all branches, after which the transaction is cancelled, in milliseconds',
     default: '200',
     worthTrying: ['50', '200', '1000'],
   },
-  'again-ms': {
+  'retry-ms': {
     summary: 'retry interval for requests to participants, in milliseconds',
     default: '100',
     worthTrying: ['20', '100'],
@@ -21,11 +21,11 @@ export const optionDeclarations = {
 
 export interface TccOptions {
   readonly tryTimeoutMs: number;
-  readonly againMs: number;
+  readonly retryMs: number;
 }
 
 /** Throws a TypeError if an option is invalid. */
 export const parseOptions = (given: Readonly<Record<string, string>>): TccOptions => ({
-  tryTimeoutMs: wholeNumber('patience-ms', given, optionDeclarations),
-  againMs: wholeNumber('again-ms', given, optionDeclarations),
+  tryTimeoutMs: wholeNumber('timeout-ms', given, optionDeclarations),
+  retryMs: wholeNumber('retry-ms', given, optionDeclarations),
 });

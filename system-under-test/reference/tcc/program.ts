@@ -16,7 +16,7 @@ export const program = coordinatedProgram<TccRules, Transaction, TccOperation, R
   milestones,
   rules,
   bugs,
-  retryMs: (given) => parseOptions(given).againMs,
+  retryMs: (given) => parseOptions(given).retryMs,
   participant: (parts) => Accounts.open(parts),
   lifecycle: () => course,
   driver: (parts, given) => new TccCoordinator({ ...parts, tryTimeoutMs: parseOptions(given).tryTimeoutMs }),

@@ -23,7 +23,7 @@ const partitionSplitsDecision: Bug = {
     replaces: 'nothing: the protocol is implemented as its author describes it',
     options: { mode: 'classic' },
     shownBy: 'history',
-    caughtBy: { workload: 'bank', nemesis: 'cut-off-voter', checker: 'bank', nodes: 3 },
+    caughtBy: { workload: 'bank', nemesis: 'partitioned-participant', checker: 'bank', nodes: 3 },
   },
   wrong: {},
 };
@@ -41,10 +41,10 @@ const pauseSplitsDecision: Bug = {
     shownBy: 'history',
     caughtBy: {
       workload: 'append',
-      nemesis: 'sleeping-coordinator',
+      nemesis: 'paused-coordinator',
       checker: 'list-append',
       nodes: 3,
-      options: { 'doubt-ms': '500' },
+      options: { 'in-doubt-timeout-ms': '500' },
     },
   },
   wrong: {},
@@ -61,7 +61,7 @@ const skipPrecommitAck: Bug = {
     replaces: 'rule mayCommit',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'bank', nemesis: 'cut-off-voter', checker: 'bank', nodes: 3 },
+    caughtBy: { workload: 'bank', nemesis: 'partitioned-participant', checker: 'bank', nodes: 3 },
   },
   wrong: { mayCommit: () => true },
 };
@@ -78,7 +78,7 @@ const recoverDecidesAlone: Bug = {
     replaces: 'rule mayTerminate',
     options: { mode: 'classic' },
     shownBy: 'history',
-    caughtBy: { workload: 'bank', nemesis: 'early-return', checker: 'bank', nodes: 3 },
+    caughtBy: { workload: 'bank', nemesis: 'stale-participant-recovery', checker: 'bank', nodes: 3 },
   },
   wrong: { mayTerminate: () => true },
 };
@@ -94,7 +94,7 @@ const precommitNotDurable: Bug = {
     replaces: 'rule isNoted',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'bank', nemesis: 'early-return', checker: 'bank', nodes: 3 },
+    caughtBy: { workload: 'bank', nemesis: 'stale-participant-recovery', checker: 'bank', nodes: 3 },
   },
   wrong: { isNoted: (state) => state !== 'precommitted' },
 };
@@ -111,7 +111,7 @@ const terminationWithoutQuorum: Bug = {
     replaces: 'rule quorums',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'bank', nemesis: 'cut-off-voter', checker: 'bank', nodes: 3 },
+    caughtBy: { workload: 'bank', nemesis: 'partitioned-participant', checker: 'bank', nodes: 3 },
   },
   wrong: { quorums: (_, { answered }) => ({ commit: majorityOf(answered), abort: majorityOf(answered) }) },
 };

@@ -13,7 +13,7 @@ export const optionDeclarations = {
     worthTrying: ['quorum', 'classic'],
   },
   ...common,
-  'doubt-ms': {
+  'in-doubt-timeout-ms': {
     summary: 'timeout after which participants decide a transaction without its coordinator, in milliseconds',
     // Longer than a live coordinator can be silent: it waits for the votes, and then for the precommit
     // acknowledgements.
@@ -28,9 +28,9 @@ export interface ThreePhaseOptions extends ReturnType<typeof parseCommon> {
 /** Throws a TypeError if an option is invalid. */
 export function parseOptions(given: Readonly<Record<string, string>>): ThreePhaseOptions {
   requireKnown(given, optionDeclarations);
-  const { 'doubt-ms': doubt } = optionDeclarations;
+  const { 'in-doubt-timeout-ms': doubt } = optionDeclarations;
   return {
-    ...parseCommon({ 'doubt-ms': doubt.default, ...given }),
+    ...parseCommon({ 'in-doubt-timeout-ms': doubt.default, ...given }),
     mode: oneOf('mode', given, optionDeclarations.mode),
   };
 }

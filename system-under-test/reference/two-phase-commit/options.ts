@@ -4,7 +4,7 @@ import { oneOf, requireKnown } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService, parseOptions as parseServiceOptions } from '../../kit/service/options.ts';
 import { raftOptions } from '../../kit/service/raft-options.ts';
 
-const { 'sessions-max': _, 'request-timeout-ms': __, ...groupOptions } = ofService;
+const { 'max-sessions': _, 'request-timeout-ms': __, ...groupOptions } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {

@@ -52,7 +52,7 @@ const truncateToWatermark: Bug = {
     replaces: 'vr rule logBeforeTransfer',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'set', nemesis: 'half-informed', checker: 'set-full', nodes: 3 },
+    caughtBy: { workload: 'set', nemesis: 'interrupted-view-change', checker: 'set-full', nodes: 3 },
   },
   plant: wrongRules({ logBeforeTransfer: (commitIndex) => commitIndex }),
 };
@@ -82,7 +82,7 @@ const noFenceOldLeader: Bug = {
     replaces: 'vr rule mayFollow',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'register', nemesis: 'deaf-leader', checker: 'linearizable', nodes: 3 },
+    caughtBy: { workload: 'register', nemesis: 'unaware-leader', checker: 'linearizable', nodes: 3 },
   },
   plant: wrongRules({ mayFollow: () => true }),
 };
@@ -97,7 +97,7 @@ const disklessRejoinVotes: Bug = {
     replaces: 'vr rule mustRecover',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'set', nemesis: 'lost-witness', checker: 'set-full', nodes: 3 },
+    caughtBy: { workload: 'set', nemesis: 'lost-replica', checker: 'set-full', nodes: 3 },
   },
   plant: wrongRules({ mustRecover: () => false }),
 };
@@ -128,7 +128,7 @@ const epochBeforeCommit: Bug = {
     replaces: 'vr rule mayBeginEpoch',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'set', nemesis: 'two-orders', checker: 'set-full' },
+    caughtBy: { workload: 'set', nemesis: 'concurrent-config-changes', checker: 'set-full' },
   },
   plant: wrongRules({ mayBeginEpoch: () => true }),
 };
@@ -159,7 +159,7 @@ const joinsBeforeCatchUp: Bug = {
       'A replica is added to three others and is partitioned before it has their log. One of the three crashes. The remaining two are not a majority of four, although the new replica never contributed anything.',
     replaces: 'vr rule mayJoin',
     options: {},
-    shownBy: 'liveness',
+    shownBy: 'progress',
     caughtBy: { workload: 'register', nemesis: 'none', checker: 'makes progress', nodes: 4, timeLimit: '5s' },
   },
   plant: wrongRules({ mayJoin: () => true }),

@@ -2,7 +2,7 @@ import type { OptionDeclaration } from '../../contract/options.ts';
 import { wholeNumber } from '../../kit/node/options.ts';
 import { optionDeclarations as ofService } from '../../kit/service/options.ts';
 
-const { 'sessions-max': _, ...logOptions } = ofService;
+const { 'max-sessions': _, ...logOptions } = ofService;
 
 /** Options for `--option name=value`. */
 export const optionDeclarations = {

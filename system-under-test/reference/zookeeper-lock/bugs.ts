@@ -77,7 +77,7 @@ const ephemeralSurvives: Bug = {
       'A client crashes with its znode in a queue. Its session expires, and nothing ever deletes the znode. All later clients wait behind it.',
     replaces: 'rule endWithSession',
     options: {},
-    shownBy: 'liveness',
+    shownBy: 'progress',
     caughtBy: { workload: 'fenced-lock', nemesis: 'kill:leader', checker: 'makes progress' },
   },
   wrong: { endWithSession: () => false },

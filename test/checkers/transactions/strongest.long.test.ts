@@ -30,12 +30,9 @@ test.each(['list-append', 'rw-register'] as const)(
   },
 );
 
-test('both levels are named, and older findings name what they rule out', () => {
+test('both levels are named', () => {
   expect(describeLevels({ isolation: 'serializable', strongest: ['snapshot-isolation'] })).toBe(
     'Isolation level checked: serializable. Strongest that held: snapshot-isolation.',
-  );
-  expect(describeLevels({ violated: ['repeatable-read'] })).toBe(
-    'Ruled out: repeatable-read, and everything stronger.',
   );
   expect(describeLevels({ reads: 3 })).toBeUndefined();
 });

@@ -12,11 +12,11 @@ const overload = { name: 'rate', ok: true, weak: true, what: 'the CPUs were busy
 const tooFew = { name: 'enough write', ok: false, what: 'too few writes' };
 const missed = { name: 'kill took hold', ok: false, what: 'the fault misses', cause: 'missed' };
 const verdicts = {
-  pass: sampleVerdict({ verdict: 'pass', vacuity: [overload] }),
-  violation: sampleVerdict({ verdict: 'violation', vacuity: [tooFew, overload] }),
-  overloaded: sampleVerdict({ verdict: 'undecided', why: tooFew.what, vacuity: [tooFew, overload] }),
-  undecided: sampleVerdict({ verdict: 'undecided', vacuity: [tooFew] }),
-  missed: sampleVerdict({ verdict: 'undecided', vacuity: [tooFew, missed, overload] }),
+  pass: sampleVerdict({ verdict: 'pass', coverage: [overload] }),
+  violation: sampleVerdict({ verdict: 'violation', coverage: [tooFew, overload] }),
+  overloaded: sampleVerdict({ verdict: 'undecided', why: tooFew.what, coverage: [tooFew, overload] }),
+  undecided: sampleVerdict({ verdict: 'undecided', coverage: [tooFew] }),
+  missed: sampleVerdict({ verdict: 'undecided', coverage: [tooFew, missed, overload] }),
 };
 type Outcome = keyof typeof verdicts;
 

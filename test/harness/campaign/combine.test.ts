@@ -1,12 +1,16 @@
 /** Properties of the verdict on several runs, through the functions that the commands call. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judgeCampaign } from '../../../harness/campaign/judge.ts';
 import { doubtsAfterAccepting } from '../../../harness/campaign/kept/accepted-doubts.ts';
 import { doubtsOfReplay, judgeReplays } from '../../../harness/campaign/replay/judge-replays.ts';
 import { patternOf } from '../../../harness/campaign/replay/same-violation.ts';
+import type { SeedsRecord } from '../../../harness/campaign/seeds-record.ts';
 import { addReport, judgeSeeds, noTotals, totalsSchema } from '../../../harness/campaign/simulate/totals.ts';
+import type { SoakRecord } from '../../../harness/campaign/soak/record.ts';
 import { type Doubt, type DoubtKind, doubt, doubtKinds, doubtRules } from '../../../harness/store/doubts.ts';
+import { migrate } from '../../../harness/store/migrate.ts';
 import { summarise } from '../../../harness/store/run-summary.ts';
 import { sampleRun } from '../store/sample-run.ts';
 
@@ -82,7 +86,7 @@ test('no added run, flag or unrelated accepted finding turns a suspect into a pa
         verdict: 'undecided',
         doubts,
         diagnosis,
-        vacuity: [{ cause: 'overload' }],
+        coverage: [{ cause: 'overload' }],
         findings: [],
       } as never;
       const runs = [...others, doubtsAfterAccepting(verdict, accepted, []).doubts];
@@ -124,7 +128,7 @@ test('an accepted suspect needs its kind, its message and its fault', () => {
     needs: ['disk'],
   };
   const left = (doubts: Doubt[], faults: string[]) =>
-    doubtsAfterAccepting({ doubts, vacuity: [] } as never, [kept as never], faults).doubts;
+    doubtsAfterAccepting({ doubts, coverage: [] } as never, [kept as never], faults).doubts;
   expect(left([suspect], ['disk', 'kill'])).toEqual([]);
   expect(left([suspect], ['kill'])).toEqual([suspect]);
   for (const other of [{ ...suspect, what: 'n2 is gone' }, doubt('no-recovery', suspect.what)])
@@ -133,8 +137,8 @@ test('an accepted suspect needs its kind, its message and its fault', () => {
 
 test('an accepted crash explains only what follows it, and supplies no coverage', () => {
   const diagnosis = { kind: 'node crashed', proof: { fromNs: 10e9 } };
-  const left = (doubts: Doubt[], vacuity: object[] = []) =>
-    doubtsAfterAccepting({ diagnosis, doubts, vacuity } as never, [], []).doubts.map(({ kind }) => kind);
+  const left = (doubts: Doubt[], coverage: object[] = []) =>
+    doubtsAfterAccepting({ diagnosis, doubts, coverage } as never, [], []).doubts.map(({ kind }) => kind);
   expect(left([doubt('no-recovery', ''), doubt('outage', '', { atNs: 10e9 }), doubt('incomplete', '')])).toEqual([]);
   expect(left([doubt('outage', '', { atNs: 2e9 }), doubt('unexplained-exit', ''), doubt('missed-fault', '')])).toEqual([
     'outage',
@@ -148,8 +152,10 @@ test('an accepted crash explains only what follows it, and supplies no coverage'
 test('the seeds and totals of earlier releases keep their doubts', () => {
   const stored = { seeds: 9, failed: 0, undecided: 0, nondeterministic: 0, events: 0, virtualSeconds: 0, reached: {} };
   const verdictWith = (shown: object, safety = 'pass') => {
-    const totals = totalsSchema.parse({ ...stored, coverage: { recovered: 9, 'enough read': 9 } });
-    addReport(totals, { verdict: 'undecided', why: '', safety, shown, reached: {} } as never);
+    const soak = { version: 1, totals: { ...stored, coverage: { recovered: 9, 'enough read': 9 } } };
+    const totals = totalsSchema.parse((migrate('soak', soak, 'soak.json') as SoakRecord).totals);
+    const seeds = { version: 1, reports: [{ verdict: 'undecided', why: '', safety, shown, reached: {} }] };
+    addReport(totals, (migrate('seeds', seeds, 'seeds.json') as SeedsRecord).reports[0]!);
     return judgeSeeds(totals, true).verdict;
   };
   expect(verdictWith({ 'enough read': false })).toBe('pass');

@@ -19,7 +19,7 @@ async function store(name: string): Promise<string> {
   const path = join(folder, name);
   mkdirSync(join(path, run), { recursive: true });
   writeFileSync(join(path, run, 'run.json'), JSON.stringify({ campaign: id }));
-  await writeCampaignRecord(path, { version: 1, id, startedAt: '', command: [], planned: 0, runs: [] });
+  await writeCampaignRecord(path, { version: 2, id, startedAt: '', command: [], planned: 0, runs: [] });
   return path;
 }
 

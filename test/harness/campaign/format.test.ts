@@ -154,7 +154,7 @@ and 1 undecided run with other reasons, on the page`);
 test('the report of a run is named only if it was written', () => {
   const store = mkdtempSync(join(tmpdir(), 'faultline-summary-'));
   const run = dot(lost);
-  const record = { version: 1 as const, id: 'c', startedAt: '', planned: 1, command: [], runs: [] };
+  const record = { version: 2 as const, id: 'c', startedAt: '', planned: 1, command: [], runs: [] };
   const output = () => formatCampaign({ store, record, overview: overviewOf([run]) });
   expect(output()).not.toContain('report');
   mkdirSync(join(store, run.id), { recursive: true });

@@ -32,7 +32,7 @@ const undecided = withDoubt('few-operations');
 
 function campaign(others: object[], toleratedShare: number | undefined, passing: object = pass) {
   const runs = [...Array.from({ length: 9 }, () => passing), ...others].map((run, place) => ({ ...run, place }));
-  const head = { version: 1, id: 'c', startedAt: pass.startedAt, command: [] };
+  const head = { version: 2, id: 'c', startedAt: pass.startedAt, command: [] };
   return { ...head, planned: runs.length, runs, toleratedShare } as never as CampaignRecord;
 }
 
@@ -57,7 +57,6 @@ test.each([
   ],
   ['of another file', campaign([{ ...undecided, command: ['--system', 'b.yaml'] }], 0.5), 'undecided', /same options/],
   ['with another variant', campaign([{ ...undecided, nemesis: 'kill:all' }], 0.5), 'undecided', /with kill:all passed/],
-  ['of an earlier release', campaign([{ ...undecided, doubts: undefined, isTolerable: true }], 0.5), 'pass', /^tol/],
   ['that an accepted crash cut short', campaign([withDoubt('cut-short')], undefined), 'pass', /^tol/],
   [
     'that was cut short, and alone has its fault',

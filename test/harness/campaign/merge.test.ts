@@ -36,7 +36,7 @@ async function shard(index: number, places: readonly number[], startedAt = index
   }
   const sharding = { of: 3, here: [index], plan: 'abc', planned: 6 };
   const times = { startedAt: at(startedAt), endedAt: at(startedAt + 20) };
-  await writeCampaignRecord(store, { version: 1, id, ...times, command: ['faultline'], planned: 2, runs, sharding });
+  await writeCampaignRecord(store, { version: 2, id, ...times, command: ['faultline'], planned: 2, runs, sharding });
   return store;
 }
 

@@ -140,7 +140,7 @@ describe('a planted bug shrinks to a story of a few lines', () => {
     const request = { ...requestForBug('raft-kv', bug, 'simulated'), timeLimit, seed: 1 };
     const failure = (await shrinkFailure(request, limits))!;
     expect(failure.from.operations).toBeGreaterThan(1000);
-    expect(failure.to.deeds).toBeLessThanOrEqual(4);
+    expect(failure.to.actions).toBeLessThanOrEqual(4);
     expect(failure.to.operations).toBeLessThanOrEqual(10);
     const { schedule } = failure;
     const histories = new Set<string>();

@@ -31,7 +31,7 @@ const run = (changes: Partial<CampaignRun> = {}): CampaignRun => ({
 });
 
 const campaign = (runs: CampaignRun[], changes: Partial<CampaignRecord> = {}): CampaignRecord => ({
-  version: 1,
+  version: 2,
   id: 'c',
   startedAt: '2027-01-01T00:00:00.000Z',
   endedAt: '2027-01-01T00:03:20.000Z',

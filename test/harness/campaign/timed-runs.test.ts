@@ -40,7 +40,7 @@ async function campaignFor(durationMs: number, request: Partial<CampaignRequest>
   const passed = { verdict: 'pass', workload: 'register', nemesis: 'none', command: [] };
   const runs = ended.map(({ plan }) => ({ ...passed, place: plan.seed - 1 }) as unknown as CampaignRun);
   const id = request.shard ?? 'whole';
-  return { version: 1 as const, id, startedAt, command: [], runs, ...timed.recordFields(timed.expectedAtEnd()) };
+  return { version: 2 as const, id, startedAt, command: [], runs, ...timed.recordFields(timed.expectedAtEnd()) };
 }
 
 function fileWithThreeEntries(): string {

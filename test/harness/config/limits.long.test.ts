@@ -35,7 +35,16 @@ function scheduleWith(f: string, value = '1', more = {}) {
   const path = join(store, 'schedule.json');
   const request = { ...defaults, workload: 'register', seed: 1, bugs: [], options: {}, ...more };
   const operations = [{ atMs: 0, client: 0, node: 'n1', f, key: 'k', value: 'VALUE' }];
-  const file = { version: 1, request, leaders: [], majority: false, final: true, endedMs: 1, deeds: [], operations };
+  const file = {
+    version: 2,
+    request,
+    leaders: [],
+    progressTest: false,
+    final: true,
+    endedMs: 1,
+    actions: [],
+    operations,
+  };
   writeFileSync(path, JSON.stringify(file).replace('"VALUE"', value));
   return resolveSchedule(path, { store });
 }

@@ -160,10 +160,10 @@ test('any set of cut links is described as the pairs of nodes that it disconnect
 });
 
 test('an overload is mentioned only beside a violation that it can explain', () => {
-  const vacuity = [{ ...condition('rate'), ok: true, what: 'the CPUs were busy', cause: 'overload' } as const];
+  const coverage = [{ ...condition('rate'), ok: true, what: 'the CPUs were busy', cause: 'overload' } as const];
   const { lines: _, ...diagnosis } = diagnosed(staleRead);
   const warns = (kind: string, reads?: 'eventual') =>
-    overloadOf(sampleVerdict({ verdict: 'violation', vacuity, diagnosis: { ...diagnosis, kind } }), {
+    overloadOf(sampleVerdict({ verdict: 'violation', coverage, diagnosis: { ...diagnosis, kind } }), {
       ...(reads && { reads }),
     }) !== undefined;
   expect([

@@ -41,7 +41,7 @@ describe('on local processes', () => {
   test('lost replies reveal a retry that adds twice, and the schedule records them', async () => {
     const result = await runWith({ system: counters('retry'), nemesis: 'lost-reply:app-db:reset' });
     expect(result.verdict, result.why).toBe('violation');
-    expect(stored(result.dir, 'schedule.json').deeds[0]).toMatchObject({ kind: 'lose-replies', outcome: 'reset' });
+    expect(stored(result.dir, 'schedule.json').actions[0]).toMatchObject({ kind: 'lose-replies', outcome: 'reset' });
   });
 
   test('an app that does not recover is reported as staying down', async () => {

@@ -211,7 +211,7 @@ describe('faultline simulate', () => {
     expect(summaries[0]).toMatchObject({
       seeds: 3,
       violations: [],
-      livenessFailures: [],
+      progressFailures: [],
       undecided: [],
       verdict: 'pass',
     });

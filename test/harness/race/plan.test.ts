@@ -1,12 +1,10 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { settingsOf } from '../../../harness/api/run.ts';
-import { labelOf } from '../../../harness/race/execution/follower.ts';
-import { orderToReplay } from '../../../harness/race/execution/stored-order.ts';
 import { planRaces, planReplay, raceDefaults } from '../../../harness/race/plan.ts';
 import { racePage } from '../../../harness/report/race/page.ts';
 import { raceLines } from '../../../harness/report/race/text.ts';
-import { guessTitle, type RaceFinding, readRaceRecord } from '../../../harness/store/race-record.ts';
+import { guessTitle, readRaceRecord } from '../../../harness/store/race-record.ts';
 import { painter } from '../../../harness/support/terminal.ts';
 import { all, groups, systemOf } from './suite/suite.ts';
 
@@ -69,15 +67,4 @@ test('a stored record of version 1 is shown, and its orders can be replayed', ()
     [{ isSerial: false, requests: [0, 0, 0, 1, 1, 1, 1, 1, 0, 0] }],
     [{ isSerial: true, requests: [0, 1], fault: { kind: 'lost-reply', step: 0 } }],
   ]);
-});
-
-test.each([
-  ['select a from t', 'select a from t', true],
-  ['-- name: Get :one\nselect a from t', 'select a from t', true],
-  ['-- name: Get :one\nselect a from t', '-- name: Get :one select a from t', false],
-  ['select a from t /* get */', 'select a from t ?', false],
-])('a stored order keeps the label of %j, made from %j: %s', (text, shape, isKept) => {
-  const order = { isSerial: false, requests: [0], labels: [labelOf(shape, 1, true)] };
-  const finding = { order, lines: [{ request: 0, kind: 'statement', text }] } as unknown as RaceFinding;
-  expect(orderToReplay(finding).labels).toEqual(isKept ? order.labels : undefined);
 });

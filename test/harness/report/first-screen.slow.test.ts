@@ -196,7 +196,7 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
   test('an overload and the notes of checkers are next to the verdict, and errors are listed', async () => {
     const verdict = sampleVerdict({
       verdict: 'undecided',
-      vacuity: [{ name: 'rate', ok: true, weak: true, what: 'the machine was too slow', cause: 'overload' }],
+      coverage: [{ name: 'rate', ok: true, weak: true, what: 'the machine was too slow', cause: 'overload' }],
       findings: [
         { checker: 'mine', verdict: 'pass', why: '', operations: [], details: { notes: ['one row was skipped'] } },
       ],
@@ -213,8 +213,8 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
 
   test('an undecided run shows the missing evidence and advice', async () => {
     const what = "fault 'kill' was never injected";
-    const vacuity = [{ name: 'kill took hold', ok: false, what }];
-    const verdict = sampleVerdict({ verdict: 'undecided', why: what, vacuity });
+    const coverage = [{ name: 'kill took hold', ok: false, what }];
+    const verdict = sampleVerdict({ verdict: 'undecided', why: what, coverage });
     await open(await writeReport(await writeSampleRun(store, { operations: 20, seed: 8, verdict })));
     expect(await page.locator('.open-questions').innerText()).toMatch(
       /fault 'kill' was never injected[\s\S]*--time-limit[\s\S]*faultline doctor/,

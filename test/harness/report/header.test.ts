@@ -30,8 +30,8 @@ test('replicas are reported to agree only if two of them were compared', () => {
 });
 
 test('oversized responses are reported for every verdict', () => {
-  const vacuity = [{ name: 'response size', ok: true, what: '63 operations ended with too-large' }];
-  expect(summary({}, { verdict: 'undecided', vacuity })).toContain('63 operations ended with too-large');
+  const coverage = [{ name: 'response size', ok: true, what: '63 operations ended with too-large' }];
+  expect(summary({}, { verdict: 'undecided', coverage })).toContain('63 operations ended with too-large');
 });
 
 test("no control character of the user's text reaches the terminal", () => {

@@ -47,7 +47,7 @@ describe('the terminal summary of a run', () => {
         { checker: 'final reads', verdict: 'undecided', why: 'no final read succeeded', operations: [] },
         { ...finding, checker: 'nodes stayed up', why: 'n1 ended by itself', operations: [] },
       ],
-      vacuity: [{ name: 'recovered', ok: false, what: 'the cluster did not recover' }],
+      coverage: [{ name: 'recovered', ok: false, what: 'the cluster did not recover' }],
     });
     expect(
       runSummary({ run, verdict, reportPath: 'store/latest/report.html' }),
@@ -95,7 +95,7 @@ repeat  faultline run --system raft-kv --workload register --seed 42
 
   test('the headline finding is not repeated', () => {
     const why = 'no write succeeded while a fault was active';
-    const verdict = sampleVerdict({ verdict: 'undecided', why, vacuity: [{ name: 'writes', ok: false, what: why }] });
+    const verdict = sampleVerdict({ verdict: 'undecided', why, coverage: [{ name: 'writes', ok: false, what: why }] });
     expect(runSummary({ run, verdict }).split(why)).toHaveLength(2);
   });
 

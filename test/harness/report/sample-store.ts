@@ -91,11 +91,11 @@ function faultsOf(events: Sample['events']): FaultRecord[] {
 function verdictOf({ events }: Sample): VerdictRecord {
   const limits = { timeMs: 20_000, memoryBytes: 1e9, now: () => performance.now() };
   const findings = judge([linearizable('kv')], historyOf(events), limits).map(findingRecord);
-  const vacuity = [
+  const coverage = [
     { name: 'operations succeeded during faults', ok: true, what: '412 operations succeeded while a fault was active' },
     { name: 'a leader changed', ok: true, what: '3 changes of leader' },
   ];
   const { verdict, why } = findings[0]!;
   const availability = { checker: 'availability', verdict: 'pass' as const, why: '', operations: [] };
-  return sampleVerdict({ verdict, why, findings: [...findings, availability], vacuity });
+  return sampleVerdict({ verdict, why, findings: [...findings, availability], coverage });
 }

@@ -10,7 +10,7 @@ import { undecidedReasonsOf } from '../../../harness/report/data/undecided.ts';
 import { runSummary } from '../../../harness/report/run-text.ts';
 import { defaults } from '../../../harness/run/plan.ts';
 import { concludeFromRecords } from '../../../harness/run/verdict/conclude.ts';
-import { parseVerdictRecord, serialise } from '../../../harness/store/run-record.ts';
+import { parseRecord, serialise, verdictRecordSchema } from '../../../harness/store/run-record.ts';
 import { registerUserWorkloads, workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { each, insist, list } from '../../../harness/workloads/generator/combinators.ts';
 import { parseWorkload, type WorkloadDefinition } from '../../../harness/workloads/workload-file.ts';
@@ -32,7 +32,7 @@ function runOf(changes: Partial<WorkloadDefinition>): Promise<SimulatedRun> {
 /** The verdict of `faultline check` on the run's files, without its observations. */
 function checkedAgain({ record, history, verdict }: SimulatedRun, findings = verdict.findings) {
   const parsed = readHistory(history, { format: 'jsonl' });
-  const stored = parseVerdictRecord(serialise({ ...verdict, findings }));
+  const stored = parseRecord(verdictRecordSchema, serialise({ ...verdict, findings }));
   if (parsed.kind !== 'history' || !stored.ok) throw new Error('the run is malformed');
   const workload = workloadNamed('own');
   const evidence = { run: record, history: parsed.history, workload };

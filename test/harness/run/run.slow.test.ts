@@ -66,7 +66,7 @@ describe('a run', () => {
       const stored = (file: string) => JSON.parse(readFileSync(join(dir, file), 'utf8'));
       expect(why).toMatch(/^not linearizable: no order explains /);
       expect(stored('run.json').phases).toMatchObject(['start', 'ready', 'load', 'stop'].map((name) => ({ name })));
-      expect(stored('verdict.json').vacuity).toContainEqual(
+      expect(stored('verdict.json').coverage).toContainEqual(
         expect.objectContaining({
           name: 'completed',
           ok: false,

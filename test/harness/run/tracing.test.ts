@@ -69,7 +69,7 @@ test('a violation that the tracer may have caused is undecided, and a pass stays
 
 test.each([
   ['partition:bridge=2s', { network: true, isOptional: true }],
-  ['kill,deaf-leader', { network: true, isOptional: true }],
+  ['kill,unaware-leader', { network: true, isOptional: true }],
   ['link,power', { network: true, isOptional: false }],
   ['lingering-leader=5s', { network: true, clock: true, storage: false, isOptional: false }],
   ['partition-after-transfer', { network: true, clock: false, storage: true, isOptional: false }],

@@ -13,7 +13,7 @@ test('a failing seed is shrunk, explained, stored, and replayed on virtual time 
   expect(simulated.code).toBe(1);
   const { shrunk } = JSON.parse(simulated.stdout);
   expect(shrunk.from.operations).toBeGreaterThan(200);
-  expect(shrunk.to).toEqual({ deeds: 1, operations: 1 });
+  expect(shrunk.to).toEqual({ actions: 1, operations: 1 });
   expect(shrunk.story.join('\n')).toMatch(/client 0 adds \d+ to s\d+ at n1: ok\n.* n1 is killed\n/);
 
   const [, , , run] = shrunk.replay.split(' ');

@@ -4,8 +4,9 @@ import { withObservedLeaders } from '../../../harness/campaign/simulate/observed
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
 import type { RunRequest } from '../../../harness/run/plan.ts';
-import { parseSchedule, type Schedule, serialiseSchedule } from '../../../harness/schedule/schedule.ts';
+import { type Schedule, serialiseSchedule } from '../../../harness/schedule/schedule.ts';
 import { withLeader } from '../../../harness/schedule/swap-leader.ts';
+import { parseSchedule } from '../../../harness/store/schedule-file.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { sweep } from '../../checkers/sweep.ts';
 import { clientHistory } from '../environments/simulation.ts';
@@ -89,12 +90,12 @@ describe('a schedule file', () => {
   test('reports why it is invalid', () => {
     expect(parseSchedule('{')).toMatchObject({ problem: expect.stringContaining('not JSON') });
     const kill = { kind: 'kill', node: 'n1', atMs: 3 };
-    const problem = (parseSchedule(JSON.stringify({ version: 1, deeds: [kill] })) as { problem: string }).problem;
-    expect(problem).toContain('deeds[0]');
+    const problem = (parseSchedule(JSON.stringify({ version: 2, actions: [kill] })) as { problem: string }).problem;
+    expect(problem).toContain('actions[0]');
   });
 
   test('rejects an operation without a name', () => {
-    expect(parseSchedule(JSON.stringify({ version: 1, operations: [{ f: '' }] }))).toMatchObject({
+    expect(parseSchedule(JSON.stringify({ version: 2, operations: [{ f: '' }] }))).toMatchObject({
       problem: expect.stringMatching(/Too small.*\s+→ at operations\[0\]\.f/),
     });
   });

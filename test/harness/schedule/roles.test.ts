@@ -5,7 +5,8 @@ import { endingWithRun } from '../../../harness/schedule/early-stop.ts';
 import { asRecorded, playActions, playbackGenerator } from '../../../harness/schedule/playback.ts';
 import { ScheduleRecording } from '../../../harness/schedule/recording.ts';
 import { RoleTracker } from '../../../harness/schedule/role-tracker.ts';
-import { parseSchedule, type Schedule, serialiseSchedule } from '../../../harness/schedule/schedule.ts';
+import { type Schedule, serialiseSchedule } from '../../../harness/schedule/schedule.ts';
+import { parseSchedule } from '../../../harness/store/schedule-file.ts';
 import { nsPerMs, type Time } from '../../../harness/support/time.ts';
 import type { Context } from '../../../harness/workloads/generator/generator.ts';
 import type { Action } from '../../../nemesis/actions/action.ts';
@@ -240,9 +241,9 @@ describe.each([...Array(sweep(8)).keys()])('with other elections than in the run
 });
 
 const scheduleOf = (...actions: Action[]): Schedule => ({
-  version: 1,
+  version: 2,
   request,
-  majority: false,
+  progressTest: false,
   final: true,
   endedMs: 20_000,
   operations: [],

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { doubtRules } from '../../../harness/store/doubts.ts';
-import { doubtsOf } from '../../../harness/store/run-doubts.ts';
+import { migrating } from '../../../harness/store/migrate.ts';
 import { verdictRecordSchema } from '../../../harness/store/run-record.ts';
 
 test.each([
@@ -19,7 +19,7 @@ test.each([
 ])(
   'a stored verdict without doubts, with the unmet conditions %j and the undecided findings %j, has %j',
   (unmet, findings, kinds) => {
-    const verdict = verdictRecordSchema.parse({
+    const verdict = migrating('verdict', verdictRecordSchema, 'verdict.json').parse({
       version: 1,
       verdict: 'undecided',
       why: '',
@@ -27,7 +27,7 @@ test.each([
       findings: findings.map((one) => ({ verdict: 'undecided', why: '', operations: [], ...one })),
       checkMs: 0,
     });
-    expect(doubtsOf(verdict).map(({ kind }) => kind)).toEqual(kinds);
+    expect(verdict.doubts.map(({ kind }) => kind)).toEqual(kinds);
   },
 );
 

@@ -1,12 +1,14 @@
 import { type Checker, judge } from '../../../checkers/checker.ts';
 import type { History } from '../../../checkers/history/history.ts';
-import { coverageCheckSchema } from '../../../harness/store/conditions.ts';
+import { type CoverageCheck, coverageCheckSchema } from '../../../harness/store/conditions.ts';
+import { conditionNamed } from '../../../harness/store/migrations/verdicts.ts';
+import { deriveDoubts } from '../../../harness/store/run-doubts.ts';
 import type { RunRecord, VerdictRecord } from '../../../harness/store/run-record.ts';
 import { findingRecord } from '../../../harness/store/run-record.ts';
 
 /** A complete, plausible record. Tests override the fields they care about. */
 export const sampleRun = (changes: Partial<RunRecord> = {}): RunRecord => ({
-  version: 1,
+  version: 2,
   faultline: { version: '0.1.0', commit: 'abc1234' },
   system: 'raft-kv',
   workload: 'register',
@@ -29,18 +31,18 @@ export const sampleRun = (changes: Partial<RunRecord> = {}): RunRecord => ({
   ...changes,
 });
 
-/** Its conditions need no `kind`, like those of an earlier release. */
-export type VerdictChanges = Partial<Omit<VerdictRecord, 'vacuity'>> & { vacuity?: object[] };
+/** A condition without a `kind` gets the one that its name stands for. */
+export const sampleCoverage = (checks: readonly object[]): CoverageCheck[] =>
+  checks.map((check) =>
+    coverageCheckSchema.parse({ ...('name' in check && conditionNamed(String(check.name))), ...check }),
+  );
 
-export const sampleVerdict = ({ vacuity = [], ...changes }: VerdictChanges = {}): VerdictRecord => ({
-  version: 1,
-  verdict: 'pass',
-  why: '',
-  findings: [],
-  vacuity: vacuity.map((check) => coverageCheckSchema.parse(check)),
-  checkMs: 12,
-  ...changes,
-});
+export type VerdictChanges = Partial<Omit<VerdictRecord, 'coverage'>> & { coverage?: object[] };
+
+export function sampleVerdict({ coverage = [], findings = [], ...changes }: VerdictChanges = {}): VerdictRecord {
+  const evidence = { findings, coverage: sampleCoverage(coverage) };
+  return { version: 2, verdict: 'pass', why: '', doubts: deriveDoubts(evidence), ...evidence, checkMs: 12, ...changes };
+}
 
 export const findingsBy = (checkers: readonly Checker[], history: History) =>
   judge(checkers, history, { timeMs: 1e9, memoryBytes: 2 ** 33, now: () => 0 }).map(findingRecord);

@@ -31,7 +31,7 @@ test.each(['register', 'counter', 'multi-register', 'lock', 'listing'])(
     const nemesis = 'kill,lost-reply';
     const { verdict, schedule } = await run(workload, 'none', { nemesis });
     expect(verdict.verdict, verdict.why).toBe('pass');
-    const repeats = verdict.vacuity.find(({ subject }) => subject?.includes('sent again'));
+    const repeats = verdict.coverage.find(({ subject }) => subject?.includes('sent again'));
     expect(repeats?.count).toBeGreaterThan(10);
     const shorter = { ...schedule!, operations: schedule!.operations.filter((_, at) => at % 5 > 0) };
     const replayed = await simulate({ ...usual, workload, nemesis }, { schedule: shorter });
@@ -68,7 +68,7 @@ test('a holder releases its lock long after the lease, and the next holder is ch
 test('a holder goes on after a renewal with an unknown outcome', async () => {
   const { verdict } = await run('lock', 'none', { nemesis: 'kill=500ms+9s,pause=7s+3s', timeLimit: '40s' });
   expect(verdict.verdict, verdict.why).toBe('pass');
-  expect(verdict.vacuity.find(({ subject }) => subject?.includes('unknown renewal'))?.count).toBeGreaterThan(0);
+  expect(verdict.coverage.find(({ subject }) => subject?.includes('unknown renewal'))?.count).toBeGreaterThan(0);
 });
 
 test('an owner sends no late release if the file leaves out the token, and the pass says so', async () => {
@@ -80,7 +80,7 @@ test('an owner sends no late release if the file leaves out the token, and the p
 test('no request is sent again after the time for which the system remembers its id', async () => {
   const { verdict } = await run('counter', 'short-memory', { system: fixture('24h', '6s'), timeLimit: '20s' });
   expect(verdict.verdict, verdict.why).toBe('pass');
-  expect(verdict.vacuity.find(({ subject }) => subject?.includes('sent again'))?.count).toBeGreaterThan(10);
+  expect(verdict.coverage.find(({ subject }) => subject?.includes('sent again'))?.count).toBeGreaterThan(10);
 });
 
 test('a run whose transactions never fail as intended cannot pass', async () => {

@@ -32,10 +32,10 @@ async function verdictOf(server: string, mutant: string, more = {}) {
 
 describe.each(servers)('%s', (server) => {
   test('passes, with all of its situations', async () => {
-    const { verdict, why, vacuity } = await verdictOf(server, 'none', { timeLimit: '8s' });
+    const { verdict, why, coverage } = await verdictOf(server, 'none', { timeLimit: '8s' });
     expect(verdict, why).toBe('pass');
     // The few crashes of a short run rarely hit a renewal in flight.
-    const situations = vacuity.filter(({ kind, name }) => kind === 'situation' && !name.endsWith('unknown renewal'));
+    const situations = coverage.filter(({ kind, name }) => kind === 'situation' && !name.endsWith('unknown renewal'));
     expect(situations).not.toEqual([]);
     expect(situations.filter(({ count }) => count === 0)).toEqual([]);
   });

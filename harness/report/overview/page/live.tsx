@@ -25,7 +25,7 @@ const phases: Readonly<Record<string, string>> = {
   start: 'starting the cluster',
   ready: 'waiting for the cluster',
   load: 'running the workload',
-  majority: 'testing progress with a majority',
+  progress: 'testing progress with a majority',
   recover: 'waiting for recovery',
   final: 'final operations',
   stop: 'checking',

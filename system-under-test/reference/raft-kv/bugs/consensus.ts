@@ -202,7 +202,7 @@ const leaderNoStepDown: Bug = {
     replaces: 'raft rules mustAdoptTerm and roundForOldLeader',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'register', nemesis: 'deaf-leader', checker: 'linearizable', nodes: 3 },
+    caughtBy: { workload: 'register', nemesis: 'unaware-leader', checker: 'linearizable', nodes: 3 },
   },
   plant: wrongRaftRules({
     mustAdoptTerm: (message, ownTerm, role) =>
@@ -222,7 +222,7 @@ const oldRoundsCount: Bug = {
     replaces: 'raft rule roundForOldLeader',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'register', nemesis: 'double-reign', checker: 'linearizable', nodes: 3 },
+    caughtBy: { workload: 'register', nemesis: 'reelected-leader', checker: 'linearizable', nodes: 3 },
   },
   plant: wrongRaftRules({ roundForOldLeader: (round) => round }),
 };
@@ -332,7 +332,7 @@ const tornTailAccepted: Bug = {
       'Power fails while a record is being written: its length is on disk, followed by zeros. The node reads them as a record, fails to parse it and exits. The same happens on every restart.',
     replaces: 'service rule isIntact',
     options: {},
-    shownBy: 'liveness',
+    shownBy: 'progress',
     caughtBy: { workload: 'register', nemesis: 'disk:torn', checker: 'makes progress' },
   },
   plant: wrongServiceRules(() => ({ isIntact: () => true })),

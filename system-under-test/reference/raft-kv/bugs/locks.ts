@@ -57,7 +57,7 @@ const grantToExpiredWaiter: Bug = {
     replaces: 'service rule mayGrantWaiter',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'lock', nemesis: 'none', checker: 'definite-hold', options: { 'sessions-max': '8' } },
+    caughtBy: { workload: 'lock', nemesis: 'none', checker: 'definite-hold', options: { 'max-sessions': '8' } },
   },
   plant: wrongServiceRules(() => ({ mayGrantWaiter: () => true })),
 };

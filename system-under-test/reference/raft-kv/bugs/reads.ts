@@ -70,7 +70,7 @@ const readindexAckReuse: Bug = {
     shownBy: 'history',
     caughtBy: {
       workload: 'register',
-      nemesis: 'sleeping-leader',
+      nemesis: 'paused-leader',
       checker: 'linearizable',
       nodes: 3,
       timeLimit: '40s',
@@ -156,7 +156,7 @@ const leaseFromAck: Bug = {
     shownBy: 'history',
     caughtBy: {
       workload: 'register',
-      nemesis: 'sleeping-leader',
+      nemesis: 'paused-leader',
       checker: 'linearizable',
       nodes: 3,
       options: { 'election-ms': '1000' },
@@ -177,7 +177,7 @@ const leaseVoterAmnesia: Bug = {
     shownBy: 'history',
     caughtBy: {
       workload: 'register',
-      nemesis: 'forgetful-voter',
+      nemesis: 'restarted-voter',
       checker: 'linearizable',
       nodes: 3,
       options: { 'election-ms': '1000' },

@@ -34,7 +34,7 @@ const snapshotKeepsConflict: Bug = {
       'A deposed leader has uncommitted entries. Its successor sends a snapshot that ends among them. The entries after it are kept, although their term is lower than that of the snapshot. The node restarts, finds a log that no leader could have written, and never comes back.',
     replaces: 'raft rule snapshotReplaces',
     options: {},
-    shownBy: 'liveness',
+    shownBy: 'progress',
     caughtBy: {
       workload: 'set',
       nemesis: 'conflicting-tail',

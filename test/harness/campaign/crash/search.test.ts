@@ -69,7 +69,7 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
       for (const one of running.expectedAfter(done.at(-1)!)) expected.add(one);
     }
   const record: CampaignRecord = {
-    version: 1,
+    version: 2,
     id: 'search',
     startedAt: '2026-01-01',
     command: [],

@@ -39,7 +39,7 @@ test('a file of format version 2 opens whole, and tests the checkout that it is 
   const project = writeProject({});
   cpSync(join(example, '../kept-v2'), project, { recursive: true });
   const { recipe, ...finding } = readKept(join(project, 'faultline-findings/lost-write-restart.yaml'));
-  expect(finding).toMatchObject({ version: 2, system: 'tags', needs: ['kill'] });
+  expect(finding).toMatchObject({ version: 3, system: 'tags', needs: ['kill'] });
   expect(recipe).toMatchObject({
     rate: { failed: 10, replays: 10, hits: { 'operation add': expect.any(Number) } },
     request: { nemesis: 'random-walk:steps:restart.1,kill' },
@@ -56,9 +56,9 @@ test.each([
 });
 
 test.each([
-  ['version: 1', 'version: 3', /:\d+:1: field 'version': .*later release/],
+  ['version: 1', 'version: 4', /lost-write-kill.yaml is from a later release/],
   ['needs:', 'need:', /unknown field 'need'|'need'/],
-  ['kind: kill', 'kind: kil', /replay\.schedule\.deeds\.0/],
+  ['kind: kill', 'kind: kil', /replay\.schedule\.actions\.0/],
   [/failed: \d+/, 'failed: 999', /no more failures than replays/],
 ])('a mistake is reported with its place: %s as %s', (from, to, message) => {
   expect(() => readKept(copyWith(text.replace(from, to)))).toThrow(message);

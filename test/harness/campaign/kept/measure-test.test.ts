@@ -14,7 +14,7 @@ test("a recipe needs the user's own fault, although no schedule records it", asy
   const request = { ...defaults, system: 'raft-kv', workload: 'set', nemesis: 'wipe', seed: 1, bugs: [], options: {} };
   const rate = { failed: 10, replays: 10, seconds: 24, hits: { 'fault wipe': 11, 'any step or fault': 11 } };
   const directory = writeProject({
-    'recipe.json': JSON.stringify({ version: 1, kind: 'stale read', request, rate, seen: [] }),
+    'recipe.json': JSON.stringify({ version: 2, kind: 'stale read', request, rate, seen: [] }),
   });
   const records = { record: sampleRun(), verdict: sampleVerdict({ verdict: 'violation' }) };
   const measured = await measureTest(

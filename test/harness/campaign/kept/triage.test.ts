@@ -9,6 +9,7 @@ import type { Replayer } from '../../../../harness/campaign/replay/attempts.ts';
 import { patternOf, recurrenceIn, type Symptom } from '../../../../harness/campaign/replay/same-violation.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import { type Schedule, serialiseSchedule } from '../../../../harness/schedule/schedule.ts';
+import { deriveDoubts } from '../../../../harness/store/run-doubts.ts';
 import type { VerdictRecord } from '../../../../harness/store/run-record.ts';
 import { type Action, actionKinds } from '../../../../nemesis/actions/action.ts';
 import { writeProject } from '../../../support/project.ts';
@@ -21,10 +22,10 @@ const actions: Record<string, Action> = {
   partition: { kind: 'cut', links: [['n1', 'n2']], ...span },
 };
 const scheduleWith = (faults: readonly string[]): Schedule => ({
-  version: 1,
+  version: 2,
   request: { ...defaults, workload: 'set', seed: 1, bugs: [], options: {} },
   leaders: [],
-  majority: false,
+  progressTest: false,
   final: true,
   endedMs: 3000,
   actions: faults.map((fault) => actions[fault]!),
@@ -39,13 +40,13 @@ interface Bug extends Symptom {
 
 function verdictOf([first, ...otherFailures]: Symptom[], more = {}) {
   const diagnosis = first && { headline: first.kind, story: [], ...first, otherFailures };
+  const evidence = { findings: [], coverage: [], ...more };
   return {
     verdict: first ? 'violation' : 'pass',
     why: '',
     diagnosis,
-    findings: [],
-    vacuity: [],
-    ...more,
+    doubts: deriveDoubts(evidence),
+    ...evidence,
   } as never as VerdictRecord;
 }
 
@@ -137,7 +138,7 @@ test.each([
   [{ outcome: 'error', why: 'no port' }, /could not be run/],
   [{ outcome: 'interrupted' }, /stopped before replays/],
   [
-    { outcome: 'checked', run: { verdict: verdictOf([], { vacuity: [{ kind: 'ready', ok: false }] }) } },
+    { outcome: 'checked', run: { verdict: verdictOf([], { coverage: [{ kind: 'ready', ok: false }] }) } },
     /proved nothing/,
   ],
 ])('in doubt, a finding is new: %j', async (attempt, why) => {
@@ -158,7 +159,7 @@ test('a crash is matched by its message, without a replay', async () => {
 });
 
 test('an accepted violation does not hide a cluster that did not recover, or a fault that missed', async () => {
-  const unmet = (check: object) => ({ more: { vacuity: [{ ok: false, what: 'unmet', ...check }] } });
+  const unmet = (check: object) => ({ more: { coverage: [{ ok: false, what: 'unmet', ...check }] } });
   expect((await triaged([known(stale)], [stale], all, unmet({ kind: 'recovered' }))).doubts).toMatchObject([
     { kind: 'no-recovery' },
   ]);

@@ -37,7 +37,13 @@ function systemWith(kindOf: (subject: Repeatable) => string | undefined, seconds
       const kind = kindOf(subject);
       if (kind === 'error') return { outcome: 'error', why: 'no port' };
       stored.add(directory);
-      const verdict = { verdict: kind ? 'violation' : 'pass', diagnosis: kind && { kind }, vacuity: [], findings: [] };
+      const verdict = {
+        verdict: kind ? 'violation' : 'pass',
+        diagnosis: kind && { kind },
+        doubts: [],
+        coverage: [],
+        findings: [],
+      };
       return { outcome: 'checked', run: { directory, verdict: verdict as never }, wallMs };
     },
     discard: async ({ directory }) => void stored.delete(directory),

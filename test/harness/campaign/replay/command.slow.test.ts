@@ -17,8 +17,8 @@ test("a user's failure is shrunk on real processes, and its fix is confirmed", a
   const shrinking = await inStore('replay latest --shrink --times 4 --jobs 2 --json');
   expect(shrinking.code, shrinking.stderr).toBe(1);
   const { shrunk, rate, others, cause } = JSON.parse(shrinking.stdout);
-  expect(shrunk.from.deeds).toBeGreaterThan(1);
-  expect([shrunk.to.deeds, rate.replays]).toEqual([1, 4]);
+  expect(shrunk.from.actions).toBeGreaterThan(1);
+  expect([shrunk.to.actions, rate.replays]).toEqual([1, 4]);
   expect(shrunk.story.filter((line: string) => line.includes('n1 is killed'))).toHaveLength(1);
   expect(rate.failed).toBeGreaterThan(0);
   expect(cause.needs).toMatchObject([{ fault: 'kill', change: 'removed', failed: 0 }]);

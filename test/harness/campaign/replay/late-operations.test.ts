@@ -28,7 +28,7 @@ async function successesWithLimit(timeLimit: string) {
   write('history.jsonl', events.map((event, index) => `${JSON.stringify({ index, ...event })}\n`).join(''));
   const request = { ...defaults, system: 'raft-kv', workload: 'set', timeLimit, seed: 1, bugs: [], options: {} };
   const operations = load.map(({ atMs }, value) => ({ atMs, client: 0, f: 'add', key: 's0', value, node: 'n1' }));
-  const schedule = { version: 1, request, leaders: [], majority: false, final: true, endedMs: 1000 };
+  const schedule = { version: 2, request, leaders: [], progressTest: false, final: true, endedMs: 1000 };
   write('schedule.json', serialiseSchedule({ ...schedule, actions: [], operations } as never));
   const counts = { load: { add: { ok: 3, failed: 2, unknown: 0 } }, final: { add: { ok: 1, failed: 0, unknown: 0 } } };
   write('run.json', serialise(sampleRun({ operations: counts })));

@@ -5,7 +5,8 @@ import { progressOf } from '../../../../harness/campaign/replay/hits.ts';
 import { doubtsOfReplay } from '../../../../harness/campaign/replay/judge-replays.ts';
 import { cleanReplaysNeeded, exposureNeeded, intervalOf, luckOf } from '../../../../harness/campaign/replay/luck.ts';
 import { missedRolesNote } from '../../../../harness/schedule/role-tracker.ts';
-import { coverageCheckSchema } from '../../../../harness/store/conditions.ts';
+import type { Finding } from '../../../../harness/store/run-record.ts';
+import { sampleVerdict } from '../../store/sample-run.ts';
 
 const onesIn = (bits: number): number => bits.toString(2).replaceAll('0', '').length;
 
@@ -36,11 +37,11 @@ test.each([
 const runWith = (unmet: object[], reads = 6, findings: object[] = []) =>
   ({
     record: { operations: { load: { read: { ok: reads } } } },
-    verdict: {
+    verdict: sampleVerdict({
       verdict: 'undecided',
-      findings,
-      vacuity: unmet.map((check) => coverageCheckSchema.parse({ ok: false, what: 'unmet', ...check })),
-    },
+      findings: findings as Finding[],
+      coverage: unmet.map((check) => ({ ok: false, what: 'unmet', ...check })),
+    }),
   }) as never;
 
 const whyNotClean = (...parts: Parameters<typeof doubtsOfReplay>) => doubtsOfReplay(...parts)[0]?.what;

@@ -6,6 +6,7 @@ import { shrinkableSchedule } from '../../../../harness/campaign/replay/shrinkab
 import { describeCause } from '../../../../harness/report/data/cause.ts';
 import type { Schedule } from '../../../../harness/schedule/schedule.ts';
 import { limitMs } from '../../../../harness/schedule/times.ts';
+import { deriveDoubts } from '../../../../harness/store/run-doubts.ts';
 import { randomFrom } from '../../../../harness/support/random.ts';
 import type { Action } from '../../../../nemesis/actions/action.ts';
 import { VirtualTime } from '../../../nemesis/virtual-time.ts';
@@ -18,7 +19,7 @@ const leader = recorded.leaders[0]!.node;
 const culprit = { kind: 'pause', node: leader, leader, atMs: 29_000, untilMs: 29_800 } as const;
 const whole: Schedule = {
   ...recorded,
-  majority: false,
+  progressTest: false,
   leaders: recorded.leaders.slice(0, 1),
   actions: [...recorded.actions, culprit].sort((a, b) => a.atMs - b.atMs),
 };
@@ -27,15 +28,15 @@ const culpritIn = ({ actions }: Schedule) =>
 const hasCulprit = (schedule: Schedule) => culpritIn(schedule) !== undefined;
 
 const inconclusive: Record<string, object> = {
-  'did not start': { vacuity: [{ kind: 'ready', ok: false }] },
-  'ended early': { vacuity: [{ kind: 'completed', ok: false }] },
-  'missed the system': { vacuity: [{ kind: 'replayed-faults', ok: false, cause: 'missed' }] },
+  'did not start': { coverage: [{ kind: 'ready', ok: false }] },
+  'ended early': { coverage: [{ kind: 'completed', ok: false }] },
+  'missed the system': { coverage: [{ kind: 'fault-effect', ok: false, cause: 'missed' }] },
   'was not decided': { findings: [{ verdict: 'undecided', checker: 'set', why: 'out of time' }] },
 };
 
 const withoutViolation: Record<string, object> = {
   ...inconclusive,
-  overloaded: { vacuity: [{ kind: 'rate', ok: true, cause: 'overload' }] },
+  overloaded: { coverage: [{ kind: 'rate', ok: true, cause: 'overload' }] },
 };
 
 type KindOf = (schedule: Schedule, slots?: number) => string | undefined;
@@ -68,9 +69,10 @@ function fakeReplayer(kindOf: KindOf) {
       stored.add(directory);
       const verdict =
         kind === undefined || kind in withoutViolation
-          ? { verdict: 'undecided', vacuity: [], findings: [], ...(kind && withoutViolation[kind]) }
-          : { verdict: 'violation', diagnosis: { kind }, vacuity: [], findings: [] };
-      return { outcome: 'checked', run: { directory, verdict: verdict as never }, wallMs };
+          ? { verdict: 'undecided', coverage: [], findings: [], ...(kind && withoutViolation[kind]) }
+          : { verdict: 'violation', diagnosis: { kind }, coverage: [], findings: [] };
+      const doubts = deriveDoubts(verdict);
+      return { outcome: 'checked', run: { directory, verdict: { ...verdict, doubts } as never }, wallMs };
     },
     discard: async ({ directory }) => void stored.delete(directory),
   };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
-import { parseSchedule } from '../../../../harness/schedule/schedule.ts';
+import { parseSchedule } from '../../../../harness/store/schedule-file.ts';
 
 interface Found {
   /** The bug that the run found in the supposedly correct build. */
@@ -104,7 +104,7 @@ const found: readonly Found[] = [
       concurrency: '4',
       rate: 45,
       timeLimit: '20s',
-      options: { 'answer-ms': '100', 'election-ms': '1000', 'append-entries': '1' },
+      options: { 'backend-timeout-ms': '100', 'election-ms': '1000', 'append-entries': '1' },
       seed: 327,
     },
   },
@@ -118,7 +118,13 @@ const found: readonly Found[] = [
       concurrency: '18',
       rate: 17,
       timeLimit: '27s',
-      options: { workers: '16', 'ids-per-ms': '1', 'ahead-ms': '500', 'snapshot-entries': '10', 'append-entries': '1' },
+      options: {
+        workers: '16',
+        'ids-per-ms': '1',
+        'reserve-ms': '500',
+        'snapshot-entries': '10',
+        'append-entries': '1',
+      },
       seed: 604,
     },
   },
@@ -132,7 +138,7 @@ const found: readonly Found[] = [
       concurrency: '2',
       rate: 117,
       timeLimit: '27s',
-      options: { 'patience-ms': '1000', 'snapshot-entries': '50', 'append-entries': '8' },
+      options: { 'timeout-ms': '1000', 'snapshot-entries': '50', 'append-entries': '8' },
       seed: 3544,
     },
   },

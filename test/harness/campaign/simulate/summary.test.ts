@@ -9,7 +9,7 @@ const quiet: SeedReport = {
   verdict: 'pass',
   why: '',
   safety: 'pass',
-  liveness: 'pass',
+  progress: 'pass',
   shown: { 'kill took hold': true },
   events: 10,
   virtualSeconds: 2,
@@ -63,10 +63,10 @@ describe('the summary of many seeds', () => {
     expect(unsafe).toMatchObject({
       verdict: 'violation',
       violations: [{ seed: 0, why: 'stale' }],
-      livenessFailures: [],
+      progressFailures: [],
     });
-    const stuck = of([{ verdict: 'violation', liveness: 'violation' }]);
-    expect(stuck).toMatchObject({ verdict: 'violation', violations: [], livenessFailures: [{ seed: 0 }] });
+    const stuck = of([{ verdict: 'violation', progress: 'violation' }]);
+    expect(stuck).toMatchObject({ verdict: 'violation', violations: [], progressFailures: [{ seed: 0 }] });
   });
 
   test('never passes a seed whose runs differ, and offers no replay for it', () => {

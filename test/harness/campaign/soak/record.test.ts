@@ -23,8 +23,7 @@ async function storeWith(name: string, changes: Partial<SoakRecord> = {}): Promi
 
 test('a stored record is read back whole, and is neither a run nor a campaign', async () => {
   const store = await storeWith('plain');
-  const totals = { ...stored.totals, broken: 0, suspect: 0, thin: 0 };
-  expect(await readSoakRecord(store, stored.id)).toEqual({ ...stored, totals });
+  expect(await readSoakRecord(store, stored.id)).toEqual(stored);
   expect(await findStores([store])).toEqual([store]);
   expect([await runsIn(store), await readCampaigns(store), await damagedRecords(store)]).toEqual([[], [], []]);
   expect(oldPasses(store, { olderThanMs: 0, nowMs: Date.now() })).toEqual([]);

@@ -24,7 +24,7 @@ const pass: SeedReport = {
   verdict: 'pass',
   why: '',
   safety: 'pass',
-  liveness: 'pass',
+  progress: 'pass',
   shown: { kill: true },
   reached: {},
   events: 10,
@@ -104,7 +104,7 @@ class Fleet {
   shrink(seconds: number, operationsOf: (seed: number) => number = () => 1): Shrink {
     return async ({ request: { seed }, toBeat }, signal) => {
       await sleep(this.time, seconds * 1000, signal);
-      const size = { deeds: 1, operations: operationsOf(seed) };
+      const size = { actions: 1, operations: operationsOf(seed) };
       if (toBeat !== undefined && size.operations >= toBeat.operations) return {};
       return {
         example: { seed, headline: '', sentence: '', command: [], shrunk: { run: `r/${seed}`, size, story: [] } },

@@ -77,7 +77,7 @@ test('follows a run until it finishes, then applies its final checks', async () 
   writeFileSync(join(run, 'history.jsonl'), write(1) + read(1));
   const phases = [{ name: 'stop', startNs: 1, endNs: 2 }];
   const record = {
-    version: 1,
+    version: 2,
     faultline: { version: '0' },
     system: 's',
     workload: 'register',

@@ -59,7 +59,7 @@ test("has Maelstrom's keys and layout", () => {
 
 const lacking = (...names: string[]): VerdictChanges => ({
   verdict: 'undecided',
-  vacuity: names.map((name) => ({ name, ok: false, what: `too little: ${name}` })),
+  coverage: names.map((name) => ({ name, ok: false, what: `too little: ${name}` })),
 });
 
 test('a kind of operation without any success makes a complete run invalid', () => {
@@ -95,8 +95,8 @@ test('each missed limit invalidates its own part of the results', () => {
 });
 
 test('a rate that was not kept is reported with the verdict, and does not change it', () => {
-  const vacuity = [{ name: 'rate', ok: true, weak: true as const, what: 'achieved 7 of 90' }];
-  expect(results({ verdict: 'violation', vacuity })).toMatchObject({
+  const coverage = [{ name: 'rate', ok: true, weak: true as const, what: 'achieved 7 of 90' }];
+  expect(results({ verdict: 'violation', coverage })).toMatchObject({
     outcome: 'violation',
     remarks: ['Warning: achieved 7 of 90.'],
     map: { ':rate': { ':warning': 'achieved 7 of 90' }, ':valid?': false },

@@ -32,7 +32,7 @@ export async function judgeStory(name: string, seed: number) {
     const actions = schedule!.actions.filter(
       ({ kind, atMs }) => atMs < schedule!.endedMs && kept.some((one) => faults[one]!.actions.includes(kind)),
     );
-    const smaller = { ...schedule!, actions, majority: false };
+    const smaller = { ...schedule!, actions, progressTest: false };
     return isCaught((await simulatedRun(request, { schedule: smaller, verdictOnly: true })).verdict);
   }
   // If all faults together do not suffice, only the progress test has shown the bug.

@@ -109,7 +109,7 @@ test('neither the server nor a worker passes the data on', async () => {
 });
 
 test('a measured rate is stated, and so is what a run of an older version lacks', async () => {
-  await writeReproduction(run, { version: 1, failed: 7, replays: 10, environment: 'local', definitions: '' });
+  await writeReproduction(run, { version: 2, failed: 7, replays: 10, environment: 'local', definitions: '' });
   rmSync(join(run, 'violation.json'));
   const text = await exported();
   expect(text).toContain('It reproduced in 7 of 10 replays.');

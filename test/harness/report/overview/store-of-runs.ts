@@ -27,7 +27,7 @@ export async function storedDot(store: string, run: Partial<RunRecord>, failureK
 }
 
 export const campaignOf = (runs: readonly RunDot[], changes: Partial<CampaignRecord> = {}): CampaignRecord => ({
-  version: 1,
+  version: 2,
   id: '20261222T152601.053Z',
   startedAt: '2026-12-22T15:26:01.053Z',
   endedAt: '2026-12-22T15:28:01.053Z',

@@ -55,7 +55,7 @@ test('faults on a busy machine are not taken for an overload', () => {
 });
 
 test.each(['violation', 'undecided'] as const)('it is shown next to the verdict %s', (kind) => {
-  const verdict = sampleVerdict({ verdict: kind, why: 'w', vacuity: [checkOf(400, saturated)!] });
+  const verdict = sampleVerdict({ verdict: kind, why: 'w', coverage: [checkOf(400, saturated)!] });
   expect(runSummary({ run: sampleRun(), verdict })).toMatch(/^\w+: w\nWarning: the machine could not keep/);
 });
 

@@ -17,12 +17,14 @@
  *     6 log n1 WORDS                     lines with PANIC match `logErrors`
  *     9..12 incident slow-recovery
  */
+
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
 import { LogScanner } from '../../../../harness/cluster/log-errors.ts';
 import { StatusLog } from '../../../../harness/run/observe/status-log.ts';
 import { sumOfSamples } from '../../../../harness/run/verdict/host-load.ts';
 import type { RecordedRun } from '../../../../harness/run/verdict/recorded-run.ts';
+import { migrate } from '../../../../harness/store/migrate.ts';
 import type { Incident, Observations } from '../../../../harness/store/observations.ts';
 import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
 import type { Action } from '../../../../nemesis/actions/action.ts';
@@ -151,7 +153,7 @@ export function evidenceOf(script: string): RecordedRun {
   const { samples, leaders } = statusLogOf(status);
   const exits = exit.map(exitOf);
   const observations: Observations = {
-    version: 1,
+    version: 2,
     guarantees: {
       operations: Object.keys(operations).slice(0, 1),
       situations: situations && workloadNamed(workload).situations?.map(({ name }) => name),
@@ -175,7 +177,7 @@ export function evidenceOf(script: string): RecordedRun {
       logTail: log.join(' ').replaceAll(' | ', '\n'),
       freeBytes: free && free * 2 ** 20,
     })),
-    ...(!old && { exitsUnderFaults: exits.filter(({ faults }) => faults.length > 0) }),
+    exitsUnderFaults: exits.filter(({ faults }) => faults.length > 0),
     logs: logsOf(log, nodes),
     assertions: [],
     protocolErrors: [],
@@ -197,6 +199,7 @@ export function evidenceOf(script: string): RecordedRun {
       samples: host.flatMap((line) => hostSamplesOf(line, nodes)),
     },
   };
+  const inVersion1 = { ...observations, version: 1, exitsUnderFaults: undefined };
   const phases = [{ name: 'load', startNs: 0, endNs: end === undefined ? events.at(-1)!.time : ns(end) }];
   if (ready !== undefined) phases.unshift({ name: 'ready', startNs: 0, endNs: ns(ready) });
   const actions = fault.map(
@@ -214,7 +217,7 @@ export function evidenceOf(script: string): RecordedRun {
       speed,
       requestTimeoutMs: 1000 * timeout,
     }),
-    observations,
+    observations: old ? (migrate('observations', inVersion1, 'observations.json') as Observations) : observations,
     schedule: { actions, leaders: [] },
     workload: { ...workloadNamed(workload), occasional: Object.keys(operations) },
   };

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { SimulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { coverageCheckSchema } from '../../../../harness/store/conditions.ts';
+import { migrate } from '../../../../harness/store/migrate.ts';
 import { files } from '../../../../harness/store/names.ts';
 import type { Finding } from '../../../../harness/store/run-record.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
@@ -23,12 +23,12 @@ async function stored(run: SimulatedRun, ...without: string[]) {
 
 /** From the observations alone, and from the files of an earlier release. */
 async function expectSameVerdict(run: SimulatedRun, kind: string) {
-  const { verdict, why, vacuity } = run.verdict;
+  const { verdict, why, coverage } = run.verdict;
   expect(verdict).toBe(kind);
   for (const missing of [files.verdict, files.observations])
     expect(await checkStored(await stored(run, missing))).toMatchObject(kind === 'pass' ? { kind } : { kind, why });
-  const asText = vacuity.map(({ kind: _kind, subject: _subject, timedOut: _timedOut, ...released }) => released);
-  expect(asText.map((check) => coverageCheckSchema.parse(check))).toEqual(vacuity);
+  const asText = coverage.map(({ kind: _kind, subject: _subject, timedOut: _timedOut, ...released }) => released);
+  expect(migrate('verdict', { version: 1, vacuity: asText }, files.verdict)).toEqual({ version: 2, coverage });
 }
 
 test.each([

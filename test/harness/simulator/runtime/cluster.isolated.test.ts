@@ -6,7 +6,8 @@ import { registerSystem } from '../../../../harness/config/in-use.ts';
 import { simulatedEnvironment } from '../../../../harness/environments/simulated/simulated.ts';
 import { defaults, plan, type RunRequest } from '../../../../harness/run/plan.ts';
 import { runAndStore } from '../../../../harness/run/stored-run.ts';
-import { parseSchedule, serialiseSchedule } from '../../../../harness/schedule/schedule.ts';
+import { serialiseSchedule } from '../../../../harness/schedule/schedule.ts';
+import { parseSchedule } from '../../../../harness/store/schedule-file.ts';
 import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 

@@ -4,7 +4,7 @@ import { program as twoPhaseCommit } from '../../../../system-under-test/referen
 import { appendToAll, CommitCluster } from './cluster.ts';
 
 /** A round trip takes 2 ms. */
-const tooShort = { 'patience-ms': '1', 'lock-wait-ms': '1' };
+const tooShort = { 'timeout-ms': '1', 'lock-wait-ms': '1' };
 
 test.each(Object.entries({ twoPhaseCommit, threePhaseCommit }))(
   '%s commits although every reply exceeds the initial timeout',

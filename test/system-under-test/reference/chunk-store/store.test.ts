@@ -62,7 +62,7 @@ test('a late commit fails definitely', () =>
       expect(await perform(commit)).toMatchObject({ kind: 'fail', error: expect.stringContaining('write-revoked') });
       expect(await perform(read('f'))).toMatchObject({ kind: 'ok', value: null });
     },
-    { 'write-lasts-ms': '500' },
+    { 'write-timeout-ms': '500' },
   ));
 
 test('a drained node holds no chunk, and nothing is lost', () =>

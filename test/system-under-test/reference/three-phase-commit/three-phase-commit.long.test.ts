@@ -40,7 +40,7 @@ describe('the classic protocol reaches conflicting decisions during a partition'
   const cut = {
     system: 'three-phase-commit',
     workload: 'bank',
-    nemesis: 'cut-off-voter',
+    nemesis: 'partitioned-participant',
     nodes: 3,
     rate: 300,
   } as const;
