@@ -53,7 +53,7 @@ function headlineOf({ headline, many }: ViolationKind, count: number, subject: F
   return text && withCount(text, count);
 }
 
-/** Fills a template of a `ViolationKind`. Undefined if a required value is missing, as in the findings of older runs. */
+/** Fills a template of a `ViolationKind`. Undefined if a required value is missing. */
 export function fill(template: string, values: Fields): string | undefined {
   const placeholder = /\{(\w+)\}/g;
   const isComplete = (text: string): boolean =>

@@ -22,7 +22,7 @@ export const recheckLimits = {
 
 /**
  * Reruns a checker to list all affected operations by kind of violation (`checkers/affected.ts`). This is needed for
- * verdicts that list only the first few, and for older ones that list none. Empty if it would take a search.
+ * verdicts that list only the first few, or none. Empty if it would take a search.
  */
 export function recheckAffected(checker: string, history: History): Readonly<Record<string, unknown>> {
   const model = modelOf(checker);

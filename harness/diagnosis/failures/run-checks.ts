@@ -12,7 +12,7 @@ import { rankOf } from './rank.ts';
 
 /**
  * Explains the findings of checks that observe the run rather than the history, from the details that
- * `harness/run/verdict` records. A finding of an older version may lack them; its message is then the headline.
+ * `harness/run/verdict` records. If a finding lacks them, its message is the headline.
  */
 export const runCheckExplainers: Readonly<Record<string, (finding: Finding, history: History) => Failure>> = {
   'nodes stayed up': crashed,

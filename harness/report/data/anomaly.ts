@@ -34,7 +34,7 @@ const kinds: Readonly<Record<string, (from: string, to: string) => string>> = {
 };
 
 /**
- * Undefined if the details contain no anomaly (they come from another checker or an older version) or cite missing
+ * Undefined if the details contain no anomaly (they come from another checker) or cite missing
  * operations.
  */
 export function anomalyOf(details: unknown, operations: Operations): Anomaly | undefined {

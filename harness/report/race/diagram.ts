@@ -105,7 +105,7 @@ function withContext(lines: readonly RaceLine[], chosen: ReadonlySet<RaceLine>):
   });
 }
 
-/** For older records and undecided races: the statements at each switch of lanes, and the writes of what differs. */
+/** For evidence without an explanation: the statements at each switch of lanes, and the writes of what differs. */
 function likelyConflict({ lines, sections }: RaceEvidence): RaceLine[] {
   const statements = lines.filter(({ kind }) => kind === 'statement');
   if (statements.length <= maxUnmarked) return statements;

@@ -1,7 +1,7 @@
 import { none, type Operations, rowOfIndex } from '../../data/operations.ts';
 import type { Report } from '../../data/report.ts';
 
-/** The rows involved in the violation, ascending: from the diagnosis or, for older verdicts, from all findings. */
+/** The rows involved in the violation, ascending: from the diagnosis or, without one, from all findings. */
 export function involvedRows({ verdict }: Report, operations: Operations, more: readonly number[] = []): Int32Array {
   const found = (verdict?.findings ?? [])
     .filter((finding) => finding.verdict === 'violation')

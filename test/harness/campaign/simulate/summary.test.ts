@@ -3,6 +3,7 @@ import { resultsOfSeeds } from '../../../../harness/campaign/ci/seeds.ts';
 import type { SeedReport } from '../../../../harness/campaign/simulate/one-run.ts';
 import { formatSeedsSummary, summarise } from '../../../../harness/campaign/simulate/summary.ts';
 import { swarmRequest } from '../../../../harness/campaign/simulate/swarm.ts';
+import { doubt } from '../../../../harness/store/doubts.ts';
 
 const quiet: SeedReport = {
   seed: 1,
@@ -29,7 +30,11 @@ const of = (changes: readonly Partial<SeedReport>[], asked = changes.length) =>
   });
 
 describe('the summary of many seeds', () => {
-  const open = { verdict: 'undecided', shown: { 'kill took hold': false } } as const;
+  const open = {
+    verdict: 'undecided',
+    doubts: [doubt('untested-fault', '')],
+    shown: { 'kill took hold': false },
+  } as const;
 
   test('requires most seeds, not all, to meet each coverage requirement', () => {
     expect(of([{}, open])).toMatchObject({ verdict: 'pass', notShown: [] });
