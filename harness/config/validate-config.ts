@@ -1,5 +1,4 @@
 import { actionKinds } from '../../nemesis/actions/action.ts';
-import { scenarioNames } from '../../nemesis/parse-nemesis.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import type { Config } from './config.ts';
@@ -50,7 +49,6 @@ const taken: readonly string[] = [
   ...['none', 'all', ...Object.keys(actionKinds)],
   ...['partition', 'kill', 'pause', 'clock', 'link', 'slow-disk', 'power', 'slow-cpu'],
   ...['membership', 'disk', 'data-loss', 'admin', 'client-pause'],
-  ...scenarioNames,
 ];
 
 /** `fail` throws. */

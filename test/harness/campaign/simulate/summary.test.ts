@@ -3,13 +3,14 @@ import { resultsOfSeeds } from '../../../../harness/campaign/ci/seeds.ts';
 import type { SeedReport } from '../../../../harness/campaign/simulate/one-run.ts';
 import { formatSeedsSummary, summarise } from '../../../../harness/campaign/simulate/summary.ts';
 import { swarmRequest } from '../../../../harness/campaign/simulate/swarm.ts';
+import { doubt } from '../../../../harness/store/doubts.ts';
 
 const quiet: SeedReport = {
   seed: 1,
   verdict: 'pass',
   why: '',
   safety: 'pass',
-  liveness: 'pass',
+  progress: 'pass',
   shown: { 'kill took hold': true },
   events: 10,
   virtualSeconds: 2,
@@ -29,7 +30,11 @@ const of = (changes: readonly Partial<SeedReport>[], asked = changes.length) =>
   });
 
 describe('the summary of many seeds', () => {
-  const open = { verdict: 'undecided', shown: { 'kill took hold': false } } as const;
+  const open = {
+    verdict: 'undecided',
+    doubts: [doubt('untested-fault', '')],
+    shown: { 'kill took hold': false },
+  } as const;
 
   test('requires most seeds, not all, to meet each coverage requirement', () => {
     expect(of([{}, open])).toMatchObject({ verdict: 'pass', notShown: [] });
@@ -63,10 +68,10 @@ describe('the summary of many seeds', () => {
     expect(unsafe).toMatchObject({
       verdict: 'violation',
       violations: [{ seed: 0, why: 'stale' }],
-      livenessFailures: [],
+      progressFailures: [],
     });
-    const stuck = of([{ verdict: 'violation', liveness: 'violation' }]);
-    expect(stuck).toMatchObject({ verdict: 'violation', violations: [], livenessFailures: [{ seed: 0 }] });
+    const stuck = of([{ verdict: 'violation', progress: 'violation' }]);
+    expect(stuck).toMatchObject({ verdict: 'violation', violations: [], progressFailures: [{ seed: 0 }] });
   });
 
   test('never passes a seed whose runs differ, and offers no replay for it', () => {
