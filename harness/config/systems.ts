@@ -7,8 +7,8 @@ import { systems as native } from '../../system-under-test/catalogue.ts';
 import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { ClientDefinition } from '../../system-under-test/define/client-side.ts';
-import { boundSystem } from '../../system-under-test/define/yaml/bound-system.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
+import { yamlSystem } from '../../system-under-test/define/yaml/yaml-system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf, isModulePath } from '../support/module-file.ts';
 import { readTextFile } from '../support/text-file.ts';
@@ -113,7 +113,7 @@ function systemIn(path: string, runSecret = freshSecret()): System {
     const text = readTextFile(path, 'system file');
     const source = JSON.stringify([runSecret, folder, path, text]);
     if (lastSimulated?.source === source) return lastSimulated.system;
-    const system = boundSystem(parsed(text, path), {
+    const system = yamlSystem(parsed(text, path), {
       folder,
       secretOf: (name) => process.env[name],
       runSecret,

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { durationPattern } from '../../system-under-test/contract/duration.ts';
-import { bindingSchema } from '../../system-under-test/define/yaml/format.ts';
+import { systemFileSchema } from '../../system-under-test/define/yaml/format.ts';
 import { code, generatedPage, splitDescription, table } from './markdown.ts';
 
 export interface Schema {
@@ -117,5 +117,5 @@ export const systemFilePage = (): string =>
     ].join('\n'),
     'For completion and validation in your editor, start the file with this line:',
     '```yaml\n# yaml-language-server: $schema=node_modules/faultline/system-under-test/plug-in/binding.schema.json\n```',
-    ...fieldSections(z.toJSONSchema(bindingSchema, { io: 'input' }) as unknown as Schema),
+    ...fieldSections(z.toJSONSchema(systemFileSchema, { io: 'input' }) as unknown as Schema),
   ]);

@@ -49,7 +49,7 @@ export function upgradesOf({ time, readyWithinMs, upgraded, state, status, resta
 
 /**
  * An option that only clients use upgrades nothing. `commandOf` returns a node's latest start command. A start function
- * in TypeScript may also pass options in a file that it writes, so only the commands of HTTP bindings are compared.
+ * in TypeScript may also pass options in a file that it writes, so only the commands of YAML files are compared.
  */
 export function observeUpgrades(
   { connections }: System,

@@ -3,7 +3,7 @@ import type { Json } from '../../contract/json.ts';
 import type { RequestTemplate } from '../common-fields.ts';
 import { type Compiler, type Program, program } from '../compiler.ts';
 import { formOf } from '../operation-forms.ts';
-import { type BoundWatch, messageOutcomes } from './format.ts';
+import { messageOutcomes, type WatchFields } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 
 export interface WatchRule {
@@ -34,7 +34,7 @@ export function compileWatch(
   yaml: LocatedYaml,
   compiler: Compiler,
   requestAt: RequestCompiler,
-  watch: BoundWatch,
+  watch: WatchFields,
 ): CompiledWatch {
   const { format, request } = watch;
   const known = formOf('feed-watch').arguments;
@@ -47,7 +47,7 @@ export function compileWatch(
     throw yaml.error([...field, 'send'], `expected either send or request.${content}, not both`);
 
   const rulesAt = (name: 'answers' | 'messages', variables: readonly string[]): readonly WatchRule[] =>
-    (watch[name] as BoundWatch['messages']).map((rule, at) => {
+    (watch[name] as WatchFields['messages']).map((rule, at) => {
       const outcome = messageOutcomes.find((one) => rule[one] !== undefined)!;
       const source = (part: 'when' | typeof outcome): string =>
         compiler.source([...field, name, at, part], rule[part] === undefined || rule[part], [...known, ...variables]);

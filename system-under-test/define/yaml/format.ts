@@ -138,7 +138,7 @@ const option = fields({
     .describe('other values that the default campaign and swarms use'),
 });
 
-export const bindingSchema = fields({
+export const systemFileSchema = fields({
   $schema: z.string().optional().describe('path of the JSON Schema, for editors'),
   name: z
     .string()
@@ -273,13 +273,14 @@ export const bindingSchema = fields({
 });
 
 /** `secrets.run` is generated for each run, unless the file lists an environment variable of that name. */
-export const usesRunSecret = (binding: Binding): boolean =>
-  !binding.secrets.includes('run') && /\bsecrets\.run\b/.test(JSON.stringify(binding));
+export const usesRunSecret = (declared: SystemFile): boolean =>
+  !declared.secrets.includes('run') && /\bsecrets\.run\b/.test(JSON.stringify(declared));
 
-export type Binding = z.output<typeof bindingSchema>;
-export type BoundWatch = z.output<typeof watch>;
+export type SystemFile = z.output<typeof systemFileSchema>;
+export type WatchFields = z.output<typeof watch>;
 export type Rule = z.output<typeof rule>;
 export type Step = z.output<typeof step>;
 
 /** The JSON Schema that editors use to complete and validate system files. */
-export const jsonSchema = (): Json => z.toJSONSchema(bindingSchema, { io: 'input', reused: 'ref' }) as unknown as Json;
+export const jsonSchema = (): Json =>
+  z.toJSONSchema(systemFileSchema, { io: 'input', reused: 'ref' }) as unknown as Json;

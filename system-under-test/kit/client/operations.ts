@@ -102,10 +102,10 @@ function codecOf(operation: Operation): Codec {
   if (Object.hasOwn(applicationCodecs, f)) return applicationCodecs[f]!;
   if (Object.hasOwn(feedCodecs, operationName(operation))) return feedCodecs[operationName(operation)]!;
   const name = [operationName(operation), f].find((known) => Object.hasOwn(codecs, known));
-  const binding = name === undefined ? (Object.hasOwn(scanCodecs, f) ? scanCodecs[f] : undefined) : codecs[name];
-  if (binding === undefined)
+  const codec = name === undefined ? (Object.hasOwn(scanCodecs, f) ? scanCodecs[f] : undefined) : codecs[name];
+  if (codec === undefined)
     throw new TypeError(`unknown operation "${f}"; expected one of ${[...operationNames, ...leaseNames].join(', ')}`);
-  return binding;
+  return codec;
 }
 
 /** The API operation name and arguments for an operation. */

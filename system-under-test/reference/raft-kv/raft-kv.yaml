@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../plug-in/binding.schema.json
-# The reference system plugged in like a third-party system, to show that a binding file is enough. The TypeScript
-# binding (system.ts) is faster and supports sessions; a test checks that the two are equivalent.
+# The reference system plugged in like a third-party system, to show that a system file is enough. The TypeScript
+# client (system.ts) is faster and supports sessions; a test checks that the two are equivalent.
 name: raft-kv-by-file
-summary: raft-kv, plugged in through a binding file like a third-party system
+summary: raft-kv, plugged in through a system file like a third-party system
 
 start:
   command:

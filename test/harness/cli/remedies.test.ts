@@ -13,7 +13,7 @@ import { adviseFor, flagsOf, type SettingName, setting, settings } from '../../.
 import { builtInWorkload } from '../../../harness/workloads/built-in-workload.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
-import { bindingSchema } from '../../../system-under-test/define/yaml/format.ts';
+import { systemFileSchema } from '../../../system-under-test/define/yaml/format.ts';
 import { findingsBy } from '../store/sample-run.ts';
 import { type Message, messages, messagesIn } from './messages.ts';
 
@@ -142,7 +142,7 @@ describe('setting', () => {
 
 describe('fields', () => {
   const fields = new Set<string>();
-  JSON.stringify(z.toJSONSchema(bindingSchema, { io: 'input', unrepresentable: 'any' }), (key, value) => {
+  JSON.stringify(z.toJSONSchema(systemFileSchema, { io: 'input', unrepresentable: 'any' }), (key, value) => {
     if (key === 'properties') for (const name of Object.keys(value)) fields.add(name);
     return value;
   });

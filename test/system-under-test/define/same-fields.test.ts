@@ -7,7 +7,7 @@ import { defineSystem } from '../../../system-under-test/define/define-system.ts
 import type { RoleDefinition, SystemDefinition } from '../../../system-under-test/define/definition.ts';
 import type { startSchema, ValidTls } from '../../../system-under-test/define/start-fields.ts';
 import { definitionFields } from '../../../system-under-test/define/validate-definition.ts';
-import { type Binding, bindingSchema } from '../../../system-under-test/define/yaml/format.ts';
+import { type SystemFile, systemFileSchema } from '../../../system-under-test/define/yaml/format.ts';
 import { bound } from '../plug-in/bound.ts';
 
 /** A field that only one language has needs an entry here, with what the other language uses in its place. */
@@ -38,7 +38,7 @@ const onlyInTypeScript = {
 };
 
 test('YAML and TypeScript have the same top-level fields', () => {
-  const yaml = Object.keys(bindingSchema.shape);
+  const yaml = Object.keys(systemFileSchema.shape);
   expect(yaml.filter((name) => !definitionFields.includes(name)).sort()).toEqual(Object.keys(onlyInYaml));
   expect(definitionFields.filter((name) => !yaml.includes(name)).sort()).toEqual(Object.keys(onlyInTypeScript));
 });
@@ -50,7 +50,7 @@ type Declared = SystemDefinition<unknown>;
 expectTypeOf<Keys<NonNullable<Declared['start']>>>().toEqualTypeOf<keyof z.input<typeof startSchema>>();
 expectTypeOf<Keys<NonNullable<Declared['tls']>>>().toEqualTypeOf<keyof NonNullable<ValidTls>>();
 expectTypeOf<Keys<StartStep>>().toEqualTypeOf<keyof BootstrapStep>();
-expectTypeOf<keyof RoleDefinition>().toEqualTypeOf<keyof NonNullable<Binding['roles']>[string] | 'start'>();
+expectTypeOf<keyof RoleDefinition>().toEqualTypeOf<keyof NonNullable<SystemFile['roles']>[string] | 'start'>();
 
 const described = ({ processes, generatedTls, bootstrap, afterStart }: System) => ({
   ...processes,

@@ -1,11 +1,11 @@
 import { clientsByProgram } from '../../../harness/config/client-program.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { boundSystem } from '../../../system-under-test/define/yaml/bound-system.ts';
 import { LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
+import { yamlSystem } from '../../../system-under-test/define/yaml/yaml-system.ts';
 
 /** Creates a system from the text of a plug-in file. */
 export const bound = (source: string, secrets: Readonly<Record<string, string>> = {}): System =>
-  boundSystem(LocatedYaml.parse(source, 'it.yaml'), {
+  yamlSystem(LocatedYaml.parse(source, 'it.yaml'), {
     folder: '/',
     secretOf: (name) => secrets[name],
     runSecret: 'generated',

@@ -8,7 +8,7 @@ import type { Json } from '../../../../system-under-test/contract/json.ts';
 import type { Operation } from '../../../../system-under-test/contract/operation.ts';
 import { outcomeOf, requestOf } from '../../contract/exchange.ts';
 
-/** The TypeScript client of raft-kv, for comparison with the one from the binding file. */
+/** The TypeScript client of raft-kv, for comparison with the one from the system file. */
 const native = systems['raft-kv']!;
 const byFile = systemNamed(join(import.meta.dirname, '../../../../system-under-test/reference/raft-kv/raft-kv.yaml'));
 
@@ -46,7 +46,7 @@ test.each<Operation>([
   expect(await requestOf(byFile, operation)).toEqual(await requestOf(native, operation));
   for (const outcome of responses) {
     const expected = meaning(await outcomeOf(native, operation, outcome));
-    // For an operation without a result, a binding file may treat any 200 response as success.
+    // For an operation without a result, a system file may treat any 200 response as success.
     const lenient = expected.kind === 'info' && ['write', 'add'].includes(operation.f) && outcome.status === 200;
     if (!lenient)
       expect(meaning(await outcomeOf(byFile, operation, outcome)), JSON.stringify(outcome)).toEqual(expected);

@@ -20,10 +20,10 @@ import type { Redact } from '../redact-operations.ts';
 import { Redirects } from '../redirects.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import type { Definition } from '../validate-definition.ts';
-import { BoundOperation, customSignature, signatureOf } from './bound-operation.ts';
-import { boundWatch } from './bound-watch.ts';
-import { type CompiledBinding, compileBinding, readsVersions } from './compiled-binding.ts';
-import { type Binding, bindingSchema, usesRunSecret } from './format.ts';
+import { type CompiledFile, compileFile, readsVersions } from './compiled-file.ts';
+import { type SystemFile, systemFileSchema, usesRunSecret } from './format.ts';
+import { customSignature, HttpOperation, signatureOf } from './http-operation.ts';
+import { httpWatch } from './http-watch.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 import { NumericStrings } from './numeric-strings.ts';
 import { type VersionedPerform, Versions } from './versions.ts';
@@ -51,55 +51,55 @@ export interface ClientProgram {
  * Builds a system from a system file.
  * @throws FileError for the first error in the file, or for a secret that is not set
  */
-export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): System {
+export function yamlSystem(yaml: LocatedYaml, fileContext: SystemFileContext): System {
   const { folder, secretOf, runSecret, textOf, clientsOf } = fileContext;
-  const binding = yaml.as(bindingSchema);
-  if (binding.clients !== undefined) rejectHttpFields(yaml);
-  if (binding.sign !== undefined) rejectUnsignedFields(yaml, binding);
+  const declared = yaml.as(systemFileSchema);
+  if (declared.clients !== undefined) rejectHttpFields(yaml);
+  if (declared.sign !== undefined) rejectUnsignedFields(yaml, declared);
   const secrets = Object.fromEntries(
-    binding.secrets.map((name, at) => {
+    declared.secrets.map((name, at) => {
       const value = secretOf(name);
       if (value === undefined || value === '')
         throw yaml.error(['secrets', at], `set the environment variable ${name}, which holds a secret`);
       return [name, value];
     }),
   );
-  if (usesRunSecret(binding)) secrets.run = runSecret;
-  const file = { binding, folder, secrets, clientsOf };
-  const surroundings = { secrets, textOf, sign: binding.sign, clientsReadClock: clientsReadClock(binding) };
-  return assemble(definitionOf(yaml, binding, folder), yaml, surroundings, (compiler) => {
-    const compiled = compileBinding(yaml, binding, compiler);
+  if (usesRunSecret(declared)) secrets.run = runSecret;
+  const file = { declared, folder, secrets, clientsOf };
+  const surroundings = { secrets, textOf, sign: declared.sign, clientsReadClock: clientsReadClock(declared) };
+  return assemble(definitionOf(yaml, declared, folder), yaml, surroundings, (compiler) => {
+    const compiled = compileFile(yaml, declared, compiler);
     return (setting, globals, redact) => partsOf({ ...file, compiled }, setting, globals, redact);
   });
 }
 
 /** JSONata reads the clock only through these two functions. */
-function clientsReadClock(binding: Binding): System['clientsReadClock'] {
-  if (/\$(millis|now)\b/.test(JSON.stringify(binding))) return 'yes';
-  return binding.clients === undefined ? undefined : 'unknown';
+function clientsReadClock(declared: SystemFile): System['clientsReadClock'] {
+  if (/\$(millis|now)\b/.test(JSON.stringify(declared))) return 'yes';
+  return declared.clients === undefined ? undefined : 'unknown';
 }
 
 /** Fields with the same name and meaning as in TypeScript pass through. @throws FileError */
-function definitionOf(yaml: LocatedYaml, binding: Binding, directory: string): Definition {
-  const { roles } = binding;
-  const misplaced = (['install', 'readyWithin'] as const).find((name) => binding[name] !== undefined);
+function definitionOf(yaml: LocatedYaml, declared: SystemFile, directory: string): Definition {
+  const { roles } = declared;
+  const misplaced = (['install', 'readyWithin'] as const).find((name) => declared[name] !== undefined);
   if (roles === undefined && misplaced !== undefined)
     throw yaml.error([misplaced], `this field needs 'roles'; without roles, use 'start.${misplaced}'`);
-  if (roles && binding.clock)
+  if (roles && declared.clock)
     throw yaml.error(['clock'], "this field cannot be combined with 'roles'; remove one of the two");
-  const { install = '', readyWithin } = binding;
+  const { install = '', readyWithin } = declared;
   return {
-    ...binding,
-    leases: binding.leases ?? assumedLeases(binding.operations, binding.clients?.operations),
+    ...declared,
+    leases: declared.leases ?? assumedLeases(declared.operations, declared.clients?.operations),
     directory,
     install,
     ...(readyWithin && { readyWithinMs: parseDurationMs(readyWithin) }),
   } as Definition;
 }
 
-interface BoundFile {
-  readonly binding: Binding;
-  readonly compiled: CompiledBinding;
+interface LoadedFile {
+  readonly declared: SystemFile;
+  readonly compiled: CompiledFile;
   readonly folder: string;
   readonly secrets: Readonly<Record<string, string>>;
   readonly clientsOf: SystemFileContext['clientsOf'];
@@ -118,37 +118,37 @@ function rejectHttpFields(yaml: LocatedYaml): void {
 }
 
 /** @throws FileError */
-function rejectUnsignedFields(yaml: LocatedYaml, { operations }: Binding): void {
+function rejectUnsignedFields(yaml: LocatedYaml, { operations }: SystemFile): void {
   const given = ['requests', 'races', 'serves'].find((name) => Object.hasOwn(yaml.content as object, name));
   const field = given === undefined ? operations['feed-watch'] && ['operations', 'feed-watch'] : [given];
   if (field !== undefined) throw yaml.error(field, "these requests cannot be signed; remove this field or 'sign'");
 }
 
-function partsOf(file: BoundFile, setting: Setting, globals: Context, redact: Redact): ClientParts {
-  const { binding, compiled } = file;
+function partsOf(file: LoadedFile, setting: Setting, globals: Context, redact: Redact): ClientParts {
+  const { declared, compiled } = file;
   const { clock } = compiled;
   return {
     ...clientsIn(file, setting, globals),
-    ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, globals) }),
+    ...(declared.external === undefined ? {} : { external: externalOf(file, declared.external.urls, globals) }),
     ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals, redact) }),
-    ...(binding.reusesVersions && { reusesVersions: true }),
+    ...(declared.reusesVersions && { reusesVersions: true }),
     linkProbe(nonce) {
-      const { probe } = binding;
+      const { probe } = declared;
       if (probe !== undefined) return { request: probe.send, reply: probe.expect };
-      const reply = binding.clients === undefined ? 'HTTP/1.' : '';
+      const reply = declared.clients === undefined ? 'HTTP/1.' : '';
       return { request: httpProbe(nonce), reply };
     },
-    ...(usesRunSecret(binding) ? { runSecret: file.secrets.run! } : {}),
+    ...(usesRunSecret(declared) ? { runSecret: file.secrets.run! } : {}),
     redact,
   };
 }
 
 function clientsIn(
-  file: BoundFile,
+  file: LoadedFile,
   setting: Setting,
   globals: Context,
 ): Pick<System, 'operations' | 'health' | 'connections' | 'clientCommand'> {
-  const { binding, compiled, folder: directory, clientsOf } = file;
+  const { declared, compiled, folder: directory, clientsOf } = file;
   const { clients } = compiled;
   if (clients === undefined)
     return { operations: operationsOf(file, setting, globals), health: healthOf(file, globals) };
@@ -160,30 +160,30 @@ function clientsIn(
   const ofProgram = clientSide(
     clientsOf({
       command,
-      operations: defined(binding.clients, 'a system with client programs declares them').operations,
+      operations: defined(declared.clients, 'a system with client programs declares them').operations,
       directory,
     }),
     setting,
   ) as System;
-  return binding.status === undefined ? ofProgram : { ...ofProgram, health: healthOf(file, globals) };
+  return declared.status === undefined ? ofProgram : { ...ofProgram, health: healthOf(file, globals) };
 }
 
-function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, globals: Context) {
+function operationsOf({ declared, compiled }: LoadedFile, { scope }: Setting, globals: Context) {
   const texts = new NumericStrings();
   const all = [
     ...Array.from(compiled.operations, ([name, steps]) => [name, steps, signatureOf(name)] as const),
     ...Array.from(compiled.ownOperations, ([name, steps]) => [name, steps, customSignature] as const),
   ];
   const plain = all.map(([name, steps, meaning]) => {
-    const bound = new BoundOperation(meaning, steps, globals, texts);
+    const bound = new HttpOperation(meaning, steps, globals, texts);
     const perform: VersionedPerform = async (operation, context, more) =>
       unscoped(await bound.perform(operation, scoped(operation, scope), context, more), operation, scope);
     return [name, perform] as const;
   });
   const read = new Map(plain).get('read');
-  const versions = read && readsVersions(binding) ? new Versions(read) : undefined;
+  const versions = read && readsVersions(declared) ? new Versions(read) : undefined;
   const own = plain.map(([name, perform]) => [name, versions?.wrap(name, perform) ?? perform] as const);
-  const served = binding.serves.map((name) => {
+  const served = declared.serves.map((name) => {
     const perform: Perform = async (operation, context) => {
       const headers = await compiled.headers(globals);
       // The shared client decodes only the fields that the reference systems return.
@@ -205,12 +205,12 @@ function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, glob
     };
     return [name, perform] as const;
   });
-  const watch = compiled.watch && { 'feed-watch': boundWatch(compiled.watch, globals, scope) };
+  const watch = compiled.watch && { 'feed-watch': httpWatch(compiled.watch, globals, scope) };
   return { ...Object.fromEntries([...served, ...own]), ...watch };
 }
 
-function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
-  const knowsLeaders = binding.status?.leads !== undefined;
+function healthOf({ declared, compiled }: LoadedFile, globals: Context): Health {
+  const knowsLeaders = declared.status?.leads !== undefined;
   const { request, read } = compiled.status;
   return {
     async status(context) {
@@ -224,11 +224,11 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
     },
     ...replicaHealth,
     ...(knowsLeaders ? { hasLeader: true } : {}),
-    ...(binding.status?.onlyLeaderServes ? { servedBy: 'leader' } : {}),
+    ...(declared.status?.onlyLeaderServes ? { servedBy: 'leader' } : {}),
   };
 }
 
-const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], globals: Context): External => ({
+const externalOf = ({ compiled, folder }: LoadedFile, urls: readonly string[], globals: Context): External => ({
   urls,
   folder,
   hooks: Object.keys(compiled.hooks) as HookName[],
@@ -237,7 +237,7 @@ const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], gl
 });
 
 const clocksOf = (
-  { request, milliseconds }: NonNullable<CompiledBinding['clock']>,
+  { request, milliseconds }: NonNullable<CompiledFile['clock']>,
   globals: Context,
   redact: Redact,
 ): NodeClocks => ({

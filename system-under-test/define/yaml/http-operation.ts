@@ -15,7 +15,7 @@ import { type Context, MissingValueError, responseVariables } from '../compiler.
 import { excerpt } from '../excerpt.ts';
 import { argumentsOf, formOf, type OperationName, parseResult, withRequestId } from '../operation-forms.ts';
 import { type Exchange, Redirects } from '../redirects.ts';
-import type { CompiledStep, Reading } from './compiled-binding.ts';
+import type { CompiledStep, Reading } from './compiled-file.ts';
 import type { NumericStrings } from './numeric-strings.ts';
 import type { VersionedSeen } from './versions.ts';
 
@@ -47,7 +47,7 @@ export const customSignature: OperationSignature = {
 };
 
 /** An operation defined in a system file: a sequence of requests, each with rules that interpret its response. */
-export class BoundOperation {
+export class HttpOperation {
   readonly #signature: OperationSignature;
   readonly #steps: readonly CompiledStep[];
   /** Variables available to every expression: options and secrets. */

@@ -19,7 +19,7 @@ import { hasRuleFor } from '../redirects.ts';
 import type { Field } from '../source.ts';
 import { compileStatusReader, type StatusReader } from '../status.ts';
 import { type CompiledWatch, compileWatch } from './compiled-watch.ts';
-import type { Binding, Rule, Step } from './format.ts';
+import type { Rule, Step, SystemFile } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 import { conditionalOperations, versionedOperations } from './versions.ts';
 
@@ -64,7 +64,7 @@ export type Reading =
   | undefined;
 
 /** The compiled expressions of the fields that only system files have. */
-export interface CompiledBinding {
+export interface CompiledFile {
   readonly hooks: Readonly<Partial<Record<HookName, Program<Json>>>>;
   /** Program and arguments of a client. */
   readonly clients: Program<Json> | undefined;
@@ -76,7 +76,7 @@ export interface CompiledBinding {
   readonly ownOperations: ReadonlyMap<string, readonly CompiledStep[]>;
 }
 
-export function readsVersions({ operations }: Binding): boolean {
+export function readsVersions({ operations }: SystemFile): boolean {
   const { read = [] } = operations as { readonly read?: Step | readonly Step[] };
   return [read].flat().some(({ answers }) => answers.some(({ version }) => version !== undefined));
 }
@@ -84,25 +84,25 @@ export function readsVersions({ operations }: Binding): boolean {
 const anyResponse: StatusTemplate = { request: { method: 'GET', path: '/' }, ready: true };
 
 /** @throws FileError for the first invalid expression */
-export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Compiler): CompiledBinding {
+export function compileFile(yaml: LocatedYaml, declared: SystemFile, compiler: Compiler): CompiledFile {
   const requestAt = (field: Field, given: RequestTemplate, known: readonly string[]): Program<HttpRequest> =>
-    compiler.request(field, given, known, binding.headers);
-  const { status = anyResponse, clock } = binding;
-  const { 'feed-watch': watch, ...operations } = binding.operations;
+    compiler.request(field, given, known, declared.headers);
+  const { status = anyResponse, clock } = declared;
+  const { 'feed-watch': watch, ...operations } = declared.operations;
   // Before the templates, in which a misspelled name would only show as an unknown `requestId`.
-  if (binding.clients === undefined)
-    requireIdentified(binding.requestIds, Object.keys({ ...operations, ...binding.ownOperations }), yaml);
+  if (declared.clients === undefined)
+    requireIdentified(declared.requestIds, Object.keys({ ...operations, ...declared.ownOperations }), yaml);
   const readStatus = compileStatusReader(['status'], status, compiler);
   return {
     hooks: Object.fromEntries(
-      Object.entries(binding.external?.hooks ?? {}).flatMap(([name, command]) => {
+      Object.entries(declared.external?.hooks ?? {}).flatMap(([name, command]) => {
         const onLink = ['cut', 'heal', 'probe'].includes(name);
         const known = onLink ? ['from', 'fromHost', 'to', 'toHost'] : ['node', 'host'];
         return command === undefined ? [] : [[name, compiler.template(['external', 'hooks', name], command, known)]];
       }),
     ),
-    clients: binding.clients && compiler.template(['clients', 'command'], binding.clients.command, []),
-    headers: compiler.template(['headers'], binding.headers, []) as Program<unknown> as CompiledBinding['headers'],
+    clients: declared.clients && compiler.template(['clients', 'command'], declared.clients.command, []),
+    headers: compiler.template(['headers'], declared.headers, []) as Program<unknown> as CompiledFile['headers'],
     status: {
       request: requestAt(['status', 'request'], status.request, ['node']),
       read: readStatus,
@@ -119,7 +119,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     ),
     watch: watch && compileWatch(yaml, compiler, requestAt, watch),
     ownOperations: new Map(
-      Object.entries(binding.ownOperations).map(([name, given]) => [
+      Object.entries(declared.ownOperations).map(([name, given]) => [
         name,
         stepsOf(['ownOperations', name], ownArguments, given),
       ]),
@@ -127,7 +127,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
   };
 
   function argumentNames(name: OperationName): readonly string[] {
-    const hasVersion = conditionalOperations.includes(name) && readsVersions(binding);
+    const hasVersion = conditionalOperations.includes(name) && readsVersions(declared);
     return [...formOf(name).arguments, ...(hasVersion ? ['version'] : [])];
   }
 
@@ -136,12 +136,12 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     const at = [...field, 'version'];
     if (outcome !== 'ok' || field[0] !== 'operations' || !versionedOperations.includes(String(field[1])))
       throw yaml.error(at, `expected 'version' only beside 'ok', in ${versionedOperations.join(', ')}`);
-    if (!readsVersions(binding)) throw yaml.error(at, "the rule of 'read' for an existing key needs a 'version' too");
+    if (!readsVersions(declared)) throw yaml.error(at, "the rule of 'read' for an existing key needs a 'version' too");
     return `"version": ${compiler.source(at, version, known)} ?? null, `;
   }
 
   function stepsOf(field: Field, names: readonly string[], given: Step | readonly Step[]): readonly CompiledStep[] {
-    const hasId = binding.requestIds?.operations?.includes(String(field[1])) === true;
+    const hasId = declared.requestIds?.operations?.includes(String(field[1])) === true;
     // Otherwise each repetition would be a new request, and look like a bug of the system.
     if (hasId && ![given].flat().some(({ request }) => /\brequestId\b/.test(JSON.stringify(request))))
       throw yaml.error(field, "this operation is listed in 'requestIds', so its request must use {{requestId}}");
@@ -169,7 +169,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
   function rulesAt(where: Field, own: readonly Rule[], known: readonly string[]): Rules {
     const rules = [
       ...own.map((rule, at) => ({ rule, field: [...where, 'answers', at], known })),
-      ...binding.answers.map((rule, at) => ({ rule, field: ['answers', at], known: responseNames })),
+      ...declared.answers.map((rule, at) => ({ rule, field: ['answers', at], known: responseNames })),
     ];
     const fields = rules.map(({ field }) => field);
     const firstOnBody = rules.findIndex(({ rule: { when = true } }) => readsFieldsOf(when, 'body'));

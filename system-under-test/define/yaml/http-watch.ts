@@ -13,7 +13,7 @@ import type { CompiledWatch, WatchRule } from './compiled-watch.ts';
  * The `feed-watch` of a system file. A message that the rules cannot interpret ends the subscription, because skipping
  * it would look like a lost event.
  */
-export const boundWatch =
+export const httpWatch =
   (watch: CompiledWatch, globals: Context, scope: string): Perform =>
   async (operation, subscription) => {
     const { stream, emit } = subscription;
