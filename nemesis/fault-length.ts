@@ -27,12 +27,12 @@ export const withoutDurations = (nemesis: string): string =>
  * Returns the fault with a fixed duration (`10s`) or a range (`5s..20s`), optionally followed by the gap before each
  * injection (`10s+30s`). Returns undefined if `text` is not a valid duration.
  */
-export function withDuration<Kind extends Pick<Fault, 'rhythm'>>(fault: Kind, text: string): Kind | undefined {
+export function withDuration<Kind extends Pick<Fault, 'timing'>>(fault: Kind, text: string): Kind | undefined {
   const [hold = '', rest, ...more] = text.split('+');
   const holdMs = rangeOf(hold);
-  const gapMs = rest === undefined ? fault.rhythm.gapMs : rangeOf(rest);
+  const gapMs = rest === undefined ? fault.timing.gapMs : rangeOf(rest);
   if (holdMs === undefined || gapMs === undefined || more.length > 0) return undefined;
-  return { ...fault, rhythm: { ...fault.rhythm, holdMs, gapMs, rigid: true } };
+  return { ...fault, timing: { ...fault.timing, holdMs, gapMs, rigid: true } };
 }
 
 function rangeOf(text: string): readonly [minMs: number, maxMs: number] | undefined {

@@ -83,7 +83,7 @@ export interface TargetingContext {
 }
 
 /** The ranges from which a fault's duration and the gap between injections are drawn, in milliseconds. */
-export interface Rhythm {
+export interface Timing {
   readonly holdMs: readonly [number, number];
   readonly gapMs: readonly [number, number];
   /**
@@ -95,7 +95,7 @@ export interface Rhythm {
 }
 
 /** Holds and gaps close to a cluster's recovery time, so that faults also hit the recovery. */
-export const defaultRhythm: Rhythm = { holdMs: [1500, 4000], gapMs: [500, 2000] };
+export const defaultTiming: Timing = { holdMs: [1500, 4000], gapMs: [500, 2000] };
 
 /** What an injection is meant to bring about. It is held until then, and the first one may extend the run. */
 export interface Goal<Target> {
@@ -110,7 +110,7 @@ export interface Goal<Target> {
 export interface Fault<Target extends Json = Json> {
   readonly name: string;
   readonly summary: string;
-  readonly rhythm: Rhythm;
+  readonly timing: Timing;
   /** The role whose nodes the fault targets. */
   readonly role?: string;
   /** The fault was requested for the leader, so it proves nothing in a cluster whose leader is never known. */

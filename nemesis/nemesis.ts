@@ -184,7 +184,7 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   timeline.postpone(time.nowMs() - startMs - endOf(soloTurns));
   const free = schedule.filter((turn) => !turn.solo && !isTriggered(turn));
   const isExclusive = ({ fault }: Turn): boolean =>
-    defined(tracks.get(fault), 'each fault has a track').fault.rhythm.exclusive === true;
+    defined(tracks.get(fault), 'each fault has a track').fault.timing.exclusive === true;
   await take(free.filter(isExclusive));
   const mixed = free.filter((turn) => !isExclusive(turn));
   const timed = [...Map.groupBy(mixed, ({ fault }) => fault).values()].map((turns) => take(turns));
@@ -218,8 +218,8 @@ async function makeUpForMissingEvidence(tracks: readonly FaultTrack[], makeUp: M
       using _ = makeUp.begin(track.fault.name, leftMs);
       // A later round may choose another target, so some time is left for it.
       track.overlapMs = leftMs / (lacking.length - at + Number(round < maxMakeUpRounds - 1));
-      const { name: fault, rhythm } = track.fault;
-      const forMs = rhythm.rigid ? rhythm.holdMs[0] : Math.min(track.overlapMs, rhythm.holdMs[1]);
+      const { name: fault, timing } = track.fault;
+      const forMs = timing.rigid ? timing.holdMs[0] : Math.min(track.overlapMs, timing.holdMs[1]);
       await takeTurn(track, { fault, atMs: time.nowMs() - startMs, forMs, solo: true });
     }
   }
@@ -227,8 +227,8 @@ async function makeUpForMissingEvidence(tracks: readonly FaultTrack[], makeUp: M
 
 /** False where another turn would not help, and for the faults that decide their own times. */
 function lacksEvidence(track: FaultTrack, { lacksLoad }: MakeUp, round: number): boolean {
-  const { name, trigger, goal, rhythm } = track.fault;
-  if ((trigger ?? goal ?? rhythm.exclusive) !== undefined || lacksLeader(track)) return false;
+  const { name, trigger, goal, timing } = track.fault;
+  if ((trigger ?? goal ?? timing.exclusive) !== undefined || lacksLeader(track)) return false;
   const { faultProven, proven, evidence } = reportOfFault(name, track.evidence);
   if (faultProven) return !track.isExercised && lacksLoad(name);
   const misses = proven > 0 ? [] : evidence.flatMap(({ inject }) => inject.miss?.kind ?? []);
@@ -286,7 +286,7 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise
   if (dueMs < (track.restUntilMs ?? -Infinity)) return;
   // Solo turns wait for each other, and keep their full duration if they start late. So do exclusive turns, unless
   // more than half of their time has passed.
-  const waits = solo || (fault.rhythm.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
+  const waits = solo || (fault.timing.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
   let fromMs = waits ? Math.max(dueMs, context.time.nowMs() + restMs) : dueMs;
   await sleepUntil(context, fromMs);
   const needed = diskUseToObserve(track);
@@ -353,7 +353,7 @@ async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
 async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn): Promise<void> {
   const { fault, context } = track;
   const { time, random, signal, timeline } = context;
-  const { holdMs, gapMs, rigid } = fault.rhythm;
+  const { holdMs, gapMs, rigid } = fault.timing;
   const { pattern, aim } = trigger;
   // A later injection would be too short for operations to overlap with it.
   const lastLineMs = (): number => timeline.endMs - (rigid ? holdMs[0] : Math.min(holdMs[0], forMs / 2));
@@ -498,7 +498,7 @@ async function injectAndHold(
   note(`${fault.name}-stop`, { target });
   const heal = await healUntilProven(fault, target, stage);
   note(`${fault.name}-stop`, { target, evidence: evidenceAsJson(heal) });
-  if (waitedMs > 0) track.restUntilMs = time.nowMs() + Math.max(fault.rhythm.gapMs[0], waitedMs / 4);
+  if (waitedMs > 0) track.restUntilMs = time.nowMs() + Math.max(fault.timing.gapMs[0], waitedMs / 4);
   return { startedAtMs, endedAtMs, healedAtMs: time.nowMs(), target, inject, heal };
 }
 

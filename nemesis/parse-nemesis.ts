@@ -144,7 +144,7 @@ export function parseNemesis(text: string, settings: FaultSettings = defaultFaul
       };
     const lasting = length === undefined ? fault : withDuration(fault, length);
     if (lasting === undefined) return { kind: 'unknown', why: invalidDuration(name, length) };
-    if (pattern !== undefined && fault.rhythm.exclusive && names.length > 1)
+    if (pattern !== undefined && fault.timing.exclusive && names.length > 1)
       return { kind: 'unknown', why: `${kind} must not overlap with other faults: with a trigger, list it alone` };
     faults.push(
       pattern === undefined

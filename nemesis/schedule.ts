@@ -2,7 +2,7 @@
  * Plans when each fault acts, as a pure function of the seed. A schedule starts and ends with a fault-free period.
  *
  * In the solo phase, each fault runs once, alone and sparing the leader and a majority, so that every run has
- * operations that overlap with each fault. After that, each fault follows its own rhythm (gap, inject, hold, heal),
+ * operations that overlap with each fault. After that, each fault follows its own timing (gap, inject, hold, heal),
  * seeded by its name, and faults overlap freely. However short the run, every fault gets at least two turns (a rigid
  * one at least one, if it fits at all). If the solo phase overruns, later turns are shifted or dropped. Exclusive
  * faults take turns in the first half of the remaining time, and the others share the second half. A fault with a
@@ -24,12 +24,12 @@ export interface Turn {
   readonly following?: { readonly turns: Iterable<Turn>; readonly untilMs: number };
 }
 
-export type SchedulableFault = Pick<Fault, 'name' | 'rhythm' | 'trigger' | 'drives'>;
+export type SchedulableFault = Pick<Fault, 'name' | 'timing' | 'trigger' | 'drives'>;
 
 /** The fault-free period at either end, as a fraction of the time limit and as an absolute maximum. */
 const quietShare = 0.08;
 const maxQuietMs = 1000;
-/** The shortest gap when a rhythm is compressed to fit a short run. */
+/** The shortest gap when a timing is compressed to fit a short run. */
 const minGapMs = 50;
 /** A solo turn is long enough to be verified and then overlap with operations. */
 const soloHoldMs = 1600;
@@ -55,8 +55,8 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
   const armed = faults
     .filter(({ trigger }) => trigger !== undefined)
     .map(({ name }): Turn => ({ fault: name, atMs: 0, forMs: whole.untilMs, solo: false }));
-  const exclusive = timed.filter(({ rhythm }) => rhythm.exclusive);
-  const mixing = timed.filter(({ rhythm }) => !rhythm.exclusive);
+  const exclusive = timed.filter(({ timing }) => timing.exclusive);
+  const mixing = timed.filter(({ timing }) => !timing.exclusive);
   const first = soloTurns(
     shuffled(stream(seed, 'overture'), mixing),
     whole,
@@ -70,8 +70,8 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
   const shareMs = leftMs / (mixing.length === 0 ? 1 : 2) / exclusive.length;
   let fromMs = soloEndMs;
   const exclusiveTurns = exclusive.flatMap((fault) => {
-    // At least one turn, plus the rounding margin of `fitRhythm`, even if that leaves little time for the others.
-    const ownMs = Math.max(shareMs, 1.01 * (fault.rhythm.holdMs[0] + minGapMs));
+    // At least one turn, plus the rounding margin of `fitTiming`, even if that leaves little time for the others.
+    const ownMs = Math.max(shareMs, 1.01 * (fault.timing.holdMs[0] + minGapMs));
     const window = { fromMs, untilMs: Math.min(whole.untilMs, fromMs + ownMs) };
     fromMs = window.untilMs;
     return within(fault, window);
@@ -83,25 +83,25 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
 }
 
 /** Whether the time limit allows one turn of the fault. Only rigid faults can fail to fit. */
-export function fitsTimeLimit({ rhythm }: SchedulableFault, timeLimitMs: number): boolean {
+export function fitsTimeLimit({ timing }: SchedulableFault, timeLimitMs: number): boolean {
   const quietMs = Math.min(maxQuietMs, quietShare * timeLimitMs);
-  return rhythm.rigid !== true || rhythm.holdMs[0] + minGapMs <= timeLimitMs - 2 * quietMs;
+  return timing.rigid !== true || timing.holdMs[0] + minGapMs <= timeLimitMs - 2 * quietMs;
 }
 
 /** Schedules the faults one after another, scaled to fit the solo phase. A rigid fault keeps its minimum hold. */
 function soloTurns(faults: readonly SchedulableFault[], { fromMs, untilMs }: Window, maxScale: number): Turn[] {
   const shareMs = soloShare * (untilMs - fromMs);
-  const rigid = faults.filter(({ rhythm }) => rhythm.rigid);
-  const rigidMs = rigid.reduce((sum, { rhythm }) => sum + rhythm.holdMs[0] + minGapMs, 0);
+  const rigid = faults.filter(({ timing }) => timing.rigid);
+  const rigidMs = rigid.reduce((sum, { timing }) => sum + timing.holdMs[0] + minGapMs, 0);
   // Rigid faults that would crowd out the others skip the solo phase.
-  const fitting = rigidMs <= shareMs / 2 ? faults : faults.filter(({ rhythm }) => !rhythm.rigid);
+  const fitting = rigidMs <= shareMs / 2 ? faults : faults.filter(({ timing }) => !timing.rigid);
   const flexibleMs = shareMs - (fitting === faults ? rigidMs : 0);
-  const flexible = fitting.filter(({ rhythm }) => !rhythm.rigid).length;
+  const flexible = fitting.filter(({ timing }) => !timing.rigid).length;
   const scale = Math.min(maxScale, flexibleMs / Math.max(1, flexible * (soloHoldMs + soloGapMs)));
   let atMs = fromMs;
-  return fitting.map(({ name, rhythm }): Turn => {
-    atMs += rhythm.rigid ? minGapMs : soloGapMs * scale;
-    const forMs = rhythm.rigid ? rhythm.holdMs[0] : soloHoldMs * scale;
+  return fitting.map(({ name, timing }): Turn => {
+    atMs += timing.rigid ? minGapMs : soloGapMs * scale;
+    const forMs = timing.rigid ? timing.holdMs[0] : soloHoldMs * scale;
     const turn = { fault: name, atMs, forMs, solo: true };
     atMs += forMs;
     return turn;
@@ -120,7 +120,7 @@ function turns(fault: SchedulableFault, window: Window, random: RandomSource): T
 }
 
 function* drawTurns(fault: SchedulableFault, { fromMs, untilMs }: Window, random: RandomSource): Generator<Turn, void> {
-  const { holdMs, gapMs } = fitRhythm(fault.rhythm, untilMs - fromMs);
+  const { holdMs, gapMs } = fitTiming(fault.timing, untilMs - fromMs);
   for (let atMs = fromMs; ; ) {
     const beginMs = atMs + between(random, gapMs[0], gapMs[1]);
     const endMs = beginMs + between(random, holdMs[0], holdMs[1]);
@@ -130,9 +130,9 @@ function* drawTurns(fault: SchedulableFault, { fromMs, untilMs }: Window, random
   }
 }
 
-/** Narrows the rhythm's ranges, and scales them if necessary, so that every possible turn fits in `timeMs`. */
-function fitRhythm(rhythm: Fault['rhythm'], timeMs: number): Pick<Fault['rhythm'], 'holdMs' | 'gapMs'> {
-  const { holdMs, gapMs } = rhythm;
+/** Narrows the timing's ranges, and scales them if necessary, so that every possible turn fits in `timeMs`. */
+function fitTiming(timing: Fault['timing'], timeMs: number): Pick<Fault['timing'], 'holdMs' | 'gapMs'> {
+  const { holdMs, gapMs } = timing;
   // A small margin, so that rounding errors cannot push gap plus hold past the limit.
   const eachMs = 0.998 * timeMs;
   const minTurnMs = holdMs[0] + gapMs[0];
@@ -141,7 +141,7 @@ function fitRhythm(rhythm: Fault['rhythm'], timeMs: number): Pick<Fault['rhythm'
     const share = spreadMs === 0 ? 0 : Math.min(1, (eachMs - minTurnMs) / spreadMs);
     return { holdMs: narrowed(holdMs, share), gapMs: narrowed(gapMs, share) };
   }
-  if (rhythm.rigid === undefined) {
+  if (timing.rigid === undefined) {
     const scale = eachMs / minTurnMs;
     return { holdMs: [holdMs[0] * scale, holdMs[0] * scale], gapMs: [gapMs[0] * scale, gapMs[0] * scale] };
   }

@@ -322,7 +322,7 @@ const drivenFaults: Readonly<Record<string, readonly ('yes' | 'no')[]>> = {
 
 /** `drawFaults` has its own rules for the first two. Most runs lack the containers or the second version for the others. */
 const notSideFaults = ['client-pause', 'data-loss', 'slow-cpu', 'upgrade'];
-/** Every other fault that needs no run of its own. These follow their own rhythm beside the walk. */
+/** Every other fault that needs no run of its own. These follow their own timing beside the walk. */
 const sideFaults = mixedKinds({})
   .map(({ name }) => name)
   .filter((name) => ![...walkBaseFaults, ...Object.keys(drivenFaults), ...notSideFaults].includes(name));

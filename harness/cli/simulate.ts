@@ -202,7 +202,7 @@ function progress(json: boolean, from: number, to: number, queue: Executor | und
   return (report) => {
     done++;
     if (json) return;
-    if (isViolation(report)) logToStderr(`seed ${report.seed}: ${report.told?.headline ?? report.why}`);
+    if (isViolation(report)) logToStderr(`seed ${report.seed}: ${report.explanation?.headline ?? report.why}`);
     if (!process.stderr.isTTY || monotonicMs() - lastPrintedMs < progressEveryMs) return;
     lastPrintedMs = monotonicMs();
     const workers = queue?.workers.filter(({ refusal }) => refusal === undefined);

@@ -1,5 +1,5 @@
 import type { Cluster, NodeName, ProcessState } from '../../nemesis/cluster.ts';
-import { defaultRhythm, type Fault, type Stage, type Time, unmeasurable } from '../../nemesis/fault.ts';
+import { defaultTiming, type Fault, type Stage, type Time, unmeasurable } from '../../nemesis/fault.ts';
 import { atRole } from '../../nemesis/faults/role.ts';
 import { chooseTargets, type TargetSet, targetSets } from '../../nemesis/faults/targets.ts';
 import type { ActiveFault } from '../../nemesis/journal.ts';
@@ -44,13 +44,13 @@ export function defineFault(definition: FaultDefinition): DefinedFault {
     summary: `${summary}: ${variants.join(', ')}`,
     variants,
     hasOwnTarget: !variants.includes('one'),
-    make: (variant) => make(variants.find((crowd) => crowd === variant)) as unknown as Fault,
+    make: (variant) => make(variants.find((targetSet) => targetSet === variant)) as unknown as Fault,
     atRole: (role) => atRole(make, role),
   };
   return own as unknown as DefinedFault;
 }
 
-type Target = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
+type Target = { readonly targetSet: TargetSet; readonly nodes: readonly NodeName[] };
 type Call<Result> = (node: FaultNode, context: FaultContext) => Awaitable<Result>;
 
 function faultOf(
@@ -58,7 +58,7 @@ function faultOf(
   choices: readonly TargetSet[],
   variant: TargetSet | undefined,
 ): Fault<Target> {
-  const { name, summary, holdMs = defaultRhythm.holdMs } = definition;
+  const { name, summary, holdMs = defaultTiming.holdMs } = definition;
   const only = variant ?? (choices.length === 1 ? choices[0] : undefined);
   const known = new Map<NodeName, FaultNode>();
   const callOn = <Result>({ cluster, time }: Stage, node: NodeName, call: Call<Result>): Promise<Result> =>
@@ -82,7 +82,7 @@ function faultOf(
   return {
     name,
     summary,
-    rhythm: { ...defaultRhythm, holdMs },
+    timing: { ...defaultTiming, holdMs },
     possible: (cluster) =>
       cluster.addressOf !== undefined || 'it needs network addresses, which simulated nodes do not have',
     aim(context) {

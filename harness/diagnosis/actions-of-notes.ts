@@ -38,13 +38,13 @@ function actionsOfInjection({ fault, startNotes }: Injection, nodes: readonly st
 }
 
 /** The actions of the progress test; see `nemesis/minority.ts`. */
-function minorityOutageActions({ plight, nodes: some }: Fields, nodes: readonly string[]): readonly UntimedAction[] {
+function minorityOutageActions({ outage, nodes: some }: Fields, nodes: readonly string[]): readonly UntimedAction[] {
   if (!Array.isArray(some)) return [];
   const names = some as readonly string[];
   const cut = (links: ReturnType<typeof allLinks>): readonly UntimedAction[] => [
     { kind: 'cut', links: links.map(({ from, to }) => [from, to] as const) },
   ];
-  switch (plight as MinorityFault) {
+  switch (outage as MinorityFault) {
     case 'dead':
       return perNode(some, (node) => ({ kind: 'kill', node }));
     case 'stopped':

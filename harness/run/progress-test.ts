@@ -87,7 +87,7 @@ export async function testProgress(options: ProgressTestOptions): Promise<Progre
   const unserved = begin();
   const startNs = time.nowNs();
   const elapsedMs = (): number => (time.nowNs() - startNs) / nsPerMs;
-  note('minority-start', minority === undefined ? {} : { plight: minority.outage, nodes: minority.nodes });
+  note('minority-start', minority === undefined ? {} : { outage: minority.outage, nodes: minority.nodes });
   avoid(minority?.nodes ?? []);
   if (minority !== undefined) await injectMinorityFault(cluster, minority);
   let early = unserved();

@@ -130,8 +130,8 @@ function skippedForMaelstrom(name: string): SkipReason | undefined {
   return { reason: 'Maelstrom nodes do not support it', remedy: 'test the program as a server, with a system file' };
 }
 
-function tooLong({ name, rhythm }: Fault, { timeLimitMs }: RunPlan): SkippedFault | undefined {
-  if (!rhythm.exclusive || timeLimitMs >= minExclusiveRunMs) return undefined;
+function tooLong({ name, timing }: Fault, { timeLimitMs }: RunPlan): SkippedFault | undefined {
+  if (!timing.exclusive || timeLimitMs >= minExclusiveRunMs) return undefined;
   return {
     name,
     reason: 'the run is too short',

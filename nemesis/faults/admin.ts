@@ -4,7 +4,7 @@
  */
 
 import { capabilityOf } from '../capability.ts';
-import { defaultRhythm, type Fault, proven, unmeasurable } from '../fault.ts';
+import { defaultTiming, type Fault, proven, unmeasurable } from '../fault.ts';
 import type { FaultKind } from './kind.ts';
 
 export type AdminTarget = {
@@ -16,7 +16,7 @@ export type AdminTarget = {
 export const admin = (): Fault<AdminTarget> => ({
   name: 'admin',
   summary: 'runs the admin actions that the system declares, such as a compaction',
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
 
   possible: ({ administration }) => administration !== undefined || 'this cluster has no admin actions',
 

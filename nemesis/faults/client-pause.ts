@@ -16,7 +16,7 @@ export type ClientPauseTarget = { readonly clients: readonly NodeName[] };
 export const clientPause = ({ leaseMs }: { readonly leaseMs: number }): Fault<ClientPauseTarget> => ({
   name: 'client-pause',
   summary: 'pauses client processes for longer than their lease',
-  rhythm: { holdMs: [1.5 * leaseMs, 2 * leaseMs], gapMs: [300, 1500], rigid: true },
+  timing: { holdMs: [1.5 * leaseMs, 2 * leaseMs], gapMs: [300, 1500], rigid: true },
 
   possible(cluster) {
     if (cluster.clientProcesses === undefined || cluster.clients.length === 0)

@@ -10,7 +10,7 @@
 import { capabilityOf } from '../capability.ts';
 import type { ClockReading, Clocks, NodeName } from '../cluster.ts';
 import {
-  defaultRhythm,
+  defaultTiming,
   type Evidence,
   type Fault,
   proven,
@@ -30,7 +30,7 @@ export type ClockChange =
   | { readonly kind: 'drift'; readonly rate: number }
   | { readonly kind: 'strobe' | 'rewind'; readonly byMs: number; readonly periodMs: number };
 export type ClockTarget = {
-  readonly crowd: TargetSet;
+  readonly targetSet: TargetSet;
   readonly nodes: readonly NodeName[];
   readonly change: ClockChange;
 };
@@ -53,7 +53,7 @@ const choices: readonly TargetSet[] = ['one', 'minority', 'majority', 'leader', 
 export const clock = (only?: ClockChange['kind']): Fault<ClockTarget> => ({
   name: 'clock',
   summary: `skews clocks: ${clockChanges.join(', ')}`,
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
   possible: (cluster) => cluster.clocks !== undefined || 'the clocks of these nodes cannot be set',
 
   aim(context: TargetingContext) {

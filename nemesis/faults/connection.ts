@@ -7,7 +7,7 @@
 import { capabilityOf } from '../capability.ts';
 import { type Cluster, clientsEnd, type Disruption, type Link, type NodeName, type ReplyLoss } from '../cluster.ts';
 import {
-  defaultRhythm,
+  defaultTiming,
   type Evidence,
   type Fault,
   proven,
@@ -68,7 +68,7 @@ function connectionFault<Target extends ConnectionTarget>(
   kind: Disruption['kind'],
   scope: LinkScope | undefined,
   disruptionOf: (target: Target) => Disruption,
-): Pick<Fault<Target>, 'rhythm' | 'possible' | 'observe' | 'inject' | 'heal'> {
+): Pick<Fault<Target>, 'timing' | 'possible' | 'observe' | 'inject' | 'heal'> {
   const label = kind === 'reset' ? 'connections reset' : 'replies dropped';
   const measure = async ({ cluster, time }: Stage): Promise<Evidence> => {
     const found = await capabilityOf(cluster, 'connections').events(kind);
@@ -80,7 +80,7 @@ function connectionFault<Target extends ConnectionTarget>(
     return unmeasurable(`no ${label}: there was too little traffic on these links`, { events });
   };
   return {
-    rhythm: defaultRhythm,
+    timing: defaultTiming,
     possible(cluster) {
       if (cluster.connections === undefined) return 'it needs TCP connections';
       return scope === undefined || routesIn(cluster, scope).length > 0 || noLinks(scope);

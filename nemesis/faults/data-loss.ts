@@ -19,7 +19,7 @@ const pollIntervalMs = 50;
 export const dataLoss = (only?: TargetSet): Fault<KillTarget> => ({
   name: 'data-loss',
   summary: `destroys the data of nodes, which must recover it from their peers: ${minorityTargetSets.join(', ')}`,
-  rhythm: { holdMs: [300, 2000], gapMs: [1000, 4000] },
+  timing: { holdMs: [300, 2000], gapMs: [1000, 4000] },
 
   possible(cluster) {
     if (capabilitiesOf(cluster) === undefined) return 'nodes of this system cannot restart after losing their data';

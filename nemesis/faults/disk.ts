@@ -38,8 +38,8 @@ const survivableDiskFaultKinds = ['torn', 'full'] as const;
 const defaultDiskFaultKinds = [...survivableDiskFaultKinds, 'rot', 'forge'] as const;
 
 export type DiskTarget = {
-  readonly trouble: DiskFaultKind;
-  readonly crowd: TargetSet;
+  readonly defect: DiskFaultKind;
+  readonly targetSet: TargetSet;
   readonly nodes: readonly NodeName[];
   /** The fraction of the record that was written, or the bit's relative position in the log, from 0 to 1. */
   readonly share: number;
@@ -55,7 +55,7 @@ const exitGraceMs = 500;
 export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
   name: 'disk',
   summary: `disk faults: ${defaultDiskFaultKinds.join(', ')}; flip, truncate and error only if named`,
-  rhythm: { holdMs: [300, 3000], gapMs: [800, 2500] },
+  timing: { holdMs: [300, 3000], gapMs: [800, 2500] },
   needsDiskUse: 'writes',
 
   possible(cluster) {
@@ -65,32 +65,32 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
   },
 
   aim(context: TargetingContext) {
-    const trouble =
+    const defect =
       only ?? context.draw(defaultDiskFaultKinds.filter((one) => supportedKinds(context.cluster).includes(one)));
     // Only a running node can find its disk full. Preventing more than a minority from starting would test nothing new.
-    const candidates = trouble === 'full' || trouble === 'error' ? context.running : context.cluster.nodes;
+    const candidates = defect === 'full' || defect === 'error' ? context.running : context.cluster.nodes;
     const target =
-      trouble === 'rot' || trouble === 'forge'
+      defect === 'rot' || defect === 'forge'
         ? chooseTargets(context, candidates, undefined, minorityTargetSets)
-        : chooseTargets(context, candidates, trouble === 'flip' ? 'minority' : undefined);
+        : chooseTargets(context, candidates, defect === 'flip' ? 'minority' : undefined);
     // Programs most often mishandle a failed sync, so the first injection tests that.
-    const calls = trouble === 'error' && { calls: context.solo ? diskCalls[0] : context.draw(diskCalls) };
-    return target.nodes.length > 0 ? { trouble, ...target, ...calls, share: context.random() } : undefined;
+    const calls = defect === 'error' && { calls: context.solo ? diskCalls[0] : context.draw(diskCalls) };
+    return target.nodes.length > 0 ? { defect, ...target, ...calls, share: context.random() } : undefined;
   },
 
-  observe: ({ hits }, { trouble, nodes }) =>
-    trouble === 'full' || trouble === 'error' ? hits?.fullDisk?.(nodes) : undefined,
+  observe: ({ hits }, { defect, nodes }) =>
+    defect === 'full' || defect === 'error' ? hits?.fullDisk?.(nodes) : undefined,
 
-  inject: (stage: Stage, target) => injectors[target.trouble](stage, target),
+  inject: (stage: Stage, target) => injectors[target.defect](stage, target),
 
-  async heal(stage: Stage, { trouble, nodes }) {
+  async heal(stage: Stage, { defect, nodes }) {
     const { cluster } = stage;
     const processes = required(cluster.processes);
     await Promise.all(
       nodes.map(async (node) => {
-        if (trouble === 'flip') await required(cluster.diskDamage).restore(node);
-        if (trouble === 'full') await freeSpace(stage, node);
-        if (trouble === 'error') await required(cluster.diskErrors).repair(node);
+        if (defect === 'flip') await required(cluster.diskDamage).restore(node);
+        if (defect === 'full') await freeSpace(stage, node);
+        if (defect === 'error') await required(cluster.diskErrors).repair(node);
         await processes.start(node);
       }),
     );
@@ -111,7 +111,7 @@ function supportedKinds({ processes, diskDamage, space, diskErrors }: Cluster): 
     flip: diskDamage,
     error: diskErrors,
   };
-  return diskFaultKinds.filter((trouble) => capabilities[trouble] !== undefined);
+  return diskFaultKinds.filter((defect) => capabilities[defect] !== undefined);
 }
 
 const injectors: Readonly<Record<DiskFaultKind, (stage: Stage, target: DiskTarget) => Promise<Evidence>>> = {
@@ -248,10 +248,10 @@ export const diskKind: FaultKind<DiskTarget | DamageTarget, Variant> = {
   actionsOf: (target) =>
     perNode(target.nodes, (node) => {
       if ('damage' in target) return { kind: 'damage-files', node, ...target.damage };
-      const { trouble, share, calls } = target;
+      const { defect, share, calls } = target;
       if (calls !== undefined) return { kind: 'fail-disk', node, calls };
-      if (trouble === 'full') return { kind: 'fill-disk', node };
-      return trouble === 'flip' ? { kind: 'flip-bit', node, share } : { kind: 'kill', node };
+      if (defect === 'full') return { kind: 'fill-disk', node };
+      return defect === 'flip' ? { kind: 'flip-bit', node, share } : { kind: 'kill', node };
     }),
   stopsNodes: true,
   survivableVariants: () => survivableDiskFaultKinds,

@@ -19,7 +19,11 @@ import { intBetween, pick } from '../random.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { chooseTargets, minorityTargetSets, type TargetSet } from './targets.ts';
 
-export type DamageTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[]; readonly damage: Damage };
+export type DamageTarget = {
+  readonly targetSet: TargetSet;
+  readonly nodes: readonly NodeName[];
+  readonly damage: Damage;
+};
 
 /** Many flips likely hit a current record. A single one is less likely to also hit something that the program checks. */
 export const bitCounts = [64, 64, 64, 1] as const;
@@ -36,7 +40,7 @@ export function orFileDamage<Target extends { readonly [field: string]: Json }>(
   return {
     name: fault.name,
     summary: fault.summary,
-    rhythm: fault.rhythm,
+    timing: fault.timing,
     needsDiskUse: 'writes',
     damage: how,
     possible: (cluster) => (cluster.fileDamage ? possible(cluster, how) : fault.possible(cluster)),
@@ -64,7 +68,7 @@ function aim(context: TargetingContext, how: DamageKind, only: TargetSet | undef
   if (nodes.length === 0) return undefined;
   const bits = context.solo ? bitCounts[0] : pick(context.random, bitCounts);
   const damage = { how, bits: how === 'flip' ? bits : 0, seed: intBetween(context.random, 0, 2 ** 31) };
-  return { crowd: drawn.crowd, nodes, damage };
+  return { targetSet: drawn.targetSet, nodes, damage };
 }
 
 type NodeResult = DamageResult & { readonly node: NodeName };

@@ -19,7 +19,7 @@ export const gracefulRestart = (only?: TargetSet): Fault<KillTarget> => ({
   name: 'graceful-restart',
   summary: `stops nodes one by one with SIGTERM, and restarts each on its data: ${targetSets.join(', ')}`,
   // The restarts use up part of the gap.
-  rhythm: { holdMs: [500, 2000], gapMs: [1500, 4000] },
+  timing: { holdMs: [500, 2000], gapMs: [1500, 4000] },
   possible: ({ processes, killObstacle }) =>
     killObstacle ?? (processes?.stop !== undefined || 'it needs your own program, as local processes or in containers'),
 

@@ -10,13 +10,13 @@ import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
-export type KillTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
+export type KillTarget = { readonly targetSet: TargetSet; readonly nodes: readonly NodeName[] };
 
 export const kill = (only?: TargetSet): Fault<KillTarget> => ({
   name: 'kill',
   summary: `kills node processes and restarts them on their data: ${targetSets.join(', ')}`,
   // Includes quick restarts: a node that returns within the same term can expose a forgotten vote.
-  rhythm: { holdMs: [300, 3000], gapMs: [800, 2500] },
+  timing: { holdMs: [300, 3000], gapMs: [800, 2500] },
 
   possible: ({ processes, killObstacle }) =>
     killObstacle ?? (processes !== undefined || 'the environment cannot kill and start nodes'),

@@ -41,9 +41,9 @@ function evaluateHeal(target: Target, times: readonly number[]): Evidence {
   const measured = { answers: times.length, medianMs: median(times), mostMs: times.at(-1) ?? null };
   if (times.length === 0) return unmeasurable('no probe over the links got a reply', measured);
   const what = `round trips of ${times[0]} to ${times.at(-1)} ms over the healed links`;
-  const thresholdMs = target.trouble === 'bandwidth' ? 200 : target.trouble === 'loss' ? lossMs : (target.delayMs ?? 0);
+  const thresholdMs = target.defect === 'bandwidth' ? 200 : target.defect === 'loss' ? lossMs : (target.delayMs ?? 0);
   // The base delay under jitter is so short that a busy host reaches it anyway, so check the spread instead.
-  const healed = (times[0] ?? 0) < thresholdMs || (target.trouble === 'jitter' && !showsDefect(target, times));
+  const healed = (times[0] ?? 0) < thresholdMs || (target.defect === 'jitter' && !showsDefect(target, times));
   return healed ? proven(what, measured) : unproven(what, measured);
 }
 
@@ -78,7 +78,7 @@ async function probeUntilSeen({ cluster, time, signal }: Stage, target: Target):
     const round = await capability.probe(links, payloadOf(target));
     probes.push(...round);
     const times = roundTrips(probes);
-    if (times.length >= repliesNeeded[target.trouble] || showsDefect(target, times)) return probes;
+    if (times.length >= repliesNeeded[target.defect] || showsDefect(target, times)) return probes;
     if (signal.aborted || time.nowMs() >= deadlineMs) return probes;
     // Skip links that another fault has silenced, since they delay every round. If all are silent, retry them all.
     const replying = round.filter((probe) => probe.roundTripMs !== undefined).map((probe) => probe.link);
@@ -102,7 +102,7 @@ function evaluate(target: Target, before: readonly LinkProbe[], after: readonly 
   if (fast.length === 0 || showsDefect(target, fast))
     return unmeasurable(`${what}: no clear difference from the baseline`, measured);
   if (showsDefect(target, slow)) return proven(what, measured);
-  if (slow.length < repliesNeeded[target.trouble]) return unmeasurable(`${what}: too few samples`, measured);
+  if (slow.length < repliesNeeded[target.defect]) return unmeasurable(`${what}: too few samples`, measured);
   return unproven(`${what}: not as requested`, measured);
 }
 
@@ -110,7 +110,7 @@ function evaluate(target: Target, before: readonly LinkProbe[], after: readonly 
 function showsDefect(target: Target, sorted: readonly number[]): boolean {
   const minMs = sorted[0] ?? 0;
   const maxMs = sorted.at(-1) ?? 0;
-  switch (target.trouble) {
+  switch (target.defect) {
     case 'delay':
       return minMs >= (target.delayMs ?? 0);
     case 'jitter':
@@ -120,7 +120,7 @@ function showsDefect(target: Target, sorted: readonly number[]): boolean {
     case 'bandwidth':
       return minMs >= (1000 * payloadOf(target)) / (target.bytesPerSecond ?? 1);
     default:
-      return target.trouble satisfies never;
+      return target.defect satisfies never;
   }
 }
 

@@ -9,12 +9,12 @@ export type StreamDefect = (typeof streamDefects)[number];
 export type LinkDefect = (typeof linkDefects)[number];
 
 export type LinkTarget<Defect extends LinkDefect = LinkDefect> = Pick<LinkQuality, keyof LinkQuality> & {
-  readonly trouble: Defect;
+  readonly defect: Defect;
   /** The degraded links, as [from, to]. */
   readonly links: readonly (readonly [NodeName, NodeName])[];
 };
 
 export const isStreamDefect = (target: LinkTarget): target is LinkTarget<StreamDefect> =>
-  (streamDefects as readonly LinkDefect[]).includes(target.trouble);
+  (streamDefects as readonly LinkDefect[]).includes(target.defect);
 
 export const linksOf = (target: LinkTarget): Link[] => target.links.map(([from, to]) => ({ from, to }));

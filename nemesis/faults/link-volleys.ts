@@ -68,8 +68,8 @@ const sum = (a: VolleyCounts, b: VolleyCounts): VolleyCounts => ({
   overtaken: a.overtaken + b.overtaken,
 });
 
-const showsDefect = ({ trouble }: LinkTarget, { copies, overtaken }: VolleyCounts): boolean =>
-  trouble === 'duplicate' ? copies > 0 : overtaken > 0;
+const showsDefect = ({ defect }: LinkTarget, { copies, overtaken }: VolleyCounts): boolean =>
+  defect === 'duplicate' ? copies > 0 : overtaken > 0;
 
 const describeCounts = ({ arrived, copies, overtaken }: VolleyCounts): string =>
   `${copies} duplicated and ${overtaken} reordered among ${arrived} probes`;

@@ -5,7 +5,7 @@
 
 import { capabilityOf } from '../capability.ts';
 import type { Cluster, Link, LinkQualities, NodeName } from '../cluster.ts';
-import { defaultRhythm, type Fault, type Stage, type TargetingContext } from '../fault.ts';
+import { defaultTiming, type Fault, type Stage, type TargetingContext } from '../fault.ts';
 import { between, logBetween, pick, pickWeighted, type RandomSource, shuffled } from '../random.ts';
 import type { FaultKind } from './kind.ts';
 import { accountsFor, scopeIn } from './link-arguments.ts';
@@ -31,7 +31,7 @@ export interface LinkSettings {
 export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): Fault<LinkTarget> => ({
   name: 'link',
   summary: `degrades links between nodes: ${linkDefects.join(', ')}`,
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
 
   possible(cluster) {
     if (cluster.linkQualities === undefined)
@@ -47,7 +47,7 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
     const links = scope === undefined ? randomLinks(context) : linksIn(cluster).filter(scope.includes);
     if (links.length === 0) return undefined;
     const pairs = links.map(({ from, to }) => [from, to] as const);
-    if (delayMs !== undefined) return { trouble: 'delay', delayMs, links: pairs };
+    if (delayMs !== undefined) return { defect: 'delay', delayMs, links: pairs };
     if (solo && only === undefined) return { ...plainDelay(random), links: pairs };
     return {
       ...drawQuality(only ?? context.draw(supportedDefects(capabilityOf(cluster, 'linkQualities'))), random),
@@ -58,7 +58,7 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
   observe: ({ hits }, target) => hits?.links?.(linksOf(target), 'shape'),
 
   inject(stage: Stage, target) {
-    const { trouble: _, links: __, ...quality } = target;
+    const { defect: _, links: __, ...quality } = target;
     const shape = (): Promise<void> => capabilityOf(stage.cluster, 'linkQualities').shape(linksOf(target), quality);
     return isStreamDefect(target) ? verifyByRoundTrips(stage, target, shape) : verifyByVolleys(stage, target, shape);
   },
@@ -99,30 +99,30 @@ function randomLinks(context: TargetingContext): readonly Link[] {
 
 /** A delay large enough to measure even on a busy host. */
 const plainDelay = (random: RandomSource): Omit<LinkTarget, 'links'> => ({
-  trouble: 'delay',
+  defect: 'delay',
   delayMs: Math.round(between(random, 120, 250)),
 });
 
 /** Ranges from barely noticeable to longer than an election timeout. */
-function drawQuality(trouble: LinkDefect, random: RandomSource): Omit<LinkTarget, 'links'> {
+function drawQuality(defect: LinkDefect, random: RandomSource): Omit<LinkTarget, 'links'> {
   const share = (low: number, high: number): number => Math.round(between(random, low, high) * 100) / 100;
-  switch (trouble) {
+  switch (defect) {
     case 'delay':
-      return { trouble, delayMs: Math.round(logBetween(random, 15, 250)) };
+      return { defect, delayMs: Math.round(logBetween(random, 15, 250)) };
     case 'jitter': {
       const jitterMs = Math.round(logBetween(random, 20, 250));
-      return { trouble, delayMs: 10, jitterMs };
+      return { defect, delayMs: 10, jitterMs };
     }
     case 'loss':
-      return { trouble, loss: share(0.1, 0.4) };
+      return { defect, loss: share(0.1, 0.4) };
     case 'bandwidth':
-      return { trouble, bytesPerSecond: Math.round(logBetween(random, 10_000, 100_000)) };
+      return { defect, bytesPerSecond: Math.round(logBetween(random, 10_000, 100_000)) };
     case 'duplicate':
-      return { trouble, duplication: share(0.1, 0.6) };
+      return { defect, duplication: share(0.1, 0.6) };
     case 'reorder':
-      return { trouble, reordering: share(0.1, 0.5) };
+      return { defect, reordering: share(0.1, 0.5) };
     default:
-      return trouble satisfies never;
+      return defect satisfies never;
   }
 }
 
@@ -151,7 +151,7 @@ export const linkKind: FaultKind<LinkTarget, LinkDefect> = {
   needs: 'linkQualities',
   remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['shape'],
-  actionsOf: ({ links, trouble: _, ...quality }) => [{ kind: 'shape', links, quality }],
+  actionsOf: ({ links, defect: _, ...quality }) => [{ kind: 'shape', links, quality }],
   // The links of a program are byte streams.
   variantForProgram: (defect) => streamDefects.find((name) => name === defect),
 };

@@ -8,7 +8,7 @@ import { capabilityOf } from '../capability.ts';
 import type { NodeName } from '../cluster.ts';
 import { defined } from '../defined.ts';
 import {
-  defaultRhythm,
+  defaultTiming,
   type Evidence,
   type Fault,
   proven,
@@ -40,7 +40,7 @@ const pollIntervalMs = 50;
 export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
   name: 'membership',
   summary: `changes the membership or transfers leadership: ${memberChanges.join(', ')}`,
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
 
   possible({ membership, nodes }) {
     if (membership === undefined) return 'the members of this cluster cannot be changed';

@@ -7,7 +7,7 @@
 import { capabilityOf } from '../capability.ts';
 import type { Cluster, Link, LinkProbe, NodeName } from '../cluster.ts';
 import {
-  defaultRhythm,
+  defaultTiming,
   type Evidence,
   type Fault,
   type Json,
@@ -37,7 +37,7 @@ const pollIntervalMs = 200;
 export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
   name: 'partition',
   summary: `cuts links between nodes, in one or both directions: ${shapeNames.join(', ')}`,
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
 
   possible(cluster) {
     if (cluster.partitioning === undefined)

@@ -7,7 +7,7 @@
 import { capabilityOf } from '../capability.ts';
 import type { NodeName, Processes } from '../cluster.ts';
 import {
-  defaultRhythm,
+  defaultTiming,
   type Evidence,
   type Fault,
   proven,
@@ -20,13 +20,13 @@ import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
-export type PauseTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
+export type PauseTarget = { readonly targetSet: TargetSet; readonly nodes: readonly NodeName[] };
 type Pausing = Pick<Processes, 'pause' | 'resume' | 'state'>;
 
 export const pause = (only?: TargetSet): Fault<PauseTarget> => ({
   name: 'pause',
   summary: `pauses node processes and resumes them: ${targetSets.join(', ')}`,
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
   possible: ({ processes, pauseObstacle }) =>
     pauseObstacle ?? (processes !== undefined || 'the environment cannot pause nodes'),
   aim(context: TargetingContext) {

@@ -7,7 +7,7 @@
  */
 import { capabilityOf } from '../capability.ts';
 import type { NodeName } from '../cluster.ts';
-import { defaultRhythm, type Fault, proven, type Stage } from '../fault.ts';
+import { defaultTiming, type Fault, proven, type Stage } from '../fault.ts';
 import { intBetween, pick, stream } from '../random.ts';
 import { kill } from './kill.ts';
 import type { FaultKind, FaultSettings } from './kind.ts';
@@ -38,7 +38,7 @@ export function resize(
     name: resizeName,
     summary:
       'replaces a member by a new name, grows the cluster and shrinks it, with partitions and restarts at each size',
-    rhythm: defaultRhythm,
+    timing: defaultTiming,
     drives: [],
     goal: { isReached: () => tour?.isComplete === true },
 
@@ -63,7 +63,7 @@ export function resize(
       const membership = capabilityOf(stage.cluster, 'membership');
       // They are not members, so this only enters their absence in the schedule.
       for (const node of membership.outsiders?.() ?? []) await membership.replace(node);
-      return await kill().inject(stage, { crowd: 'one', nodes: [victim] });
+      return await kill().inject(stage, { targetSet: 'one', nodes: [victim] });
     },
 
     hold(stage, { seed }) {

@@ -2,7 +2,7 @@ import type { NodeName } from '../cluster.ts';
 import type { Fault } from '../fault.ts';
 import type { TargetSet } from './targets.ts';
 
-export type NodeSetTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
+export type NodeSetTarget = { readonly targetSet: TargetSet; readonly nodes: readonly NodeName[] };
 
 /** Restricts a fault to the nodes that currently have this role. `make` creates the fault for a target set. */
 export function atRole(make: (only: TargetSet) => Fault<NodeSetTarget>, role: string): Fault {
@@ -15,7 +15,7 @@ export function atRole(make: (only: TargetSet) => Fault<NodeSetTarget>, role: st
       const isIn = (node: NodeName): boolean => inRole.includes(node);
       const candidates = { cluster: { ...cluster, nodes: inRole }, running: running.filter(isIn) };
       const target = inRole.length === 0 ? undefined : fault.aim({ ...context, ...candidates });
-      return target && { ...target, crowd: role };
+      return target && { ...target, targetSet: role };
     },
   } as Fault;
 }

@@ -26,7 +26,7 @@ export const skewedLeader = (settings: Pick<FaultSettings, 'promisesFailover'> =
   name: 'skewed-leader',
   summary: 'isolates the leader and sets its wall clock back, so that leases on that clock do not expire',
   // Longer than an election.
-  rhythm: { holdMs: [2000, 3000], gapMs: [800, 1200], rigid: true, exclusive: true },
+  timing: { holdMs: [2000, 3000], gapMs: [800, 1200], rigid: true, exclusive: true },
   role: 'leader',
   goal: succession(settings),
 
@@ -43,7 +43,7 @@ export const skewedLeader = (settings: Pick<FaultSettings, 'promisesFailover'> =
     if (leader === undefined) return undefined;
     const links = isolation.aim(context);
     const byMs = -intBetween(random, ...setBackMs);
-    return links && { ...links, crowd: 'leader', nodes: [leader], change: { kind: 'jump', byMs } };
+    return links && { ...links, targetSet: 'leader', nodes: [leader], change: { kind: 'jump', byMs } };
   },
 
   observe: (cluster, target) => observeAll([isolation.observe?.(cluster, target), jump.observe?.(cluster, target)]),

@@ -6,7 +6,7 @@
 import { capabilityOf } from '../capability.ts';
 import type { NodeName, Processors } from '../cluster.ts';
 import {
-  defaultRhythm,
+  defaultTiming,
   type Fault,
   proven,
   type Stage,
@@ -18,7 +18,11 @@ import { logBetween } from '../random.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
-export type SlowCpuTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[]; readonly share: number };
+export type SlowCpuTarget = {
+  readonly targetSet: TargetSet;
+  readonly nodes: readonly NodeName[];
+  readonly share: number;
+};
 
 /** Less than a lightly loaded node uses, and no less than the kernel's minimum quota. */
 const shares = [0.01, 0.06] as const;
@@ -29,7 +33,7 @@ const pollIntervalMs = 150;
 export const slowCpu = (only?: TargetSet): Fault<SlowCpuTarget> => ({
   name: 'slow-cpu',
   summary: 'throttles nodes to a small share of a CPU',
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
   possible: (cluster) => cluster.processors !== undefined || 'the CPUs of these nodes cannot be limited',
 
   aim(context: TargetingContext) {

@@ -5,7 +5,7 @@
 import { capabilityOf } from '../capability.ts';
 import type { Disks, NodeName } from '../cluster.ts';
 import {
-  defaultRhythm,
+  defaultTiming,
   type Evidence,
   type Fault,
   proven,
@@ -21,7 +21,7 @@ import { processStateOf, queryNode } from './query-node.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
 export type SlowDiskTarget = {
-  readonly crowd: TargetSet;
+  readonly targetSet: TargetSet;
   readonly nodes: readonly NodeName[];
   readonly syncMs: number;
 };
@@ -33,7 +33,7 @@ const pollIntervalMs = 150;
 export const slowDisk = (only?: TargetSet): Fault<SlowDiskTarget> => ({
   name: 'slow-disk',
   summary: 'slows down every disk sync',
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
   needsDiskUse: 'syncs',
   possible: (cluster) => cluster.disks !== undefined || 'the disks of these nodes cannot be slowed',
 

@@ -52,7 +52,7 @@ export const staleLeader = (settings: Pick<FaultSettings, 'promisesFailover'> = 
   name: 'stale-leader',
   summary: 'pauses the leader until a successor is elected, then delivers its delayed messages in any order',
   // Longer than an election and than short leases.
-  rhythm: { holdMs: [2600, 3600], gapMs: [1400, 1800], rigid: true, exclusive: true },
+  timing: { holdMs: [2600, 3600], gapMs: [1400, 1800], rigid: true, exclusive: true },
   role: 'leader',
   goal: succession(settings),
 

@@ -5,11 +5,11 @@
 
 import { capabilityOf } from '../capability.ts';
 import type { NodeName, Stalls } from '../cluster.ts';
-import { defaultRhythm, type Fault, proven, type Stage, unproven, withoutSync } from '../fault.ts';
+import { defaultTiming, type Fault, proven, type Stage, unproven, withoutSync } from '../fault.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
-export type StuckDiskTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
+export type StuckDiskTarget = { readonly targetSet: TargetSet; readonly nodes: readonly NodeName[] };
 
 /** No healthy disk takes this long. */
 const stuckMs = 400;
@@ -19,7 +19,7 @@ const pollIntervalMs = 100;
 export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
   name: 'stuck-disk',
   summary: 'blocks every disk sync of a node',
-  rhythm: defaultRhythm,
+  timing: defaultTiming,
   needsDiskUse: 'syncs',
   possible: ({ stalls }) => stalls !== undefined || 'a stuck disk needs traced local processes or containers',
 

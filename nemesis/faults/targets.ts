@@ -16,14 +16,17 @@ export function chooseTargets(
   candidates: readonly NodeName[],
   only?: TargetSet,
   choices: readonly TargetSet[] = targetSets,
-): { crowd: TargetSet; nodes: NodeName[] } {
+): { targetSet: TargetSet; nodes: NodeName[] } {
   if (context.logger !== undefined)
-    return { crowd: 'one', nodes: candidates.filter((node) => node === context.logger) };
+    return { targetSet: 'one', nodes: candidates.filter((node) => node === context.logger) };
   const { susceptible } = context;
   const useful = susceptible === undefined ? candidates : candidates.filter((node) => susceptible.includes(node));
-  if (context.solo && only === undefined) return { crowd: 'minority', nodes: followerMinority(context, useful) };
-  const crowd = only ?? context.draw(choices);
-  return { crowd, nodes: members(crowd, context, crowd === 'all' || only === 'leader' ? candidates : useful) };
+  if (context.solo && only === undefined) return { targetSet: 'minority', nodes: followerMinority(context, useful) };
+  const targetSet = only ?? context.draw(choices);
+  return {
+    targetSet,
+    nodes: members(targetSet, context, targetSet === 'all' || only === 'leader' ? candidates : useful),
+  };
 }
 
 /**
@@ -40,11 +43,11 @@ export function followerMinority(
   return withinMinorities(cluster, some).slice(0, intBetween(random, 1, largestMinority(susceptible.length)));
 }
 
-function members(crowd: TargetSet, context: TargetingContext, candidates: readonly NodeName[]): NodeName[] {
+function members(targetSet: TargetSet, context: TargetingContext, candidates: readonly NodeName[]): NodeName[] {
   const { leader, random } = context;
   const nodes = context.susceptible ?? context.cluster.nodes;
   if (candidates.length === 0) return [];
-  switch (crowd) {
+  switch (targetSet) {
     case 'one':
       return [pick(random, candidates)];
     case 'leader':
@@ -58,7 +61,7 @@ function members(crowd: TargetSet, context: TargetingContext, candidates: readon
     case 'all':
       return [...candidates];
     default:
-      return crowd satisfies never;
+      return targetSet satisfies never;
   }
 }
 

@@ -9,13 +9,13 @@ import { type Evidence, type Fault, proven, type Stage, unmeasurable, unproven }
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
-export type UpgradeTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
+export type UpgradeTarget = { readonly targetSet: TargetSet; readonly nodes: readonly NodeName[] };
 
 export const upgrade = (only?: TargetSet): Fault<UpgradeTarget> => ({
   name: 'upgrade',
   summary: `restarts nodes one by one with other options or another version, and back: ${targetSets.join(', ')}`,
   // The restarts use up part of the gap.
-  rhythm: { holdMs: [3000, 6000], gapMs: [2000, 4000] },
+  timing: { holdMs: [3000, 6000], gapMs: [2000, 4000] },
   possible: ({ upgrades }) => upgrades !== undefined || 'it needs processes or containers, and an option to change',
 
   aim(context) {

@@ -11,9 +11,9 @@ import {
   type Json,
   observeAll,
   proven,
-  type Rhythm,
   type Stage,
   type TargetingContext,
+  type Timing,
   unmeasurable,
   unproven,
 } from '../fault.ts';
@@ -63,7 +63,7 @@ const slowFailoverMs = 2500;
 export const faultOf = (scenario: Scenario, failoverMs = 0): Fault<ScenarioTarget> => ({
   name: scenario.name,
   summary: scenario.summary,
-  rhythm: rhythmOf(scenario),
+  timing: timingOf(scenario),
 
   possible(cluster) {
     const lacking = scenario.needs.filter((capability) => cluster[capability] === undefined);
@@ -113,13 +113,13 @@ export const faultOf = (scenario: Scenario, failoverMs = 0): Fault<ScenarioTarge
   /** A scenario has the cluster to itself, so it can heal everything. */
   async heal({ cluster }: Stage) {
     const { healed, errors } = await healAll(cluster);
-    const measured: Record<string, Json> = { troubles: errors };
+    const measured: Record<string, Json> = { errors };
     return healed ? proven('all nodes are running and connected', measured) : unproven(errors.join('; '), measured);
   },
 });
 
 /** The steps use up the gap between two injections. */
-const rhythmOf = ({ stepsMs, observeMs }: Scenario): Rhythm => ({
+const timingOf = ({ stepsMs, observeMs }: Scenario): Timing => ({
   holdMs: [observeMs, 1.5 * observeMs],
   gapMs: [stepsMs, 1.2 * stepsMs],
 });

@@ -4,7 +4,7 @@
  */
 
 import type { CapabilityName } from '../actions/definition.ts';
-import { defaultRhythm, type Fault, proven, type Stage, unproven } from '../fault.ts';
+import { defaultTiming, type Fault, proven, type Stage, unproven } from '../fault.ts';
 import { walkName } from '../fault-list.ts';
 import type { FaultFactory, FaultSettings } from '../faults/kind.ts';
 import { maxFailoverMs } from '../faults/succession.ts';
@@ -62,7 +62,7 @@ export function randomWalk(
   return {
     name: walkName,
     summary: walkSummary,
-    rhythm: defaultRhythm,
+    timing: defaultTiming,
     drives: driven.map(({ name }) => name),
     goal: { isReached: (stage, { seed }) => hasStepped() || !canStep(walkerOn(stage, seed)) },
     possible: () => true,

@@ -216,7 +216,7 @@ describe('evidence', () => {
     const { probe } = cluster.linkQualities;
     cluster.linkQualities.probe = async (links) =>
       (await probe(links)).map((one, at) => (time.nowMs() < ms ? { ...one, roundTripMs: 50 + 20 * at } : one));
-    const target = { trouble: 'jitter', delayMs: 10, jitterMs: 40, links: [['n1', 'n2']] } as const;
+    const target = { defect: 'jitter', delayMs: 10, jitterMs: 40, links: [['n1', 'n2']] } as const;
     expect(await time.run(link().inject(stage, target))).toMatchObject(expected);
   });
 
@@ -231,7 +231,7 @@ describe('evidence', () => {
     let probes = 0;
     cluster.linkQualities.probe = async (links) =>
       (await probe(links)).map((one) => (probes++ < slowProbes ? { ...one, roundTripMs: 300 } : one));
-    const target = { trouble: 'delay', delayMs: 250, links: [['n1', 'n2']] } as const;
+    const target = { defect: 'delay', delayMs: 250, links: [['n1', 'n2']] } as const;
     expect(await time.run(link().heal(stage, target))).toMatchObject({ proven: isProven });
   });
 
@@ -268,7 +268,7 @@ describe('evidence', () => {
     const time = new VirtualTime();
     const cluster = new FakeCluster(time, 3);
     const stage = { cluster, time, signal: new AbortController().signal };
-    const target = { crowd: 'one', nodes: ['n2'] } as const;
+    const target = { targetSet: 'one', nodes: ['n2'] } as const;
     await cluster.processes.kill('n2');
     expect(await pause().inject(stage, target)).toMatchObject({ unmeasurable: true });
     await pause().heal(stage, target);
@@ -304,7 +304,7 @@ describe('evidence', () => {
     const time = new VirtualTime();
     const cluster = new FakeCluster(time, 3);
     const stage = { cluster, time, signal: new AbortController().signal };
-    const target = { crowd: 'one', nodes: ['n2'], change: { kind: 'jump', byMs: 5000 } } as const;
+    const target = { targetSet: 'one', nodes: ['n2'], change: { kind: 'jump', byMs: 5000 } } as const;
     expect(await time.run(clock().inject(stage, target))).toMatchObject({ proven: true });
     await cluster.processes.pause('n2');
     expect(await time.run(clock().heal(stage, target))).toMatchObject({ proven: false });
@@ -317,7 +317,7 @@ describe('evidence', () => {
     const time = new VirtualTime();
     const cluster = new FakeCluster(time, 3, { slowsNothing: true });
     const stage = { cluster, time, signal: new AbortController().signal };
-    const target = { crowd: 'one', nodes: ['n2'], syncMs: 50 } as const;
+    const target = { targetSet: 'one', nodes: ['n2'], syncMs: 50 } as const;
     void time.sleep(300).then(() => cluster.processes.kill('n2'));
     expect(await time.run(slowDisk().inject(stage, target))).toMatchObject({ proven: false, unmeasurable: true });
   });
@@ -335,7 +335,7 @@ describe('evidence', () => {
         if (taken) void cluster.processes.pause('n2');
         throw new Error('no answer');
       };
-      const target = { crowd: 'one', nodes: ['n2'], change: { kind: 'jump', byMs: 5000 } } as const;
+      const target = { targetSet: 'one', nodes: ['n2'], change: { kind: 'jump', byMs: 5000 } } as const;
       const evidence = await time.run(clock().inject(stage, target));
       expect([evidence.proven, evidence.unmeasurable]).toEqual([false, expected]);
     }
@@ -346,7 +346,7 @@ describe('evidence', () => {
     const { nodes, clients, clocks, processes } = new FakeCluster(time, 3);
     const read = () => Promise.reject(new Error('no answer'));
     const cluster = { nodes, clients, processes, clocks: { ...clocks, read }, leader: async () => undefined };
-    const target = { crowd: 'one', nodes: ['n2'], change: { kind: 'jump', byMs: 5000 } } as const;
+    const target = { targetSet: 'one', nodes: ['n2'], change: { kind: 'jump', byMs: 5000 } } as const;
     const evidence = clock().inject({ cluster, time, signal: new AbortController().signal }, target);
     expect(await time.run(evidence)).toMatchObject({ proven: false, unmeasurable: true });
   });

@@ -14,7 +14,7 @@ describe("a fault's duration", () => {
     ['pause:leader=500ms', 'pause', [500, 500]],
     ['partition:bridge = 5s..1.5m', 'partition', [5000, 90_000]],
   ])('%s', (text, name, holdMs) => {
-    expect(faultsOf(text)).toMatchObject([{ name, rhythm: { holdMs } }]);
+    expect(faultsOf(text)).toMatchObject([{ name, timing: { holdMs } }]);
   });
 
   test('applies to every turn, however many faults there are', () => {
@@ -40,7 +40,7 @@ describe("a fault's duration", () => {
   test('can be given for all faults at once', () => {
     const faults = faultsOf('all=3s');
     expect(faults.length).toBe(faultsOf('all').length);
-    for (const { rhythm } of faults) expect(rhythm.holdMs).toEqual([3000, 3000]);
+    for (const { timing } of faults) expect(timing.holdMs).toEqual([3000, 3000]);
   });
 
   test.each([

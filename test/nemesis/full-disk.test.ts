@@ -12,7 +12,7 @@ async function healTracedDisk(exitsLate: boolean, staysUnready = false) {
   });
   const cluster = Object.assign(fake, { space: { fill: vi.fn(), free, failedCalls: async () => ['write of log'] } });
   const stage = { cluster, time, signal: new AbortController().signal, needsRestart: async () => staysUnready };
-  const heal = await time.run(disk('full').heal(stage, { trouble: 'full', crowd: 'one', nodes: ['n1'], share: 0 }));
+  const heal = await time.run(disk('full').heal(stage, { defect: 'full', targetSet: 'one', nodes: ['n1'], share: 0 }));
   return { proven: heal.proven, freed: free.mock.calls.length, exits: kill.mock.calls.length, harm: fake.harm };
 }
 

@@ -445,7 +445,7 @@ describe('a nemesis spec', () => {
     expect(link('loss').possible(streams)).toBe(true);
     const drawn = Array.from(
       { length: 40 },
-      (_, seed) => link().aim(targetingContext(streams, stream(seed, 'link')))?.trouble,
+      (_, seed) => link().aim(targetingContext(streams, stream(seed, 'link')))?.defect,
     );
     expect(new Set(drawn)).toEqual(new Set(streamDefects));
   });
@@ -491,7 +491,7 @@ test.each([
 });
 
 describe('a very long run', () => {
-  const brief = (): Fault => ({ ...(pause() as Fault), rhythm: { holdMs: [10, 10], gapMs: [10, 10] } });
+  const brief = (): Fault => ({ ...(pause() as Fault), timing: { holdMs: [10, 10], gapMs: [10, 10] } });
 
   test('plans only its first turns in advance, and can be interrupted', async () => {
     const limitMs = 50 * 24 * 3_600_000;
@@ -521,7 +521,7 @@ test('a fault on the leader waits during an election, and does not hit a followe
     },
   });
   const { evidence, skipped } = named(report, 'kill');
-  expect(evidence.map(({ target }) => target)).toEqual(evidence.map(() => ({ crowd: 'leader', nodes: ['n1'] })));
+  expect(evidence.map(({ target }) => target)).toEqual(evidence.map(() => ({ targetSet: 'leader', nodes: ['n1'] })));
   expect(evidence.at(-1)!.startedAtMs).toBeGreaterThan(12_000);
   expect(skipped).toBeGreaterThan(0);
 });

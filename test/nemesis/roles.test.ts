@@ -50,7 +50,7 @@ test.each(['kill', 'pause', 'slow-disk', 'slow-cpu'])(
     const { report, asked, targets } = await targetsOf(`${fault}:metadata`, moving);
     expect(new Set(asked.map(String)).size).toBeGreaterThan(2);
     expect(report.faultProven).toBe(true);
-    expect(targets).toMatchObject(asked.map((nodes) => ({ crowd: 'metadata', nodes })));
+    expect(targets).toMatchObject(asked.map((nodes) => ({ targetSet: 'metadata', nodes })));
   },
 );
 

@@ -7,7 +7,7 @@ import { schedule } from '../../nemesis/schedule.ts';
 const nemesis = parseNemesis('all');
 if (nemesis.kind !== 'all') throw new Error('all is a nemesis');
 const faults = nemesis.faults;
-const ordinary = faults.filter((fault) => fault.rhythm.rigid === undefined);
+const ordinary = faults.filter((fault) => fault.timing.rigid === undefined);
 
 const limits = fc.integer({ min: 1000, max: 120_000 });
 const check = (property: fc.IPropertyWithHooks<[number, number]> | fc.IProperty<[number, number]>) =>
@@ -49,14 +49,14 @@ describe('a schedule', () => {
     );
   });
 
-  test('keeps to the rhythm of each fault when there is time', () => {
+  test('keeps to the timing of each fault when there is time', () => {
     check(
       fc.property(fc.integer({ min: 20_000, max: 120_000 }), fc.integer(), (limitMs, seed) => {
         for (const fault of faults) {
           const turns = schedule([fault], limitMs, seed);
           for (const { forMs } of turns.filter(({ solo }) => !solo)) {
-            expect(forMs).toBeGreaterThanOrEqual(fault.rhythm.holdMs[0]);
-            expect(forMs).toBeLessThanOrEqual(fault.rhythm.holdMs[1]);
+            expect(forMs).toBeGreaterThanOrEqual(fault.timing.holdMs[0]);
+            expect(forMs).toBeLessThanOrEqual(fault.timing.holdMs[1]);
           }
         }
       }),

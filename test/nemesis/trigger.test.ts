@@ -70,8 +70,8 @@ describe('the syntax', () => {
       expect(withoutDurations(text)).toBe(`partition,kill:leader@${pattern},pause@${pattern}`);
       expect(faultsOf(text)).toMatchObject([
         { name: 'partition' },
-        { name: 'kill', trigger: { pattern, aim: 'leader' }, rhythm: { holdMs: [3000, 3000] } },
-        { name: 'pause', trigger: { pattern, aim: 'logger' }, rhythm: { holdMs: [1000, 1000] } },
+        { name: 'kill', trigger: { pattern, aim: 'leader' }, timing: { holdMs: [3000, 3000] } },
+        { name: 'pause', trigger: { pattern, aim: 'logger' }, timing: { holdMs: [1000, 1000] } },
       ]);
     },
   );

@@ -58,7 +58,7 @@ describe('shuffled choices', () => {
     const cluster = new FakeCluster(new VirtualTime(), 5);
     const random = stream(4, 'x');
     const context = targetingContext(cluster, random, { draw: shuffledChoices(random) });
-    const drawn = targetSets.map(() => (kill.aim(context) as { crowd: string }).crowd);
+    const drawn = targetSets.map(() => (kill.aim(context) as { targetSet: string }).targetSet);
     expect(drawn.sort()).toEqual([...targetSets].sort());
   });
 });

@@ -23,7 +23,7 @@ export function shrinkableRecipe(recipe: Recipe): Shrinkable<Recipe> {
 
   function without(removed: Removed): Recipe | undefined {
     const left = stepsLeft(removed);
-    // Its faults would follow their own rhythms instead.
+    // Its faults would follow their own timings instead.
     if (steps.length > 0 && left.length === 0) return undefined;
     const kept = steps.filter((one) => left.includes(one) || one.step.name === healStep).map(({ step }) => step);
     const isBetween = (at: number): boolean =>

@@ -37,7 +37,7 @@ export interface SeedReport {
   readonly verdict: VerdictKind;
   readonly why: string;
   /** The explanation of a failure: see `Diagnosis`. */
-  readonly told?: Pick<Diagnosis, 'headline' | 'sentence'>;
+  readonly explanation?: Pick<Diagnosis, 'headline' | 'sentence'>;
   /** See `Diagnosis.kind`. */
   readonly failureKind?: string;
   /** The verdict on client responses and node state, regardless of how long operations took. */
@@ -195,7 +195,7 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     seed,
     verdict: verdict.verdict,
     why: verdict.why,
-    ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
+    ...(verdict.diagnosis && { explanation: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
     safety: worstVerdict(safety),
     progress: hasMissedBound ? 'undecided' : worstVerdict(progress),
     ...(verdict.verdict === 'undecided' && { doubts: verdict.doubts }),

@@ -55,7 +55,7 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
     some.map((report) => ({
       seed: report.seed,
       why: whyOf(report),
-      ...report.told,
+      ...report.explanation,
       ...(report.doubts && { doubts: report.doubts }),
       ...(report.divergence === undefined && replayOf(requestOf(report.seed))),
     }));

@@ -44,13 +44,19 @@ const replayOf = ({ divergence }: SeedReport, request: RunRequest): { command?: 
   divergence === undefined ? { command: commandOf(plan(request)) } : {};
 
 function tallyFailure(groups: SoakGroup[], report: SeedReport, request: RunRequest): SoakGroup | undefined {
-  const { seed, events, told, why } = report;
+  const { seed, events, explanation, why } = report;
   const checker = primaryChecker(report.catches) ?? 'unknown';
   const own = { workload: request.workload, checker, kind: report.failureKind ?? checker };
   const find = (key: typeof own): SoakGroup | undefined =>
     groups.find((one) => one.workload === key.workload && one.checker === key.checker && one.kind === key.kind);
   const key = groups.length < maxGroups || find(own) !== undefined ? own : overflow;
-  const example = (): SoakExample => ({ seed, headline: why, sentence: '', ...told, ...replayOf(report, request) });
+  const example = (): SoakExample => ({
+    seed,
+    headline: why,
+    sentence: '',
+    ...explanation,
+    ...replayOf(report, request),
+  });
   const known = find(key);
   const group = known ?? { ...key, count: 0, firstSeeds: [], example: example(), shrinkAttempts: 0 };
   if (known === undefined) groups.push(group);

@@ -77,7 +77,7 @@ const withDoubtsOfSeed = object((report) => {
 });
 
 const seedReport = inTurn(
-  renamed({ liveness: 'progress' }),
+  renamed({ liveness: 'progress', told: 'explanation' }),
   fields({
     shown: keys(conditionName),
     catches: each(fields({ evidence: text(renaming({ liveness: 'progress' })) })),

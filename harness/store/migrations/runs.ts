@@ -1,7 +1,7 @@
 /** `run.json`, `observations.json` and `history.jsonl`. */
 import type { History, NamedEvent } from '../../../checkers/history/history.ts';
 import { missedTriggerNote } from '../../../nemesis/trigger.ts';
-import { each, fields, inTurn, isObject, keys, object, objectsIn, type Stored, text } from './convert.ts';
+import { each, fields, inTurn, isObject, keys, object, objectsIn, renamed, type Stored, text } from './convert.ts';
 import {
   command,
   isReferenceSystem,
@@ -13,6 +13,8 @@ import {
   systemIn,
 } from './old-names.ts';
 
+const target = renamed({ crowd: 'targetSet', trouble: 'defect' });
+
 export const runFrom1 = (run: Stored): unknown =>
   fields({
     nemesis,
@@ -20,29 +22,36 @@ export const runFrom1 = (run: Stored): unknown =>
     command: command(run.system),
     phases: each(fields({ name: text(phaseName) })),
     operations: keys(phaseName),
-    faults: namedFaults,
+    faults: inTurn(namedFaults, each(fields({ evidence: each(fields({ target })) }))),
     skippedFaults: namedFaults,
-    schedule: each(fields({ fault: nemesis })),
+    schedule: each(fields({ fault: nemesis, target })),
   })(run);
 
 /** The copy shares the columns. */
 export function historyFrom1(history: History): History {
-  const renamed: Pick<History, 'named' | 'phase'> = {
+  const converted: Pick<History, 'named' | 'phase'> = {
     named: history.named.map(faultEventFrom1),
     phase(op) {
       const name = history.phase(op);
       return name && phaseName(name);
     },
   };
-  return Object.assign(Object.create(Object.getPrototypeOf(history)), history, renamed);
+  return Object.assign(Object.create(Object.getPrototypeOf(history)), history, converted);
 }
+
+const faultNote = inTurn(
+  renamed({ plight: 'outage' }),
+  fields({ target, evidence: fields({ measured: renamed({ troubles: 'errors' }) }) }),
+);
+
+const noteName = (name: string): string => name.replace(/^.+(?=-(start|stop)$)/, scenarioName);
 
 function faultEventFrom1(event: NamedEvent): NamedEvent {
   const { process, f, value } = event;
   if (process !== 'nemesis') return event;
   if (f === missedTriggerNote && isObject(value) && typeof value.fault === 'string')
     return { ...event, value: { ...value, fault: scenarioName(value.fault) } };
-  return { ...event, f: f.replace(/^.+(?=-(start|stop)$)/, scenarioName) };
+  return fields({ f: text(noteName), value: faultNote })(event) as NamedEvent;
 }
 
 /** At first, an exit that a fault excused was stored only as an event of its process. */

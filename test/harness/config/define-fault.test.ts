@@ -26,7 +26,7 @@ function stage(given: Partial<FaultDefinition> = {}) {
   };
   const make = (variant?: string): Fault => faultIn(defineFault(definition)).make(variant, defaultFaultSettings);
   const stage: Stage = { cluster, time, signal: new AbortController().signal };
-  const target = { crowd: 'minority', nodes: ['n1', 'n2'] };
+  const target = { targetSet: 'minority', nodes: ['n1', 'n2'] };
   const inject = (): Promise<Evidence> => time.run(make().inject(stage, target));
   const heal = (): Promise<Evidence> => time.run(make().heal(stage, target));
   return { cluster, on, make, inject, heal };
@@ -85,9 +85,9 @@ test('a fault targets its declared target sets, or that of its variant', () => {
   const { cluster, make } = stage({ strikes: ['one', 'all'] });
   const random = stream(1, 'whom');
   const context = targetingContext(cluster, random);
-  const drawn = Array.from({ length: 20 }, () => make().aim(context) as { readonly crowd: string });
-  expect(new Set(drawn.map(({ crowd }) => crowd))).toEqual(new Set(['one', 'all']));
-  expect(make('all').aim(context)).toEqual({ crowd: 'all', nodes: ['n1', 'n2', 'n3'] });
+  const drawn = Array.from({ length: 20 }, () => make().aim(context) as { readonly targetSet: string });
+  expect(new Set(drawn.map(({ targetSet }) => targetSet))).toEqual(new Set(['one', 'all']));
+  expect(make('all').aim(context)).toEqual({ targetSet: 'all', nodes: ['n1', 'n2', 'n3'] });
   expect(make().aim({ ...context, running: [] })).toBeUndefined();
 });
 

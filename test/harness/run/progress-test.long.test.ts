@@ -14,7 +14,7 @@ describe('the progress test', () => {
     for (let seed = 1; seed <= 12; seed++) {
       const run = await simulate({ nemesis: 'kill', timeLimit: '3s', seed });
       expect(findingOf(run)).toMatchObject({ verdict: 'pass' });
-      outages.add(/"f":"minority-start","value":\{"plight":"([\w-]+)"/.exec(run.history)![1]!);
+      outages.add(/"f":"minority-start","value":\{"outage":"([\w-]+)"/.exec(run.history)![1]!);
     }
     expect(outages.size).toBeGreaterThan(2);
   });
@@ -31,9 +31,9 @@ describe('the progress test', () => {
       expect(findingOf(run)).toMatchObject({ verdict: 'pass' });
       return /"f":"minority-start","value":(\{.*?\})/.exec(run.history)![1]!;
     };
-    expect(JSON.parse(await lost(20))).toMatchObject({ plight: 'cut-off', nodes: [expect.any(String)] });
+    expect(JSON.parse(await lost(20))).toMatchObject({ outage: 'cut-off', nodes: [expect.any(String)] });
     expect(JSON.parse(await lost(200))).toMatchObject({
-      plight: 'new',
+      outage: 'new',
       nodes: [expect.any(String), expect.any(String)],
     });
   });

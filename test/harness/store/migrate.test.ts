@@ -80,6 +80,23 @@ test('a run gets the current names in all its files, which stay unchanged', asyn
   expect(readFileSync(join(directory, 'run.json'), 'utf8')).toBe(stored);
 });
 
+test('the targets of faults get the current names', async () => {
+  const notes = [
+    { f: 'disk-start', value: { target: { trouble: 'full', crowd: 'one', nodes: ['n1'] } } },
+    { f: 'minority-start', value: { plight: 'deaf', nodes: ['n2'] } },
+  ];
+  const events = notes.map((note, index) => ({ index, time: index, process: 'nemesis', type: 'info', ...note }));
+  const directory = writeProject({
+    'run.json': JSON.stringify({ ...sampleRun({}), version: 1 }),
+    'history.jsonl': events.map((event) => `${JSON.stringify(event)}\n`).join(''),
+  });
+  const { history } = await readRunHistory(join(directory, 'history.jsonl'));
+  expect(history.named.map(({ value }) => value)).toEqual([
+    { target: { defect: 'full', targetSet: 'one', nodes: ['n1'] } },
+    { outage: 'deaf', nodes: ['n2'] },
+  ]);
+});
+
 test("in the current version, an old name is that of a user's fault", async () => {
   const directory = runWithOldNames(2);
   expect(await readRunRecord(directory)).toMatchObject({ record: { nemesis: 'deaf-leader' } });

@@ -38,7 +38,7 @@ const failure = (failureKind: string, seed: number): Partial<SeedReport> => ({
   verdict: 'violation',
   safety: 'violation',
   failureKind,
-  told: { headline: `${seed} lost`, sentence: '' },
+  explanation: { headline: `${seed} lost`, sentence: '' },
   catches: [{ checker: 'set-full', evidence: 'history', why: '', atSeconds: 1, completed: 1, size: 1 }],
 });
 
