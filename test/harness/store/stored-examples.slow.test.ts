@@ -106,7 +106,8 @@ function factsIn(value: unknown): unknown[] {
   return Object.entries(value).flatMap(([name, field]) => (name === 'version' ? [] : factsIn(field)));
 }
 
-const runs = globSync('*/*/*/2*/run.json', { cwd: examples })
+/** A run that was interrupted before its load has no schedule. */
+const runs = globSync('*/*/*/2*/schedule.json', { cwd: examples })
   .sort()
   .map((file) => {
     const [example, store, ...rest] = dirname(file).split('/') as [string, string, ...string[]];
@@ -123,12 +124,14 @@ const replayedVerdicts: Readonly<Record<string, StoredVerdict['verdict']>> = {
   [soakRun]: 'undecided',
   // Too few operations fell within the proven part of the scenario. A replay counts all of its time.
   'runs-52012d6c/store/raft-kv-register-double-reign/20270108T193952.029Z-1': 'pass',
+  // It had no concurrent swaps from one value, which a replay does not require.
+  'campaign-e46dd270/store/raft-kv-register-none/20270108T203219.325Z-1': 'pass',
 };
 
 test('the README describes every example', () => {
   const described = [...read(examples, 'README.md').matchAll(/^\| `([^`]+)`/gm)].map(([, name]) => name);
   expect(described.sort()).toEqual(globSync('*-*', { cwd: examples }).sort());
-  expect(runs).toHaveLength(28);
+  expect(runs).toHaveLength(36);
 });
 
 describe.each(runs.map((run) => [run.name, run] as const))('%s', (name, { example, store, id }) => {
@@ -186,6 +189,8 @@ describe.each(runs.map((run) => [run.name, run] as const))('%s', (name, { exampl
 test.each([
   ['campaign-23b536e', 'store', 1, 'violation (2 runs: 1 violation, 1 pass)', 2],
   ['checkpoint-d6fb9ee1', 'store', 2, 'undecided (2 runs: 1 undecided, 1 pass)', 4],
+  ['campaign-e46dd270', 'store', 1, 'violation (2 runs: 1 violation, 1 undecided)', 2],
+  ['checkpoint-e46dd270', 'store', 2, 'undecided (2 runs: 1 undecided, 1 pass)', 4],
   ['campaign-52012d6c', 'shard-1 shard-2', 0, 'pass (2 runs: 2 pass)', 2],
 ])('the campaign of %s is merged and served', async (example, stores, code, summary, planned) => {
   const { directory, faultline } = open(example);
@@ -195,14 +200,18 @@ test.each([
   for (const store of stores.split(' ')) expect((await served(join(directory, store))).campaigns).toHaveLength(1);
 });
 
-test('a checkpoint is found, and refused because other code wrote it', async () => {
-  const resumed = await open('checkpoint-d6fb9ee1').faultline('campaign campaign.yaml --seed 1 --jobs 1 --resume');
-  expect(resumed).toMatchObject({ code: 64, text: expect.stringContaining('was done with faultline 0.1.0, but') });
-});
+test.each(['checkpoint-d6fb9ee1', 'checkpoint-e46dd270'])(
+  '%s is refused because other code wrote it',
+  async (example) => {
+    const resumed = await open(example).faultline('campaign campaign.yaml --seed 1 --jobs 1 --resume');
+    expect(resumed).toMatchObject({ code: 64, text: expect.stringContaining('was done with faultline 0.1.0') });
+  },
+);
 
 test.each([
   ['seeds-23b536e', 0, ['pass 4 seeds: 0 violations', '978 events']],
   ['seeds-52012d6c', 2, ['pass 2 seeds: 0 violations', '288 events', 'undecided 2 seeds: 0 violations', '538 events']],
+  ['seeds-e46dd270', 0, ['4 seeds: 0 violations', '1138 events']],
 ])('the seeds of %s are merged', async (example, code, parts) => {
   const merged = await open(example).faultline('merge shard-1 shard-2 --store merged');
   expect(merged.code, merged.text).toBe(code);
@@ -215,6 +224,13 @@ test('a soak is served with its failures and their shrunk run', async () => {
   const group = { kind: 'stale read', count: 9, headline: 'Stale read at n2', shrunk };
   expect(soaks).toMatchObject([{ state: 'ended', verdict: 'violation', seeds: 12, failed: 9, groups: [group] }]);
   expect(soaks[0]?.doubts).toHaveLength(2);
+});
+
+test('a soak of version 2 is served', async () => {
+  const { soaks } = await served(join(open('soak-e46dd270').directory, 'store'));
+  expect(soaks).toMatchObject([
+    { verdict: 'violation', seeds: 8, failed: 4, groups: [{ kind: 'stale read', count: 4 }] },
+  ]);
 });
 
 test.each([
@@ -237,21 +253,30 @@ test.each([
   ['kept-018be638', 'stale-read-partition has recurred: Stale read at n1'],
   ['kept-52012d6c', 'wrong-total-partition-slow-disk has recurred: 3 reads found a wrong total balance'],
   ['kept-7dbf449f', 'lost-write-kill has recurred'],
+  ['kept-e46dd270', 'lost-write-kill has recurred'],
+  ['recipe-e46dd270', 'lost-write-kill has recurred'],
 ])('the finding of %s recurs', async (example, message) => {
   const tested = await open(example).faultline('test');
   expect(tested).toMatchObject({ code: 1, text: expect.stringContaining(message) });
 });
 
-test('keep can read the recipe of a shrunk run', async () => {
-  const recipe = await readRecipe(join(examples, 'kept-7dbf449f/store/tags-set-kill/20270108T194826.265Z-1'));
-  expect(recipe).toMatchObject({ kind: 'lost write', request: { nemesis: 'kill' }, rate: { failed: 5, replays: 5 } });
+test.each([
+  'kept-7dbf449f/store/tags-set-kill/20270108T194826.265Z-1',
+  'recipe-e46dd270/store/tags-set-kill/20270108T203726.027Z-1',
+])('keep can read the recipe of %s', async (run) => {
+  const { rate } = JSON.parse(read(examples, run, 'recipe.json'));
+  expect(await readRecipe(join(examples, run))).toMatchObject({
+    kind: 'lost write',
+    request: { nemesis: 'kill' },
+    rate,
+  });
 });
 
-describe('races', () => {
+describe.each(['races-9ec188e2', 'races-e46dd270'])('%s', (example) => {
   const finding = 'lost update in accounts.balance';
 
   test('are served and reported', async () => {
-    const { directory, faultline } = open('races-9ec188e2');
+    const { directory, faultline } = open(example);
     const { runs: listed } = await served(join(directory, 'store'));
     expect(listed).toMatchObject([{ verdict: 'violation', races: [{ verdict: 'violation' }, { verdict: 'pass' }] }]);
     expect((await faultline('report latest')).code).toBe(0);
@@ -260,7 +285,7 @@ describe('races', () => {
   });
 
   test.runIf(canRun(groups.traps!))('are replayed', async () => {
-    const { directory, faultline } = open('races-9ec188e2');
+    const { directory, faultline } = open(example);
     symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
     expect(await faultline('replay latest')).toMatchObject({ code: 1, text: expect.stringContaining(finding) });
   });
