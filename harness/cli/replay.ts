@@ -10,7 +10,9 @@ import { noteLines, outcomeLines } from '../report/run-text.ts';
 import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
+import { withoutProgressTest } from '../schedule/times.ts';
 import { isSuspect } from '../store/doubts.ts';
+import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { readReproduction } from '../store/reproduction.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
@@ -158,6 +160,10 @@ async function replaySchedule(
     const rate = directory !== undefined && { rate: await compareWithRate({ directory, stored, request, runs }) };
     return { schedule, verdicts, shown, identical: undefined, ...rate };
   }
+  if (directory !== undefined && first.verdict.verdict !== 'violation') {
+    const asRecorded = await withRecordedViolation(schedule, directory, signal);
+    if (asRecorded !== undefined) return replaySchedule(asRecorded, directory, { times, store, signal, quiet });
+  }
   const history = await readFile(join(first.directory, files.history), 'utf8');
   let identical = true;
   // Simulated attempts are identical, so only the first is stored.
@@ -169,6 +175,23 @@ async function replaySchedule(
   }
   const rate = directory !== undefined && { rate: await compareChecks(directory, first) };
   return { schedule, verdicts, shown: first, identical, digest: historyDigest(history), ...rate };
+}
+
+/**
+ * A replay generates the operations of the progress test again, and may get other ones than the version that stored a
+ * violation. Resolves to the schedule that plays the recorded ones instead, if they show a violation.
+ */
+async function withRecordedViolation(
+  schedule: Schedule,
+  directory: string,
+  signal: AbortSignal,
+): Promise<Schedule | undefined> {
+  if (!schedule.progressTest || signal.aborted) return undefined;
+  const stored = await readVerdictRecord(directory);
+  if (!stored.ok || stored.record.verdict !== 'violation') return undefined;
+  const asRecorded = withoutProgressTest(schedule);
+  const { verdict } = await simulatedRun(asRecorded.request, { schedule: asRecorded, signal });
+  return verdict.verdict === 'violation' ? asRecorded : undefined;
 }
 
 /** A violation, then a suspect, then any other doubt. */

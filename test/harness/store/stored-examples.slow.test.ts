@@ -118,8 +118,6 @@ const soakRun = 'soak-b527a191/store/raft-kv-register-partition/20270108T194021.
 
 /** The runs whose replay has another verdict. */
 const replayedVerdicts: Readonly<Record<string, StoredVerdict['verdict']>> = {
-  // The stale read was in the progress test, whose operations a replay generates again.
-  'campaign-23b536e/store/raft-kv-register-partition/20270108T193954.668Z-2': 'pass',
   // The stale read was recorded after the time limit, at which a replay stops.
   [soakRun]: 'undecided',
   // Too few operations fell within the proven part of the scenario. A replay counts all of its time.
@@ -177,7 +175,9 @@ describe.each(runs.map((run) => [run.name, run] as const))('%s', (name, { exampl
     if (record.faults.length > 0) expect(faultsOn(after)).not.toEqual([]);
     if (environment !== 'simulated') return;
 
-    expect(faultsOn(after)).toHaveLength(faultsOn(before).length);
+    // The load of a replay may include the recorded progress test, which only a simulated original has.
+    const withLoadEnd = record.environment === 'simulated' ? before.run : after.run;
+    expect(faultsOn({ ...after, run: withLoadEnd })).toHaveLength(faultsOn(before).length);
     const { operations } = JSON.parse(read(original, 'schedule.json')) as { operations: ScheduledOperation[] };
     const ofLoad = operations.filter(({ atMs }) => atMs < record.timeLimitMs);
     const issued = Map.groupBy(invocationsIn(replay), labelOf);
