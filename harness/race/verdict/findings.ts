@@ -113,7 +113,9 @@ export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismat
   ];
   const places = placesOf(guess === 'wrong later read' ? inLaterReads! : difference);
   const explained = explainMismatch(sceneOf(race, executed, reference), guess, mismatch, race.redactor);
-  const finding = findingOf(race, executed, explained, `${explained.anomaly} in ${places}`, () => [
+  // `accept` may also name a finding by the kind that its outcome alone suggests.
+  const anomaly = race.accept.includes(`${guess} in ${places}`) ? guess : explained.anomaly;
+  const finding = findingOf(race, executed, { ...explained, anomaly }, `${anomaly} in ${places}`, () => [
     ...(difference.found.length + difference.expected.length === 0 ? [] : dataSections()),
     ...cookieSections(race, mismatch),
     ...(inLaterReads === undefined ? [] : readSections(race, executed, inLaterReads)),
