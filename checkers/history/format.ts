@@ -10,7 +10,7 @@ import { type Paired, Pairing } from './pairing.ts';
 import type { Problem } from './problem.ts';
 import type { ReadOptions } from './read-options.ts';
 import { suspiciousFields } from './suspicious.ts';
-import { decoderFor, invalidText, maxByteOrderMarkBytes } from './text-encoding.ts';
+import { decoderFor, invalidText, maxByteOrderMarkBytes, startsWithZeroByte } from './text-encoding.ts';
 import { checkMappings, type UnclearErrors, unclearErrors, unusedMappings } from './unclear-errors.ts';
 
 export { detectFormat, type Format, formats } from './formats/detect-format.ts';
@@ -177,8 +177,7 @@ export class HistoryReader {
    */
   private format(prefix: string): Format | undefined {
     if (prefix.startsWith('JEPSEN')) return this.reject(jepsenStore);
-    // UTF-16 without its mark can be valid UTF-8, and a table would then be read with zero bytes in its values.
-    if (prefix.slice(0, 2).includes('\0')) return this.reject(invalidText);
+    if (startsWithZeroByte(prefix)) return this.reject(invalidText);
     const format = this.options.format ?? detectFormat(prefix, this.options.name);
     this.usePlainNames = this.options.plainNames ?? (format === 'edn' || format === 'jepsen-log');
     return format ?? this.reject(prefix.includes('\uFFFD') ? invalidText : unknownFormat);

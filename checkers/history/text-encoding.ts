@@ -13,7 +13,10 @@ export const maxByteOrderMarkBytes = 3;
 export const decoderFor = (start: Uint8Array, { charset = 'utf-8', fatal = true } = {}): Decoder =>
   new TextDecoder(getBOMEncoding(start) ?? charset, { fatal });
 
+/** UTF-16 without its mark can be valid UTF-8, with a zero byte beside each letter. */
+export const startsWithZeroByte = (text: string): boolean => text.slice(0, 2).includes('\0');
+
 export const invalidText = {
   what: 'the file is not valid UTF-8, or UTF-16 with a byte-order mark',
-  right: 'save it as UTF-8, or unpack it if it is compressed',
+  right: 'save it as UTF-8, unpack it if it is compressed, or copy it again if it was cut off',
 };

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { decoderFor, invalidText } from '../../checkers/history/text-encoding.ts';
+import { decoderFor, invalidText, startsWithZeroByte } from '../../checkers/history/text-encoding.ts';
 import { UsageError } from './errors.ts';
 
 /** Just below the longest string that V8 can hold. */
@@ -20,7 +20,9 @@ export function readTextFile(path: string, what: string): string {
     throw new UsageError(`${what} ${path}: ${(error as Error).message}`, { cause: error });
   }
   try {
-    return decoderFor(bytes).decode(bytes).replaceAll(/\r\n?/g, '\n');
+    const text = decoderFor(bytes).decode(bytes);
+    if (startsWithZeroByte(text)) throw new Error('the text starts with a zero byte');
+    return text.replaceAll(/\r\n?/g, '\n');
   } catch (error) {
     throw new UsageError(`${what} ${path}: ${invalidText.what}; ${invalidText.right}`, { cause: error });
   }

@@ -51,6 +51,11 @@ describe('files parse identically in any encoding and line ending:', () => {
   });
 });
 
+test('names the encoding of UTF-16 without a byte-order mark', () => {
+  const unmarked = Buffer.from('name: it', 'utf16le');
+  expect(() => systemNamed(file('unmarked.yaml', unmarked))).toThrow('UTF-16 with a byte-order mark');
+});
+
 test('rejects invalid Unicode instead of replacing characters', () => {
   const windows = Buffer.from(system, 'latin1');
   expect(() => systemNamed(file('windows.yaml', windows))).toThrow(
