@@ -8,6 +8,7 @@ import { hiddenValue, withoutSecrets } from '../../config/secret-options.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
 import { clusterOf, plan, type RunRequest } from '../../run/plan.ts';
+import { acceptedFinding } from '../../store/race-record.ts';
 import { defined } from '../../support/defined.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
@@ -92,7 +93,9 @@ const raceRequest = request
         origin: z.string().optional(),
         ignore: patterns,
         accept: patterns,
-        disable: patterns.optional(),
+        accepted: z.array(acceptedFinding),
+        acceptAll: z.literal(true).optional(),
+        disable: patterns,
       })
       .optional(),
   })
