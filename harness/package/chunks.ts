@@ -12,12 +12,16 @@ const check = ['harness/cli/check/check.ts', 'checkers/sequential/stale-but-orde
 /** Nodes and their supervisors import these and the bundler's helpers, and nothing else of the layers. */
 const basics = ['harness/package/group-by.ts', 'checkers/history/tables/exact-number.ts'];
 const basicPackages = /@oxc-project\+runtime|node_modules\/parse-duration\//;
+/** Client processes decode responses with it, and need no other file of the checkers. */
+const textEncoding = 'checkers/history/text-encoding.ts';
 
 /** A layer imports only earlier ones. It also gets those of its dependencies that are in no earlier layer. */
 const layers: Readonly<Record<string, (path: string, isInEveryCommand: boolean) => boolean>> = {
   basics: (path) => basics.includes(path) || basicPackages.test(path),
   support: (path, isInEveryCommand) =>
-    path.startsWith('harness/support/') || (isInEveryCommand && /^(nemesis|harness(?!\/cli))\//.test(path)),
+    path.startsWith('harness/support/') ||
+    path === textEncoding ||
+    (isInEveryCommand && /^(nemesis|harness(?!\/cli))\//.test(path)),
   'checkers-core': (path) => path.startsWith('checkers/'),
   'history-files': (path) => /^harness\/(?!cli\/)/.test(path),
   cli: (path, isInEveryCommand) => isInEveryCommand && path.startsWith('harness/cli/') && path !== main,
