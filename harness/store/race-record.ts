@@ -125,7 +125,11 @@ const derivedRace = z.object({
 });
 
 /** `finding` is a title. Without `routes`, it is accepted in every race. */
-export const acceptedFinding = z.object({ finding: z.string(), routes: texts.optional(), fingerprint: z.string().optional() });
+export const acceptedFinding = z.object({
+  finding: z.string(),
+  routes: texts.optional(),
+  fingerprint: z.string().optional(),
+});
 
 const result = z.object({
   race: z.string(),
