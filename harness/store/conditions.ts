@@ -38,6 +38,8 @@ export const coverageCheckSchema = z.object({
   count: z.number().exactOptional(),
   /** The condition was met, but the run provides less evidence than its duration suggests. */
   weak: z.literal(true).exactOptional(),
+  /** It was not met, but the system's `allowDoubts` declares that as normal. */
+  declared: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */
   what: z.string(),
   /** Why it is unmet or weak, where `kind` does not say so. */

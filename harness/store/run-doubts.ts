@@ -61,7 +61,7 @@ export function deriveDoubts({ coverage, findings }: Evidence): Doubt[] {
   return mostSeriousFirst(all.map((one) => doubt(rootOf(one), one.what, one)));
 }
 
-const kindOfCheck = ({ doubt: own, cause, kind }: CoverageCheck): DoubtKind =>
+export const kindOfCheck = ({ doubt: own, cause, kind }: CoverageCheck): DoubtKind =>
   own ?? (cause && ofCauses[cause]) ?? ofConditions[kind] ?? 'incomplete';
 
 function kindOfFinding({ checker, own, why }: Finding, lacksOperations: boolean): DoubtKind {

@@ -22,6 +22,9 @@ import type { SavedSecrets, StartSteps } from './start-steps.ts';
 import type { Endpoint, Topology } from './topology.ts';
 import type { WatchGuarantees } from './watch.ts';
 
+/** The kinds of doubt that a system can declare as its normal behavior. */
+export const allowableDoubts = ['needs-restart', 'outside-server', 'no-recovery', 'no-convergence', 'outage'] as const;
+
 export const readGuarantees = ['linearizable', 'sequential', 'eventual'] as const;
 export type ReadGuarantee = (typeof readGuarantees)[number];
 
@@ -53,7 +56,7 @@ export interface System<Connection = unknown> extends StartSteps {
   /** Regular expressions for the lines of a node's log that are a violation. */
   readonly logErrors?: readonly string[];
   /** The kinds of doubt that are normal for this system. They cause only a note. */
-  readonly allowDoubts?: readonly ('needs-restart' | 'outside-server' | 'no-recovery' | 'no-convergence')[];
+  readonly allowDoubts?: readonly (typeof allowableDoubts)[number][];
   /** Regular expressions for the lines that a run counts, by name. */
   readonly logEvents?: Readonly<Record<string, string>>;
   /** False gives its local processes the machine's own files and servers. True also guards the command of `--record`. */

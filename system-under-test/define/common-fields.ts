@@ -6,7 +6,7 @@ import { methods, requestMethods } from '../contract/http.ts';
 import { optInFaults } from '../contract/known-limit.ts';
 import { parseMemoryMs } from '../contract/request-ids.ts';
 import { serviceKinds } from '../contract/service.ts';
-import { readGuarantees } from '../contract/system.ts';
+import { allowableDoubts, readGuarantees } from '../contract/system.ts';
 import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
 import { composeSchema, sshSchema } from './existing-cluster.ts';
 import { fields } from './source.ts';
@@ -256,12 +256,7 @@ export const commonFields = {
     .optional()
     .describe('regular expressions by name, such as installed snapshots; a campaign counts the matching log lines'),
   allowDoubts: z
-    .array(
-      z.enum(
-        ['needs-restart', 'outside-server', 'no-recovery', 'no-convergence'],
-        'expected needs-restart, outside-server, no-recovery or no-convergence',
-      ),
-    )
+    .array(z.enum(allowableDoubts, `expected one of ${allowableDoubts.join(', ')}`))
     .optional()
     .describe(
       'doubts that are normal for this system, and cause only a note: needs-restart (after a full disk), outside-server (a dependency that faults need not reach), no-recovery or no-convergence (an operator must repair the cluster, or its replicas)',

@@ -6,6 +6,7 @@ import type { Leases } from '../contract/leases.ts';
 import type { ListingGuarantees } from '../contract/listings.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { RequestIds } from '../contract/request-ids.ts';
+import type { allowableDoubts } from '../contract/system.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
 import type { ActionTarget, AdminDefinition, MembersDefinition, StartStep } from './actions/definition.ts';
@@ -401,7 +402,7 @@ interface SystemParts<Client, Role extends string> {
    * Doubts that are normal for this system, and cause only a note: a node needs a restart after a full disk, or uses a
    * server that faults need not reach; or an operator must repair the cluster, or its replicas.
    */
-  readonly allowDoubts?: readonly ('needs-restart' | 'outside-server' | 'no-recovery' | 'no-convergence')[];
+  readonly allowDoubts?: readonly (typeof allowableDoubts)[number][];
   /** Faults that the system does not claim to survive, such as `power`. They are injected only by name. */
   readonly excludeFaults?: readonly string[];
   /** Damage to files that the system claims to survive. The default campaign then injects it. */

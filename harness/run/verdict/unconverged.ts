@@ -6,8 +6,8 @@ import type { Finding } from '../../store/run-record.ts';
 import { convergenceMs } from '../../workloads/lost-keys.ts';
 import { hasWeakChecks } from '../../workloads/weak-reads.ts';
 import { excusing } from './conclude.ts';
+import { mayNeedOperator } from './declared.ts';
 import { disputedKeys, lostOnAllReplicas, violationWithout } from './disputed-keys.ts';
-import { mayNeedOperator } from './incident-checks.ts';
 import { type RecordedRun, whyNotRecovered } from './recorded-run.ts';
 
 const cause = `the replicas still differed after ${convergenceMs / 1000} s or were not all read, and no 'progress.within' says how soon they must converge`;

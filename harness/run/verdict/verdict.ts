@@ -14,12 +14,13 @@ import { claimsOf } from './claimed-faults.ts';
 import { conclude, excusing, lostHistory } from './conclude.ts';
 import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn, oomNotes } from './crashes.ts';
+import { mayNeedOperator, withDeclarations } from './declared.ts';
 import { type JudgedExit, judgeExits } from './exit-excuses.ts';
 import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
-import { asPermitted, checkIncidents, mayNeedOperator } from './incident-checks.ts';
+import { incidentChecks } from './incident-checks.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { judgeLongLeases } from './long-leases.ts';
@@ -62,8 +63,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const isOperatorDue = mayNeedOperator(observations);
   const notRecovered = whyNotRecovered(observations) ?? (isOperatorDue ? failedFinal?.what : undefined);
 
-  const incidents = checkIncidents(observations);
-  const checks = [
+  const measured = [
     ...progress.checks,
     ...coverageChecks({
       ...claims,
@@ -84,25 +84,26 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       failedFinal: notRecovered === failedFinal?.what ? undefined : failedFinal,
       unrecognisedResponses: incidentIn(observations, 'unrecognised-responses')?.what,
       earlyEnd,
-    }).map((check) => (isOperatorDue && check.kind === 'recovered' && !check.ok ? asPermitted(check) : check)),
-    ...incidents.checks,
+    }),
+    ...incidentChecks(observations),
     ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
     ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
     ...(earlyEnd === undefined ? resizeCoverage(history.named) : []),
     ...(earlyEnd === undefined ? situationChecks(recordedRun) : []),
   ];
-  checks.push(...weakCoverage(loadStatsOf(recordedRun, checks)));
+  measured.push(...weakCoverage(loadStatsOf(recordedRun, withDeclarations(measured, observations))));
 
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
   const leases = judgeLongLeases(history, ofWorkload);
   const repeats = judgeRepeats(recordedRun, leases.findings);
-  if (earlyEnd === undefined) checks.push(...repeats.checks);
+  if (earlyEnd === undefined) measured.push(...repeats.checks);
   // A checker cannot decide without the final state, which such a system need not serve.
   const { unread = [], checked = [] } = Object.groupBy(unlessUnconverged(recordedRun, repeats.findings), (finding) =>
     isOperatorDue && failedFinal !== undefined && isUnchecked(finding) ? 'unread' : 'checked',
   );
-  checks.push(...unread.map(({ why: what }) => asPermitted({ ...condition('recovered'), ok: false, what })));
+  measured.push(...unread.map(({ why: what }) => ({ ...condition('recovered'), ok: false, what })));
+  const checks = withDeclarations(measured, observations);
   // On fast clocks, a replay at normal speed decides.
   const distortion = run.speed === undefined ? incidentIn(observations, 'distortion') : undefined;
   const findings = excusing((incidentIn(observations, 'unfit-network') ?? distortion)?.what, [
@@ -122,7 +123,6 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
     ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),
-    ...incidents.notes,
     ...leases.notes,
     ...repeats.notes,
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
