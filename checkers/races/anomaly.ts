@@ -111,7 +111,7 @@ export interface Conduct {
   readonly readers: readonly number[];
   /** A request sent the write that a fault had hit, or an earlier one, again. */
   readonly hasRepeatedWrite: boolean;
-  /** A wrong response alone is then a finding only if it has a second winner. */
+  /** A wrong response alone is then a finding only if it has a second winner, or repeats a value. */
   readonly isLenient: boolean;
   /** What the lanes of jobs and webhooks show, if anything. */
   readonly ofWork?: Anomaly | undefined;
@@ -138,7 +138,8 @@ export function anomalyOf(outcome: Outcome, mismatch: Mismatch, conduct: Conduct
   // GraphQL refuses with the status of a success.
   const wasRefused = responses.some((one, at) => one?.kind === 'ok' && serial.responses[at]?.kind !== 'ok');
   const gainsCookie = difference.found.length === 0 && cookies.length > 0;
-  if (rows.length === 0) return wasRefused || gainsCookie || conduct.isLenient ? 'check-then-act' : 'inconsistent read';
+  const hasSecondWinner = conduct.isLenient && !mismatch.repeatsValue;
+  if (rows.length === 0) return wasRefused || gainsCookie || hasSecondWinner ? 'check-then-act' : 'inconsistent read';
   if (responses.some((one) => one?.kind === 'unknown')) return 'partial write';
   if (responses.some((one) => one?.kind === 'failed')) return 'effect of a refusal';
   if (difference.isInReferences) return 'wrong reference';

@@ -7,6 +7,7 @@ import { type OpaqueValue, opaqueValuesIn } from './opaque.ts';
 import type { Outcome, SerialOutcome } from './outcome.ts';
 import { type ErrorRemark, errorRemarks, isRefusalWithEffect, mayStandFor } from './refusals.ts';
 import { withoutRepeatedCalls } from './repeated-calls.ts';
+import { hasRepeatedValue } from './repeated-values.ts';
 import { type GuessName, Tolerances } from './tolerances.ts';
 import { type Unobserved, unobservedIn } from './unobserved.ts';
 import { gainedCookies, hasRemovedRow, isPlainRemoval, isSecondWinner } from './winners.ts';
@@ -30,6 +31,8 @@ export interface Mismatch {
   readonly difference: Difference;
   /** How later reads differ from those after an order that would otherwise explain the outcome. */
   readonly inLaterReads?: Difference | undefined;
+  /** The only defect is a value that two responses have. */
+  readonly repeatsValue?: boolean;
   /** Those that a request gets only in this outcome. */
   readonly cookies?: readonly { readonly request: number; readonly name: string }[];
 }
@@ -143,9 +146,14 @@ export class Specification {
       ),
     }));
     let wantsReads = false;
+    let repeatsValue = false;
     let inLaterReads: Difference | undefined;
     for (const match of this.#matches(outcome, candidates)) {
       const { serial, remarks, tolerance } = match;
+      if (remarks.some(({ kind }) => kind === 'other-response')) {
+        repeatsValue ||= hasRepeatedValue(outcome, this.#scopeOf(outcome).requests, this.baseline);
+        if (repeatsValue) continue;
+      }
       // No application can keep a cache current if it is killed between two writes.
       const readable = remarks.filter(({ kind }) => faulted === undefined && readableKinds.includes(kind));
       const places = [
@@ -164,7 +172,7 @@ export class Specification {
         tolerance?.isShownBy === undefined || (later !== undefined && tolerance.isShownBy(this.laterReads, later));
       if (difference === undefined && isShown) return { ...match, isLegal: true, opaque, wantsReads };
     }
-    return { ...this.#nearest(outcome, candidates), inLaterReads, wantsReads };
+    return { ...this.#nearest(outcome, candidates), inLaterReads, repeatsValue, wantsReads };
   }
 
   /** The closest ones first. */

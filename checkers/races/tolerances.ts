@@ -43,7 +43,7 @@ export const rules = {
   error: { allows: 'a refusal without an effect, or a server error of a request that happened entirely or not at all' },
   fault: { allows: 'the response, the expiring keys and the exit of a process after a fault' },
   'repeated-call': { allows: 'an outside call that a job repeats after a fault' },
-  response: { allows: 'a response, unless its request is a second winner', needsLenient: true },
+  response: { allows: 'a response, unless it has a second winner or repeats a value', needsLenient: true },
   removal: {
     allows: 'a removal, which may succeed twice',
     needsLenient: true,

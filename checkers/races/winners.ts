@@ -55,19 +55,23 @@ function removedRows({ changes, responses }: Outcome, request: number): RowChang
   });
 }
 
+/** Whether the request changed data, other than what a read may change. */
+export function hasActed(outcome: Outcome, request: number, { tolerances }: Baseline): boolean {
+  const response = outcome.responses[request]!;
+  const written = outcome.changes.filter((change) => isAmong(change, response.writes));
+  const isCached = ({ table, after }: RowChange): boolean => tolerances.has('cache') && !table && after !== undefined;
+  // A page removes the flash message that it shows.
+  const isSession = (change: RowChange): boolean => sessionColumnOf(change, tolerances) !== undefined;
+  return written.length > 0 && !(isRead(response) && (written.every(isCached) || written.every(isSession)));
+}
+
 /**
  * Whether a request, whose response differs from that in `serial`, has acted although it has no effect there. That does
  * not depend on the status with which the application refuses.
  */
 export function isSecondWinner(outcome: Outcome, serial: SerialOutcome, request: number, baseline: Baseline): boolean {
-  const response = outcome.responses[request]!;
-  const { writes = [] } = response;
-  const written = outcome.changes.filter((change) => isAmong(change, writes));
   const { latest, tolerances } = baseline;
-  const isCached = ({ table, after }: RowChange): boolean => tolerances.has('cache') && !table && after !== undefined;
-  // A page removes the flash message that it shows.
-  const isSession = (change: RowChange): boolean => sessionColumnOf(change, tolerances) !== undefined;
-  if (written.length === 0 || (isRead(response) && (written.every(isCached) || written.every(isSession)))) return false;
+  if (!hasActed(outcome, request, baseline)) return false;
   if (writesMore(outcome, serial, request)) return true;
   // Its token differs only in that another request has replaced it, where a serial order hands out the same one.
   if (!baseline.compareResponses(outcome, serial, [request]))

@@ -27,7 +27,7 @@ export interface Race {
   readonly withinMs: number | undefined;
   /** The application is restarted before every execution. */
   readonly restart: boolean;
-  /** A difference that is only in responses or log tables is a note. */
+  /** A newer view of the data in a response is a note. */
   readonly lenient: boolean;
   /** The names of the rules that must not excuse a difference. */
   readonly disable?: readonly string[];

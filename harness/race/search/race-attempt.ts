@@ -102,6 +102,7 @@ export class RaceAttempt {
       if (failing !== undefined)
         throw new Undecided(`a request in 'reads' succeeded after no serial order: ${failing}`);
       this.oracle.opaque.requireNoSuspect();
+      this.oracle.requireNoGuessedLog();
       await this.#runner.leftJobs.requireNoWorker(async (order) => (await this.#runner.execute(order)).execution);
     } catch (error) {
       if (!(error instanceof Found)) throw error;

@@ -55,6 +55,8 @@ export class Oracle {
   readonly guesses = new Set<GuessName>(['token', 'id-counter']);
   readonly #parts: OracleParts;
   readonly #withinMs: number;
+  /** The places that differ in tables which are only guessed to be logs. */
+  readonly #guessedLogs = new Set<string>();
   readonly #unreadLogs = new Set<string>();
 
   constructor(parts: OracleParts) {
@@ -72,6 +74,15 @@ export class Oracle {
     if (finding === undefined || this.#isKnown(finding)) return examined;
     if (!finding.isAccepted) this.#requireNoPendingRepair(examined, finding);
     return this.#confirm(examined, finding.order, this.#parts.isConfirmed?.(finding) === true);
+  }
+
+  /** A name does not prove that a difference is harmless. @throws Undecided */
+  requireNoGuessedLog(): void {
+    if (this.#guessedLogs.size === 0) return;
+    const places = [...this.#guessedLogs].join(', ');
+    throw new Undecided(
+      `an outcome differs from a serial one in ${places}, which no known request reads; if that is only a log, add 'ignore: [${places}]' to the race, or use --ignore with a recording`,
+    );
   }
 
   /** Repeats the order once, for the source lines of its warnings. */
@@ -221,6 +232,7 @@ export class Oracle {
     const judgement = serial.specification.judge(outcome);
     const scene = () => sceneOf(race, examined, serial);
     for (const remark of judgement.isLegal && crash === undefined ? judgement.remarks : []) {
+      if (remark.kind === 'log') for (const place of remark.places) this.#guessedLogs.add(place);
       const { key, text } = noteOf(race, examined, judgement.serial, remark);
       if (this.notes.has(key)) continue;
       this.notes.set(key, text);

@@ -126,7 +126,7 @@ export interface RaceDefinition {
   readonly within?: string;
   /** Restarts the application before every execution. Default: only if serial executions differ. */
   readonly restart?: boolean;
-  /** Makes a difference that is only in responses or log tables a note. */
+  /** Makes a newer view of the data in a response a note. */
   readonly lenient?: boolean;
   /** The rules that must not excuse a difference, such as `'log'` or `'removal'`. */
   readonly disable?: readonly string[];

@@ -153,7 +153,7 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
     lenient: z
       .boolean()
       .default(false)
-      .describe('report a difference only in responses or log tables as a note instead of a violation'),
+      .describe('report a newer view of the data in a response as a note instead of a violation'),
     disable: z
       .array(z.string())
       .default([])

@@ -72,8 +72,9 @@ describe('two successes with the data of one', () => {
     [{ valid: true }, { valid: false }, false],
     [{ discount: 20 }, { discount: 0 }, false],
     [{ state: 'admitted' }, { state: 'seen before' }, false],
-    [{ total: 10 }, { total: 20 }, true],
-    [{ left: 1 }, { left: 0 }, true],
+    [{ total: 10 }, { total: 20 }, false],
+    [{ left: 1 }, { left: 0 }, false],
+    [{ saved: true }, { saved: true }, true],
   ])('both write and get %j, where the second one gets %j', (won, lost, isLegal) => {
     const of = (first: Data, second: Data) =>
       both([row({ n: Object(lost).left ?? 4 }, { n: 2 })], acting('POST /', second), acting('POST /', first));

@@ -113,7 +113,6 @@ function resultOf({ serial, outcomes }: Recorded, isLenient: boolean, disabled: 
 
 /** The cases whose verdict a name can change, with the guesses that it then takes. */
 const decidedBy: Readonly<Record<string, readonly string[]>> = {
-  'evidence/log': ['log'],
   'evidence/log-with-two-winners': ['log', 'removal'],
   'evidence/refused-with-200': ['removal'],
   'evidence/removed-twice': ['removal'],

@@ -37,6 +37,7 @@ const onServers: Readonly<Record<string, readonly string[]>> = {
     'unknown-encoding',
     'removed-twice',
     'log',
+    'log-ignored',
     'log-disabled',
     'encrypted',
     'encrypted-and-not-shown',
@@ -77,13 +78,10 @@ describe.each(Object.entries(onServers))(
     });
 
     if (title === 'evidence')
-      test.runIf(canRun(group)).each([
-        ['removal', 'remove'],
-        ['log', 'credit_history'],
-      ])('a pass that needs the guess %s names it, and how to turn it off', (rule, name) => {
+      test.runIf(canRun(group))('a pass that needs a guess names it, and how to turn it off', () => {
         const text = result.explanation.replaceAll(/\s+/g, ' ');
-        expect(text).toContain(`guessed from a name: the rule '${rule}' took '${name}' for`);
-        expect(text).toContain(`add 'disable: [${rule}]' to the race`);
+        expect(text).toContain("guessed from a name: the rule 'removal' took 'remove' for");
+        expect(text).toContain("add 'disable: [removal]' to the race");
       });
   },
 );

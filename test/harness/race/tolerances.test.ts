@@ -321,7 +321,7 @@ const cases: Record<RuleName, { needs: Record<string, Case>; mustNotExcuse: Reco
   },
   response: {
     needs: {
-      'a newer total': lenient(both([update], acting('PUT /', 1)), both([update], acting('PUT /', 2))),
+      'a newer view': lenient(both([update], acting('PUT /', 1)), both([update], acting('PUT /', 2))),
       'a second 201 with the same body': bothAsFirst({ ...acting('PUT /'), status: 201 }, acting('PUT /')),
     },
     mustNotExcuse: {

@@ -18,9 +18,9 @@ Specification.prototype.judge = function (outcome) {
 const store = mkdtempSync(join(tmpdir(), 'faultline-record-'));
 const recorded = [];
 for (const [title, group] of Object.entries({ evidence, ...groups }))
-  for (const [name, [expected, { lenient = false, disable }]] of Object.entries(group.cases)) {
+  for (const [name, [expected, { lenient = false, disable, ignore }]] of Object.entries(group.cases)) {
     // No comparison of outcomes by the default rules decides these.
-    if (disable !== undefined || /^(crash|failed assertion|undecided)/.test(expected)) continue;
+    if ((disable ?? ignore) !== undefined || /^(crash|failed assertion|undecided)/.test(expected)) continue;
     judged = new Map();
     const { races } = await race({ system: systemOf(group), races: name, nemesis: group.nemesis ?? [], store });
     const answer = answerOf(races[0]!);
