@@ -12,6 +12,8 @@ const standardVariable = new RegExp(
   ].join('|')})$`,
 );
 
+export const isStandardVariable = (name: string): boolean => standardVariable.test(name);
+
 /** The values that `markPublic` has exempted. */
 const publicValues = new Set<string>();
 let known: { readonly environment: string; readonly texts: string[]; readonly values: SecretValues } | undefined;

@@ -8,6 +8,7 @@ import { commandIn } from '../../config/maelstrom-system.ts';
 import { UsageError } from '../../support/errors.ts';
 import { packaged, root } from '../../support/installation.ts';
 import { faultlineVersion } from '../../support/version.ts';
+import { sharedInputs } from './code-inputs.ts';
 import { codeVersionVariable, projectOf, sourceDigest, sourcesUnder } from './source-digest.ts';
 
 /** A process keeps running the code that it loaded, so each part is computed once. `CodeWatch` notices changes. */
@@ -82,7 +83,9 @@ function filesIn(name: string): string[] {
 function codeWith(files: readonly string[]): string {
   const [first] = files;
   if (first === undefined) return builtInCode();
-  const digest = (): string => sourceDigest(projectOf(first), { files, directories: files.map(projectOf) });
+  const base = projectOf(first);
+  const digest = (): string =>
+    sourceDigest(base, { files, directories: files.map(projectOf), inputs: sharedInputs(base, files) });
   return `${builtInCode()}, config ${declaredVersion() ?? cached(JSON.stringify(files), digest)}`;
 }
 

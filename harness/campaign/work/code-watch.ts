@@ -11,14 +11,18 @@ import { environmentNamed } from '../../environments/catalogue.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { attempt, isWithin, statsOf } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';
+import { type CodeInputs, imageIdOf, localInputs } from './code-inputs.ts';
 import { builtInCode, type Project } from './code-version.ts';
-import { isReference, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
+import { isReference, plannedImages, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
 import type { UnitRequest } from './unit.ts';
 
 /** What a later process needs to decide whether it has the same code. Names are relative to the project. */
 export const codeState = z.object({
   faultline: z.string(),
   files: z.record(z.string(), z.string()),
+  inputs: z.record(z.string(), z.string()).optional(),
+  /** The ids of the images that were already on this machine, by name. */
+  images: z.record(z.string(), z.string()).optional(),
   /** The files and directories that runs write. */
   outputs: z.array(z.string()),
   setups: z.array(
@@ -58,6 +62,8 @@ export class CodeWatch {
   readonly #project: Project;
   readonly #notify: Notify;
   readonly #files = new Map<string, string>();
+  readonly #inputs: CodeInputs;
+  readonly #images = new Map<string, string>();
   readonly #outputs = new Set<string>();
   readonly #setups = new Map<string, Promise<Watched>>();
   readonly #watched: Watched[] = [];
@@ -72,6 +78,7 @@ export class CodeWatch {
   constructor(project: Project, notify: Notify) {
     this.#project = project;
     this.#notify = notify;
+    this.#inputs = project.definitions.length === 0 ? {} : localInputs(project.base, project.definitions);
     for (const path of project.files()) this.#files.set(path, digestOfFile(path));
   }
 
@@ -84,6 +91,8 @@ export class CodeWatch {
     return {
       faultline: builtInCode(),
       files: Object.fromEntries([...this.#files].map(([path, digest]) => [this.#nameOf(path), digest])),
+      inputs: this.#inputs,
+      images: Object.fromEntries(this.#images),
       outputs: [...this.#outputs].map((path) => this.#nameOf(path)),
       setups: this.#watched.map(({ setup, programs }) => ({
         setup: withoutSecretOptions(setup),
@@ -98,9 +107,12 @@ export class CodeWatch {
   }
 
   /** The names of what differs from an earlier state. If nothing does, this watch continues that state. */
-  async differencesFrom({ files, outputs, setups }: CodeState): Promise<string[]> {
+  async differencesFrom({ files, inputs = this.#inputs, images = {}, outputs, setups }: CodeState): Promise<string[]> {
     const pathOf = (name: string): string => resolve(this.#project.base, name);
-    const names: string[] = [];
+    const names = [
+      ...Object.keys({ ...inputs, ...this.#inputs }).filter((name) => inputs[name] !== this.#inputs[name]),
+      ...Object.entries(images).flatMap(([name, id]) => (imageIdOf(name) === id ? [] : `image ${name}`)),
+    ];
     for (const { setup, programs } of setups)
       names.push(...differingPrograms(programs, await this.programsOf(withKnownSecrets(setup))));
     const written = [...outputs.map(pathOf), ...this.#outputs];
@@ -191,6 +203,10 @@ export class CodeWatch {
       watched = { setup, programs, changes };
       for (const path of settings) if (!this.#files.has(path)) this.#files.set(path, digestOfFile(path));
       for (const path of outputs) this.#addOutput(path);
+      for (const name of await plannedImages(setup)) {
+        const id = this.#images.get(name) ?? imageIdOf(name);
+        if (id !== undefined) this.#images.set(name, id);
+      }
     } catch (error) {
       const line = `warning: cannot identify the programs of system '${setup.system}': ${(error as Error)?.message}`;
       if (!this.#warnings.has(line)) this.#notify(oneLine(line));

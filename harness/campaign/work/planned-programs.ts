@@ -47,6 +47,13 @@ export async function plannedPrograms(setup: Setup): Promise<StartedProgram[]> {
   return commands;
 }
 
+/** The images that the nodes run and that faultline does not build. @throws any error of the system's file */
+export async function plannedImages({ system, options }: Setup): Promise<string[]> {
+  const defined = systemNamed(system, simulatedSecret);
+  const images = versionsOf(defined, options).map((own) => (defined.configured?.(own) ?? defined).processes?.image);
+  return Promise.all(images.flatMap((image) => (image === undefined || image.isBuilt ? [] : image.source())));
+}
+
 /** The system's own options: before an upgrade and, if one is given as `OLD..NEW`, after it. */
 function versionsOf(system: System, given: Setup['options']): Setup['options'][] {
   const own = Object.entries(given).filter(([name]) => Object.hasOwn(system.options, name));

@@ -19,13 +19,19 @@ export const projectOf = (file: string): string => nearestWith(lockFiles, dirnam
 export const sourcesUnder = (directories: readonly string[]): string[] =>
   filesUnder(directories, defaultLimits.entries) ?? [];
 
+interface Sources {
+  readonly files: readonly string[];
+  readonly directories: readonly string[];
+  readonly inputs?: readonly string[];
+}
+
 /**
- * Hashes `files`, whatever their type, and the source files under `directories`, with their names relative to `base`.
- * A missing or unreadable file is hashed as such. @throws UsageError beyond the limits
+ * Hashes `files`, whatever their type, and the source files under `directories`, with their names relative to `base`,
+ * and the texts in `inputs`. A missing or unreadable file is hashed as such. @throws UsageError beyond the limits
  */
 export function sourceDigest(
   base: string,
-  { files, directories }: { readonly files: readonly string[]; readonly directories: readonly string[] },
+  { files, directories, inputs = [] }: Sources,
   limits = defaultLimits,
 ): string {
   const tooLarge = (found: string): UsageError =>
@@ -35,7 +41,7 @@ export function sourceDigest(
   const sources = filesUnder(directories, limits.entries);
   if (sources === undefined) throw tooLarge(`more than ${limits.entries} files`);
   let bytes = 0;
-  const digest = createHash('sha256');
+  const digest = createHash('sha256').update(inputs.join('\0'));
   const byName = new Map([...files, ...sources].map((path) => [relative(base, path).split(sep).join('/'), path]));
   for (const [name, path] of [...byName].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const stats = statsOf(path);
