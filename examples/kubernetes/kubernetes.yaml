@@ -19,7 +19,16 @@ roles:
     count: 3
     ports: 2
     peers: true
+    files:
+      # etcd 3.6 turned this check into a feature gate, and 3.7 removed the flag.
+      check.sh: |
+        case $("$1" --version) in
+          'etcd Version: 3.'[45].*) exec "$@" --experimental-initial-corrupt-check=true ;;
+          *) exec "$@" --feature-gates=InitialCorruptCheck=true ;;
+        esac
     command:
+      - sh
+      - '{{configDirectory}}/check.sh'
       - etcd
       - --name={{node}}
       - --data-dir={{directory}}
@@ -32,7 +41,6 @@ roles:
       - --key-file={{tls.key}}
       - --trusted-ca-file={{tls.ca}}
       - --client-cert-auth
-      - --experimental-initial-corrupt-check=true
     ready: { request: { path: /health } }
     status:
       request: { method: POST, path: /v3/maintenance/status, body: {} }

@@ -12,6 +12,11 @@ export const installCommand = `npm install --save-dev --save-exact bullmq@${test
 /** Warns about untested versions. @throws UsageError if a package is missing or too old */
 export async function loadPackages(notify: (line: string) => void) {
   const [bullmq, { Redis }] = await importPackages();
+  // A worker returns its jobs with this method.
+  if (bullmq.Job.prototype.moveToWait === undefined)
+    throw new UsageError(
+      `--queue: bullmq is too old: expected 5.41.0 or later, found ${versionOf('bullmq')}; run ${installCommand}`,
+    );
   if (Redis === undefined)
     throw new UsageError(
       `--queue: ioredis is too old: expected ${testedVersions.ioredis}, found ${versionOf('ioredis')}; run ${installCommand}`,

@@ -1,4 +1,5 @@
 /** Compares the containers of a joined project with the files that they were made from. */
+import { readFileSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { runSync } from '../../config/compose-command.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
@@ -19,16 +20,19 @@ function configurationCheck({ project, definition }: ResolvedCompose): (containe
   const output = (...args: string[]): string => runSync(call.program, [...call.arguments, ...args], call).stdout ?? '';
   const hashes = output(`--project-name=${project}`, 'config', '--hash=*').split('\n');
   const version = releaseOf(output('version', '--short'));
+  // From 2.22 until a fix in August 2026, `config --hash` leaves out the variables of `env_file`, unlike the label.
+  const hasEnvFile = files.some((file) => /\benv_file\b/.test(readFileSync(file, 'utf8')));
   return ({ Config: { Labels }, Created }) => {
     const service = Labels[composeLabels.service];
     if (hashes.includes(`${service} ${Labels[composeLabels.configHash]}`)) return undefined;
     if (!hashes.some((line) => line.startsWith(`${service} `))) return 'Compose finds no such service in the files';
-    if (releaseOf(Labels[composeLabels.version]) === version)
-      return 'its configuration differs from that in the Compose files';
     // Versions of Compose hash the same configuration differently.
+    const isSameVersion = releaseOf(Labels[composeLabels.version]) === version;
+    if (isSameVersion && !hasEnvFile) return 'its configuration differs from that in the Compose files';
+    const obstacle = isSameVersion ? 'the project uses env_file' : 'another version of Compose created its container';
     const changed = files.find((file) => modifiedMs(file) > Date.parse(Created));
     return changed === undefined
-      ? 'another version of Compose created its container, so its configuration cannot be compared'
+      ? `${obstacle}, so its configuration cannot be compared`
       : `${changed} changed after its container was created`;
   };
 }

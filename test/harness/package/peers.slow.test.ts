@@ -55,3 +55,12 @@ test('a queue refuses ioredis 4', async (context) => {
   expect(stderr).toMatch(/ioredis is too old: expected \S+, found 4\.28\.5; run npm install/);
   expect(code).toBe(exitCodes.usage);
 });
+
+test('a queue refuses a BullMQ that cannot return a job', async (context) => {
+  needs('redis-server')(context);
+  await using server = await QueueServer.start();
+  await install('bullmq@5.40.5');
+  const { code, stderr } = await installed('worker', '--queue', server.url).ended;
+  expect(stderr).toMatch(/bullmq is too old: expected 5\.41\.0 or later, found 5\.40\.5; run npm install/);
+  expect(code).toBe(exitCodes.usage);
+});
