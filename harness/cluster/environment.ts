@@ -201,6 +201,8 @@ export interface RunningCluster {
   statements?(): readonly RecordedStatement[];
   /** Present if the environment searches the nodes' output itself, as it is written. Read after `stop`. */
   logSearch?(): LogSearch;
+  /** Describes a request that a mock did not record as a call. Read after `stop`. */
+  unrecordedCall?(): string | undefined;
   /** What the assertions inside the nodes reported. Complete after `stop`. */
   assertions?(): AssertionReport;
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */

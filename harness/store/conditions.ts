@@ -7,6 +7,8 @@ const namePatterns = {
   completed: 'completed',
   ready: 'ready',
   understood: 'understood',
+  assertions: 'assertions were read',
+  'mock-calls': 'calls were recorded',
   recovered: 'recovered',
   progress: 'progress',
   available: 'available',

@@ -36,6 +36,8 @@ const table = {
   'ineffective-fault': { class: 'blind', followsOverload: true },
   'missed-role': { class: 'blind', isShareable: true },
   'outside-server': { class: 'blind', isShareable: true },
+  'unrecorded-call': { class: 'blind', isShareable: true },
+  'unread-assertions': { class: 'blind', isShareable: true },
   unchecked: { class: 'blind', followsOutage: true, followsOverload: true, isShareable: true },
   'weaker-check': { class: 'blind' },
 

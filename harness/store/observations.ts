@@ -182,6 +182,10 @@ const incident = z.discriminatedUnion('kind', [
       'needs-restart',
       // See `RunningCluster.unreachedServer`.
       'outside-server',
+      // The nodes have assertions whose output was not read.
+      'unread-assertions',
+      // See `RunningCluster.unrecordedCall`.
+      'unrecorded-call',
       // Only in a replay.
       'missed-roles',
       // Only on virtual time.

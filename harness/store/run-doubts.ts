@@ -9,6 +9,8 @@ const ofConditions: Readonly<Record<ConditionKind, DoubtKind | undefined>> = {
   completed: 'incomplete',
   ready: 'not-ready',
   understood: 'misread',
+  assertions: 'unread-assertions',
+  'mock-calls': 'unrecorded-call',
   recovered: 'no-recovery',
   'final-requests': 'no-recovery',
   progress: 'outage',

@@ -259,7 +259,7 @@ export const commonFields = {
     .array(z.enum(allowableDoubts, `expected one of ${allowableDoubts.join(', ')}`))
     .optional()
     .describe(
-      'doubts that are normal for this system, and cause only a note: needs-restart (after a full disk), outside-server (a dependency that faults need not reach), no-recovery or no-convergence (an operator must repair the cluster, or its replicas)',
+      'doubts that are normal for this system, and cause only a note: needs-restart (after a full disk), outside-server (a dependency that faults need not reach), unread-assertions (an SDK whose output a run cannot read), no-recovery or no-convergence (an operator must repair the cluster, or its replicas)',
     ),
   excludeFaults: z
     .array(z.string())

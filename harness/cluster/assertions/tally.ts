@@ -31,6 +31,8 @@ export interface AssertionReport {
   readonly results: readonly AssertionResult[];
   /** Describes output that was not read, or may be incomplete. */
   readonly notes: readonly string[];
+  /** The first of them that may hide a failed assertion. */
+  readonly loss: string | undefined;
 }
 
 export const isSafety = (kind: AssertionKind): boolean => kind !== 'sometimes' && kind !== 'reachable';
@@ -73,6 +75,7 @@ export class AssertionTally {
   readonly #ignored = new Map<string, Map<LineProblem, number>>();
   /** The nodes that each note applies to. */
   readonly #notes = new Map<string, Set<string>>();
+  #loss: string | undefined;
   #hasSdk = false;
   #failed = 0;
 
@@ -105,6 +108,12 @@ export class AssertionTally {
     this.#notes.set(text, (this.#notes.get(text) ?? new Set<string>()).add(node));
   }
 
+  /** For output that was not read. */
+  noteLoss(node: string, text: string): void {
+    this.note(node, text);
+    this.#loss ??= `assertions of ${node}: ${text}`;
+  }
+
   get report(): AssertionReport {
     const notes = [
       ...[...this.#notes].map(([text, nodes]) => `assertions of ${[...nodes].sort().join(', ')}: ${text}`),
@@ -115,7 +124,7 @@ export class AssertionTally {
     ];
     if (this.#hasSdk && this.#entries.size === 0)
       notes.push('an Antithesis SDK was loaded, but no assertion was evaluated');
-    return { results: [...this.#entries.values()], notes };
+    return { results: [...this.#entries.values()], notes, loss: this.#loss };
   }
 
   #addLine(node: string, line: string, atNs: number, ifUnreadable: LineProblem): void {

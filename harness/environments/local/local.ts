@@ -10,7 +10,7 @@ import type { Cluster, Link, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
 import { readJournal } from '../../../system-under-test/define/mock/journal.ts';
-import { mockNotes } from '../../../system-under-test/define/mock/notes.ts';
+import { mockNotes, unrecordedCall } from '../../../system-under-test/define/mock/notes.ts';
 import type { Address } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -95,6 +95,7 @@ export class LocalCluster implements RunningCluster {
   readonly #parts: Parts;
   readonly #stopping = new AbortController();
   #mockNotes: readonly string[] = [];
+  #unrecordedCall: string | undefined;
   #cluster: Cluster | undefined;
   #isStarting = true;
   #starting: Promise<void> | undefined;
@@ -220,9 +221,11 @@ export class LocalCluster implements RunningCluster {
     await view.close();
     await services.dropDatabases();
     supervisor.removeRegistryEntry();
-    this.#mockNotes = mockRoles(this.#plan.system.topology).flatMap((role) =>
-      mockNotes(role.name, readJournal(data.of(defined(role.nodes[0], 'a mock has one node')))),
-    );
+    for (const { name, nodes: own } of mockRoles(this.#plan.system.topology)) {
+      const entries = readJournal(data.of(defined(own[0], 'a mock has one node')));
+      this.#mockNotes = [...this.#mockNotes, ...mockNotes(name, entries)];
+      this.#unrecordedCall ??= unrecordedCall(name, entries);
+    }
     for (const node of this.#plan.nodes) this.#plan.holdData?.(node, data.of(node));
     data.removeUnlessKept();
   }
@@ -279,6 +282,10 @@ export class LocalCluster implements RunningCluster {
 
   logOf(node: NodeName): NodeLog {
     return this.#parts.nodes.logOf(node);
+  }
+
+  unrecordedCall(): string | undefined {
+    return this.#unrecordedCall;
   }
 
   assertions(): AssertionReport {

@@ -206,6 +206,10 @@ export class ProgramCluster implements RunningCluster {
     return this.#statements.statements;
   }
 
+  unrecordedCall(): string | undefined {
+    return this.#mocks.map((mock) => mock.unrecordedCall()).find(Boolean);
+  }
+
   notes(): readonly string[] {
     return [...this.#runtime.notes, ...this.#control.steps.notes, ...this.#mocks.flatMap((mock) => mock.notes())];
   }

@@ -62,6 +62,8 @@ function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability
   if (doubt === 'no-convergence') return 'The node logs may show why the replicas stopped exchanging these keys.';
   if (doubt === 'outside-server')
     return "Start that server as a node or a role. If faults need not reach it, add 'allowDoubts: [outside-server]' to the system.";
+  if (kind === 'mock-calls') return 'Add or correct that route of the mock.';
+  if (kind === 'assertions') return 'A failed assertion may have gone unnoticed.';
   if (doubt === 'missed-role') return 'Replay it again, since another node may win the election then.';
   if (kind === 'available')
     return `See the node logs. With a bound such as ${setting('progress-within', '2s')}, the outage is a violation.`;

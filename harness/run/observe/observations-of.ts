@@ -1,3 +1,4 @@
+import { unreadAssertionsOf } from '../../cluster/assertions/sdk-use.ts';
 import type { RunningCluster } from '../../cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
@@ -8,6 +9,8 @@ import type { RunState } from '../run-state.ts';
 import { timeDependentFindings } from '../speed/at-speed.ts';
 import { clockSkewNotes } from '../tracing.ts';
 import { describeMiss } from '../verdict/coverage.ts';
+
+const toAllowUnread = 'if the run need not check them, add allowDoubts: [unread-assertions] to the system';
 
 /** Completes the observations of a run whose nodes have stopped. They are not redacted yet. */
 export function observationsOf(
@@ -66,6 +69,9 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   for (const [subject, miss] of nemesis?.misses ?? [])
     observer.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });
   observer.report('outside-server', running?.unreachedServer?.());
+  observer.report('unrecorded-call', running?.unrecordedCall?.());
+  const unread = running?.assertions ? running.assertions().loss : unreadAssertionsOf(state.options.plan.system);
+  observer.report('unread-assertions', running && unread && `${unread} (remedy: ${toAllowUnread})`);
   observer.report('missed-roles', roles?.notes[0]);
   observer.note(clockSkewNotes(state), ['violation']);
   observer.note([...shortTimeoutNotes(state), ...networkNotes(state), ...changedServers(state)]);

@@ -18,6 +18,10 @@ function conditionOf(incident: Incident): Omit<CoverageCheck, 'ok' | 'what'> | u
       return { ...condition('recovered'), name: 'replicas converged', doubt: 'no-convergence' };
     case 'outside-server':
       return { ...condition('fault-effect', 'every fault'), doubt: 'outside-server' };
+    case 'unread-assertions':
+      return condition('assertions');
+    case 'unrecorded-call':
+      return condition('mock-calls');
     case 'missed-roles':
       return { ...condition('fault-effect', everyReplayedFault), doubt: 'missed-role' };
     case 'missed-fault':

@@ -1,5 +1,5 @@
 import type { JournalEntry } from '../../../system-under-test/define/mock/journal.ts';
-import { mockNotes } from '../../../system-under-test/define/mock/notes.ts';
+import { mockNotes, unrecordedCall } from '../../../system-under-test/define/mock/notes.ts';
 import { mockConfigIn, startMock } from '../../../system-under-test/define/mock/server.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 import type { BuiltInProgram } from './program-node.ts';
@@ -21,6 +21,10 @@ export class SimulatedMock implements BuiltInProgram {
   run(process: SimulatedProcess): void {
     const journal = { entries: [...this.#entries], append: (entry: JournalEntry) => this.#entries.push(entry) };
     startMock(mockConfigIn(this.#environment), (line) => process.log(`${line}\n`), journal);
+  }
+
+  unrecordedCall(): string | undefined {
+    return unrecordedCall(this.#role, this.#entries);
   }
 
   notes(): string[] {

@@ -5,6 +5,16 @@ const maxExamples = 3;
 
 const requests = (count: number): string => `${count} ${count === 1 ? 'request' : 'requests'}`;
 
+/** Describes a request that may have had an effect on the real service, but that no invariant can see. */
+export function unrecordedCall(role: string, entries: readonly JournalEntry[]): string | undefined {
+  for (const entry of entries) {
+    if (entry.kind === 'failed') return `mock '${role}' lost a call, because a template of '${entry.route}' failed`;
+    if (entry.kind === 'unmatched' && !/^(GET|HEAD|OPTIONS) /.test(entry.request))
+      return `mock '${role}' lost a call, because it has no route for ${entry.request}`;
+  }
+  return undefined;
+}
+
 export function mockNotes(role: string, entries: readonly JournalEntry[]): string[] {
   const ofKind = <Kind extends JournalEntry['kind']>(kind: Kind) =>
     entries.filter((entry): entry is Extract<JournalEntry, { kind: Kind }> => entry.kind === kind);

@@ -119,7 +119,7 @@ describe('collecting', () => {
       assertions.close();
       return { messages: assertions.report.results.map(({ message }) => message), notes: assertions.report.notes };
     };
-    return { folder, start, end };
+    return { folder, start, end, loss: () => assertions.report.loss };
   }
 
   test('processes that truncate the output lose nothing, together or after a restart', async () => {
@@ -183,10 +183,11 @@ describe('collecting', () => {
     expect(end().notes).toEqual([expect.stringContaining('opened the output but wrote nothing')]);
   });
 
-  test("the system's own variable is kept, with a note", async () => {
-    const { start, end } = collector();
+  test("the system's own variable is kept, and its output counts as lost", async () => {
+    const { start, end, loss } = collector();
     expect(await start('node', { [variable]: 'mine.jsonl' })).toBeUndefined();
     expect(end().notes).toEqual([`assertions of n1: not checked, because the system sets ${variable} itself`]);
+    expect(loss()).toContain(variable);
   });
 
   test.each<[string[], boolean, Record<string, string>?]>([

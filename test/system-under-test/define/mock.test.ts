@@ -11,7 +11,7 @@ import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Send } from '../../../system-under-test/contract/topology.ts';
 import { parseBody } from '../../../system-under-test/define/mock/bodies.ts';
 import { readJournal } from '../../../system-under-test/define/mock/journal.ts';
-import { mockNotes } from '../../../system-under-test/define/mock/notes.ts';
+import { mockNotes, unrecordedCall } from '../../../system-under-test/define/mock/notes.ts';
 import { callsReader } from '../../../system-under-test/define/mock/recorded-calls.ts';
 import { type MockConfig, startMock } from '../../../system-under-test/define/mock/server.ts';
 
@@ -85,7 +85,9 @@ test('only new calls are fetched, and those of another run on the same port are 
 test('a request that matches no route, or whose template fails, is no call and is reported', async () => {
   const mock = await start({ routes: { charge: { ...charge, body: '{{body + 1}}' } } });
   expect(mock.notes()).toEqual([expect.stringContaining('received no request')]);
+  expect(unrecordedCall('payments', [{ kind: 'unmatched', request: 'GET /health' }])).toBeUndefined();
   expect(await mock.post({ path: '/chrages?key=secret' })).toMatchObject({ status: 404 });
+  expect(unrecordedCall('payments', readJournal(mock.directory))).toContain('no route for POST /chrages');
   expect(await mock.post({ body: 'text' })).toMatchObject({ status: 500 });
   expect(await callsReader('payments')(mock.endpoint, sendOnce)).toEqual([]);
   expect(mock.notes()).toEqual([

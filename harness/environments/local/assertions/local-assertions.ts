@@ -58,7 +58,7 @@ export class LocalAssertions {
   async environmentFor(node: string, command: Command): Promise<Record<string, string>> {
     if (command.program === undefined || this.#isClosed) return {};
     if (command.environment?.[variable] !== undefined) {
-      this.#tally.note(node, `not checked, because the system sets ${variable} itself`);
+      this.#tally.noteLoss(node, `not checked, because the system sets ${variable} itself`);
       return {};
     }
     if (process.env[variable]) this.#tally.note(node, `faultline replaced the inherited ${variable} to read them`);
@@ -71,7 +71,7 @@ export class LocalAssertions {
       path: output.path,
       stream: () => this.#tally.stream(node),
       nowNs: () => Math.round(this.#time.nowNs()),
-      note: (text) => this.#tally.note(node, text),
+      note: (text) => this.#tally.noteLoss(node, text),
     });
     if (this.#timer === undefined) this.#poll();
     return { [variable]: output.path };
@@ -121,7 +121,7 @@ export class LocalAssertions {
     output.channel = undefined;
     this.#attempt(node, () => channel.close());
     if (output.isPipe && this.#attempt(node, () => this.#wasRejected(node, output))) {
-      this.#tally.note(node, unrecognizedGo);
+      this.#tally.noteLoss(node, unrecognizedGo);
       rmSync(output.path, { force: true });
       output.isPipe = false;
     } else if (channel.wasSilent?.()) {
@@ -144,7 +144,7 @@ export class LocalAssertions {
       return read();
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      this.#tally.note(node, `some could not be read: ${code ?? message}`);
+      this.#tally.noteLoss(node, `some could not be read: ${code ?? message}`);
       return undefined;
     }
   }
