@@ -81,7 +81,7 @@ export class Oracle {
     if (this.#guessedLogs.size === 0) return;
     const places = [...this.#guessedLogs].join(', ');
     throw new Undecided(
-      `an outcome differs from a serial one in ${places}, which no known request reads; if that is only a log, add 'ignore: [${places}]' to the race, or use --ignore with a recording`,
+      `an outcome differs from a serial one in ${places}, which no known request reads; if that is only a log, add 'ignore: [${places}]' to the race, or use faultline race --ignore with a recording`,
     );
   }
 
