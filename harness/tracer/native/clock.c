@@ -222,8 +222,17 @@ void answer_clock_call(struct thread *thread) {
   else return_from_call(thread, is_seconds ? time[0] : 0);
 }
 
-// The kernel compares an absolute deadline with the real clock. No machine is up for 30 years, so a later deadline is
-// on the wall clock.
+// Only sleeps and timers accept other clocks than the wall clock and the monotonic one. No machine is up for 30 years,
+// so the deadline tells these two apart, also where the call or /proc does not.
+static int clock_of_deadline(const struct thread *thread, bool is_timer, const struct timespec *deadline) {
+  long clock = is_timer ? clock_of_timer(thread) : CLOCK_MONOTONIC;
+  if (thread->saved.call == SYS_clock_nanosleep) clock = (int)thread->saved.arguments[0];
+  if (clock == CLOCK_TAI) return CLOCK_TAI;
+  if (clock == CLOCK_BOOTTIME || clock == CLOCK_BOOTTIME_ALARM) return CLOCK_BOOTTIME;
+  return deadline->tv_sec > NS ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+}
+
+// The kernel compares an absolute deadline with the real clock.
 void translate_deadline(struct thread *thread, const struct rule *rule) {
   const struct registers *r = &thread->saved;
   bool is_timer = rule->is_array, is_absolute = r->arguments[1] & TIMER_ABSTIME;
@@ -238,7 +247,7 @@ void translate_deadline(struct thread *thread, const struct rule *rule) {
   if (is_timer) thread->complete = convert_result;
   if (!is_read || time->tv_sec <= 0 || time->tv_sec > 4L * NS || (unsigned long)time->tv_nsec >= NS)
     return resume(thread, is_timer ? IN_CALL : RUNNING, 0);
-  int clock = time->tv_sec > NS ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  int clock = clock_of_deadline(thread, is_timer, time);
   long now_ns = real_ns(clock);
   __int128 left_ns = time->tv_sec * NS + time->tv_nsec - now_ns - shift_at(shared, clock, now_ns);
   __int128 due_ns = now_ns + left_ns * MILLION / (MILLION + (is_timer ? timer_drift_ppm() : shared->drift_ppm)) + 1;

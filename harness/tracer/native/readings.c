@@ -61,14 +61,24 @@ static const char *text_of(const char *path) {
   return text;
 }
 
+// Returns CLOCK_MONOTONIC if /proc does not show the timer.
+long clock_of_timer(const struct thread *thread) {
+  int timer = thread->saved.arguments[0];
+  if (thread->saved.call == SYS_timerfd_settime) {
+    const char *field = strstr(text_of(proc_path(thread->id, "fdinfo", timer)), "clockid:");
+    return field ? atol(field + strlen("clockid:")) : CLOCK_MONOTONIC;
+  }
+  char path[64], label[32];
+  snprintf(path, sizeof path, "/proc/%d/timers", thread->id);
+  snprintf(label, sizeof label, "ID: %d\nsignal", timer);
+  const char *entry = strstr(text_of(path), label), *field = entry ? strstr(entry, "ClockID:") : NULL;
+  return field ? atol(field + strlen("ClockID:")) : CLOCK_MONOTONIC;
+}
+
 // CPU time stays real, and so must a timer on it. The kernel numbers those clocks below zero.
 bool uses_cpu_timer(const struct thread *thread) {
   if (thread->saved.call != SYS_timer_settime && thread->saved.call != SYS_timer_gettime) return false;
-  char path[64], label[32];
-  snprintf(path, sizeof path, "/proc/%d/timers", thread->id);
-  snprintf(label, sizeof label, "ID: %d\nsignal", (int)thread->saved.arguments[0]);
-  const char *timer = strstr(text_of(path), label), *field = timer ? strstr(timer, "ClockID:") : NULL;
-  long clock = field ? atol(field + strlen("ClockID:")) : CLOCK_MONOTONIC;
+  long clock = clock_of_timer(thread);
   return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
 }
 

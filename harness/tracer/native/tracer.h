@@ -322,6 +322,7 @@ void stretch_timer(struct thread *thread, const struct rule *rule);
 
 // readings.c
 long convert_result(struct thread *thread, long result);
+long clock_of_timer(const struct thread *thread);
 bool uses_cpu_timer(const struct thread *thread);
 void read_result(struct thread *thread);
 void detect_real_time(const struct thread *thread);

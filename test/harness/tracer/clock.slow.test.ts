@@ -1,10 +1,13 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { processState } from '../../../harness/support/process-table.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { calls } from '../../../harness/tracer/system-calls.ts';
 import { TracedClock } from '../../../harness/tracer/traced-clock.ts';
-import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
+import { Tracer } from '../../../harness/tracer/tracer.ts';
+import { canTrace, python, sanitizedTracer, scratchDirectory, startTraced, startUnder } from './traced.ts';
 
 const daySeconds = 86_400;
 const patiently = { timeout: 30_000 };
@@ -24,6 +27,12 @@ const waits = [
 ];
 const waitFor = (wait: string, clock: number, ms: number) =>
   `c = ${clock}; due = time.clock_gettime_ns(c) + ${ms} * 10**6; t = longs(*divmod(due, 10**9)); ${wait}; result = time.clock_gettime_ns(c) >= due == t[0] * 10**9 + t[1]`;
+
+/** Imitates a machine that has been suspended for a day. Needs root, and a kernel whose exec enters the namespace. */
+const afterSuspension = ['unshare', '--time', '--boottime', String(daySeconds)];
+const uptimeUnder = ([program = '', ...words]: readonly string[]): number =>
+  Number.parseFloat(spawnSync(program, [...words, 'cat', '/proc/uptime'], { encoding: 'utf8' }).stdout);
+const canSuspend = uptimeUnder(afterSuspension) > uptimeUnder(['env']) + daySeconds / 2;
 
 describe.runIf(canTrace)('a traced clock', () => {
   test('a jump reaches every way to read the wall clock, also in a child', async () => {
@@ -93,6 +102,23 @@ describe.runIf(canTrace)('a traced clock', () => {
       await clock.jump(days * daySeconds * 1000);
       for (const id of [0, 1]) expect(await ask(waitFor(wait, id, 20))).toBe('True');
     }
+  });
+
+  test.runIf(canSuspend)('a deadline on the boot clock holds after a suspension', async () => {
+    const directory = scratchDirectory();
+    const wrapper = join(directory, 'suspended');
+    const script = `#!/bin/sh\nexec ${afterSuspension.join(' ')} '${await sanitizedTracer()}' "$@"\n`;
+    writeFileSync(wrapper, script, { mode: 0o755 });
+    const clock = new TracedClock(realTime());
+    const { ask } = await startUnder(new Tracer(wrapper, directory, [clock]), python, directory);
+    await ask('import time; longs = lambda *values: (ctypes.c_long * 8)(*values)');
+    await clock.setRate(1.04);
+    const [sleep = '', , timerfd = ''] = waits;
+    const timer =
+      'i = ctypes.c_int(); libc.syscall(SYS.timer_create, c, None, ctypes.byref(i)); libc.syscall(SYS.timer_settime, i, 1, longs(0, 0, t[0], t[1]), None); signal.sigwait([14])';
+    await ask('import signal; signal.pthread_sigmask(signal.SIG_BLOCK, [14])');
+    for (const wait of [sleep, timerfd, timer]) expect(await ask(waitFor(wait, 7, 200)), wait).toBe('True');
+    expect(await ask(waitFor(sleep, 11, 20))).toBe('True');
   });
 
   test.each(waits.slice(0, 2))('a jump past its deadline ends a wait: %s', async (wait) => {

@@ -26,7 +26,10 @@ export function scratchDirectory(): string {
 
 /** Starts a program that replies to each line of its input with a line. */
 export async function startTraced(command: readonly string[], directory: string, ...interceptors: Interceptor[]) {
-  const tracer = new Tracer(await sanitizedTracer(), directory, interceptors);
+  return startUnder(new Tracer(await sanitizedTracer(), directory, interceptors), command, directory);
+}
+
+export async function startUnder(tracer: Tracer, command: readonly string[], directory: string) {
   onTestFinished(() => tracer.end());
   const [program, ...launch] = await tracer.launcher();
   const child = execa(program!, [...launch, ...command], { cwd: directory, reject: false, stderr: 'inherit' });
