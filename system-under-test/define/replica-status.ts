@@ -22,6 +22,14 @@ export function replicaStatus(reported: {
   return { applied: index, digest: typeof digest === 'object' ? JSON.stringify(digest) : String(digest) };
 }
 
+/** @throws NoResponse if a leader has no usable term, because a second leader of that term would go unnoticed */
+export function termStatus(term: unknown, leads: boolean): Pick<NodeStatus, 'term'> {
+  const number = typeof term === 'string' && /^\d+$/.test(term) ? Number(term) : term;
+  if (typeof number === 'number' && !Number.isNaN(number)) return { term: number };
+  if (leads) throw unusable(`status.term: expected a number, got ${describe(term)}`);
+  return {};
+}
+
 const describe = (value: unknown): string => (value === undefined ? 'nothing' : excerpt(value as Json));
 
 const unusable = (detail: string): NoResponse =>

@@ -4,7 +4,7 @@ import type { HttpResponse } from '../contract/http.ts';
 import type { StatusTemplate } from './common-fields.ts';
 import { type Compiler, type Context, program, responseNames, responseVariables } from './compiler.ts';
 import type { Status } from './definition.ts';
-import { groupStatus, replicaStatus } from './replica-status.ts';
+import { groupStatus, replicaStatus, termStatus } from './replica-status.ts';
 import type { Field } from './source.ts';
 import { warnOnce } from './warn-once.ts';
 
@@ -30,16 +30,12 @@ export function compileStatusReader(field: Field, given: StatusTemplate, compile
     const variables = { ...responseVariables(response), node, ...globals };
     const { ready, leads, term, group, ...replica } = (await read(variables)) as Context;
     if (ready !== true) return undefined;
-    if (leads === true && given.term !== undefined && typeof term !== 'number')
-      warnOnce(
-        `${path}.term ${term === undefined ? 'has no value' : 'is not a number'}, so the run cannot detect two leaders of one term`,
-      );
     if (given.group !== undefined && group === undefined)
       warnOnce(`${path}.group has no value, so the node counts as part of one common group`);
     return {
       id: node,
       ...(given.leads === undefined ? {} : { role: leads === true ? 'leader' : 'follower' }),
-      ...(typeof term === 'number' ? { term } : {}),
+      ...(given.term === undefined ? {} : termStatus(term, leads === true)),
       ...groupStatus(group),
       ...replicaStatus(Object.fromEntries(declared.map((name) => [name, replica[name]]))),
     };
@@ -49,22 +45,13 @@ export function compileStatusReader(field: Field, given: StatusTemplate, compile
 export function statusOfResult(node: string, reported: Status): NodeStatus | undefined {
   if (typeof reported !== 'object') return reported === true ? { id: node } : undefined;
   const { leads, term } = reported as { readonly leads?: boolean; readonly term?: number };
+  if ('digest' in reported && !('applied' in reported)) warnOnce('status.digest needs status.applied, and is ignored');
   const isLeaderless = 'applied' in reported && !('leads' in reported);
   return {
     id: node,
     ...(!isLeaderless && { role: leads ? 'leader' : 'follower' }),
-    ...(term === undefined ? {} : { term }),
+    ...(term === undefined ? {} : termStatus(term, leads === true)),
     ...groupStatus(reported.group),
-    ...validReplicaStatus(reported),
+    ...('applied' in reported && replicaStatus(reported)),
   };
-}
-
-/** A status may pass on a server's own fields, which only share these names. */
-function validReplicaStatus(reported: object): ReturnType<typeof replicaStatus> {
-  try {
-    return replicaStatus(reported);
-  } catch (error) {
-    warnOnce(`${(error as Error).message}; such a replica is not compared`);
-    return {};
-  }
 }

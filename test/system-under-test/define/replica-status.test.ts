@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { storeFile, systemOf } from '../../harness/system-check/scripted-cluster.ts';
@@ -15,11 +15,10 @@ test('a status in TypeScript may have an index and a digest, with or without a l
   expect(await statusOf({ leads: true, applied: 0 })).toEqual({ id: 'n1', role: 'leader', applied: 0 });
 });
 
-test('an unusable index causes a warning, and the node is still ready', async () => {
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  expect(await statusOf({ leads: false, applied: 'soon' })).toEqual({ id: 'n1', role: 'follower' });
-  expect(write).toHaveBeenCalledWith(expect.stringContaining('status.applied: expected a whole number'));
-  write.mockRestore();
+test('a status with an unusable index, or a leader with an unusable term, is no response', async () => {
+  await expect(statusOf({ leads: false, applied: 'soon' })).rejects.toThrow('status.applied: expected a whole number');
+  await expect(statusOf({ leads: true, term: 'one' })).rejects.toThrow('status.term: expected a number, got one');
+  expect(await statusOf({ leads: true, term: '7' })).toEqual({ id: 'n1', role: 'leader', term: 7 });
 });
 
 test('the other expressions of a status are evaluated only for a node that is ready', async () => {

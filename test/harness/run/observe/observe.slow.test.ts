@@ -9,10 +9,10 @@ const project = temporaryStore();
 afterAll(project.remove);
 for (const file of ['server.mjs', 'server.yaml']) cpSync(join(import.meta.dirname, file), join(project.path, file));
 
-const argumentsOf = (flags: string) =>
+const argumentsOf = (flags: string, system = join(project.path, 'server.yaml')) =>
   `--workload register --rate 50 --seed 1 ${flags}`
     .split(' ')
-    .concat('--system', join(project.path, 'server.yaml'), '--store', join(project.path, 'store'));
+    .concat('--system', system, '--store', join(project.path, 'store'));
 
 async function run(flags: string) {
   const summary = await summaryOfRun(...argumentsOf(flags));
@@ -68,9 +68,9 @@ test('a value for every missing key is no old data', async () => {
 });
 
 test('a campaign shows the warnings of its runs', async () => {
-  const { stdout } = await faultline(
-    'campaign',
-    ...argumentsOf('--nodes 1 --nemesis none --option mode=text-term --time-limit 2s'),
-  );
-  expect(stdout).toMatch(/^note +status.term is not a number.*\s+.*\(1 run\)$/m);
+  const system = join(project.path, 'without-group.yaml');
+  const text = readFileSync(join(project.path, 'server.yaml'), 'utf8');
+  writeFileSync(system, text.replace('term: body.term', 'group: body.group'));
+  const { stdout } = await faultline('campaign', ...argumentsOf('--nodes 1 --nemesis none --time-limit 2s', system));
+  expect(stdout).toMatch(/^note +status.group has no value.*\s+.*\(1 run\)$/m);
 });

@@ -13,8 +13,7 @@ const server = createServer((request, response) => {
   const [, key, value] = request.url.split('/');
   if (key === 'status') {
     const isWrong = mode === 'conflicts' && node === 'n2' && requests > 5 && requests < 50;
-    const term = mode === 'text-term' ? 'one' : 1;
-    return response.end(JSON.stringify({ leads: node === 'n1' || isWrong, term, digest: isWrong ? 'b' : 'a' }));
+    return response.end(JSON.stringify({ leads: node === 'n1' || isWrong, term: 1, digest: isWrong ? 'b' : 'a' }));
   }
   requests++;
   if (node !== 'n1') return response.writeHead(307, { location: `http://${primary}${request.url}` }).end();

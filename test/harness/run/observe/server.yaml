@@ -1,7 +1,7 @@
 name: observed
 summary: a register server with defects that its history does not show
 options:
-  mode: { summary: the defect, default: none, values: [none, conflicts, invents, leaks, no-start, shared-file, slow-shutdown, text-term] }
+  mode: { summary: the defect, default: none, values: [none, conflicts, invents, leaks, no-start, shared-file, slow-shutdown] }
 start:
   command: [node, server.mjs, '{{node}}', '{{clientPort}}', '{{nodes[0].peer}}', '{{directory}}', '{{options.mode}}']
   environment: { PASSWORD: made-up-phrase-1234 }
