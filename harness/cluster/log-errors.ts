@@ -13,27 +13,41 @@ import { sleep, type Time } from '../support/time.ts';
 import { rawPathOf } from './log-capture.ts';
 import { chunksOf, gapMarker, logLimit } from './log-limit.ts';
 
+/** A match makes a run suspect, so these must not occur when a correct program loses a peer or shuts down. */
 const usualErrors = [
   // Go
   /^(panic|fatal error): |\bhttp: panic serving /,
   // Rust
   /\bthread '.*'( \(\d+\))? panicked at /,
   // The JVM
-  /\bException in thread "|\bjava\.lang\.(AssertionError|OutOfMemoryError|StackOverflowError)\b/,
+  /\bException in thread "(?!.*(Interrupt|RejectedExecution|\bjava\.net\.))/,
+  /(?<!=)\bjava\.lang\.(AssertionError|OutOfMemoryError|StackOverflowError)\b/,
   // C
   /\bAssertion [`'].*' failed|\bAssertion failed: |\bERROR: AddressSanitizer\b/,
-  // Erlang
-  /=CRASH REPORT====|\bcrasher:|\*\* (Generic server|State machine) .* terminating/,
+  // Erlang. A crash report with "exception exit" is the usual end of a process that has lost a connection.
+  /\bexception error: /,
 ];
 
-/** Only the start of a longer line is searched. */
+/** Since 1.73, Rust prints the message on the next line. */
+const panicHeading = / panicked at .*:$/;
+
+/** A longer line is searched in overlapping parts, because the time of a search can grow quadratically. */
 export const maxLineLength = 10_000;
+const overlapLength = 1000;
 export const maxQuotedLength = 300;
 export const gapLine = gapMarker(logLimit.maxBytes).trim();
 
-/** The searched part of a line, without colors. */
+/** The start of a line, without colors. */
 export const plainLine = (raw: string): string =>
   stripVTControlCharacters(raw.slice(0, maxLineLength)).replace(/\r$/, '');
+
+/** An ellipsis keeps `^` from matching inside the line. */
+function partsOf(raw: string): string[] {
+  const parts = [plainLine(raw)];
+  for (let at = maxLineLength - overlapLength; at + overlapLength < raw.length; at += maxLineLength - overlapLength)
+    parts.push(`…${plainLine(raw.slice(at))}`);
+  return parts;
+}
 
 export const withoutSecrets = (line: string, system: Pick<System, 'redact'>): string =>
   withoutPasswords(system.redact?.(line) ?? line).trim();
@@ -65,7 +79,8 @@ export class LogScanner {
   #partialLine = '';
   #lineNumber = 0;
   #lastNs = 0;
-  #isCut = false;
+  /** A matching line whose message follows. */
+  #heading: LogMatch | undefined;
   #hasGap = false;
   readonly #matches: LogMatch[] = [];
   readonly #diskErrorsNs: number[] = [];
@@ -83,8 +98,10 @@ export class LogScanner {
   }
 
   write(text: string, atNs: number): void {
-    const lines = (this.#partialLine + text).split('\n');
-    this.#partialLine = lines.pop()!.slice(0, maxLineLength + 1);
+    const lines = text.split('\n');
+    lines[0] = this.#partialLine + lines[0];
+    const rest = lines.pop()!;
+    this.#partialLine = rest.length > logLimit.maxBytes ? '' : rest;
     this.#lastNs = atNs;
     if (this.#patterns.length + this.#events.length === 0) this.#lineNumber += lines.length;
     else for (const line of lines) this.#search(line);
@@ -93,12 +110,21 @@ export class LogScanner {
   }
 
   #search(raw: string): void {
-    const line = plainLine(raw);
+    const parts = partsOf(raw);
+    const [line = ''] = parts;
+    const isFound = (pattern: RegExp): boolean => parts.some((part) => pattern.test(part));
+    this.#endHeading(line);
     this.#lineNumber++;
-    this.#hasGap ||= line === gapLine;
-    this.#isCut ||= this.#hasGap || raw.length > maxLineLength;
-    for (const event of this.#events) if (event.pattern.test(line)) event.count++;
-    if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) this.#record(line);
+    this.#hasGap ||= line === gapLine && this.#patterns.length > 0;
+    for (const event of this.#events) if (isFound(event.pattern)) event.count++;
+    if (line === gapLine || !this.#patterns.some(isFound)) return;
+    if (panicHeading.test(line)) this.#heading = this.#matchOf(line);
+    else this.#record(this.#matchOf(line), raw);
+  }
+
+  #endHeading(message: string): void {
+    if (this.#heading !== undefined) this.#record(this.#heading, message);
+    this.#heading = undefined;
   }
 
   #recordDiskError(): void {
@@ -107,17 +133,17 @@ export class LogScanner {
     if (times.push(Math.round(this.#lastNs)) > maxMatchGroups) times.shift();
   }
 
-  #record(line: string): void {
-    const namesDiskError = diskFailure.test(line) || undefined;
-    const last = this.#matches.findLast((match) => match.namesDiskError === namesDiskError);
+  #record(match: LogMatch, text: string): void {
+    const namesDiskError = diskFailure.test(text) || undefined;
+    const last = this.#matches.findLast((one) => one.namesDiskError === namesDiskError);
     const isFull = this.#matches.length >= maxMatchGroups;
-    if (last !== undefined && (isFull || this.#lastNs - last.atNs < matchGroupNs)) {
+    if (last !== undefined && (isFull || match.atNs - last.atNs < matchGroupNs)) {
       last.count++;
-      last.lastNs = Math.round(this.#lastNs);
-    } else this.#matches.push({ ...this.#firstMatch(line), ...(namesDiskError && { namesDiskError }) });
+      last.lastNs = match.atNs;
+    } else this.#matches.push({ ...match, ...(namesDiskError && { namesDiskError }) });
   }
 
-  #firstMatch(line: string): LogMatch {
+  #matchOf(line: string): LogMatch {
     const redacted = withoutSecrets(line, this.#system);
     const quoted = redacted.length > maxQuotedLength ? `${redacted.slice(0, maxQuotedLength)}…` : redacted;
     return { node: this.#node, atNs: Math.round(this.#lastNs), lineNumber: this.#lineNumber, line: quoted, count: 1 };
@@ -126,6 +152,7 @@ export class LogScanner {
   /** Ends the output of these nodes. */
   static finish(scanners: readonly LogScanner[]): LogSearch {
     for (const scanner of scanners) if (scanner.#partialLine !== '') scanner.write('\n', scanner.#lastNs);
+    for (const scanner of scanners) scanner.#endHeading('');
     const events = new Map<string, number>();
     for (const { name, count } of scanners.flatMap((one) => one.#events))
       events.set(name, (events.get(name) ?? 0) + count);
@@ -139,16 +166,11 @@ export class LogScanner {
   get #summary(): LogSearch['nodes'][string] {
     const diskErrorsNs = this.#diskErrorsNs;
     return {
-      state: this.#state,
+      state: this.#lineNumber === 0 ? 'empty' : 'read',
       arrivals: this.#arrivals.points,
       ...(this.#hasGap && { hasGap: true }),
       ...(diskErrorsNs.length > 0 && { diskErrorsNs }),
     };
-  }
-
-  get #state(): 'cut' | 'empty' | 'read' {
-    if (this.#isCut) return 'cut';
-    return this.#lineNumber === 0 ? 'empty' : 'read';
   }
 }
 

@@ -81,6 +81,8 @@ export class NodeProcess {
   #clientAddress: Address | undefined;
   /** The child whose exit is expected, because it is being killed or is allowed to exit. */
   #expectedToExit: ChildProcess | undefined;
+  /** The child whose process tree was killed while a part of it still ran. */
+  #killed: ChildProcess | undefined;
   #diskFault = new DiskFaultTimer();
   /** The spawn error, which Node reports asynchronously. */
   #spawnError: string | undefined;
@@ -120,6 +122,19 @@ export class NodeProcess {
   /** Belongs to the latest process, and does not apply to the next one. */
   get diskFault(): DiskFaultTimer {
     return this.#diskFault;
+  }
+
+  /**
+   * What explains a crash of one of the latest process's descendants at this moment. Undefined once they are being killed,
+   * when a crash means nothing.
+   */
+  get faultsOfDescendants(): ExitFault[] | undefined {
+    const child = this.#child;
+    if (child === undefined || this.#killed === child) return undefined;
+    const { faults } = this.#diskFault;
+    if (this.#gracePeriod?.child === child) return [...faults, { kind: 'shutdown' }];
+    if (hasExited(child)) return undefined;
+    return this.#clientAddress === undefined ? [...faults, { kind: 'start' }] : faults;
   }
 
   get state(): ProcessState {
@@ -199,7 +214,11 @@ export class NodeProcess {
     const killed = new AbortController();
     const over = terminateTree(child.pid, pids, graceMs, killed.signal);
     this.#gracePeriod = { child, over, killed };
-    const stopped = over.finally(() => this.#killChild(child));
+    const stopped = over.then(
+      // The tracer may still report how the last process ended.
+      (hasEnded) => this.#killChild(child, hasEnded).then(() => hasEnded),
+      (error: unknown) => this.#killChild(child).then(() => Promise.reject(error)),
+    );
     this.#stopping = stopped.catch(() => undefined);
     return stopped;
   }
@@ -300,7 +319,8 @@ export class NodeProcess {
     await this.#options.afterExit?.();
   }
 
-  async #killChild(child: ChildProcess): Promise<void> {
+  async #killChild(child: ChildProcess, hasEnded = false): Promise<void> {
+    if (!hasEnded) this.#killed = child;
     this.#gracePeriod?.killed.abort();
     if (child.pid !== undefined && processState(child.pid) !== 'gone') {
       this.#expectedToExit = child;

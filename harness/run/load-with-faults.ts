@@ -7,6 +7,7 @@ import { peersOf } from '../schedule/peers.ts';
 import { asRecorded, playbackGenerator } from '../schedule/playback.ts';
 import { RoleTracker } from '../schedule/role-tracker.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
+import type { ExitUnderFault } from '../store/observations.ts';
 import { defined } from '../support/defined.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
@@ -20,6 +21,7 @@ import { faultTime, injectFaults, type Overtime } from './inject-faults.ts';
 import { LoadEnd } from './load-end.ts';
 import { LoadThrottle } from './load-throttle.ts';
 import { makeUpMsOf } from './missing-evidence.ts';
+import { abortAtLogError } from './node-logs.ts';
 import { inspectStatuses, sampleStatuses } from './observe/sample-statuses.ts';
 import { type ProgressTestResult, testProgress } from './progress-test.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
@@ -27,6 +29,7 @@ import type { RunState } from './run-state.ts';
 import { sampleClocks } from './sample-clocks.ts';
 import { excludedFrom } from './select-faults.ts';
 import { VariedLoad } from './varied-load.ts';
+import { isProvenChildCrash } from './verdict/exit-excuses.ts';
 
 /**
  * Runs the client load while faults are injected and healed:
@@ -125,6 +128,7 @@ export async function loadWithFaults(
   if (script === undefined) sampleStatuses(state, running, over.signal);
   inspectStatuses(state, running, over.signal);
   if (state.options.watchesLeader) void watchLeader(recording.cluster, time, over.signal);
+  if (onViolation !== undefined) abortAtLogError(state, running, found, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
   // Overtime only gathers the evidence for a pass, which a crash has ruled out.
   else if (allowsOvertime && !environment.isVirtualTime)
@@ -220,8 +224,12 @@ async function abortAtCrash(
   crash: AbortController,
   over: AbortSignal,
 ): Promise<void> {
-  while (!over.aborted && running.crashes().length === 0) await sleep(time, crashPollMs, over);
-  if (!over.aborted) crash.abort(`${defined(running.crashes()[0], 'a node has crashed').node} crashed`);
+  const fromNs = time.nowNs();
+  const isFatal = (exit: ExitUnderFault): boolean => exit.atNs > fromNs && isProvenChildCrash(exit);
+  for (; !over.aborted; await sleep(time, crashPollMs, over)) {
+    const first = running.crashes()[0] ?? running.exitsUnderFaults?.().find(isFatal);
+    if (first !== undefined) return crash.abort(`${first.node} crashed`);
+  }
 }
 
 /**

@@ -16,6 +16,7 @@ const namePatterns = {
   'final-requests': 'answered',
   'answered-requests': 'most requests',
   'skipped-faults': 'skipped faults',
+  nodes: 'nodes: *',
   situation: 'situation: *',
   'enough-successes': 'enough *',
   'success-share': 'most *',

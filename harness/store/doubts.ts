@@ -24,6 +24,7 @@ interface DoubtRule {
 const table = {
   'unproven-violation': { class: 'suspect' },
   'unexplained-exit': { class: 'suspect' },
+  'logged-panic': { class: 'suspect' },
   'not-ready': { class: 'suspect' },
   'no-recovery': { class: 'suspect', followsOutage: true, isLasting: true },
   'no-convergence': { class: 'suspect', isLasting: true },

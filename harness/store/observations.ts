@@ -81,14 +81,17 @@ const exitFault = z.discriminatedUnion('kind', [
       'join',
       // It was restarted after a crash point, while a minority was kept down.
       'missing-peers',
-      // It had got SIGTERM. Derived from the schedule, and never stored.
+      // It had got SIGTERM. For a node's first process, this is derived from the schedule.
       'shutdown',
+      // Only for a child process: its node did not listen yet.
+      'start',
     ]),
   }),
   z.object({ kind: z.literal('healed-disk'), agoMs: z.number() }),
 ]);
 
-const exitUnderFault = crash.extend({ faults: list(exitFault) });
+/** With `child`, the name of a descendant of the node's process, it is that descendant's crash, and may have no fault. */
+const exitUnderFault = crash.extend({ faults: list(exitFault), child: z.string().optional() });
 
 const logMatch = z.object({
   ...nodeAt,

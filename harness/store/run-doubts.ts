@@ -12,6 +12,7 @@ const ofConditions: Readonly<Record<ConditionKind, DoubtKind | undefined>> = {
   recovered: 'no-recovery',
   'final-requests': 'no-recovery',
   progress: 'outage',
+  nodes: 'unchecked',
   situation: 'few-operations',
   'enough-successes': 'few-operations',
   'load-during-fault': 'few-operations',

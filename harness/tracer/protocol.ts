@@ -27,6 +27,7 @@ export const eventTypes = [
   'stall',
   'real-time',
   'use',
+  'crash',
 ] as const;
 export const commandTypes = [
   'set-rule',

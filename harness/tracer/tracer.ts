@@ -38,6 +38,8 @@ export interface Interceptor {
   onRealTime?(source: string): void;
   /** After the command `watch-uses`: the program reads or changes a file. */
   onUse?(event: TraceEvent): void;
+  /** A descendant of the program has crashed. The event's path is its name, and the result its signal. */
+  onCrash?(event: TraceEvent): void;
   /** No process of the incarnation is left. */
   onEnd?(): void;
 }
@@ -190,6 +192,7 @@ export class Tracer {
     else if (event.type === 'stall') this.stalledBy = this.#entryOf(event).rule.name;
     else if (event.type === 'real-time') for (const one of this.#interceptors) one.onRealTime?.(event.path);
     else if (event.type === 'use') for (const one of this.#interceptors) one.onUse?.(event);
+    else if (event.type === 'crash') for (const one of this.#interceptors) one.onCrash?.(event);
     else if (event.type === 'paused') tracedStops.set(event.thread, 'paused');
     else if (event.type === 'resumed') tracedStops.delete(event.thread);
     else if (event.type === 'gate' && this.#isScreened(event.call)) this.#onScreened(event);

@@ -23,7 +23,14 @@ import type { Endpoint, Topology } from './topology.ts';
 import type { WatchGuarantees } from './watch.ts';
 
 /** The kinds of doubt that a system can declare as its normal behavior. */
-export const allowableDoubts = ['needs-restart', 'outside-server', 'no-recovery', 'no-convergence', 'outage'] as const;
+export const allowableDoubts = [
+  'unexplained-exit',
+  'needs-restart',
+  'outside-server',
+  'no-recovery',
+  'no-convergence',
+  'outage',
+] as const;
 
 export const readGuarantees = ['linearizable', 'sequential', 'eventual'] as const;
 export type ReadGuarantee = (typeof readGuarantees)[number];

@@ -250,7 +250,9 @@ export const commonFields = {
   logErrors: z
     .array(regularExpression)
     .optional()
-    .describe("regular expressions; a line of a node's stdout or stderr that matches one is a violation"),
+    .describe(
+      "regular expressions; a line of a node's stdout or stderr that matches one is a violation. Without this field, the usual panic lines make a run suspect",
+    ),
   logEvents: z
     .record(z.string(), regularExpression)
     .optional()
@@ -259,7 +261,7 @@ export const commonFields = {
     .array(z.enum(allowableDoubts, `expected one of ${allowableDoubts.join(', ')}`))
     .optional()
     .describe(
-      'doubts that are normal for this system, and cause only a note: needs-restart (after a full disk), outside-server (a dependency that faults need not reach), no-recovery or no-convergence (an operator must repair the cluster, or its replicas)',
+      'doubts that are normal for this system, and cause only a note: unexplained-exit (an abort under a fault, or of a child process), needs-restart (after a full disk), outside-server (a dependency that faults need not reach), no-recovery or no-convergence (an operator must repair the cluster, or its replicas)',
     ),
   excludeFaults: z
     .array(z.string())

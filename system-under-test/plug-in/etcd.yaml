@@ -60,6 +60,9 @@ start:
 # etcd grants far longer ones, but these already outlast a failover. `acquire` creates the lease before it asks for the lock.
 leases: { max: 10s, startsAt: request }
 
+# A removed member may panic at a status request, a known bug that loses no data. Any other exit is still a crash.
+logErrors: []
+
 listings: { snapshot: scan }
 
 status:

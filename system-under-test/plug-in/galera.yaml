@@ -19,6 +19,9 @@ options:
 # Certification detects only conflicts between writes, so write skew is possible.
 isolation: snapshot-isolation
 
+# A server that cannot join the cluster aborts, and relies on the service manager to start it again.
+allowDoubts: [unexplained-exit]
+
 start:
   npm: mariadb@3.5.5
   command:

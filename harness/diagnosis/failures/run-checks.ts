@@ -65,13 +65,15 @@ function crashed({ why, details }: Finding): Failure {
   const affected = crashes.flatMap(({ node, atNs }): Affected[] =>
     typeof node === 'string' && typeof atNs === 'number' ? [{ node, atNs }] : [],
   );
-  const { node, lastWords } = crashes[0] ?? {};
+  const { node, lastWords, child, how } = crashes[0] ?? {};
   const message = typeof lastWords === 'string' ? withoutDirectories(withoutTimestamp(lastWords)).trim() : '';
   const detail = message === '' ? '' : `: ${message}`;
-  const headline = typeof node === 'string' ? truncateHeadline(`${node} crashed${detail}`) : why;
+  const subject = child === undefined ? `${node} crashed` : `A child process of ${node} (${child}) crashed with ${how}`;
+  const headline = typeof node === 'string' ? truncateHeadline(subject + detail) : why;
   // The cause is often at the end of a long message.
   const omitted = headline.endsWith('…') ? detail : '';
-  const events = affected.slice(0, 1).map(({ node, atNs }) => ({ atNs, text: `${node} crashes${omitted}` }));
+  const prefix = child === undefined ? '' : 'a child process of ';
+  const events = affected.slice(0, 1).map(({ node, atNs }) => ({ atNs, text: `${prefix}${node} crashes${omitted}` }));
   const isExplained = crashes.every((crash) => String(crash.lastWords ?? '').trim() !== '');
   const messages = isExplained ? crashes.map((crash) => `${crash.how}: ${crash.lastWords}`) : [];
   return { ...runFailure('node crashed', headline, 'crashes', affected), events, messages };

@@ -129,6 +129,7 @@ export function assemble({
     traced,
     sockets: new SocketTracers(plan, addresses, data.root),
     guard,
+    onChildCrash: (node, crash) => exits.onChildCrash(node, crash),
   });
   const commands = new NodeCommands({ plan, clusterId, addresses, data, assertions });
   const exits: NodeExits = new NodeExits({

@@ -1,7 +1,8 @@
-/** The uses of the tracer that are no faults: `Role.fixedPort` and the guard. */
+/** The uses of the tracer that are no faults: `Role.fixedPort`, the guard, and the crashes of child processes. */
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
+import { withoutTracer } from '../../cluster/tracing.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { UserIds } from '../../support/os-user.ts';
 import { setting } from '../../support/settings.ts';
@@ -30,9 +31,13 @@ export class SocketTracers {
   }
 
   /** For a node that no fault traces. Resolves to the launcher of its next process. @throws EnvironmentError */
-  async start(node: NodeName, user: UserIds | undefined, screen: Screen | undefined): Promise<string[]> {
+  async start(
+    node: NodeName,
+    user: UserIds | undefined,
+    interceptors: readonly Interceptor[],
+    screen: Screen | undefined,
+  ): Promise<string[]> {
     await this.#tracers.get(node)?.end();
-    const interceptors = this.interceptorsOf(node);
     if (interceptors.length === 0 && screen === undefined) return [];
     const tracer = await this.create(interceptors, screen);
     this.#tracers.set(node, tracer);
@@ -52,7 +57,7 @@ export class SocketTracers {
     const [node, tracer] = [...this.#tracers].find(([, { problem }]) => problem !== undefined) ?? [];
     return (
       tracer &&
-      `tracing ${node} failed: ${tracer.problem}; use ${setting('network', 'namespaces')}, or set 'guard: false'`
+      `tracing ${node} failed: ${tracer.problem}; use ${setting('network', 'namespaces')} and ${withoutTracer}, or set 'guard: false'`
     );
   }
 

@@ -2,6 +2,7 @@
 
 import type { Crash } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
+import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { type ExitUnderFault, incidentIn, mayExhaustMemory, type Observations } from '../../store/observations.ts';
 import { noSpace } from '../../support/disk-errors.ts';
 import { counted } from '../../support/format.ts';
@@ -23,17 +24,17 @@ export const crashesIn = (observations: Observations): Crash[] =>
 /** A failure of the environment or the host, not of the system under test. */
 export const infrastructureErrorIn = (observations: Observations): string | undefined =>
   incidentIn(observations, 'infrastructure-error')?.what ??
-  observations.crashes.flatMap((crash) => limitBehind(crash, observations) ?? [])[0] ??
-  observations.exitsUnderFaults
-    .filter((exit) => isOutOfMemory(exit, observations))
-    .map((exit) => oomBehind(exit, observations))[0] ??
+  [...observations.crashes, ...observations.exitsUnderFaults].flatMap(
+    (exit) => limitBehind(exit, observations) ?? [],
+  )[0] ??
   incidentIn(observations, 'failed-start')?.what;
 
-export const isOutOfMemory = (exit: ExitUnderFault, observations: Observations): boolean =>
-  !mayExhaustMemory(exit.faults) && oomBehind(exit, observations) !== undefined;
-
-const limitBehind = (crash: Crash, observations: Observations): string | undefined =>
-  observations.isVirtualTime ? undefined : (oomBehind(crash, observations) ?? fullDiskBehind(crash));
+/** Under a fault, a lack of memory may be its effect, and a full disk is the fault itself. */
+export function limitBehind(exit: Crash & Partial<ExitUnderFault>, observations: Observations): string | undefined {
+  const { faults = [] } = exit;
+  if (observations.isVirtualTime || mayExhaustMemory(faults)) return undefined;
+  return oomBehind(exit, observations) ?? (faults.length === 0 ? fullDiskBehind(exit) : undefined);
+}
 
 function oomBehind({ node, atNs, how }: Crash, observations: Observations): string | undefined {
   const { host } = observations;
@@ -56,8 +57,11 @@ const memoryShortage = ({ host }: Observations): string =>
     ? 'the machine ran out of memory'
     : `memory ran out (the limit of the container or cgroup is ${Math.round(host.memoryLimitBytes / mebibyte)} MiB)`;
 
-/** The victim need not be a node's main process. */
-export function oomNotes(observations: Observations): string[] {
-  const { oomKills } = sumOfSamples(observations.host?.samples ?? []);
-  return oomKills > 0 ? [`the kernel counted ${counted(oomKills, 'OOM kill')}: ${memoryShortage(observations)}`] : [];
+/** The victim may be a child of a node, whose SIGKILL would otherwise count as normal. */
+export function memoryChecks(observations: Observations): CoverageCheck[] {
+  const { host, exitsUnderFaults } = observations;
+  const { oomKills } = sumOfSamples(host?.nodes === 'children' ? host.samples : []);
+  if (oomKills <= exitsUnderFaults.filter(({ faults }) => mayExhaustMemory(faults)).length) return [];
+  const what = `the kernel counted ${counted(oomKills, 'OOM kill')}: ${memoryShortage(observations)}`;
+  return [{ ...condition('nodes', 'memory'), ok: false, doubt: 'overload', what }];
 }

@@ -63,38 +63,50 @@ export function leaderCheckers(samples: readonly StatusSample[], history: Histor
   if (!samples.some(({ leads, term }) => leads && term !== undefined)) return [];
   const atStart = samples.filter(({ leads, group, fromNs }) => leads && group === undefined && fromNs <= loadNs);
   const rivals = rivalClaimsIn(samples);
-  const [example] = rivals;
-  if (example !== undefined && atStart.length > 1)
-    return [
-      passWith(
-        `${describe(example)}; several nodes led from the start, so they may lead different groups: to check that, add 'group' to the status`,
-      ),
-    ];
   const proof = rivals.find((pair) => isProof(pair, history, isKnownWrite));
+  const uncorrected = rivals.filter(([, later]) => !hasCorrectedTerm(later));
+  const example = proof ?? uncorrected[0];
+  if (example !== undefined && new Set(atStart.map(({ node }) => node)).size > 1)
+    return suspect(
+      `${describe(example)}; several nodes led from the start: if they lead different groups, add 'group' to the status`,
+    );
   if (proof !== undefined) {
     const claims = proof.map(({ first, last }) => ({ ...first, toNs: last.toNs }));
     return [witness(leadersChecker, describe(proof), { nodes: claims.map(({ node }) => node), samples: claims })];
   }
-  const suspect = rivals.find((pair) => isProof(pair, history, mayWrite));
-  if (suspect !== undefined) {
-    const verdict = undecided(
-      `${describe(suspect)}, but the operations that succeeded meanwhile are not known to be writes; repeat the run with a workload such as 'register'`,
+  const unproven = rivals.find((pair) => isProof(pair, history, mayWrite));
+  if (unproven !== undefined)
+    return suspect(
+      `${describe(unproven)}, but the operations that succeeded meanwhile are not known to be writes; repeat the run with a workload such as 'register'`,
     );
-    return [{ name: leadersChecker, check: () => ({ checker: leadersChecker, verdict }) }];
-  }
-  const doubt = rivals.find(([, later]) => !hasCorrectedTerm(later));
-  if (doubt === undefined) return [witness(leadersChecker, undefined, {})];
+  const lasting = uncorrected.find((pair) => outlastsWrite(pair, history, samples));
+  if (lasting !== undefined)
+    return suspect(`${describe(lasting)}, while other nodes acknowledged writes; no write at these two confirms it`);
+  if (example === undefined) return [witness(leadersChecker, undefined, {})];
+  const note = `${describe(example)}; that is no proof, because a status may have an outdated term, and no write confirms it`;
   return [
-    passWith(
-      `${describe(doubt)}; that is no proof, because a status may have an outdated term, and no write confirms it`,
-    ),
+    { name: leadersChecker, check: () => ({ checker: leadersChecker, verdict: pass, details: { notes: [note] } }) },
   ];
 }
 
-const passWith = (note: string): Checker => ({
-  name: leadersChecker,
-  check: () => ({ checker: leadersChecker, verdict: pass, details: { notes: [note] } }),
-});
+const suspect = (why: string): Checker[] => [
+  { name: leadersChecker, check: () => ({ checker: leadersChecker, verdict: undecided(why) }) },
+];
+
+/** A leader may commit this long before a sample shows its term. */
+const samplingNs = 1500e6;
+
+/**
+ * Clients may reach the rivals only through other nodes. If no newer term had begun, one of the two committed such a write,
+ * as in `isProof`, unless the write did not need their group.
+ */
+function outlastsWrite([earlier, later]: Rivals, history: History, samples: readonly StatusSample[]): boolean {
+  if (earlier.count < 2 || later.count < 2) return false;
+  const { group, term = 0 } = later.first;
+  const newer = samples.find((one) => one.group === group && (one.term ?? 0) > term);
+  const toNs = Math.min(confirmedNs(later) - statusDelayNs, (newer?.fromNs ?? Infinity) - samplingNs);
+  return firstWriteNs(history, undefined, { fromNs: seenNs(later), toNs }) !== undefined;
+}
 
 const hasCorrectedTerm = ({ next }: Claim): boolean => next?.leads === true;
 

@@ -7,7 +7,7 @@ import { type JudgedExit, previousExitNs } from './exit-excuses.ts';
 import { actionsOn, logDelayNs, type RecordedRun } from './recorded-run.ts';
 import { firstServiceNs } from './service.ts';
 
-type Stop = Pick<ExitUnderFault, 'node' | 'atNs' | 'logTail'>;
+type Stop = Pick<ExitUnderFault, 'node' | 'atNs' | 'logTail' | 'child'>;
 
 /** Log files are sampled, so the last lines of a process usually arrive within this time after its exit. */
 const samplingNs = 100 * nsPerMs;

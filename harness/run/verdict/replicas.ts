@@ -1,6 +1,7 @@
 /** Replicas that have applied the same entries must have the same state, whenever each was sampled. */
 import type { Checker } from '../../../checkers/checker.ts';
-import type { StatusSample } from '../../store/observations.ts';
+import { type CoverageCheck, condition } from '../../store/conditions.ts';
+import type { Observations, StatusSample } from '../../store/observations.ts';
 import { seconds } from '../../support/format.ts';
 import { replicasChecker, witness } from './witnesses.ts';
 
@@ -47,6 +48,16 @@ export const divergenceNotes = (samples: readonly StatusSample[]): string[] =>
     : [
         "this assumes that 'status' reports the digest of exactly the applied index, and that no applied entry is undone",
       ];
+
+/** Unmet for a group whose replicas report digests during the load, but never at the same index. */
+export function comparisonChecks({ statuses, hasLoadSamples }: Observations): CoverageCheck[] {
+  const groups = hasLoadSamples ? [...Map.groupBy(withDigest(statuses), ({ group }) => group).values()] : [];
+  const [sample] =
+    groups.find((all) => all.some(({ node }) => node !== all[0]?.node) && comparableIn(all).length === 0) ?? [];
+  if (sample === undefined) return [];
+  const what = `${inGroup(sample)}no digest was compared, because no two nodes reported the same index`;
+  return [{ ...condition('nodes', 'digests'), ok: false, doubt: 'untested-check', what }];
+}
 
 /** Names the nodes whose last digest could not be compared, because no other node reported the same index. */
 export function uncomparedReplicas(samples: readonly StatusSample[]): string[] {

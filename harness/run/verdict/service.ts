@@ -31,17 +31,18 @@ const writeOperations = new Set([
 
 export const isKnownWrite = (f: string): boolean => writeOperations.has(f);
 
-/** When the node acknowledged the first write that lies wholly within the interval. */
+/** When the node, or else any, acknowledged the first write that lies wholly within the interval. */
 export function firstWriteNs(
   history: History,
-  node: string,
+  node: string | undefined,
   { fromNs, toNs }: Interval,
   isWrite = mayWrite,
 ): number | undefined {
   const invokedNs = (op: number): number => history.invokedNs[op] ?? Infinity;
   for (let op = firstWhere(history.length, (at) => invokedNs(at) > fromNs); invokedNs(op) < toNs; op++) {
     const completedNs = history.completedNs[op] ?? Infinity;
-    if (history.outcome[op] !== OK || completedNs >= toNs || history.node(op) !== node) continue;
+    if (history.outcome[op] !== OK || completedNs >= toNs || (node !== undefined && history.node(op) !== node))
+      continue;
     const f = history.names.get(history.f[op] ?? 0);
     if (isWrite(f) && !isRead(f, valueAt(history, history.input[op])) && !isRefusal(history, op, f)) return completedNs;
   }

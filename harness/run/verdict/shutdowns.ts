@@ -16,7 +16,10 @@ export function failedShutdowns({ run, schedule, observations }: RecordedRun): E
     ({ node, atMs }) =>
       observations.processes.find((one) => one.node === node && one.atNs >= beganNs + atMs * nsPerMs) ?? [],
   );
-  const unexpected = [...observations.crashes, ...observations.exitsUnderFaults];
+  const unexpected = [
+    ...observations.crashes,
+    ...observations.exitsUnderFaults.filter(({ child }) => child === undefined),
+  ];
   return [...new Set(events)].flatMap(({ node, atNs, event, how }) => {
     if (event !== 'exit' || how === undefined || usualExit.test(how)) return [];
     const isReported = unexpected.some((one) => one.node === node && Math.abs(one.atNs - atNs) < sameExitNs);

@@ -5,7 +5,6 @@ import { excusePhrase } from '../../../checkers/verdict.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
 import { latenessNotes } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
-import { files } from '../../store/names.ts';
 import { incidentIn, nodeByOperation } from '../../store/observations.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { weakReadNotes } from '../../workloads/weak-reads.ts';
@@ -13,22 +12,22 @@ import { assertionCheckers } from './assertions.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { conclude, excusing, lostHistory } from './conclude.ts';
 import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
-import { crashesIn, infrastructureErrorIn, oomNotes } from './crashes.ts';
+import { crashesIn, infrastructureErrorIn, memoryChecks } from './crashes.ts';
 import { mayNeedOperator, withDeclarations } from './declared.ts';
-import { type JudgedExit, judgeExits } from './exit-excuses.ts';
+import { exitChecks, type JudgedExit, judgeExits } from './exit-excuses.ts';
 import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { incidentChecks } from './incident-checks.ts';
 import { leaderCheckers } from './leaders.ts';
-import { logCheckers, logNotes } from './logs.ts';
+import { logCheckers, panicChecks } from './logs.ts';
 import { judgeLongLeases } from './long-leases.ts';
 import { checkProgress } from './progress.ts';
 import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { judgeRepeats } from './repeated-requests.ts';
-import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
+import { comparisonChecks, divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { resizeCoverage } from './resize-coverage.ts';
 import { situationChecks, situationNotes } from './situations.ts';
@@ -86,6 +85,10 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       earlyEnd,
     }),
     ...incidentChecks(observations),
+    ...exitChecks(exits),
+    ...panicChecks(recordedRun, exits),
+    ...memoryChecks(observations),
+    ...comparisonChecks(observations),
     ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
     ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
     ...(earlyEnd === undefined ? resizeCoverage(history.named) : []),
@@ -147,16 +150,6 @@ function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageC
   return stop && { what: `stopped early: ${stop.what}`, ...(stop.cause && { cause: stop.cause }) };
 }
 
-/** A doubtful exit is reported beside a crash too, since that crash may be accepted. */
-function exitCheckers({ observations }: RecordedRun, exits: readonly JudgedExit[]): Checker[] {
-  const crashes = [...crashesIn(observations), ...exits.filter(({ outcome }) => outcome === 'crash')];
-  const doubt = exits.find(({ outcome }) => outcome === 'doubtful');
-  return [
-    ...(crashes.length > 0 || doubt === undefined ? [stayedUp(crashes.sort((a, b) => a.atNs - b.atNs))] : []),
-    ...(doubt === undefined ? [] : [mayHaveCrashed(`${doubt.note}; see ${files.nodeLog(doubt.node)}`)]),
-  ];
-}
-
 function nodeCheckers(
   recordedRun: RecordedRun,
   exits: readonly JudgedExit[],
@@ -164,12 +157,13 @@ function nodeCheckers(
 ): Checker[] {
   const { history, run, observations } = recordedRun;
   const { assertions, statuses, hasLoadSamples, protocolErrors, guarantees } = observations;
+  const crashes = [...crashesIn(observations), ...exits.filter(({ outcome }) => outcome === 'crash')];
   return [
     ...assertionCheckers(assertions),
     ...replicaCheckers(statuses),
     ...(hasLoadSamples ? leaderCheckers(statuses, history, phaseOf(run, 'load')?.fromNs ?? 0) : []),
     ...ofProgress,
-    ...exitCheckers(recordedRun, exits),
+    stayedUp(crashes.sort((a, b) => a.atNs - b.atNs)),
     ...logCheckers(recordedRun, exits),
     wellFormed(protocolErrors, { quotesNode: guarantees.limits !== undefined }),
   ];
@@ -181,8 +175,6 @@ function notesOf({ run, observations, workload }: RecordedRun, { verdict, why }:
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
     ...incidents.filter(({ kind, what }) => kind === 'unfit-network' && !why.includes(what)).map(({ what }) => what),
-    ...oomNotes(observations),
-    ...logNotes(observations),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
     ...(verdict === 'pass' ? [...uncomparedReplicas(statuses), ...weakReadNotes(workload, run.reads)] : []),
     ...(verdict === 'pass' && workload.unchecked !== undefined ? [workload.unchecked] : []),

@@ -6,6 +6,7 @@ import type { ProtocolError } from '../../client/client.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
 import { operationName } from '../../diagnosis/history-columns.ts';
+import type { ExitUnderFault } from '../../store/observations.ts';
 import { counted, seconds } from '../../support/format.ts';
 import type { ProgressFailure } from '../progress-test.ts';
 
@@ -38,13 +39,19 @@ export function makesProgress(failure: ProgressFailure | undefined): Checker {
 const maxCrashDetails = 20;
 
 /** Reports nodes that exited without being killed, because of a failed assertion or another bug. */
-export function stayedUp(all: readonly Crash[]): Checker {
-  const crashes = all
-    .slice(0, maxCrashDetails)
-    .map(({ node, atNs, how, logTail }) => ({ node, atNs, how, lastWords: exitMessage(logTail) }));
+export function stayedUp(all: readonly (Crash & Pick<ExitUnderFault, 'child'>)[]): Checker {
+  const crashes = all.slice(0, maxCrashDetails).map(({ node, atNs, how, logTail, child }) => ({
+    node,
+    atNs,
+    how,
+    lastWords: exitMessage(logTail),
+    ...(child !== undefined && { child }),
+  }));
   const [first] = crashes;
   const more = all.length <= 1 ? '' : ` (and ${all.length - 1} more)`;
-  const why = first && `${first.node} crashed at ${seconds(first.atNs)} with ${first.how}: ${first.lastWords}${more}`;
+  const where = first?.child === undefined ? '' : ` in its child process '${first.child}'`;
+  const why =
+    first && `${first.node} crashed at ${seconds(first.atNs)} with ${first.how}${where}: ${first.lastWords}${more}`;
   return witness(crashChecker, why, { crashes });
 }
 

@@ -8,9 +8,10 @@ struct thread threads[MAX_THREADS];
 int thread_count;
 struct rule rules[MAX_CALLS];
 const char *directory;
+pid_t program_id;
 
 enum { FLUSH_MS = 20, STOPS_PER_POLL = 64 };
-static bool is_attached, is_ending;
+static bool is_ending;
 static long unflushed_since_ns;
 
 // Events that no thread waits for are sent in batches, so that they rarely wake the harness.
@@ -103,6 +104,7 @@ static void on_stop(pid_t id, int status) {
     on_exec(add_thread(id));
   } else if (signal == (SIGTRAP | 0x80)) on_call_boundary(thread);
   else {
+    if (!event && signal == SIGABRT) note_abort(id);
     if (!event || event == PTRACE_EVENT_STOP) on_interruption(thread, event ? 0 : signal);
     resume(thread, thread->state, event ? 0 : signal);
   }
@@ -117,13 +119,14 @@ static void attach(pid_t id) {
   if (!file) return;
   bool is_sibling = fscanf(file, "%*d (tracer) %*c %d", &parent) == 1 && parent == getppid();
   fclose(file);
-  if (is_attached || !is_sibling) return;
+  if (program_id || !is_sibling) return;
   long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |
                  PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
   note_log(id);
-  is_attached = ptrace(PTRACE_SEIZE, id, 0, options) == 0;
+  bool is_attached = ptrace(PTRACE_SEIZE, id, 0, options) == 0;
   kill(id, is_attached ? SIGUSR1 : SIGKILL);
   if (!is_attached) fail("ptrace");
+  program_id = id;
   add_thread(id);
 }
 
@@ -156,6 +159,7 @@ static pid_t next_change(int *status) {
   siginfo_t next = {0};
   if (waitid(P_ALL, 0, &next, WEXITED | WNOWAIT | WNOHANG | __WALL)) return -1;
   if (!next.si_pid) return 0;
+  if (next.si_code == CLD_KILLED || next.si_code == CLD_DUMPED) report_crash(next.si_pid, next.si_status);
   if (next.si_code != CLD_TRAPPED && !is_ending) prepare_parent(next.si_pid);
   // A thread that was killed meanwhile, or has changed its id in execve, is reported again.
   return waitpid(next.si_pid, status, __WALL | WNOHANG) > 0 ? next.si_pid : 0;
@@ -193,7 +197,7 @@ static void serve(void) {
   struct pollfd inputs[] = {{signalfd(-1, &signals, 0), POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}, {-1, POLLIN, 0}};
   for (;;) {
     pid_t last = handle_stops();
-    if (last < 0 && (is_attached || is_ending)) return;
+    if (last < 0 && (program_id || is_ending)) return;
     long lock_ns = watch_lock(), waits_ns = expire_waits(), held_ns = release_held_waits(), flush_ns = flush_events();
     long idle_ns = last > 0 ? 0 : MIN(MIN(lock_ns, waits_ns), MIN(held_ns, flush_ns));
     struct timespec idle = {idle_ns / NS, idle_ns % NS};

@@ -92,7 +92,7 @@ struct rule {
   long is_array; // WRITE: the data is an array of iovec. DEADLINE, TIMER: the time follows an interval
 };
 
-enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM, STALL, REAL_TIME, USE };
+enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM, STALL, REAL_TIME, USE, CRASH };
 
 // The flags of a USE event. Its position is the generation of the inode.
 enum use { READS = 1, CHANGES = 2, MAPS = 4, OF_DIRECTORY = 8, MAKES = 16 };
@@ -208,6 +208,7 @@ struct thread {
   pid_t id;
   enum state state;
   bool is_paused, has_changed_registers;
+  bool is_aborted_by_other; // of a main thread: another process has sent SIGABRT
   bool is_opening; // the result of its current call gets a watch
   bool waits_at_exit; // of its current write
   long cut_length_address, cut_length; // the iov_len that a short write has changed, and its own value
@@ -232,6 +233,7 @@ extern int thread_count;
 extern struct rule rules[MAX_CALLS];
 extern struct shared *shared;
 extern const char *directory;
+extern pid_t program_id; // of the first process, or 0 until it is traced
 
 // main.c
 void emit(struct event event, const char *path, const void *data);
@@ -262,6 +264,10 @@ int set_attributes(void);
 bool changes_xattr(long call);
 ssize_t read_xattr(struct thread *thread, char value[XATTR_SIZE_MAX]);
 int restore_xattrs(void);
+
+// crashes.c
+void note_abort(pid_t id);
+void report_crash(pid_t id, int signal);
 
 // descriptions.c
 int print_descriptions(int count, char **words);

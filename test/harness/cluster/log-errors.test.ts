@@ -15,10 +15,21 @@ test('a line matches in pieces, in colour, with CRLF and without its line break,
   ]);
 });
 
-test('a line that is too long to search is reported, also if it arrives in pieces', () => {
-  const scanner = new LogScanner('n1', { logErrors: ['failed'] } as unknown as System);
-  for (const text of ['x'.repeat(10_000), 'failed', '\n']) scanner.write(text, 0);
-  expect(LogScanner.finish([scanner])).toMatchObject({ matches: [], nodes: { n1: { state: 'cut' } } });
+test.each([0, 8997, 9997, 18_997, 50_000])(
+  'a long line is searched at offset %i, also if it arrives in pieces',
+  (at) => {
+    const pieces = ['x'.repeat(at), 'fai', 'led', 'x'.repeat(20_000), '\n'];
+    expect(search({ logErrors: ['failed'] }, ...pieces)).toMatchObject([{ lineNumber: 1, count: 1 }]);
+    expect(search({ logErrors: ['^failed'] }, ...pieces)).toHaveLength(at === 0 ? 1 : 0);
+  },
+);
+
+test('the message of a panic in Rust is on the next line', () => {
+  const heading = "thread 'wal' panicked at src/wal.rs:2:5:\n";
+  expect(search({}, heading, 'No space left on device\n', heading, 'bad index\n')).toEqual([
+    expect.objectContaining({ lineNumber: 1, namesDiskError: true }),
+    expect.not.objectContaining({ namesDiskError: true }),
+  ]);
 });
 
 test.each([
@@ -26,7 +37,10 @@ test.each([
   ["thread 'main' (71) panicked at src/main.rs:2:5:", 1],
   ['Exception in thread "sync" java.lang.IllegalStateException', 1],
   ["server: wal.c:12: append: Assertion `size > 0' failed.", 1],
-  ['=CRASH REPORT==== 1-Jan-2026::10:00:00 ===', 1],
+  ['    exception error: no function clause matching store:put(1)', 1],
+  ['    exception exit: {shutdown,connection_closed}', 0],
+  ['Exception in thread "sync" java.lang.RuntimeException: java.lang.InterruptedException', 0],
+  ['JVM arguments: -XX:AbortVMOnException=java.lang.OutOfMemoryError', 0],
   ['error: no leader; no need to panic: retrying', 0],
 ])('without patterns, %s matches %i times', (line, count) => {
   expect(search({}, `${line}\n`)).toHaveLength(count);

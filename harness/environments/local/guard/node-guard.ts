@@ -37,6 +37,8 @@ const maxNotes = 3;
 export class NodeGuard {
   /** Describes a write that was refused only once the load had begun, and so may explain a violation. */
   distortion: string | undefined;
+  /** Whether the system's own programs run under the tracer, even if no fault or screen needs it. */
+  mayTrace = false;
   readonly #options: NodeGuardOptions;
   /** The first refused write in each directory. */
   readonly #refused = new Map<string, { readonly node: NodeName | undefined; readonly what: string }>();
@@ -51,8 +53,11 @@ export class NodeGuard {
   async prepare(): Promise<void> {
     const { plan, isOnMachineNetwork, view } = this.#options;
     const { system } = plan;
-    if (!needsGuard(system) || (!isOnMachineNetwork && view.copy === undefined)) return;
-    this.#obstacle = await guardObstacle();
+    if (!needsGuard(system)) return;
+    const obstacle = await guardObstacle();
+    this.mayTrace = obstacle === undefined;
+    if (!isOnMachineNetwork && view.copy === undefined) return;
+    this.#obstacle = obstacle;
     const hasDatabase = serviceRoles(system.topology).length > 0;
     if (this.#obstacle === undefined || !hasDatabase || isOutsideAllowed()) return;
     throw new EnvironmentError(

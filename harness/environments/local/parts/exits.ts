@@ -5,11 +5,12 @@ import { needsRestart } from '../../../processes/disk-fault-timer.ts';
 import type { ExitFault, ExitUnderFault } from '../../../store/observations.ts';
 import { freeBytesAt } from '../../../support/free-space.ts';
 import type { Time } from '../../../support/time.ts';
+import type { ChildCrash } from '../../../tracer/crash-watch.ts';
 import type { LocalNodes } from './nodes.ts';
 
 export interface NodeExitsOptions {
   readonly time: Pick<Time, 'nowNs'>;
-  readonly nodes: Pick<LocalNodes, 'logOf' | 'of'>;
+  readonly nodes: Pick<LocalNodes, 'logOf' | 'of' | 'processOf'>;
   /** The directories to which nodes write. */
   readonly directories: readonly string[];
   /** Whether the run is over, so that an exit says nothing about the system. */
@@ -18,11 +19,15 @@ export interface NodeExitsOptions {
   faultsAtExit(node: NodeName): readonly ExitFault[];
 }
 
+/** A master may restart a crashing worker without any delay. */
+const maxChildCrashes = 10_000;
+
 /** Records the exits that the harness did not cause. */
 export class NodeExits {
   readonly #options: NodeExitsOptions;
   readonly #crashes: Crash[] = [];
   readonly #underFaults: ExitUnderFault[] = [];
+  #childCrashCount = 0;
   #hasZombies = false;
 
   constructor(options: NodeExitsOptions) {
@@ -30,10 +35,9 @@ export class NodeExits {
   }
 
   onUnexpectedExit(node: NodeName, how: string, diskFaults: readonly ExitFault[]): void {
-    const { time, nodes, directories, isOver, faultsAtExit } = this.#options;
+    const { nodes, isOver, faultsAtExit } = this.#options;
     if (isOver()) return;
-    const logTail = tailOf(nodes.logOf(node).text);
-    const exit = { node, atNs: time.nowNs(), how, logTail, freeBytes: freeBytesAt(...directories) };
+    const exit = this.#exitOf(node, how);
     const faults = [...diskFaults, ...faultsAtExit(node)];
     if (faults.length === 0) this.#crashes.push(exit);
     else this.#underFaults.push({ ...exit, faults });
@@ -43,6 +47,20 @@ export class NodeExits {
         .of(node)
         .start()
         .catch(() => undefined);
+  }
+
+  /** The node may keep running, so the run continues. */
+  onChildCrash(node: NodeName, { name, signal }: ChildCrash): void {
+    const { nodes, isOver, faultsAtExit } = this.#options;
+    const faults = nodes.processOf(node).faultsOfDescendants;
+    if (faults === undefined || isOver() || ++this.#childCrashCount > maxChildCrashes) return;
+    this.#underFaults.push({ ...this.#exitOf(node, signal), child: name, faults: [...faults, ...faultsAtExit(node)] });
+  }
+
+  #exitOf(node: NodeName, how: string): Crash {
+    const { time, nodes, directories } = this.#options;
+    const logTail = tailOf(nodes.logOf(node).text);
+    return { node, atNs: time.nowNs(), how, logTail, freeBytes: freeBytesAt(...directories) };
   }
 
   onZombies(): void {

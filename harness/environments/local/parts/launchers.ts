@@ -6,6 +6,8 @@ import { runHostCommand } from '../../../processes/host-command.ts';
 import { type UserIds, userIdsOf } from '../../../support/os-user.ts';
 import { environmentMarkerOf } from '../../../support/process-scan.ts';
 import { directoryInView, enteringWords, environmentInView, relocate } from '../../../support/view-entry.ts';
+import { type ChildCrash, crashWatch } from '../../../tracer/crash-watch.ts';
+import type { Interceptor } from '../../../tracer/tracer.ts';
 import type { NodeGuard } from '../guard/node-guard.ts';
 import type { SocketTracers } from '../socket-tracers.ts';
 import type { TracedNodes } from '../traced-nodes.ts';
@@ -21,7 +23,8 @@ export interface LaunchersOptions {
   /** Present if faults need the tracer. A process can have only one, so it then also does the work of `sockets`. */
   readonly traced: Pick<TracedNodes, 'start' | 'end' | 'close'> | undefined;
   readonly sockets: SocketTracers;
-  readonly guard: Pick<NodeGuard, 'screenOf'>;
+  readonly guard: Pick<NodeGuard, 'screenOf' | 'mayTrace'>;
+  onChildCrash(node: NodeName, crash: ChildCrash): void;
 }
 
 /** Chooses the user, the namespace and the tracer of a node's next process. A launcher is the prefix that applies them. */
@@ -46,11 +49,19 @@ export class Launchers {
     const { traced, sockets, guard } = this.#options;
     const user = this.userOf(node);
     const screen = guard.screenOf(node);
-    const launcher =
-      traced === undefined
-        ? await sockets.start(node, user, screen)
-        : await traced.start(node, user, sockets.interceptorsOf(node), screen);
+    const interceptors = [...sockets.interceptorsOf(node), ...this.#crashWatchOf(node)];
+    const launcher = await (traced ?? sockets).start(node, user, interceptors, screen);
     this.#launchers.set(node, this.#entering(node, user, launcher));
+  }
+
+  /** Services and mocks are not under test, and a reference system has no children. */
+  #crashWatchOf(node: NodeName): Interceptor[] {
+    const { system, traced, guard, onChildCrash } = this.#options;
+    const { service, recordedCalls } = roleOf(system.topology, node) ?? {};
+    const isOwnProgram = system.processes?.fixedPorts !== undefined && (service ?? recordedCalls) === undefined;
+    return isOwnProgram && (guard.mayTrace || traced !== undefined)
+      ? [crashWatch((crash) => onChildCrash(node, crash))]
+      : [];
   }
 
   /** A role with `once` gets no faults, so it is traced only if it is guarded. */
@@ -58,7 +69,7 @@ export class Launchers {
     const { sockets, guard } = this.#options;
     const user = this.userOf(node);
     const screen = guard.screenOf(node);
-    const launcher = screen === undefined ? [] : await sockets.start(node, user, screen);
+    const launcher = screen === undefined ? [] : await sockets.start(node, user, sockets.interceptorsOf(node), screen);
     this.#launchers.set(node, this.#entering(node, user, launcher));
   }
 

@@ -40,6 +40,11 @@ describe('graceful-restart', () => {
     expect([verdict, why]).toEqual(['violation', expect.stringContaining('SIGSEGV')]);
   });
 
+  test('nor that of a server behind a shell', async () => {
+    const { verdict, why } = await run(`${flags} --option behavior=segfaults-at-shutdown --option start=command`);
+    expect([verdict, why]).toEqual(['violation', expect.stringContaining('SIGSEGV')]);
+  });
+
   test('reaches a server behind a shell, and gives it its time', async () => {
     const behindShell = (behavior: string) => run(`${flags} --option behavior=${behavior} --option start=command`);
     expect(await behindShell('saves-at-shutdown')).toMatchObject({ verdict: 'pass' });

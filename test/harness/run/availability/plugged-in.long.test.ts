@@ -115,10 +115,10 @@ describe.each(['simulated', 'local'])('a panic in a log, %s', (environment) => {
   const flags = '--option bug=logs-panic --time-limit 3s';
   const line = /^n2 logged at \d+\.\d+ s \(n2\.log:\d+\): thread 'wal' panicked at wal\.rs:7:1:/;
 
-  test('is a note by default', async () => {
-    const { verdict, notes } = await run(variant(), flags, environment);
-    expect(verdict).not.toBe('violation');
-    expect(notes).toContainEqual(expect.stringMatching(line));
+  test('is suspect by default', async () => {
+    const { verdict, doubts } = await run(variant(), flags, environment);
+    expect(verdict).toBe('undecided');
+    expect(doubts).toContainEqual(expect.objectContaining({ kind: 'logged-panic', what: expect.stringMatching(line) }));
   });
 
   test('is a violation if the system lists it', async () => {

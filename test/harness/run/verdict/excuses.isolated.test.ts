@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type SimulatedRun, simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { runTrial } from '../../../../harness/campaign/simulate/trial.ts';
-import { notesOf } from '../../../../harness/report/data/warnings.ts';
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { phaseOf } from '../../../../harness/run/verdict/recorded-run.ts';
 import { epochMs } from '../../../../harness/simulator/core/simulation.ts';
@@ -65,9 +64,9 @@ test.each<[string, string[]]>([
   ['stale-leader', []],
   ['skewed-leader', []],
   ['slow-disk', []],
-  // Correct servers abort on a full disk too, and need not name it.
+  // Correct servers abort on a full disk too, so an abort that does not name it is only suspect.
   ['disk:full', ['abort during', 'abort at the heal']],
-])('%s excuses %j', async (fault, expected) => {
+])('%s leaves %j without proof', async (fault, expected) => {
   const control = await simulate(requestOf(fault));
   expect(Object.values(checkers).map((name) => verdictBy(control, name))).toEqual(['pass', 'pass', 'pass']);
   const excused: string[] = [];
@@ -76,7 +75,8 @@ test.each<[string, string[]]>([
       const run = await simulate(requestOf(fault, { ...strike, defect }));
       if (verdictBy(run, checker) === 'violation') continue;
       excused.push(`${defect} ${phase}`);
-      expect(notesOf(run.verdict).join(), `${defect} ${phase}`).toMatch(/not count as a crash.*bad index; excused/);
+      const kinds = run.verdict.doubts.map(({ kind }) => kind);
+      expect(kinds, `${defect} ${phase}`).toContain('unexplained-exit');
       expect(run.observations.recoveredNs).toBeDefined();
     }
   expect(excused).toEqual(expected);

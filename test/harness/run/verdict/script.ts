@@ -14,7 +14,8 @@
  *     6 start n1                         a new process
  *     6 crash n1 free=0 LAST WORDS       with the free MiB of its disk
  *     6 exit n1 under=disk LAST WORDS    how= is a signal or a code; healed= is when its disk fault ended
- *     6 log n1 WORDS                     lines with PANIC match `logErrors`
+ *                                        child= names a descendant that crashed instead
+ *     6 log n1 WORDS                     lines with PANIC match `logErrors`, unless the run has errors=usual or errors=none
  *     9..12 incident slow-recovery
  */
 
@@ -98,12 +99,13 @@ function hostSamplesOf(line: Line, nodes: string[]) {
   }));
 }
 
-function exitOf({ from, words: [node = '', ...log], fields: { how = 1, under, healed } }: Line) {
+function exitOf({ from, words: [node = '', ...log], fields: { how = 1, under, healed, child } }: Line) {
   return {
     node,
     atNs: ns(from),
     how: typeof how === 'number' ? `exit code ${how}` : how,
     logTail: log.join(' ').replaceAll(' | ', '\n'),
+    child,
     faults: [
       ...(healed === undefined ? [] : [{ kind: 'healed-disk' as const, agoMs: 1000 * (from - healed) }]),
       ...(under === undefined ? [] : [{ kind: under }]),
@@ -111,9 +113,9 @@ function exitOf({ from, words: [node = '', ...log], fields: { how = 1, under, he
   };
 }
 
-const logErrors = ['PANIC'];
+const logErrorsOf: Record<string, string[] | undefined> = { listed: ['PANIC'], usual: undefined, none: [] };
 
-function logsOf(lines: Line[], nodes: string[]) {
+function logsOf(lines: Line[], nodes: string[], logErrors: string[] | undefined) {
   const scanners = new Map(nodes.map((node) => [node, new LogScanner(node, { logErrors } as unknown as System)]));
   for (const { from, words } of lines) scanners.get(words[0] ?? '')?.write(`${words.slice(1).join(' ')}\n`, ns(from));
   return LogScanner.finish([...scanners.values()]);
@@ -147,7 +149,9 @@ export function evidenceOf(script: string): RecordedRun {
     recovered,
     speed,
     ready,
+    errors = 'listed',
   } = run[0]?.fields ?? {};
+  const logErrors = logErrorsOf[errors];
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const events = eventsOf(Object.values(operations).flatMap((same) => same ?? []));
   const { samples, leaders } = statusLogOf(status);
@@ -177,8 +181,8 @@ export function evidenceOf(script: string): RecordedRun {
       logTail: log.join(' ').replaceAll(' | ', '\n'),
       freeBytes: free && free * 2 ** 20,
     })),
-    exitsUnderFaults: exits.filter(({ faults }) => faults.length > 0),
-    logs: logsOf(log, nodes),
+    exitsUnderFaults: exits.filter(({ faults, child }) => faults.length > 0 || child !== undefined),
+    logs: logsOf(log, nodes, logErrors),
     assertions: [],
     protocolErrors: [],
     finalTargets: {},
@@ -188,7 +192,9 @@ export function evidenceOf(script: string): RecordedRun {
     statuses: samples,
     processes: [
       ...start.map(({ from, words: [node = ''] }) => ({ node, atNs: ns(from), event: 'start' as const })),
-      ...exits.map(({ node, atNs, how }) => ({ node, atNs, how, event: 'exit' as const })),
+      ...exits
+        .filter(({ child }) => child === undefined)
+        .map(({ node, atNs, how }) => ({ node, atNs, how, event: 'exit' as const })),
     ].sort((a, b) => a.atNs - b.atNs),
     host: {
       cores: 1,
