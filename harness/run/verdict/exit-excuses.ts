@@ -1,5 +1,4 @@
 /** Decides, for every environment, whether a fault excuses an exit. See "Excuses" in docs/reference/progress-rules.md. */
-import { constants } from 'node:os';
 import { severityOf } from '../../cluster/log-lines.ts';
 import { exitMessage, hasCrashReport } from '../../cluster/node-log.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
@@ -39,6 +38,7 @@ const shutdownSeconds = 5;
 const programError = /^(SIGSEGV|SIGFPE|exit code (139|136))$/;
 const abort = /^(SIG(ILL|TRAP|ABRT|BUS)|exit code 13[2-5])$/;
 const mappedFileError = /^(SIGBUS|exit code 135)$/;
+const exitCodes: Record<string, number> = { SIGILL: 132, SIGABRT: 134, SIGBUS: 135, SIGFPE: 136, SIGSEGV: 139 };
 const announcesStop = /\b(fatal|panic|shutting down|exiting)|^F\d{4}/i;
 const namesDamage = /corrupt|checksum|crc|truncat|damage|malformed/i;
 
@@ -71,7 +71,7 @@ export const isProvenChildCrash = ({ child, how, faults }: ExitUnderFault): bool
 /** A wrapper that ends with its child's signal has the same crash, which counts once. */
 function isPassedOn({ node, atNs, how, child }: ExitUnderFault, { observations }: RecordedRun): boolean {
   if (child === undefined) return false;
-  const statuses = [how, `exit code ${128 + constants.signals[how as NodeJS.Signals]}`];
+  const statuses = [how, `exit code ${exitCodes[how]}`];
   return observations.processes.some(
     (one) => one.node === node && statuses.includes(one.how ?? '') && Math.abs(one.atNs - atNs) < nsPerSecond,
   );
