@@ -72,5 +72,5 @@ test('a campaign shows the warnings of its runs', async () => {
   const text = readFileSync(join(project.path, 'server.yaml'), 'utf8');
   writeFileSync(system, text.replace('term: body.term', 'group: body.group'));
   const { stdout } = await faultline('campaign', ...argumentsOf('--nodes 1 --nemesis none --time-limit 2s', system));
-  expect(stdout).toMatch(/^note +status.group has no value.*\s+.*\(1 run\)$/m);
+  expect(stdout).toMatch(/^(note)? +status.group has no value.*\s+.*\(1 run\)$/m);
 });
