@@ -24,6 +24,7 @@ import type { WatchGuarantees } from './watch.ts';
 
 /** The kinds of doubt that a system can declare as its normal behavior. */
 export const allowableDoubts = [
+  'unexplained-exit',
   'needs-restart',
   'outside-server',
   'unread-assertions',
