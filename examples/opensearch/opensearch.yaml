@@ -69,7 +69,9 @@ operations:
   set-read:
     - request: { method: POST, path: /test/_refresh }
       harmless: true
-      answers: [{ when: status = 200 and body._shards.failed = 0, next: { isRefreshed: true } }]
+      answers:
+        - { when: status = 200 and body._shards.failed = 0, next: { isRefreshed: true } }
+        - { when: status = 200, failed: body._shards }
     - request:
         method: POST
         path: '/test/_search?allow_partial_search_results=false'

@@ -41,6 +41,7 @@ operations:
       answers:
         - when: status = 200 and $exists(body.Volumes.Id)
           next: { file: 'body.Volumes[0].Id & ",1" & $replace(key, /\D/, "a") & "00000001"' }
+        - { when: status = 200, failed: '"there is no volume yet"' }
     - request: { method: PUT, path: '/{{file}}?fsync=true', text: '{{$json(value)}}' }
       answers: [{ when: 'status in [201, 204]', ok: true }]
   read:

@@ -125,7 +125,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...(diagnosis?.otherFailures && { otherFailures: diagnosis.otherFailures.map(briefFailure) }),
     ...(summary.trial && { isTrial: true }),
     ...(notes.length > 0 && { notes }),
-    ...(summary.verdict === 'pass' && summary.weakEvidence && { weakEvidence: [...summary.weakEvidence] }),
+    ...(summary.verdict === 'pass' && summary.declared && { declared: [...summary.declared] }),
     ...(verdict.ok && {
       checked: { guarantees: guaranteesIn(verdict.record.findings), operations: totalOf(summary).ok },
     }),

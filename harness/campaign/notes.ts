@@ -3,8 +3,8 @@ import { counted } from '../support/format.ts';
 import type { CampaignRecord, CampaignRun } from './record.ts';
 
 export function notesInCampaign({ runs, kept = [] }: Pick<CampaignRecord, 'runs' | 'kept'>): string[] {
-  const weak = runs.flatMap(({ weakEvidence = [] }) => weakEvidence.slice(0, 1));
-  const ofWeak = `${counted(weak.length, 'run')} passed on weak evidence, such as: ${weak[0]}`;
+  const declared = runs.flatMap((run) => run.declared?.slice(0, 1) ?? []);
+  const ofDeclared = `${counted(declared.length, 'run')} passed with declared behavior, such as: ${declared[0]}`;
   const longest = (field: 'lateRecoveryMs' | 'convergenceMs'): number =>
     runs.reduce((most, { availability }) => Math.max(most, availability?.[field] ?? 0), 0);
   const late = latenessNotes({ lateRecoveryMs: longest('lateRecoveryMs'), convergenceMs: longest('convergenceMs') });
@@ -13,7 +13,7 @@ export function notesInCampaign({ runs, kept = [] }: Pick<CampaignRecord, 'runs'
   }));
   return [
     ...(late.length > 0 ? [`at the longest, ${late.join(', and ')}`] : []),
-    ...(weak.length > 0 ? [ofWeak] : []),
+    ...(declared.length > 0 ? [ofDeclared] : []),
     ...notesOfRuns([...ofRuns, ...kept]),
   ];
 }

@@ -50,8 +50,8 @@ const campaignRun = z.object({
     .exactOptional(),
   /** Those of the run's verdict. */
   notes: z.array(z.string()).exactOptional(),
-  /** Of a pass: the conditions that it met only weakly. */
-  weakEvidence: z.array(z.string()).exactOptional(),
+  /** Of a pass: the doubts that its system declares as normal. */
+  declared: z.array(z.string()).exactOptional(),
   /** What its history was checked for, and how many of its operations succeeded. */
   checked: z.object({ guarantees: z.array(z.string()), operations: z.number() }).exactOptional(),
   availability: availabilitySchema.exactOptional(),

@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import type { ObjectKind, Operation } from '../../system-under-test/contract/operation.ts';
+import type { Misreading, ObjectKind, Operation } from '../../system-under-test/contract/operation.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
 import { scaleDurations, scaleResult } from '../workloads/scale-durations.ts';
 import type { Exchange } from './exchange.ts';
@@ -59,8 +59,8 @@ export interface ClientOptions {
   readonly speed?: number | undefined;
   /** See `Workload.valueBytes`. */
   readonly valueBytes?: number | undefined;
-  /** Called for a 2xx response that the system file cannot interpret. */
-  readonly onMisread?: (f: string, error: string) => void;
+  /** Called for a response that the system's definition cannot interpret. */
+  readonly onMisread?: (f: string, error: string, misreading: Misreading) => void;
 }
 
 /** A logical client. It performs one operation at a time and is retired after its first indeterminate outcome. */
@@ -174,8 +174,7 @@ export class Client {
     exchanges?.push(...(outcome.exchanges ?? []));
     const f = operation === 'open-session' ? 'session' : operation.f;
     if (outcome.kind === 'info' && outcome.brokenContract) this.protocolErrors.push({ f, error: outcome.error });
-    const { status = 0, isExpected } = outcome.origin ?? {};
-    if (outcome.kind === 'info' && status >= 200 && status < 300 && !isExpected) onMisread?.(f, outcome.error);
+    if (outcome.kind !== 'ok' && outcome.misread) onMisread?.(f, outcome.error, outcome.misread);
     return outcome;
   }
 }

@@ -1,5 +1,6 @@
 import {
   type ErrorDetails,
+  type Misreading,
   type Operation,
   OperationError,
   type Origin,
@@ -38,6 +39,7 @@ export type Outcome = {
   /** True if a redirect led to that node. */
   readonly wasRedirected?: boolean;
   readonly exchanges?: readonly Exchange[];
+  readonly misread?: Misreading;
 } & (
   | ({ readonly kind: 'ok'; readonly look?: ResponseShape } & Seen)
   /** `sessionOver`: every later operation of this session will fail too. */
@@ -151,8 +153,8 @@ function performOperation(
 }
 
 export function outcomeOf(error: Error): Outcome {
-  const { didNotHappen, sessionOver, brokenContract, origin } = error as ErrorDetails;
-  const details = { error: error.message, ...(origin && { origin }) };
+  const { didNotHappen, sessionOver, brokenContract, misread, origin } = error as ErrorDetails;
+  const details = { error: error.message, ...(misread && { misread }), ...(origin && { origin }) };
   if (didNotHappen === true) return { kind: 'fail', ...details, ...(sessionOver === true && { sessionOver }) };
   return { kind: 'info', ...details, ...(brokenContract === true && { brokenContract }) };
 }

@@ -98,7 +98,12 @@ export class RequestContext implements OperationContext {
     }
     const notSent = reply.kind === 'fail';
     const detail = `${request.path} to ${node}: ${reply.detail}`;
-    const error = this.#noResponse(errorMessageOf(reply), { notSent, isHarmless, detail });
+    const error = this.#noResponse(errorMessageOf(reply), {
+      notSent,
+      isHarmless,
+      detail,
+      isUndecodable: reply.error === 'unreadable',
+    });
     this.#mayHaveChanged ||= !notSent && !isHarmless;
     throw error;
   };
@@ -159,9 +164,12 @@ export class RequestContext implements OperationContext {
     throw this.#noResponse('timeout', { notSent: true, detail: `${what}: no time is left` });
   }
 
-  #noResponse(message: string, { notSent = false, isHarmless = false, detail = '' }): NoResponse {
+  #noResponse(
+    message: string,
+    { notSent = false, isHarmless = false, detail = '', isUndecodable = false },
+  ): NoResponse {
     const didNotHappen = !this.#mayHaveChanged && this.#inFlight === 0 && (notSent || isHarmless);
-    return new NoResponse(message, { notSent, didNotHappen, detail });
+    return new NoResponse(message, { notSent, didNotHappen, detail, misread: isUndecodable ? 'truncated' : undefined });
   }
 }
 

@@ -3,6 +3,7 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { isList } from '../../checkers/history/tables/values.ts';
 import { totalOf } from '../../checkers/properties/applications/cuts/amounts.ts';
 import { type Cut, findCutFormatError } from '../../checkers/properties/applications/cuts/cut.ts';
+import { tokenOf } from '../../checkers/properties/locks/lock-operations.ts';
 import { describeBatch, describeWatcher } from './describe-feed.ts';
 import { describePage, describeScan } from './describe-scan.ts';
 import { describeTransaction, formatKey, isTransaction, plainText } from './describe-transaction.ts';
@@ -124,9 +125,9 @@ function describeResponse(operation: Operation): string {
   if (f === 'acquire' && typeof result !== 'number' && typeof result !== 'string') return 'refused';
   const validMs = field(output, 'validMs');
   if (typeof validMs === 'number') return `valid for ${Math.round(validMs)} ms`;
-  if (f === 'acquire') return typeof result === 'number' ? `token ${result}` : 'granted';
+  if (f === 'acquire') return tokenOf(result) === undefined ? 'granted' : `token ${result}`;
   const token = field(input, 'token');
-  if ((f === 'renew' || f === 'release') && typeof result === 'boolean' && typeof token === 'number')
+  if ((f === 'renew' || f === 'release') && typeof result === 'boolean' && tokenOf(token) !== undefined)
     return `${result ? 'ok' : 'refused'}, with token ${token}`;
   if (f === 'fenced-read' && result !== false) return plainText(field(output, 'value'));
   if (f === 'idempotent-request' && result !== undefined)

@@ -124,12 +124,11 @@ function headlines(verdict: VerdictRecord | undefined, paint: Paint): string[] {
 
 const placeOf = (reportPath: string | undefined) => (reportPath === undefined ? undefined : 'report');
 
-/** The reason of a pass already has the measurement. */
 function overloadLines({ run, verdict, reportPath }: SummaryParts): string[] {
   const overload = verdict && overloadOf(verdict, run);
   if (overload === undefined) return [];
   const { what, advice } = overload;
-  return [briefLine('', verdict?.verdict === 'pass' ? advice : `Warning: ${what}. ${advice}`, placeOf(reportPath))];
+  return [briefLine('', `Warning: ${what}. ${advice}`, placeOf(reportPath))];
 }
 
 export function noteLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): string[] {

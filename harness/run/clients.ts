@@ -17,6 +17,7 @@ import { isOwnChecker } from '../workloads/own-checkers.ts';
 import { isAnswered } from '../workloads/requests.ts';
 import { IdleGate } from './idle-gate.ts';
 import { drive } from './load.ts';
+import { MisreadResponses } from './misread-responses.ts';
 import type { RunPlan } from './plan.ts';
 import { asRecorded, committedAbort, withIntendedFailure } from './recorded-result.ts';
 import type { Recorder } from './recorder.ts';
@@ -91,7 +92,7 @@ export class Clients {
   readonly #slots = new Map<number, ClientSlot>();
   readonly #protocolErrors: ProtocolError[] = [];
   /** Responses that the system definition cannot interpret, by operation name. */
-  readonly #unrecognised = new Map<string, { readonly count: number; readonly first: string }>();
+  readonly misread = new MisreadResponses();
   /** Can hold back the requests of an application. */
   readonly gate = new IdleGate();
   readonly stalls = new StalledOperations();
@@ -150,16 +151,6 @@ export class Clients {
   /** Responses that violate the system's own protocol. */
   get protocolErrors(): readonly ProtocolError[] {
     return [...this.#protocolErrors, ...[...this.#slots.values()].flatMap((slot) => slot.client.protocolErrors)];
-  }
-
-  /** An explanation if, for some operation, more responses were unrecognised than successful. Undefined otherwise. */
-  get unrecognisedResponses(): string | undefined {
-    for (const [f, { count, first }] of this.#unrecognised) {
-      const understood = Object.values(this.counts).reduce((sum, kinds) => sum + (kinds[f]?.ok ?? 0), 0);
-      if (count > understood)
-        return `${count} responses to ${f} were not recognised, and only ${understood} succeeded; the first: ${first}`;
-    }
-    return undefined;
   }
 
   /**
@@ -365,10 +356,7 @@ export class Clients {
       attempts: workload.attempts,
       sessions: workload.sessions && system.openSession !== undefined,
       ...this.#clientOptions,
-      onMisread: (f, error) => {
-        const { count, first } = this.#unrecognised.get(f) ?? { count: 0, first: error };
-        this.#unrecognised.set(f, { count: count + 1, first });
-      },
+      onMisread: (f, error, misreading) => this.misread.add(f, error, misreading),
     });
     this.#slots.set(worker, { process, client, close: () => performer.close() });
     return client;

@@ -42,7 +42,7 @@ export const coverageCheckSchema = z.object({
   declared: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */
   what: z.string(),
-  /** Why it is unmet or weak, where `kind` does not say so. */
+  /** Why it is unmet or notable, where `kind` does not say so. */
   cause: z
     .enum([
       'errors',

@@ -4,7 +4,7 @@ import type { ConditionKind, CoverageCheck } from './conditions.ts';
 import { type Doubt, type DoubtKind, doubt, mostSeriousFirst } from './doubts.ts';
 import type { Finding, VerdictRecord } from './run-record.ts';
 
-/** What an unmet condition means, unless it names its own `doubt`. Undefined for those that can only be weak. */
+/** What an unmet condition means, unless it names its own `doubt`. Undefined for those that always name it, or are always met. */
 const ofConditions: Readonly<Record<ConditionKind, DoubtKind | undefined>> = {
   completed: 'incomplete',
   ready: 'not-ready',

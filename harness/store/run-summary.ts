@@ -22,8 +22,8 @@ export interface RunSummary {
   readonly doubts?: readonly Doubt[];
   /** Remarks on what the run tested, such as keys that were not read back. */
   readonly notes?: readonly string[];
-  /** The checks that the run met only weakly. */
-  readonly weakEvidence?: readonly string[];
+  /** What would have been doubts, had the system not declared it in `allowDoubts`. */
+  readonly declared?: readonly string[];
   /** How the machine was overloaded. Only for an undecided run, and only if that can explain all that it lacks. */
   readonly overload?: string;
   /** Only from a campaign, for a trial that measured the system and found something. */
@@ -68,9 +68,9 @@ interface SummaryInput {
   readonly infrastructureError?: string;
 }
 
-function weakEvidenceIn({ coverage }: VerdictRecord): Pick<RunSummary, 'weakEvidence'> {
-  const weakEvidence = coverage.filter(({ weak }) => weak).map(({ what }) => what);
-  return weakEvidence.length === 0 ? {} : { weakEvidence };
+function declaredIn({ coverage }: VerdictRecord): Pick<RunSummary, 'declared'> {
+  const declared = coverage.filter((check) => check.declared).map(({ what }) => what);
+  return declared.length === 0 ? {} : { declared };
 }
 
 /** A repetition that passes must not replace a suspect. */
@@ -96,7 +96,7 @@ export const summarise = ({
   ...(invariantsIn(verdict.findings).length > 0 && { invariants: invariantsIn(verdict.findings) }),
   ...(verdict.doubts.length > 0 && { doubts: verdict.doubts }),
   ...(verdict.notes && { notes: verdict.notes }),
-  ...weakEvidenceIn(verdict),
+  ...declaredIn(verdict),
   ...(infrastructureError === undefined && overloadIn(verdict)),
   system: run.system,
   workload: run.workload,

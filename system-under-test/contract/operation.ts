@@ -90,14 +90,15 @@ export interface Origin {
   readonly path: string;
   readonly body: string;
   readonly rule: string;
-  /** A rule with a condition states that the outcome is unknown. */
-  readonly isExpected?: true;
 }
 
 /** Declared as a method for bivariance, so that a `System<Connection>` is assignable to `System`. */
 export type Perform<Connection = unknown> = {
   perform(operation: Operation, context: OperationContext<Connection>): Promise<Seen>;
 }['perform'];
+
+/** Why a response has no interpretation: the definition cannot read it, or a fault may have cut off its body. */
+export type Misreading = 'unreadable' | 'truncated';
 
 /** What an error implies about its operation. With no flag set, the operation is indeterminate. */
 export interface ErrorDetails {
@@ -107,6 +108,8 @@ export interface ErrorDetails {
   readonly sessionOver?: boolean;
   /** The response violates the system's own API contract. Reported as a finding rather than interpreted. */
   readonly brokenContract?: boolean;
+  /** The response might have shown a violation, so the run must not pass. */
+  readonly misread?: Misreading | undefined;
   readonly origin?: Origin;
   readonly cause?: unknown;
 }
@@ -115,11 +118,12 @@ export class OperationError extends Error implements ErrorDetails {
   readonly didNotHappen: boolean;
   readonly sessionOver: boolean;
   readonly brokenContract: boolean;
+  readonly misread?: Misreading;
   readonly origin?: Origin;
 
   constructor(
     message: string,
-    { didNotHappen = false, sessionOver = false, brokenContract = false, origin, cause }: ErrorDetails = {},
+    { didNotHappen = false, sessionOver = false, brokenContract = false, misread, origin, cause }: ErrorDetails = {},
   ) {
     // Faults produce thousands of these. Their stack traces are never read, and capturing them dominates the cost.
     const { stackTraceLimit } = Error;
@@ -129,6 +133,7 @@ export class OperationError extends Error implements ErrorDetails {
     this.didNotHappen = didNotHappen;
     this.sessionOver = sessionOver;
     this.brokenContract = brokenContract;
+    if (misread !== undefined) this.misread = misread;
     if (origin !== undefined) this.origin = origin;
   }
 }
@@ -146,7 +151,7 @@ export class NoResponse extends OperationError {
 
   constructor(
     message: string,
-    more: { readonly notSent: boolean; readonly didNotHappen: boolean; readonly detail: string },
+    more: Pick<ErrorDetails, 'misread'> & Pick<NoResponse, 'notSent' | 'didNotHappen' | 'detail'>,
   ) {
     super(message, more);
     this.notSent = more.notSent;

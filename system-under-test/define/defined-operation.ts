@@ -32,7 +32,9 @@ export const adaptOperation = <Client>(
     }
     const seen = isJson(given) ? parseResult(name, operation, given) : undefined;
     if (seen !== undefined) return unscoped(seen, operation, scope);
-    throw new OperationError(`operation '${name}' returned ${formatValue(given)}; it must return ${gives}`);
+    throw new OperationError(`operation '${name}' returned ${formatValue(given)}; it must return ${gives}`, {
+      misread: 'unreadable',
+    });
   };
 
 /** Like `adaptOperation`, for an operation of a user-defined workload. */
@@ -46,7 +48,7 @@ export const adaptCustomOperation = <Client>(
     const given = await invoke(call, withRequestId({ key, value }, operation), context, options);
     if (given === undefined) return {};
     if (isJson(given)) return unscoped({ value: given }, operation, scope);
-    throw new OperationError(notJson(name, given));
+    throw new OperationError(notJson(name, given), { misread: 'unreadable' });
   };
 
 const notJson = (name: string, given: unknown): string =>

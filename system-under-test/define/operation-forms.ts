@@ -83,7 +83,8 @@ export const operationForms = {
   acquire: {
     summary: 'acquires a lock for `owner`, for `ttlMs`; with `waitMs`, the server may wait that long for the lock',
     arguments: ['lock', 'owner', 'ttlMs', 'waitMs'],
-    gives: '{"token": N}, where N increases with every grant, or {"held": true} if another owner holds the lock',
+    gives:
+      '{"token": N}, where N increases with every grant and is a decimal string if beyond 2^53, or {"held": true} if another owner holds the lock',
   },
   renew: {
     summary: 'renews the lease of a lock',

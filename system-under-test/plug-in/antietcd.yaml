@@ -198,3 +198,5 @@ operations:
 answers:
   - when: status in [400, 404, 405]
     failed: body
+  - when: $exists(body.error)
+    unknown: body.error

@@ -276,7 +276,7 @@ operations:
             - requestPut: { key: '{{$base64encode(lock)}}', value: '{{$base64encode(owner)}}', lease: '{{lease}}' }
       answers:
         - when: body.succeeded = true
-          ok: '{"token": $number(body.header.revision)}'
+          ok: '{"token": body.header.revision}'
         - when: status = 200
           ok: '{"held": true}'
 
@@ -298,6 +298,8 @@ operations:
       answers:
         - when: status = 200 and $exists(body.result) # this is a stream, in which an error may follow the status
           ok: $exists(body.result.TTL)
+        - when: status = 200
+          unknown: body
 
   release:
     request:

@@ -52,3 +52,8 @@ operations:
         failed: body.EVAL[1]
       - when: status = 200 and $type(body.EVAL) = "array" and $not(body.EVAL[0] = false)
         ok: '[body.EVAL.$parse($)]'
+
+# Webdis reports an error of Redis, such as LOADING, with status 200.
+answers:
+  - when: status = 200 and (body.*)[0] = false
+    unknown: body

@@ -35,13 +35,13 @@ export function scopeNotes(
   return notes;
 }
 
-/** The doubts of the tests that passed, without the `known` ones. Those that differ only in numbers are joined. */
+/** The notes of the tests that passed, without the `known` ones. Those that differ only in numbers are joined. */
 export function notesOfTests(
-  passed: readonly Pick<RunSummary, 'notes' | 'weakEvidence'>[],
+  passed: readonly Pick<RunSummary, 'notes' | 'declared'>[],
   known: readonly string[],
 ): string[] {
   const withoutNumbers = (note: string): string => note.replaceAll(/\d[\d,.]*/g, '');
-  const all = passed.flatMap(({ notes = [], weakEvidence = [] }) => [...notes, ...weakEvidence]);
+  const all = passed.flatMap(({ notes = [], declared = [] }) => [...notes, ...declared]);
   const groups = Map.groupBy(all, withoutNumbers);
   for (const note of known) groups.delete(withoutNumbers(note));
   return Array.from(groups.values(), (alike) => `in ${counted(alike.length, 'run')}: ${alike[0]}`);

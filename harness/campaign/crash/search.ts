@@ -55,7 +55,7 @@ export interface SearchJob {
 export interface SearchRun {
   readonly run: CampaignRun;
   /** Absent after an error. */
-  readonly summary: Pick<RunSummary, 'crash' | 'notes' | 'weakEvidence'> | undefined;
+  readonly summary: Pick<RunSummary, 'crash' | 'notes' | 'declared'> | undefined;
 }
 
 /** The crash of a test, and the record with the points of the restart after it. */

@@ -57,7 +57,7 @@ export function resultsOf(run: CheckedRun, evidence: Evidence): Results {
   const parts = partsOf(run.verdict, evidence);
   const part = (name: keyof typeof parts): EdnMap => judged(parts[name]);
   const missing = coverage.flatMap(({ ok, what }) => (ok ? [] : [what]));
-  const rate = coverage.find(({ kind, weak }) => kind === 'rate' && weak);
+  const rate = coverage.find(({ kind }) => kind === 'rate');
   const total = (type: keyof Counts): number => [...byF.values()].reduce((sum, counts) => sum + counts[type], 0);
   const map = {
     ':perf': { ':valid?': true },

@@ -27,7 +27,7 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ kind, cause }) => cause === 'errors' || cause === 'no effect' || blocking.includes(kind)))
     advice.delete(longer());
-  if (verdict?.coverage.some(({ kind, weak }) => kind === 'recovered' && weak) && advice.delete(longer()))
+  if (verdict?.coverage.some(({ kind, declared }) => kind === 'recovered' && declared) && advice.delete(longer()))
     advice.add("The system stopped before the run had tested enough. List the fault that stops it in 'excludeFaults'.");
   if (unmet.some(({ kind }) => kind === 'progress')) advice.delete(outageAdvice(availability));
   return {
@@ -74,6 +74,8 @@ function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability
   if (cause === 'no bound')
     return `If the service grants longer leases than requested, declare 'leases.min'. Otherwise, ${setting('progress-within')} makes this a violation.`;
   if (kind === 'situation') return `Run longer (${setting('time-limit')}), and check the errors of those operations.`;
+  if (kind === 'success-share' && doubt === 'few-operations')
+    return 'Add a request that creates data, or create more of it in the setup.';
   if (cause === 'unused service') return "Correct the role's environment.";
   if (cause === 'failing request') return "Correct the request's path, body or login; the node logs may show more.";
   if (timedOut)
@@ -87,7 +89,10 @@ function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability
     return `Run longer (${setting('time-limit')}); faultline doctor shows which faults work on this host.`;
   if (kind === 'completed') return 'Repeat the run and let it finish.';
   if (kind === 'ready' || kind === 'recovered') return 'See the node logs for the cause.';
-  if (kind === 'understood') return 'Correct the system definition; faultline system check finds such mistakes.';
+  if (kind === 'understood')
+    return "Correct the system definition; faultline system check finds most mistakes. If such a response leaves the outcome open, add an 'unknown' rule with a condition.";
+  if (kind === 'response-size') return 'Request less data at a time, or shorten the run.';
+  if (kind === 'invariant-checks') return 'Fix the cause of that error in the invariant or the application.';
   return longer();
 }
 

@@ -7,15 +7,14 @@ export function FairTest({ report }: { readonly report: Report }) {
   const checks = report.verdict?.coverage ?? [];
   if (checks.length === 0) return null;
   const missing = checks.filter(({ ok }) => !ok);
-  const weak = checks.filter((check) => check.weak);
-  const shortfalls = [...missing, ...weak];
+  const shortfalls = [...missing, ...checks.filter(({ declared }) => declared)];
   const faults = report.run?.faults ?? [];
   const injections = faults.reduce((sum, fault) => sum + fault.injections, 0);
   const proven = faults.reduce((sum, fault) => sum + fault.proven, 0);
   const summary =
     shortfalls.length === 0
       ? `Yes: ${injections === 0 ? 'no faults were requested' : `${proven} of ${counted(injections, 'fault')} proven to have taken effect`}, and operations of every kind succeeded.`
-      : `${missing.length === 0 ? 'Only weakly' : 'Not entirely'}: ${shortfalls.map(({ what }) => what).join('; ')}.`;
+      : `${missing.length === 0 ? 'Yes, with declared behavior' : 'Not entirely'}: ${shortfalls.map(({ what }) => what).join('; ')}.`;
   return (
     <section aria-labelledby="fair">
       <h2 id="fair">Was this a fair test?</h2>
@@ -23,9 +22,12 @@ export function FairTest({ report }: { readonly report: Report }) {
       <details open={shortfalls.length > 0}>
         <summary>Checks and measurements</summary>
         <ul class="checks">
-          {checks.map(({ name, ok, weak, what }) => (
+          {checks.map(({ name, ok, declared, what }) => (
             <li key={name}>
-              <span class={ok && !weak ? 'proven' : 'unproven'}>{!ok ? 'not met' : weak ? 'weak' : 'met'}</span> {what}
+              <span class={ok && !declared ? 'proven' : 'unproven'}>
+                {!ok ? 'not met' : declared ? 'declared' : 'met'}
+              </span>{' '}
+              {what}
             </li>
           ))}
         </ul>

@@ -62,7 +62,8 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   const ofClients = sendsRealTime ? 'the system file uses $millis() or $now(), which stay on real time' : undefined;
   observer.report('distortion', running?.distortion?.() ?? ofClients);
   observer.report('hidden-timeouts', running?.hiddenTimeouts?.());
-  observer.report('unrecognised-responses', clients?.unrecognisedResponses);
+  const hasFaults = nemesis === undefined || nemesis.faults.length > 0 || state.options.schedule !== undefined;
+  observer.report('unrecognised-responses', clients?.misread.describe(Object.values(clients.counts), hasFaults));
   for (const [subject, miss] of nemesis?.misses ?? [])
     observer.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });
   observer.report('outside-server', running?.unreachedServer?.());

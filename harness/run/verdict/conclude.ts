@@ -65,8 +65,6 @@ export const excusing = (cause: string | undefined, findings: readonly Finding[]
 function whyPassed(coverage: readonly CoverageCheck[]): string {
   const declared = coverage.filter((check) => check.declared);
   if (declared.length > 0) return `no violation, and only declared behavior: ${reasons(declared)}`;
-  const weak = coverage.filter((check) => check.weak);
-  if (weak.length > 0) return `no violation, but on weak evidence: ${reasons(weak)}`;
   const skipped = coverage.find(({ kind }) => kind === 'skipped-faults');
   if (skipped !== undefined) return `no violation, and enough operations succeeded; ${skipped.what}`;
   return coverage.some(({ kind }) => kind === 'fault-effect')

@@ -43,7 +43,7 @@ export interface CoverageInput extends FaultClaims {
   /** Why the cluster never became ready or never recovered; undefined when it did. */
   readonly notReady: string | undefined;
   readonly notRecovered: string | undefined;
-  /** Set if too many responses were unrecognised. */
+  /** Set if the system's definition could not interpret a response. */
   readonly unrecognisedResponses?: string | undefined;
   /** The host delayed the recovery by enough to explain `notRecovered`. */
   readonly isRecoveryDelayed?: boolean;
@@ -178,11 +178,11 @@ function oversized(history: History): CoverageCheck[] {
   let count = 0;
   for (let op = 0; op < history.length; op++) {
     const error = history.outcome[op] === OK ? undefined : history.error(op);
-    if (typeof error === 'string' && error.includes('too-large')) count++;
+    if (typeof error === 'string' && error.startsWith('too-large')) count++;
   }
   if (count === 0) return [];
   const what = `${counted(count, 'operation')} ended with too-large: the response exceeds the client's size limit`;
-  return [{ ...condition('response-size'), ok: true, weak: true, what }];
+  return [{ ...condition('response-size'), ok: false, doubt: 'misread', what }];
 }
 
 /** The reason recorded for the fault's first unmeasurable injection, in parentheses. */

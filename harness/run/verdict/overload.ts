@@ -4,7 +4,34 @@ import type { HostObservations } from '../../store/observations.ts';
 import { count, duration } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { type Interval, lengthOf } from '../availability/periods.ts';
+import { defaults } from '../plan.ts';
 import { busyShareOf, describeQuota, samplesIn, saturatedShare, sumOfSamples } from './host-load.ts';
+import { phaseOf, type RecordedRun } from './recorded-run.ts';
+
+/** Users request very high rates to get maximum throughput, so this rate is sufficient regardless of the request. */
+const enoughPerSecond = 100;
+
+/** States an overload or a low rate. Neither is a doubt, since the other `checks` count what was tested. */
+export function rateFigures(recordedRun: RecordedRun, checks: readonly CoverageCheck[]): CoverageCheck[] {
+  if (checks.some(({ cause }) => cause === 'overload')) return [];
+  const lacksCoverage = checks.some(({ ok }) => !ok);
+  const overload = overloadIn(recordedRun, lacksCoverage);
+  if (overload !== undefined) return [overload];
+  const { rate = 0, opsPerSecond } = recordedRun.run;
+  if (rate === defaults.rate || opsPerSecond >= Math.min(rate / 10, enoughPerSecond)) return [];
+  const what = `achieved ${count(Math.round(opsPerSecond))} of the requested ${count(rate)} operations per second`;
+  return [{ ...condition('rate'), ok: true, what }];
+}
+
+export const isOverloaded = (recordedRun: RecordedRun): boolean => overloadIn(recordedRun, true) !== undefined;
+
+function overloadIn({ run, observations }: RecordedRun, lacksCoverage: boolean): CoverageCheck | undefined {
+  const { rate = 0, concurrency, opsPerSecond } = run;
+  const load = phaseOf(run, 'load');
+  const host = load && observations.host && hostLoadIn(observations.host, load);
+  const hasFaults = run.faults.length > 0;
+  return host && overloadCheck({ host, rate, concurrency, opsPerSecond, hasFaults, lacksCoverage });
+}
 
 /** How the machine coped with the load of a run in real time. Shares are from 0 to 1. */
 export interface HostLoad {
@@ -71,7 +98,7 @@ export function overloadCheck(load: MeasuredLoad): CoverageCheck | undefined {
     bottleneck === undefined
       ? (stallsOf(host) ?? saturationOf(load))
       : `the machine could not keep the requested rate: ${achieved}, and ${bottleneck}`;
-  return what === undefined ? undefined : { ...condition('rate'), ok: true, weak: true, what, cause: 'overload' };
+  return what === undefined ? undefined : { ...condition('rate'), ok: true, what, cause: 'overload' };
 }
 
 /** Arrivals are a Poisson process, so their number may be three standard deviations lower by chance. */

@@ -3,26 +3,33 @@
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { evaluationsOf } from '../../../checkers/properties/applications/invariants/evaluations.ts';
 import { isHttpError } from '../../../system-under-test/contract/application.ts';
+import { cellOf, endTimesOf } from '../../diagnosis/history-columns.ts';
+import { injectionsOf } from '../../schedule/notes.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import { condition } from '../../store/conditions.ts';
 import { defined } from '../../support/defined.ts';
-import { count, counted } from '../../support/format.ts';
+import { count } from '../../support/format.ts';
+import type { Interval } from '../availability/periods.ts';
 import { unconfirmed } from '../invariant-checks.ts';
 import { errorText } from './frequent-errors.ts';
 import { timeoutFlag } from './timeouts.ts';
 
 /** With fewer refusals, a request that succeeds only now and then may have failed by chance. */
 const minRefusals = 50;
+/** Fewer failures may be a hiccup. */
+const minFailures = { requests: 20, evaluations: 3 };
+const minAnsweredShare = 1 / 10;
 
-export function requestCoverage(history: History, names: readonly string[]): CoverageCheck[] {
+export function requestCoverage(history: History, names: readonly string[], isOverloaded: boolean): CoverageCheck[] {
   const all = Array.from({ length: history.length }, (_, op) => op);
   const inPhase = (phase: string): number[] => all.filter((op) => history.phase(op) === phase);
   const load = inPhase('load');
+  const requestsNamed = (name: string): number[] => load.filter((op) => history.f[op] === history.names.find(name));
   return [
     ...unanswered(history, inPhase('final')),
-    ...mostlyDown(history, load),
+    ...names.flatMap((name) => mostlyFailing(history, requestsNamed(name), name, isOverloaded)),
     ...barelyChecked(history),
-    ...names.flatMap((name) => exhausted(history, load, name)),
+    ...names.flatMap((name) => exhausted(history, requestsNamed(name), name)),
   ];
 }
 
@@ -40,41 +47,75 @@ function unanswered(history: History, final: readonly number[]): CoverageCheck[]
   return [{ ...condition('final-requests'), ok: false, what, ...timeoutFlag(errorText(error)) }];
 }
 
-/** Finds invariants that may have been violated for a while without proof. */
+interface Attempt extends Interval {
+  readonly hasSucceeded: boolean;
+}
+
+/** The attempts that no fault explains. A fault explains those from its start until the first success after its heal. */
+function outsideFaults<One extends Attempt>(history: History, attempts: readonly One[]): One[] {
+  const explained = injectionsOf(history.named).map(({ fromNs, toNs = Infinity }) => ({
+    fromNs,
+    toNs: attempts.find((one) => one.hasSucceeded && one.fromNs >= toNs)?.toNs ?? Infinity,
+  }));
+  return attempts.filter((one) => !explained.some(({ fromNs, toNs }) => one.fromNs < toNs && one.toNs >= fromNs));
+}
+
+/** Finds invariants that were mostly not evaluated during the load. */
 function barelyChecked(history: History): CoverageCheck[] {
   const inLoad = evaluationsOf(history).filter(({ phase }) => phase === 'load');
-  return [...Map.groupBy(inLoad, ({ name }) => name)].flatMap(([name, all]) => {
-    const errors = all.flatMap(({ error }) => error ?? []);
-    const doubts = errors.filter((error) => error === unconfirmed).length;
-    if (doubts === 0 && errors.length <= all.length / 2) return [];
-    const what =
-      doubts > 0
-        ? `invariant "${name}" failed ${counted(doubts, 'time')} during the load, but held when the requests were paused; only an invariant with a single read can prove a brief violation`
-        : `invariant "${name}" could not be evaluated in ${errors.length} of ${all.length} checks during the load: ${errorText(errors.at(-1))}`;
-    return [{ ...condition('invariant-checks', name), ok: true, weak: true, what }];
+  return [...Map.groupBy(inLoad, ({ name }) => name)].flatMap(([name, all]): CoverageCheck[] => {
+    // Requests in flight can make the reads of a correct state disagree, so the result of the repeated check counts.
+    const attempts = all.map(({ ns, error }) => ({
+      fromNs: ns,
+      toNs: ns,
+      error,
+      hasSucceeded: error === undefined || error === unconfirmed,
+    }));
+    const mostlyErrors = (some: typeof attempts, when: string): string | undefined => {
+      const errors = some.filter(({ hasSucceeded }) => !hasSucceeded);
+      if (errors.length < minFailures.evaluations || errors.length <= some.length / 2) return undefined;
+      return `invariant "${name}" could not be evaluated in ${errors.length} of ${some.length} checks ${when}: ${errorText(errors.at(-1)?.error)}`;
+    };
+    const about = condition('invariant-checks', name);
+    const unexplained = mostlyErrors(outsideFaults(history, attempts), 'without a fault');
+    if (unexplained !== undefined) return [{ ...about, ok: false, doubt: 'unchecked', what: unexplained }];
+    const what = mostlyErrors(attempts, 'during the load');
+    return what === undefined ? [] : [{ ...about, ok: true, what }];
   });
 }
 
-/** Requests to a server that is down fail at once, so they do not show up as time without a response. */
-function mostlyDown(history: History, load: readonly number[]): CoverageCheck[] {
-  const answered = load.filter((op) => history.outcome[op] === OK || isRefused(history, op)).length;
-  if (answered >= load.length / 10) return [];
-  const what = `the application accepted or refused only ${count(answered)} of ${count(load.length)} requests`;
-  return [{ ...condition('answered-requests'), ok: true, weak: true, what }];
+/** Finds a request that mostly ended with an error or without a response. `enough-successes` covers one that always did. */
+function mostlyFailing(history: History, own: readonly number[], name: string, isOverloaded: boolean): CoverageCheck[] {
+  if (!own.some((op) => history.outcome[op] === OK)) return [];
+  const endedNs = endTimesOf(history);
+  const attempts = own.map((op) => ({
+    op,
+    fromNs: cellOf(history.invokedNs, op),
+    toNs: cellOf(endedNs, op),
+    hasSucceeded: history.outcome[op] === OK || isRefused(history, op),
+  }));
+  const judged = outsideFaults(history, attempts);
+  const failures = judged.filter(({ hasSucceeded }) => !hasSucceeded);
+  const answered = judged.length - failures.length;
+  if (failures.length < minFailures.requests || answered >= judged.length * minAnsweredShare) return [];
+  const error = errorText(history.error(defined(failures.at(-1), 'there are failures').op));
+  const { timedOut } = timeoutFlag(error);
+  const what =
+    `without a fault, the application accepted or refused only ${count(answered)} of ${count(judged.length)} ${name} requests; ` +
+    `the last error: ${error}; if that is a refusal, add a 'failed' rule to the request's 'answers'`;
+  const doubt = timedOut && isOverloaded ? 'overload' : 'outage';
+  return [{ ...condition('success-share', name), ok: false, doubt, what, ...(timedOut && { timedOut }) }];
 }
 
-/** Finds a request that used up its data, such as the seats of a show, in the first half of the load. */
-function exhausted(history: History, load: readonly number[], name: string): CoverageCheck[] {
-  const id = history.names.find(name);
-  const own = load.filter((op) => history.f[op] === id);
-  const lastOk = own.findLastIndex((op) => history.outcome[op] === OK);
-  const refusals = own.slice(lastOk + 1).filter((op) => isRefused(history, op)).length;
-  if (lastOk === -1 || lastOk >= own.length / 2 || refusals < minRefusals) return [];
-  const first = history.operation(defined(load[0], 'a load with a success has a request'));
-  const last = history.operation(defined(own[lastOk], 'the last success is among the requests'));
-  const seconds = ((last.completedNs - first.invokedNs) / 1e9).toFixed(1);
+/** Finds a request that used up its data, such as the seats of a show, before the first fault could test it. */
+function exhausted(history: History, own: readonly number[], name: string): CoverageCheck[] {
+  const [firstFault] = injectionsOf(history.named);
+  const lastOk = own.findLast((op) => history.outcome[op] === OK);
+  if (firstFault === undefined || lastOk === undefined) return [];
+  const refusals = own.filter((op) => op > lastOk && isRefused(history, op)).length;
+  if (cellOf(history.completedNs, lastOk) > firstFault.fromNs || refusals < minRefusals) return [];
   const what =
-    `${name} last succeeded ${seconds} s into the load, and was then refused ${count(refusals)} times; ` +
+    `${name} last succeeded before the first fault, and was then refused ${count(refusals)} times; ` +
     'add a request that creates new data for it';
-  return [{ ...condition('success-share', name), ok: true, weak: true, what }];
+  return [{ ...condition('success-share', name), ok: false, doubt: 'few-operations', what }];
 }

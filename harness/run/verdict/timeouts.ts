@@ -12,14 +12,14 @@ export const namingTimeout = (
   timeoutMs: number,
 ): string => (timedOut ? withTimeoutHint(what, timeoutMs) : what);
 
-/** Adds the hint to the first unmet or weak check that timeouts explain. `errors` has the most frequent first. */
+/** Adds the hint to the first unmet check that timeouts explain. `errors` has the most frequent first. */
 export function checksNamingTimeout(
   checks: readonly CoverageCheck[],
   errors: readonly FrequentError[],
   timeoutMs: number,
 ): readonly CoverageCheck[] {
   const first = checks
-    .filter(({ ok, weak }) => !ok || weak)
+    .filter(({ ok }) => !ok)
     .find((check) => check.timedOut ?? isTimeout(errors.find((error) => concerns(error, check))?.example ?? ''));
   return checks.map((check) =>
     check === first ? { ...check, what: withTimeoutHint(check.what, timeoutMs), timedOut: true } : check,
@@ -28,7 +28,7 @@ export function checksNamingTimeout(
 
 function concerns({ f, outcome }: FrequentError, { kind, subject }: CoverageCheck): boolean {
   if (kind === 'enough-successes' || kind === 'success-share') return f === subject;
-  return kind === 'known-outcomes' ? outcome === 'unknown' : kind === 'answered-requests';
+  return kind === 'known-outcomes' && outcome === 'unknown';
 }
 
 /** Without faults, timeouts may also explain why a checker could not decide. */

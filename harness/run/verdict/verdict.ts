@@ -24,6 +24,7 @@ import { incidentChecks } from './incident-checks.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { judgeLongLeases } from './long-leases.ts';
+import { isOverloaded, rateFigures } from './overload.ts';
 import { checkProgress } from './progress.ts';
 import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
@@ -35,7 +36,6 @@ import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { unlessUnconverged } from './unconverged.ts';
 import { walkCoverage, walkNotes } from './walk-coverage.ts';
-import { loadStatsOf, weakCoverage } from './weak-coverage.ts';
 import { mayHaveCrashed, stayedUp, wellFormed } from './witnesses.ts';
 
 /** The checks of observations do no search. */
@@ -86,12 +86,12 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       earlyEnd,
     }),
     ...incidentChecks(observations),
-    ...(workload.object === 'request' ? requestCoverage(history, operations) : []),
+    ...(workload.object === 'request' ? requestCoverage(history, operations, isOverloaded(recordedRun)) : []),
     ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
     ...(earlyEnd === undefined ? resizeCoverage(history.named) : []),
     ...(earlyEnd === undefined ? situationChecks(recordedRun) : []),
   ];
-  measured.push(...weakCoverage(loadStatsOf(recordedRun, withDeclarations(measured, observations))));
+  measured.push(...rateFigures(recordedRun, withDeclarations(measured, observations)));
 
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;

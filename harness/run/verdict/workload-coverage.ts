@@ -18,11 +18,15 @@ export const workloadCoverage = (workload: Workload): Checker => ({
     const why =
       unknownOperation(workload, history) ??
       missingOperation(workload, history) ??
-      (workload.object === 'request' ? requestCoverage(history, [])[0]?.what : undefined) ??
+      (workload.object === 'request'
+        ? requestCoverage(history, namesIn(history), false).find(({ ok }) => !ok)?.what
+        : undefined) ??
       failedFinalOperations(history, workload)?.what;
     return { checker: name, verdict: why === undefined ? pass : undecided(why) };
   },
 });
+
+const namesIn = (history: History): string[] => Array.from(new Set(history.f), (f) => history.names.get(f));
 
 function unknownOperation(workload: Workload, history: History): string | undefined {
   const checkers = workload.checkers();
@@ -36,8 +40,7 @@ function unknownOperation(workload: Workload, history: History): string | undefi
 }
 
 function missingOperation({ object, optional = [], ...workload }: Workload, history: History): string | undefined {
-  const operations =
-    object === 'request' ? Array.from(new Set(history.f), (f) => history.names.get(f)) : workload.operations;
+  const operations = object === 'request' ? namesIn(history) : workload.operations;
   const succeeded = new Set(history.f.filter((_, op) => history.outcome[op] === OK));
   const missing = operations.find((f) => !optional.includes(f) && !succeeded.has(history.names.find(f)));
   return missing && `no ${missing} operation succeeded`;

@@ -28,7 +28,7 @@ import {
   reached,
   request,
 } from './old-names.ts';
-import { conditionNamed } from './verdicts.ts';
+import { conditionNamed, weakEvidenceNote } from './verdicts.ts';
 
 /** `verdictOf` reads the current form of a run's verdict, by the run's id. */
 export function campaignFrom1({ hasProjectCommits, ...campaign }: Stored, verdictOf: (id: string) => unknown): unknown {
@@ -38,11 +38,16 @@ export function campaignFrom1({ hasProjectCommits, ...campaign }: Stored, verdic
   );
   return fields({
     command: command(objectsIn(campaign.runs)[0]?.system),
-    runs: each(inTurn(withProjectCommit, campaignRun, withDoubtsOfRun(verdictOf))),
+    runs: each(inTurn(withProjectCommit, campaignRun, withoutWeakEvidence, withDoubtsOfRun(verdictOf))),
     scope: fields({ allowed: values(each(nemesis)), excluded: namedFaults, blind: namedFaults }),
     kept: each(fields({ doubts })),
   })(campaign);
 }
+
+/** A run could pass on weak evidence. */
+const withoutWeakEvidence = object(({ weakEvidence, ...run }) =>
+  Array.isArray(weakEvidence) ? { ...run, notes: [weakEvidence.map(weakEvidenceNote), run.notes ?? []].flat() } : run,
+);
 
 const campaignRun = object((run) =>
   fields({
@@ -111,6 +116,7 @@ export function soakFrom1(soak: Stored): unknown {
 
 const runSummary = inTurn(
   renamed({ trouble: 'infrastructureError' }),
+  withoutWeakEvidence,
   fields({ nemesis, faults: namedFaults, skippedFaults: namedFaults, availability, doubts }),
 );
 

@@ -75,6 +75,17 @@ const withRuledOutLevels = object((verdict) => {
   return added.length === 0 ? verdict : { ...verdict, notes: [verdict.notes ?? [], added].flat() };
 });
 
+export const weakEvidenceNote = (what: unknown): string => `weak evidence: ${what}`;
+
+/** A condition could be met only weakly. An overload is still shown as a warning. */
+const withoutWeakConditions = object((verdict) => {
+  const weak = objectsIn(verdict.coverage).filter((check) => check.weak && check.cause !== 'overload');
+  const added = weak.filter(({ what }) => !String(verdict.why).includes(String(what)));
+  const notes = [verdict.notes ?? [], added.map(({ what }) => weakEvidenceNote(what))].flat();
+  const coverage = each(object(({ weak: _, ...check }) => check));
+  return fields({ coverage })(notes.length === 0 ? verdict : { ...verdict, notes });
+});
+
 export const verdictFrom1 = inTurn(
   renamed({ vacuity: 'coverage' }),
   fields({
@@ -85,6 +96,7 @@ export const verdictFrom1 = inTurn(
     availability,
     reached,
   }),
+  withoutWeakConditions,
   withDoubts,
   withMissedRoles,
   withRuledOutLevels,

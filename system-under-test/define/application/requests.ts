@@ -2,7 +2,7 @@
 import type { DeclaredRequest, RequestChoice } from '../../contract/application.ts';
 import type { Json } from '../../contract/json.ts';
 import { didNotHappen, type ErrorDetails, NoResponse, OperationError, type Seen } from '../../contract/operation.ts';
-import type { Compiler, Program } from '../compiler.ts';
+import { type Compiler, EvaluationError, type Program } from '../compiler.ts';
 import type { Field } from '../source.ts';
 import { userCall } from '../uncaught-errors.ts';
 import type { AppRequest, AppResponse, RequestTools } from './definition.ts';
@@ -168,8 +168,9 @@ export class LoadRequest {
       const isDefinite = (error as ErrorDetails | undefined)?.didNotHappen === true;
       if (!isDefinite && attempt.sent !== undefined) responses.addUnknown(name, choice.seed, attempt.sent);
       mayBeRetried = (choice.retry ?? 0) < retries && !(error instanceof Refusal);
+      const misread = error instanceof EvaluationError ? 'unreadable' : (error as ErrorDetails | undefined)?.misread;
       // biome-ignore lint/style/useErrorCause: the original error may contain secrets
-      throw new OperationError(message, { didNotHappen: isDefinite });
+      throw new OperationError(message, { didNotHappen: isDefinite, misread });
     } finally {
       if (!mayBeRetried) this.#prepared.delete(choice.seed);
     }

@@ -27,6 +27,8 @@ export interface CompiledStep {
   readonly request: Program<HttpRequest>;
   readonly rules: Rules;
   readonly harmless: boolean;
+  /** Whether one of its rules uses `$number`. */
+  readonly convertsNumbers: boolean;
   readonly places: Omit<Origin, 'rule' | 'status'>;
 }
 
@@ -152,6 +154,7 @@ export function compileFile(yaml: LocatedYaml, declared: SystemFile, compiler: C
         request: requestAt([...where, 'request'], step.request, known),
         rules: rulesAt(where, step.answers, [...known, ...responseNames]),
         harmless: step.harmless,
+        convertsNumbers: JSON.stringify([step.answers, declared.answers]).includes('$number'),
         places: {
           path: yaml.placeOf([...where, 'request', 'path']),
           body: yaml.placeOf([...where, 'request', step.request.text === undefined ? 'body' : 'text']),

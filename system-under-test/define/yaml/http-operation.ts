@@ -2,7 +2,7 @@ import type { HttpRequest, HttpResponse } from '../../contract/http.ts';
 import { brief, type Json } from '../../contract/json.ts';
 import { isNestedTooDeeply, maxNesting } from '../../contract/nesting.ts';
 import {
-  type ErrorDetails,
+  type Misreading,
   type NoResponse,
   type Operation,
   type OperationContext,
@@ -16,6 +16,7 @@ import { excerpt } from '../excerpt.ts';
 import { argumentsOf, formOf, type OperationName, parseResult, withRequestId } from '../operation-forms.ts';
 import { type Exchange, Redirects } from '../redirects.ts';
 import type { CompiledStep, Reading } from './compiled-file.ts';
+import { nullListHint, roundedNumberHint } from './distorted-results.ts';
 import type { NumericStrings } from './numeric-strings.ts';
 import type { VersionedSeen } from './versions.ts';
 
@@ -26,6 +27,8 @@ export interface OperationSignature {
   readonly gives?: string | undefined;
   /** The result holds identifiers that the server chose, so a string such as "39" is not a misread number. */
   readonly givesIdentifiers?: boolean;
+  /** The result has lists, which a null in the response can distort. */
+  readonly givesLists?: boolean;
   /** Any value is accepted, but checkers read it. */
   readonly recordsAnyValue?: boolean;
   /** Returns undefined if the value is not a valid result of the operation. */
@@ -36,6 +39,7 @@ export const signatureOf = (name: OperationName): OperationSignature => ({
   argumentsOf,
   gives: formOf(name).gives,
   givesIdentifiers: name === 'idempotent-effects' || name === 'job-status',
+  givesLists: /^(set-read|list-txn|scan-.*|idempotent-effects|job-status)$/.test(name),
   parseResult: (operation, given) => parseResult(name, operation, given),
 });
 
@@ -94,9 +98,9 @@ export class HttpOperation {
         case 'unknown': {
           const text = exchange.unfollowed?.message ?? `HTTP ${response.status}: ${excerpt(reading.value)}`;
           const didNotHappen = reading.outcome === 'failed' && hadNoEffect;
-          const stated =
-            reading.outcome === 'unknown' && reading.hasCondition ? ({ ...origin, isExpected: true } as const) : origin;
-          throw new OperationError(redirects.describe(text), { didNotHappen, origin: stated });
+          const isUnlisted = reading.outcome === 'unknown' && !reading.hasCondition;
+          const misread = isUnlisted ? ifSuccessful(response) : undefined;
+          throw new OperationError(redirects.describe(text), { didNotHappen, origin, misread });
         }
         case 'next':
           names = { ...names, ...reading.value };
@@ -133,9 +137,9 @@ export class HttpOperation {
     try {
       return await redirects.follow(request, (hop, node) => context.http(hop, node));
     } catch (error) {
-      const { notSent, message } = error as NoResponse;
+      const { notSent, message, misread } = error as NoResponse;
       const didNotHappen = hadNoEffect && (step.harmless || (notSent && !redirects.wasFollowed));
-      throw new OperationError(redirects.describe(message), { didNotHappen, cause: error });
+      throw new OperationError(redirects.describe(message), { didNotHappen, misread, cause: error });
     }
   }
 
@@ -163,24 +167,32 @@ export class HttpOperation {
       throw unknown(
         `HTTP ${status}: the response is nested more than ${maxNesting} levels deep (the nesting limit)`,
         originOf(step, response),
+        misreadingOf(response),
       );
     let reading: Reading;
     try {
       reading = await rules.read({ ...known, ...responseVariables(response), ...this.#globals });
     } catch (error) {
       const rule = rules.blame(error) ?? places.path;
-      throw unknown(`${rule}: HTTP ${status}: ${(error as Error).message}`, originOf(step, response, rule), error);
+      throw unknown(
+        `${rule}: HTTP ${status}: ${(error as Error).message}`,
+        originOf(step, response, rule),
+        misreadingOf(response),
+        error,
+      );
     }
     if (reading === undefined || reading === null)
       throw unknown(
         `HTTP ${status}, which matches no rule: ${excerpt(responseVariables(response).body)}`,
         originOf(step, response),
+        ifSuccessful(response),
       );
     // A missing field may be due to truncation, which would make a success look like a rejection.
     if (response.unframed && status < 300 && reading.hangsOnBody)
       throw unknown(
         `${reading.place}: cannot be evaluated on ${describeContent(response)}`,
         originOf(step, response, reading.place),
+        'truncated',
       );
     return reading;
   }
@@ -191,22 +203,27 @@ export class HttpOperation {
     { value, place, needsFields }: Extract<NonNullable<Reading>, { outcome: 'ok' | 'failed' | 'unknown' | 'again' }>,
     origin: Origin,
   ): Seen {
-    const { gives, givesIdentifiers, recordsAnyValue, parseResult } = this.#signature;
+    const { gives, givesIdentifiers, givesLists, recordsAnyValue, parseResult } = this.#signature;
+    const misread = (why: string): OperationError => unknown(`${place}: ${why}`, origin, misreadingOf(response));
     // A missing field in a non-JSON body is not an observation: the body may be an error page, or truncated by a kill.
     // Only the status (404) can show that a value is absent.
     const isGuess = value === undefined || (needsFields && response.status !== 404);
     if (response.body === undefined && (gives !== undefined || (recordsAnyValue && needsFields)) && isGuess)
-      throw unknown(`${place}: ok needs a field of ${describeContent(response)}`, origin);
+      throw misread(`ok needs a field of ${describeContent(response)}`);
+    const mayBeRounded = (gives !== undefined || recordsAnyValue) && this.#steps.some((step) => step.convertsNumbers);
+    const distortion =
+      (givesLists ? nullListHint(value, response.body) : undefined) ??
+      (mayBeRounded ? roundedNumberHint(value) : undefined);
+    if (distortion !== undefined) throw misread(`${operationName(operation)} returned ${distortion}`);
     const understood = parseResult(operation, value ?? null);
     const text =
       gives === undefined || givesIdentifiers ? undefined : this.#texts.findUnwritten(understood?.value ?? null);
     if (text !== undefined)
-      throw unknown(
-        `${place}: ${operationName(operation)} returned the string "${text}", which was never written: convert it with $number`,
-        origin,
+      throw misread(
+        `${operationName(operation)} returned the string "${text}", which was never written: convert it with $number`,
       );
     if (understood !== undefined) return understood;
-    throw unknown(`${place}: ${operationName(operation)} must return ${gives}; got ${brief(value ?? null)}`, origin);
+    throw misread(`${operationName(operation)} must return ${gives}; got ${brief(value ?? null)}`);
   }
 }
 
@@ -219,8 +236,14 @@ const originOf = ({ places }: CompiledStep, { status }: HttpResponse, rule = pla
   body: places.body,
 });
 
-const unknown = (message: string, origin: Origin, cause?: unknown): OperationError =>
-  new OperationError(message, { origin, cause } satisfies ErrorDetails);
+const unknown = (message: string, origin: Origin, misread: Misreading | undefined, cause?: unknown): OperationError =>
+  new OperationError(message, { origin, misread, cause });
+
+const misreadingOf = ({ unframed }: HttpResponse): Misreading => (unframed ? 'truncated' : 'unreadable');
+
+/** An error status needs no rule, because its outcome is unknown by default. */
+const ifSuccessful = (response: HttpResponse): Misreading | undefined =>
+  response.status >= 200 && response.status < 300 ? misreadingOf(response) : undefined;
 
 const describeContent = ({ status, text, unframed }: HttpResponse): string =>
   unframed

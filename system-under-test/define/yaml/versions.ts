@@ -65,7 +65,10 @@ export class Versions {
     const { version = null, ...seen } = await this.#read(operation, context);
     if (seen.value === null) return seen;
     if (version === null)
-      throw new OperationError(`${seen.origin?.rule}: read found a value, but 'version' has none`, seen);
+      throw new OperationError(`${seen.origin?.rule}: read found a value, but 'version' has none`, {
+        ...seen,
+        misread: 'unreadable',
+      });
     this.#entryOf(operation, seen.value).version = version;
     return { ...seen, result: { version } };
   }

@@ -53,7 +53,8 @@ const codecs: Readonly<Record<string, Codec>> = {
     encode: (call) => ['acquire', leaseArguments(call)],
     decode(value) {
       const { token, held } = fieldsIn(value);
-      if (typeof token === 'number' || isLargeInteger(token)) return { result: token };
+      const result = fencingTokenOf(token);
+      if (result !== undefined) return { result };
       return held === true ? { result: false } : undefined;
     },
   },
@@ -76,7 +77,7 @@ const codecs: Readonly<Record<string, Codec>> = {
     decode(response, call) {
       const { token, held } = fieldsIn(response);
       if (held === true) return { result: false };
-      return typeof token === 'string' || typeof token === 'number' ? decodeLease(response, call, token) : undefined;
+      return typeof token === 'string' || isExactNumber(token) ? decodeLease(response, call, token) : undefined;
     },
   },
   'lease-renew': {
@@ -115,9 +116,16 @@ export const requestOf = (operation: Operation): ReturnType<Codec['encode']> => 
 export const decodeResponse = (operation: Operation, value: Json): Seen | undefined =>
   codecOf(operation).decode(value, operation);
 
-/** An integer that a double cannot represent arrives as a string. */
-const isLargeInteger = (value: Json | undefined): value is string =>
-  typeof value === 'string' && /^-?\d+$/.test(value) && !Number.isSafeInteger(Number(value));
+/** A larger number may have been rounded. */
+const isExactNumber = (value: Json | undefined): value is number =>
+  typeof value === 'number' && Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+
+/** The history has a token as a number, or as a decimal string if it is beyond 2^53. */
+function fencingTokenOf(given: Json | undefined): number | string | undefined {
+  if (typeof given !== 'string') return isExactNumber(given) ? given : undefined;
+  if (!/^-?\d+$/.test(given)) return undefined;
+  return isExactNumber(Number(given)) ? Number(given) : given;
+}
 
 /** `minTtlMs` is for the checkers. */
 function leaseArguments(call: Operation): Record<string, Json> {

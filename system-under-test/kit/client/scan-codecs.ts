@@ -13,7 +13,7 @@ function decodeEntry(entry: Json): Json | undefined {
 const decodePage: Codec['decode'] = (page) => {
   const { entries: given, cursor = null, ...others } = fieldsIn(page);
   if (given === undefined || Object.keys(others).length > 0) return undefined;
-  const entries = (isList(given) ? given : [given]).map(decodeEntry);
+  const entries = (isList(given) ? given : given === null ? [] : [given]).map(decodeEntry);
   if (entries.includes(undefined)) return undefined;
   return { value: entries as Json, result: { cursor: cursor === '' ? null : cursor } };
 };

@@ -29,7 +29,7 @@ operations:
   read:
     request: { path: '/GET/{{$encodeUrlComponent(key)}}' }
     answers:
-      - when: status = 200
+      - when: status = 200 and $type(body.GET) != "array"
         ok: $parse(body.GET)
 
   write:
@@ -56,3 +56,8 @@ operations:
         ok: body.EVAL = 1
       - when: $contains(body.EVAL[1], "READONLY")
         failed: body.EVAL[1]
+
+# Webdis reports an error of Redis, such as LOADING, with status 200.
+answers:
+  - when: status = 200 and (body.*)[0] = false
+    unknown: body

@@ -8,7 +8,7 @@ import { sampleRun, sampleVerdict } from '../store/sample-run.ts';
 
 const plans = [1, 2, 3, 4].map((seed) => plan({ ...defaults, workload: 'register', seed, bugs: [], options: {} }));
 
-const overload = { name: 'rate', ok: true, weak: true, what: 'the CPUs were busy', cause: 'overload' } as const;
+const overload = { name: 'rate', ok: true, what: 'the CPUs were busy', cause: 'overload' } as const;
 const tooFew = { name: 'enough write', ok: false, what: 'too few writes' };
 const missed = { name: 'kill took hold', ok: false, what: 'the fault misses', cause: 'missed' };
 const verdicts = {

@@ -166,15 +166,18 @@ describe('retries, all under one identity', () => {
   });
 });
 
-test.each([
-  ['no rule', '{ when: body = "done", ok: true }', ['write']],
-  ['a rule without a condition', '{ unknown: body }', ['write']],
-  ['an unknown rule', '{ when: body = "locked", unknown: body }', []],
-])('a response with status 200 is misread unless an unknown rule names it: %s', async (_, rule, expected) => {
+test.each<[string, string, Partial<HttpResponse>, string[]]>([
+  ['a success without a rule', '{ when: body = "done", ok: true }', {}, ['unreadable']],
+  ['a success that only a catch-all calls unknown', '{ unknown: body }', {}, ['unreadable']],
+  ['a success that an unknown rule names', '{ when: body = "locked", unknown: body }', {}, []],
+  ['an error without a rule', '{ when: status = 200, ok: true }', { status: 503 }, []],
+  ['an error on which a rule throws', '{ when: $number(body) = 1, ok: true }', { status: 503 }, ['unreadable']],
+  ['a body that may be cut off', '{ when: body.done, ok: true }', { body: undefined, unframed: true }, ['truncated']],
+])('which responses are misread: %s', async (_, rule, response, expected) => {
   const misread: string[] = [];
   const file = bound(`${head}  write: { request: { method: PUT, path: / }, answers: [${rule}] }`);
   const transport: Transport = {
-    send: async () => ({ kind: 'response', status: 200, body: 'locked' }),
+    send: async () => ({ kind: 'response', status: 200, body: 'locked', ...response }),
     close: async () => undefined,
   };
   const performer = new DirectPerformer({
@@ -184,7 +187,7 @@ test.each([
     time: realTime(),
     pause: async () => undefined,
   });
-  const client = clientOf(transport, { performer, sessions: false, onMisread: (f) => misread.push(f) });
+  const client = clientOf(transport, { performer, sessions: false, onMisread: (_f, _error, how) => misread.push(how) });
   expect(await client.perform({ f: 'write', key: 'k', value: 1 })).toMatchObject({ type: 'info' });
   expect(misread).toEqual(expected);
 });

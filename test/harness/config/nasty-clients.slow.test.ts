@@ -123,5 +123,9 @@ test.each<[unknown, Operation, string]>([
 ])('%s is rejected with the expected result type', async (given, operation, why) => {
   const answer = () => given as never;
   const perform = clientOf({ connect: () => 'client', operations: { read: answer, cas: answer, 'set-read': answer } });
-  expect(await perform(operation)).toEqual({ kind: 'info', error: expect.stringContaining(why) });
+  expect(await perform(operation)).toEqual({
+    kind: 'info',
+    misread: 'unreadable',
+    error: expect.stringContaining(why),
+  });
 });

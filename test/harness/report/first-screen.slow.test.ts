@@ -196,7 +196,7 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
   test('an overload and the notes of checkers are next to the verdict, and errors are listed', async () => {
     const verdict = sampleVerdict({
       verdict: 'undecided',
-      coverage: [{ name: 'rate', ok: true, weak: true, what: 'the machine was too slow', cause: 'overload' }],
+      coverage: [{ name: 'rate', ok: true, what: 'the machine was too slow', cause: 'overload' }],
       findings: [
         { checker: 'mine', verdict: 'pass', why: '', operations: [], details: { notes: ['one row was skipped'] } },
       ],

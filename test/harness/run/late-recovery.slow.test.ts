@@ -54,7 +54,7 @@ describe('a declaration', () => {
     const run = runOf(defect, { lines: [`allowDoubts: [${kind}]`] });
     test(`lets a system that stays ${defect} pass, and the headline says so`, async () => {
       const { verdict, why } = await run();
-      expect([verdict, why]).toEqual(['pass', expect.stringMatching(/weak evidence.*'allowDoubts' permits/)]);
+      expect([verdict, why]).toEqual(['pass', expect.stringMatching(/declared behavior.*'allowDoubts' permits/)]);
     });
   }
   const run = runOf('apart', { lines: ['allowDoubts: [no-recovery]'] });

@@ -225,3 +225,14 @@ test.each([
     `${join(directory, name)} is from a later release: its format has version 9`,
   );
 });
+
+test('weak conditions become notes, unless the reason or the warning of an overload states them', () => {
+  const weak = (what: string, more = {}) => ({ name: 'rate', ok: true, weak: true, what, ...more });
+  const vacuity = [weak('stated'), weak('slow'), weak('busy', { cause: 'overload' })];
+  const verdict = from1('verdict', { ...oldVerdict, verdict: 'pass', why: 'on weak evidence: stated', vacuity });
+  expect(verdict).toMatchObject({ verdict: 'pass', notes: ['weak evidence: slow'], doubts: [] });
+  expect(verdict).not.toHaveProperty('coverage.0.weak');
+  expect(from1('campaign', { runs: [{ weakEvidence: ['slow'], notes: ['other'] }] })).toHaveProperty('runs', [
+    { notes: ['weak evidence: slow', 'other'] },
+  ]);
+});

@@ -17,10 +17,7 @@ describe('etcd in processes', () => {
 
   test('is linearizable under partitions and kills, and every fault is verified', async () => {
     const { verdict, why, faults } = await run('register', '--nemesis', 'partition,kill', '--time-limit', '6s');
-    // A busy machine may miss the rate or stall the harness. An unverified fault would make the run undecided.
-    expect(why).toMatch(
-      /^no violation(; every kind of fault took effect|, but on weak evidence: the (machine|harness))/,
-    );
+    expect(why).toMatch(/^no violation; every kind of fault took effect/);
     expect(verdict).toBe('pass');
     expect(faults.map(({ name }) => name)).toEqual(['partition', 'kill']);
   });

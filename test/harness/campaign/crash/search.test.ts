@@ -64,8 +64,8 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
         command: [],
       };
       const seen = name === 'list' ? points : [point('recovery', 'truncation of log')];
-      const weakEvidence = name.includes(' of b') ? [`only ${done.length} reads`] : [];
-      done.push({ run, summary: { weakEvidence, crash: { at: crash.at, crashes: [], points: seen } } });
+      const declared = name.includes(' of b') ? [`only ${done.length} reads`] : [];
+      done.push({ run, summary: { declared, crash: { at: crash.at, crashes: [], points: seen } } });
       for (const one of running.expectedAfter(done.at(-1)!)) expected.add(one);
     }
   const record: CampaignRecord = {
@@ -154,7 +154,7 @@ test('does not retry a missed point at its first occurrence, which may be harmle
   expect(points.filter(({ status }) => status === 'did not recur')).toHaveLength(1);
 });
 
-test('states its assumptions, and the weak evidence of its tests', () => {
+test('states its assumptions, and the declared behavior of its tests', () => {
   const { notes } = search(() => false);
   expect(notes.join()).toMatch(/tested at one occurrence.*within 100 ms/);
   expect(notes).toContainEqual(expect.stringMatching(/^in 1 run: only \d+ reads$/));

@@ -95,7 +95,7 @@ test('each missed limit invalidates its own part of the results', () => {
 });
 
 test('a rate that was not kept is reported with the verdict, and does not change it', () => {
-  const coverage = [{ name: 'rate', ok: true, weak: true as const, what: 'achieved 7 of 90' }];
+  const coverage = [{ name: 'rate', ok: true, what: 'achieved 7 of 90' }];
   expect(results({ verdict: 'violation', coverage })).toMatchObject({
     outcome: 'violation',
     remarks: ['Warning: achieved 7 of 90.'],

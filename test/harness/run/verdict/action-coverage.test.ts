@@ -16,7 +16,7 @@ const kill = injection('kill', 2, '', true);
 test.each<[string, Note[][], object[]]>([
   ['a failed change beside a proven one', [transfer, injection('membership', 10, 'replace', true)], [{ ok: false }]],
   ['a change that succeeds later', [transfer, injection('membership', 10, 'transfer', true)], []],
-  ['a change that failed during a kill', [transfer, kill], [{ ok: true, weak: true }]],
+  ['a change that failed during a kill', [transfer, kill], [{ ok: true }]],
   ['an admin action that failed during a kill', [compact, kill], [{ ok: false }]],
   ['an admin action that never ran', [injection('admin', 0, 'a', true, ['a', 'b'])], [{ name: 'admin action b' }]],
   ['a command of a reference system', [injection('admin', 0, 'drain', false)], []],

@@ -44,7 +44,6 @@ test.each<[RegExp, number, Partial<HostLoad>]>([
   expect(checkOf(opsPerSecond, host)).toMatchObject({
     name: 'rate',
     ok: true,
-    weak: true,
     what: expect.stringMatching(what),
   });
 });

@@ -139,13 +139,17 @@ answers:
       'a zero field that was left out',
       cas,
       responseWith(200),
-      { kind: 'info', error: expect.stringMatching(/^it\.yaml:14:31: cas must return true if.*got null/) },
+      {
+        kind: 'info',
+        misread: 'unreadable',
+        error: expect.stringMatching(/^it\.yaml:14:31: cas must return true if.*got null/),
+      },
     ],
     [
       'an expression that breaks',
       cas,
       responseWith(201, { done: 'x' }),
-      { kind: 'info', error: expect.stringMatching(/^it\.yaml:15:9: HTTP 201: .*cast/) },
+      { kind: 'info', misread: 'unreadable', error: expect.stringMatching(/^it\.yaml:15:9: HTTP 201: .*cast/) },
     ],
     [
       'a secret in a response',

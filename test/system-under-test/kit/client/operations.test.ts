@@ -209,7 +209,7 @@ describe('outcomes', () => {
 
   test.each([
     ['cas', [1, 2], 'yes'],
-    ['acquire', { owner: 'a', ttlMs: 1 }, { token: '4' }],
+    ['acquire', { owner: 'a', ttlMs: 1 }, { token: 'four' }],
     ['acquire', { owner: 'a', ttlMs: 1 }, { held: false }],
     ['fenced-read', { token: 1 }, {}],
     ['txn', [['r', 'x', null]], []],
