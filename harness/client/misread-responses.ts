@@ -1,5 +1,4 @@
 import type { Misreading } from '../../system-under-test/contract/operation.ts';
-import type { OutcomeCounts } from '../store/run-record.ts';
 import { counted } from '../support/format.ts';
 
 interface Tally {
@@ -21,7 +20,10 @@ export class MisreadResponses {
   }
 
   /** Undefined if there are none, or faults may have cut them off. `phases` have the counts by kind of operation. */
-  describe(phases: readonly Readonly<Record<string, OutcomeCounts>>[], hasFaults: boolean): string | undefined {
+  describe(
+    phases: readonly Readonly<Record<string, { readonly ok: number }>>[],
+    hasFaults: boolean,
+  ): string | undefined {
     const successesOf = (f: string): number => phases.reduce((sum, kinds) => sum + (kinds[f]?.ok ?? 0), 0);
     const isExplained = ({ f, misreading, count }: Tally): boolean =>
       misreading === 'truncated' && hasFaults && count <= successesOf(f);

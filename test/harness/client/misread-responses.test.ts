@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MisreadResponses } from '../../../harness/run/misread-responses.ts';
+import { MisreadResponses } from '../../../harness/client/misread-responses.ts';
 import type { Misreading } from '../../../system-under-test/contract/operation.ts';
 
 const two = '2 responses to read were not recognised; the first: first';
