@@ -2,6 +2,7 @@ import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { Client, type ClientOptions, type ClientResult, type ProtocolError } from '../client/client.ts';
 import type { Exchange } from '../client/exchange.ts';
+import { MisreadResponses } from '../client/misread-responses.ts';
 import { DirectPerformer } from '../client/performer.ts';
 import { type RequestIdSource, requestIdsOf } from '../client/request-ids.ts';
 import { TimeLimit } from '../client/time-limit.ts';
@@ -91,7 +92,7 @@ export class Clients {
   readonly #slots = new Map<number, ClientSlot>();
   readonly #protocolErrors: ProtocolError[] = [];
   /** Responses that the system definition cannot interpret, by operation name. */
-  readonly #unrecognised = new Map<string, { readonly count: number; readonly first: string }>();
+  readonly misread = new MisreadResponses();
   /** Can hold back the requests of an application. */
   readonly gate = new IdleGate();
   readonly stalls = new StalledOperations();
@@ -150,16 +151,6 @@ export class Clients {
   /** Responses that violate the system's own protocol. */
   get protocolErrors(): readonly ProtocolError[] {
     return [...this.#protocolErrors, ...[...this.#slots.values()].flatMap((slot) => slot.client.protocolErrors)];
-  }
-
-  /** An explanation if, for some operation, more responses were unrecognised than successful. Undefined otherwise. */
-  get unrecognisedResponses(): string | undefined {
-    for (const [f, { count, first }] of this.#unrecognised) {
-      const understood = Object.values(this.counts).reduce((sum, kinds) => sum + (kinds[f]?.ok ?? 0), 0);
-      if (count > understood)
-        return `${count} responses to ${f} were not recognised, and only ${understood} succeeded; the first: ${first}`;
-    }
-    return undefined;
   }
 
   /**
@@ -365,10 +356,7 @@ export class Clients {
       attempts: workload.attempts,
       sessions: workload.sessions && system.openSession !== undefined,
       ...this.#clientOptions,
-      onMisread: (f, error) => {
-        const { count, first } = this.#unrecognised.get(f) ?? { count: 0, first: error };
-        this.#unrecognised.set(f, { count: count + 1, first });
-      },
+      onMisread: (f, error, misreading) => this.misread.add(f, error, misreading),
     });
     this.#slots.set(worker, { process, client, close: () => performer.close() });
     return client;
