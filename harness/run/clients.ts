@@ -250,13 +250,11 @@ export class Clients {
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
     if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
-    const isPinned = watcher === undefined && this.#options.plan.system.health.servedBy === undefined;
-    this.stalls.record(
-      operation.f,
-      isPinned ? directed.node : undefined,
-      result.type === 'ok',
-      this.#options.time.nowNs(),
-    );
+    const { health, allowDoubts } = this.#options.plan.system;
+    const isPinned = watcher === undefined && health.servedBy === undefined;
+    const mustServe = isPinned && health.progress?.needs !== 'leader' && !allowDoubts?.includes('outage');
+    const nowNs = this.#options.time.nowNs();
+    this.stalls.record(operation.f, mustServe ? directed.node : undefined, result.type === 'ok', nowNs);
     if (isPinned && result.type === 'ok')
       this.lastServedNs.set(directed.node, Math.max(invokedNs, this.lastServedNs.get(directed.node) ?? 0));
     if (phase === 'final') this.#countFinal(result);

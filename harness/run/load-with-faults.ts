@@ -156,7 +156,7 @@ export async function loadWithFaults(
 function throttleOf({ options: { plan, schedule }, observer }: RunState): LoadThrottle | undefined {
   const { host } = observer;
   if (host === undefined || schedule !== undefined || !plan.request.hasDrawnFaults) return undefined;
-  const throttle = new LoadThrottle(plan.rate, (note) => observer.note([note]));
+  const throttle = new LoadThrottle(plan.rate);
   host.onSample = (sample) => throttle.onSample(sample);
   return throttle;
 }

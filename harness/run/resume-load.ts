@@ -29,12 +29,11 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   const isUnbroken = (streak: Readonly<Streak>): boolean =>
     streak.failures > 0 && streak.successesBefore === atStart.get(streak)?.successesBefore;
   const limitMs = idleTimeoutOf(state);
-  const mayRecover = stalled.some(({ f }) => clients.hasServed(f));
+  const mayRecover = stalled.some((streak) => isRegression(streak) && clients.hasServed(streak.f));
   const leftMs = (): number =>
     Math.max(limitMs - (state.nowNs - startNs) / nsPerMs, mayRecover ? (recoveryTimeout?.leftMs ?? 0) : 0);
   const kinds = new Set([...stalled.map(({ f }) => f), ...lacking]);
   using _ = state.waitFor(`${[...kinds].join(' and ')} to succeed again`, leftMs);
-  using _outage = state.throttle?.awaitService();
 
   const paced = stagger(plan.rate, forLaterPhase(workload, workload.load('r', clients.nodes)));
   const generator = state.throttle?.limit(paced) ?? paced;
@@ -56,7 +55,9 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   }
   await Promise.all([load, watch()]);
 
-  const failing = waiting.filter((streak) => streak.failures >= (atStart.get(streak)?.failures ?? 0) + minAttempts);
+  const failing = waiting
+    .filter(isRegression)
+    .filter((streak) => streak.failures >= (atStart.get(streak)?.failures ?? 0) + minAttempts);
   if (failing.length === 0 || signal.aborted) return;
   const seconds = Math.round((recoveryTimeout?.waitedMs ?? limitMs) / 1000);
   state.observer.report(
@@ -64,6 +65,9 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
     `after the faults ended, ${describe(failing)} kept failing for ${seconds} s, although the nodes were ready`,
   );
 }
+
+/** A node that has never served an operation has nothing to recover. The verdict judges it as an outage. */
+const isRegression = ({ node, hasSucceeded }: Readonly<Streak>): boolean => node === undefined || hasSucceeded;
 
 /** `add at n1, n2 and read`. */
 function describe(streaks: readonly Readonly<Streak>[]): string {

@@ -22,6 +22,9 @@ interface Goal {
 const service: Goal = { awaited: 'the cluster to serve', missed: 'the cluster had stopped serving' };
 const replication: Goal = { awaited: 'the replicas to catch up', missed: 'a replica did not catch up' };
 
+const servedOnlyWhenIdle =
+  "after a fault, the cluster did not serve again until its load had stopped (if that is normal, add 'allowDoubts: [outage]')";
+
 /** How long a node usually needs to be ready again. */
 export const rejoinMsOf = ({ options, extensibleTimeout }: RunState): number =>
   minRejoinMs + 3 * Math.max(options.plan.failoverMs ?? 0, extensibleTimeout?.startMs ?? 0);
@@ -56,13 +59,13 @@ export function serviceWaits(
   async function until(goal: Goal, isReached: () => boolean | Promise<boolean>, signal: AbortSignal): Promise<void> {
     const own = defined(recoveryTimeout, 'only a run in real time gives up');
     using _ = state.waitFor(`${goal.awaited} after a fault`, () => own.leftMs);
-    using _outage = state.throttle?.awaitService();
     if ((await own.until(isReached, signal)) || (signal.aborted && own.waitedMs < lateMs)) return;
     // The wait goes on after the load. Other faults may have been active meanwhile.
     own.begin(recorder.lastNoteNs / nsPerMs);
     state.unserved = state.activeClients.failingKinds;
     if (signal.aborted) return;
     state.observer.note([`the load ended early, because ${goal.missed}`]);
+    if (goal === service) state.observer.report('unserved-load', servedOnlyWhenIdle);
     endLoad();
   }
   const untilServed = (isServed: () => boolean | Promise<boolean>, signal = stop): Promise<void> =>

@@ -7,6 +7,7 @@ const minCount = 10;
 export interface Streak {
   readonly f: string;
   readonly node?: string;
+  hasSucceeded: boolean;
   /** Since the last success. */
   failures: number;
   /** All successes of the run before the first of these failures. */
@@ -17,35 +18,30 @@ export interface Streak {
 
 export class StalledOperations {
   readonly #streaks = new Map<string, Streak>();
-  /** The kinds that some node rejected from the start. A node need not serve those, as a follower need not write. */
-  readonly #notServedEverywhere = new Set<string>();
   #successes = 0;
 
-  /** `node` is undefined if clients search for the node that serves them. */
+  /** `node` is undefined unless that node must serve the operation. */
   record(f: string, node: string | undefined, isOk: boolean, nowNs = 0): void {
     this.#extend(f, { f }, isOk, nowNs);
-    if (node !== undefined) {
-      const key = `${f} ${node}`;
-      if (!isOk && !this.#streaks.has(key)) this.#notServedEverywhere.add(f);
-      this.#extend(key, { f, node }, isOk, nowNs);
-    }
+    if (node !== undefined) this.#extend(`${f} ${node}`, { f, node }, isOk, nowNs);
     if (isOk) this.#successes++;
   }
 
   #extend(key: string, subject: Pick<Streak, 'f' | 'node'>, isOk: boolean, nowNs: number): void {
     let streak = this.#streaks.get(key);
     if (streak === undefined) {
-      streak = { ...subject, failures: 0, successesBefore: 0, sinceNs: 0 };
+      streak = { ...subject, hasSucceeded: false, failures: 0, successesBefore: 0, sinceNs: 0 };
       this.#streaks.set(key, streak);
     }
     if (streak.failures === 0) Object.assign(streak, { successesBefore: this.#successes, sinceNs: nowNs });
     streak.failures = isOk ? 0 : streak.failures + 1;
+    streak.hasSucceeded ||= isOk;
   }
 
   /** Since when something has failed that may be expected to work. Infinite if nothing fails. */
   get failingSinceNs(): number {
     const failing = [...this.#streaks.values()].filter(
-      ({ f, node, failures }) => failures > 0 && (node === undefined || !this.#notServedEverywhere.has(f)),
+      ({ node, failures, hasSucceeded }) => failures > 0 && (node === undefined || hasSucceeded),
     );
     return Math.min(...failing.map(({ sinceNs }) => sinceNs));
   }
@@ -58,9 +54,7 @@ export class StalledOperations {
   /** The streaks go on counting. */
   get stalled(): readonly Readonly<Streak>[] {
     return [...this.#streaks.values()].filter(
-      ({ f, node, failures, successesBefore }) =>
-        Math.min(failures, this.#successes - successesBefore) >= minCount &&
-        (node === undefined || !this.#notServedEverywhere.has(f)),
+      ({ failures, successesBefore }) => Math.min(failures, this.#successes - successesBefore) >= minCount,
     );
   }
 }

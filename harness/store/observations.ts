@@ -170,6 +170,8 @@ const incident = z.discriminatedUnion('kind', [
       'final-timeout',
       // A kind of operation kept failing in a load that was resumed after the recovery.
       'stalled-operation',
+      // The run gave up waiting for service after a fault, and ended its load.
+      'unserved-load',
       // Weak replicas stayed apart.
       'unconverged',
       // See `RunningCluster.distortion`.

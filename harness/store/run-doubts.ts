@@ -18,13 +18,13 @@ const ofConditions: Readonly<Record<ConditionKind, DoubtKind | undefined>> = {
   'fault-effect': 'untested-fault',
   'fault-trigger': 'untested-fault',
   'fault-action': 'untested-fault',
-  available: undefined,
+  available: 'outage',
   rate: undefined,
   'response-size': undefined,
   'known-outcomes': undefined,
   'answered-requests': undefined,
   'skipped-faults': undefined,
-  'success-share': undefined,
+  'success-share': 'outage',
   'invariant-checks': undefined,
 };
 

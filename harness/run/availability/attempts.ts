@@ -21,7 +21,7 @@ export class Attempts {
   readonly #periods: readonly Period[];
   readonly #countsRefusals: boolean;
   /** In the order in which they ended. Empty if it is unknown which operations write. */
-  readonly #writes: Int32Array;
+  readonly writes: Int32Array;
   /** See `Clients.redirectedBy`. */
   readonly #redirectedBy: ReadonlyMap<number, string>;
 
@@ -43,7 +43,7 @@ export class Attempts {
     // Only the user knows what the operations of an own workload do.
     const isOpaque = workload.isOwn || this.#countsRefusals;
     const reads = (op: number): boolean => isRead(this.nameOf(op), valueAt(history, history.input[op]));
-    this.#writes = all.filter((op) => !isOpaque && !reads(op));
+    this.writes = all.filter((op) => !isOpaque && !reads(op));
     const groups = isOpaque ? { operation: all } : { write: this.#withoutRefusalsInOutages(), read: all.filter(reads) };
     this.kinds = Object.entries(groups).map(([name, operations]) => new AttemptsOfKind(name, operations, this));
   }
@@ -58,7 +58,7 @@ export class Attempts {
     const refusedLater = new Set<string>();
     const kept: number[] = [];
     let failsLater = false;
-    for (const op of this.#writes.toReversed()) {
+    for (const op of this.writes.toReversed()) {
       if (this.#isRefusal(op)) {
         refusedLater.add(requestOf(op));
         if (failsLater) continue;
@@ -73,13 +73,7 @@ export class Attempts {
 
   /** The writes, with every refusal as an unsuccessful attempt. */
   changes(): AttemptsOfKind {
-    return new AttemptsOfKind('write', this.#writes, this, (op) => this.isServed(op) && !this.#isRefusal(op));
-  }
-
-  /** Each kind of write by itself. */
-  writesByName(): AttemptsOfKind[] {
-    const byName = Map.groupBy(this.#writes, (op) => this.nameOf(op));
-    return Array.from(byName, ([name, operations]) => new AttemptsOfKind(name, Int32Array.from(operations), this));
+    return new AttemptsOfKind('write', this.writes, this, (op) => this.isServed(op) && !this.#isRefusal(op));
   }
 
   nameOf(op: number): string {
@@ -168,6 +162,12 @@ export class AttemptsOfKind {
 
   get hasSucceeded(): boolean {
     return this.#operations.some(this.#isServed);
+  }
+
+  /** When the first success ended. */
+  get firstSuccessNs(): number {
+    const op = this.#operations.find(this.#isServed);
+    return op === undefined ? Number.POSITIVE_INFINITY : this.#attempts.endedNs(op);
   }
 
   /** An outage lasts from the first attempt after a success until the next success, or else the last attempt. */

@@ -11,8 +11,6 @@ export interface Bound {
   readonly withinMs: number;
   readonly requestTimeoutMs: number;
   readonly hasShortTimeout?: true | undefined;
-  /** The operations that must succeed. */
-  readonly operations?: readonly string[];
   /** For how long a lock service may rightly refuse everything. */
   readonly leaseMs?: number | undefined;
   /** The number of nodes that serve clients. */
@@ -44,25 +42,19 @@ export function missedBounds(attempts: Attempts, periods: readonly Period[], bou
       return { ...outage, kind: kind.name, fault, nodes, healthy, unsuccessful, withinMs, proof: [] };
     });
 
-  const withProofs = (some: readonly AttemptsOfKind[]): MissedBound[] =>
-    judged.flatMap((period) =>
-      some.flatMap((kind) =>
-        outagesIn(period, kind).map((outage) => {
-          const proof = proofOf(outage, period, kind, attempts, bound);
-          const waited = proof.filter((op) => attempts.isServed(op)).length;
-          return { ...outage, proof, unsuccessful: outage.unsuccessful + waited };
-        }),
-      ),
-    );
-  const hasProof = ({ proof }: MissedBound): boolean => proof.length > 0;
-  const inPeriods = withProofs(kinds);
-  const proven = inPeriods.filter(hasProof);
+  const inPeriods = judged.flatMap((period) =>
+    kinds.flatMap((kind) =>
+      outagesIn(period, kind).map((outage) => {
+        const proof = proofOf(outage, period, kind, attempts, bound);
+        const waited = proof.filter((op) => attempts.isServed(op)).length;
+        return { ...outage, proof, unsuccessful: outage.unsuccessful + waited };
+      }),
+    ),
+  );
+  const proven = inPeriods.filter(({ proof }) => proof.length > 0);
   if (proven.length > 0) return proven;
   const spans = joined(judged);
   const changes = leaseMs === undefined ? undefined : attempts.changes();
-  const requiredWrites = attempts
-    .writesByName()
-    .filter((kind) => kind.hasSucceeded && bound.operations?.includes(kind.name));
   const doubting = (doubt: string, outages: readonly MissedBound[]) => outages.map((outage) => ({ ...outage, doubt }));
   return [
     ...doubting(
@@ -75,7 +67,6 @@ export function missedBounds(attempts: Attempts, periods: readonly Period[], bou
       'a fault started or ended meanwhile, which may have caused another failover',
       spans.flatMap((span) => kinds.flatMap((kind) => outagesIn(span, kind))),
     ),
-    ...doubting('other kinds of writes succeeded', withProofs(requiredWrites).filter(hasProof)),
     ...doubting(
       'the service refused the requests, which is right if its leases last longer than requested',
       changes?.hasSucceeded ? spans.flatMap((span) => outagesIn(span, changes, withinMs + (leaseMs ?? 0))) : [],

@@ -8,10 +8,9 @@ import { lengthOf } from './periods.ts';
 export const minAttempts = 3;
 /** The actions of one fault may lie this far apart. */
 const minOutageNs = 200 * nsPerMs;
-/** Most systems elect a leader sooner, so a longer outage that lasts until its fault ends belongs in the headline. */
-const notableOpenNs = 3 * nsPerSecond;
-/** Without a bound, so does an outage of this length that ended by itself. */
-const notableNs = 10 * nsPerSecond;
+/** A spontaneous election or a pause for garbage collection is shorter. */
+export const unexplainedNs = 3 * nsPerSecond;
+const minHangNs = 10 * nsPerSecond;
 
 export interface NamedOutage extends Outage {
   /** `write`, `read` or `operation`. */
@@ -21,12 +20,15 @@ export interface NamedOutage extends Outage {
   readonly nodes: number;
 }
 
+/** Requests that hang make few attempts. */
+export const isEvident = (outage: Outage): boolean =>
+  lengthOf(outage) >= (outage.unsuccessful >= minAttempts ? minOutageNs : minHangNs);
+
 /** The longest first. */
 const outagesIn = ({ faults, nodes }: Availability): NamedOutage[] =>
   faults
     .flatMap(({ fault, outages }) => Object.entries(outages).map(([kind, one]) => ({ ...one, kind, fault, nodes })))
-    // Requests that hang make few attempts.
-    .filter((outage) => lengthOf(outage) >= (outage.unsuccessful >= minAttempts ? minOutageNs : notableNs))
+    .filter(isEvident)
     .sort(byLength);
 
 /** Writes come first, unless reads were out for a second longer. */
@@ -38,13 +40,7 @@ export const openOutageIn = (availability: Availability | undefined, name: strin
   availability && outagesIn(availability).find(({ fault, isOpen }) => fault === name && isOpen);
 
 /** For an outage that lasted until its fault or the load ended. */
-export const isNotablyLong = (open: Outage): boolean => lengthOf(open) >= notableOpenNs;
-
-/** The outage that the headline of a pass must state. */
-export const notableOutageIn = (availability: Availability): NamedOutage | undefined =>
-  outagesIn(availability).find((outage) =>
-    outage.isOpen ? isNotablyLong(outage) : lengthOf(outage) >= notableNs && availability.withinMs === undefined,
-  );
+export const isNotablyLong = (open: Outage): boolean => lengthOf(open) >= unexplainedNs;
 
 /** `no write succeeded for 15.0 s during 'kill', although 2 of 3 nodes were healthy`. */
 export function describeOutage(outage: NamedOutage): string {

@@ -13,7 +13,7 @@ import type { FrequentError, MinCounts, RunRecord } from '../../store/run-record
 import { counted } from '../../support/format.ts';
 import { asTransaction } from '../../workloads/aborts.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { describeOutage, isNotablyLong, notableOutageIn, openOutageIn } from '../availability/outages.ts';
+import { describeOutage, isNotablyLong, openOutageIn } from '../availability/outages.ts';
 import { actionCoverage } from './action-coverage.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
 import type { FailedFinal } from './final-operations.ts';
@@ -85,7 +85,7 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
     // A replay may repeat a fault so briefly that no operation fits in.
     if (fault.played === undefined || windows.length > 0) checks.push(exercised(input, fault.name, windows));
   }
-  checks.push(...notableOutage(input, checks), ...actionCoverage(input.history.named));
+  checks.push(...actionCoverage(input.history.named));
   const skipped = input.skippedFaults?.length ?? 0;
   if (skipped > 0)
     checks.push({ ...condition('skipped-faults'), ok: true, what: `${counted(skipped, 'fault')} skipped` });
@@ -108,20 +108,6 @@ function recovered({ notRecovered, failedFinal, isRecoveryDelayed }: CoverageInp
 export const vulnerablePartOf = (
   run: Pick<RunRecord, 'servedBy' | 'clientsUse' | 'mayNeedAnyNode'>,
 ): string | undefined => run.servedBy ?? run.clientsUse ?? (run.mayNeedAnyNode && 'system');
-
-/** States a long outage, unless an unmet check does. A system with `minCounts` need not be available. */
-function notableOutage(input: CoverageInput, checks: readonly CoverageCheck[]): CoverageCheck[] {
-  const { availability, minCounts, faults } = input;
-  const outage = availability && minCounts === undefined ? notableOutageIn(availability) : undefined;
-  if (outage === undefined) return [];
-  if (outage.isOpen && checks.some(({ cause, subject }) => cause === 'outage' && subject === outage.fault)) return [];
-  const about = { ...condition('available'), what: describeOutage(outage), cause: 'outage' } as const;
-  // With faults, the system may only have been slow to fail over or to recover.
-  const hasNoCause = outage.isOpen && faults.length === 0 && availability?.withinMs === undefined;
-  return [
-    hasNoCause ? { ...about, ok: false, doubt: 'outage', atNs: outage.fromNs } : { ...about, ok: true, weak: true },
-  ];
-}
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
 

@@ -10,7 +10,6 @@ import { incidentIn, type NodeSighting, nodeByOperation, type Observations } fro
 import { setting } from '../../support/settings.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { Attempts } from '../availability/attempts.ts';
-import { keyOutages } from '../availability/key-outages.ts';
 import { availabilityByFault, joined, leaderChangesIn, toMs } from '../availability/measure.ts';
 import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts';
 import { failoverSeconds, groupsIn, type Requirement } from '../availability/needs.ts';
@@ -20,6 +19,7 @@ import { type ProgressFailure, stalled } from '../progress-test.ts';
 import { boundAfterLoad } from './bound-after-load.ts';
 import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';
+import { failingRequests } from './failing-requests.ts';
 import { stuckLock } from './leases.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceIn } from './replicas.ts';
@@ -32,7 +32,7 @@ export interface ProgressResult {
   readonly failure?: ProgressFailure | undefined;
   /** Empty if there is no bound, or if `checks` has an unmet condition instead. */
   readonly checkers: readonly Checker[];
-  /** Unmet if the bound was missed, but the system may not be to blame. */
+  /** Unmet if requests kept failing or the bound was missed, but that proves no violation. */
   readonly checks: readonly CoverageCheck[];
   /** The host took enough time from the nodes to explain their slow recovery. */
   readonly isRecoveryDelayed?: boolean;
@@ -46,7 +46,13 @@ export function checkProgress(
   windows: readonly FaultWindow[],
 ): ProgressResult {
   const { observations } = recordedRun;
-  const { availability, missed = [], notes = [], lastPeriod } = measure(recordedRun, facts, windows) ?? {};
+  const {
+    availability,
+    missed = [],
+    notes = [],
+    lastPeriod,
+    failing = [],
+  } = measure(recordedRun, facts, windows) ?? {};
   const suspicions = [
     ...unexpiredLease(recordedRun, facts),
     ...missed.map((outage) => suspicionOf(outage, recordedRun, facts)),
@@ -68,7 +74,7 @@ export function checkProgress(
     return {
       availability,
       checkers: observations.guarantees.progress ? [makesProgress(undefined)] : [],
-      checks: [],
+      checks: failing,
       notes,
     };
   const { cause, what } = first.doubt;
@@ -89,6 +95,7 @@ export function checkProgress(
       what: 'the machine was overloaded during an outage',
       cause: 'overload',
     });
+  if (cause === 'busy') checks.push(...failing.filter((check) => check.cause !== 'busy'));
   const isRecoveryDelayed =
     slowRecovery(recordedRun)?.doubt?.cause === 'busy' && !incidentIn(observations, 'stayed-down', 'final-timeout');
   return { availability, checkers: [], checks, isRecoveryDelayed, notes: [] };
@@ -221,6 +228,7 @@ function assumptionsOf({ missed, lock }: ProgressFailure, { host }: Observations
 interface Measurement {
   readonly availability: Availability;
   readonly missed?: readonly MissedBound[];
+  readonly failing?: readonly CoverageCheck[];
   readonly lastPeriod?: Period | undefined;
   readonly notes?: readonly string[];
 }
@@ -253,11 +261,12 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
   };
   // After a failed healing or a failure of the environment, the state of the nodes is unknown.
   const isBroken = (infrastructureErrorIn(observations) ?? incidentIn(observations, 'heal-failed')) !== undefined;
-  if (bound === undefined || isBroken) return { availability };
+  if (isBroken) return { availability };
+  const failing = failingRequests(recordedRun, attempts, periods);
+  if (bound === undefined) return { availability, failing };
   const rules = {
     ...bound,
     requestTimeoutMs: requestTimeoutOf(recordedRun),
-    operations: guarantees.operations,
     leaseMs: guarantees.leaseMs ?? workload.leaseMs,
     nodes: availability.nodes,
   };
@@ -266,10 +275,10 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
   const isTestedLater = observations.minorityTest?.minority !== undefined;
   return {
     availability,
+    failing,
     lastPeriod: periods.at(-1),
     missed: [
       ...missedBounds(attempts, periods, rules),
-      ...(workload.isOwn ? [] : keyOutages(attempts, periods, rules)),
       ...missedBounds(ofFinal, finalPeriods, rules).map((outage) => ({ ...outage, doubt })),
     ],
     notes: [

@@ -11,7 +11,7 @@ export interface Suspicion {
 }
 
 /** Nodes that hardly run miss their heartbeats and start over, so their work does not add up. */
-const starvedShare = 2 / 3;
+export const starvedShare = 2 / 3;
 
 /** An overload explains a delay only if the bound would have held without the time that was lost. */
 export function overloadDuring(

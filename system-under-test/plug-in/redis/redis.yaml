@@ -22,6 +22,9 @@ status:
   ready: $contains($json(body), /role":"master|master_link_status":"up/)
   leads: $contains($json(body), 'role":"master')
 
+# Only the primary accepts writes, and no replica takes over.
+progress: { needs: leader }
+
 # Links between nodes are probed with Redis's reply to an unauthenticated client.
 probe: { send: "PING\r\n", expect: NOAUTH }
 

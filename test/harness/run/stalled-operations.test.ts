@@ -12,8 +12,8 @@ function stalledAfter(fails: (f: string, node: string, round: number) => boolean
 test.each<[string, Parameters<typeof stalledAfter>[0], string[]]>([
   ['writes that stop', (f, _, round) => f === 'write' && round > 5, ['write all', 'write n1', 'write n2']],
   ['one node that stops writing', (f, node, round) => f === 'write' && node === 'n2' && round > 5, ['write n2']],
-  ['a follower that never writes', (f, node) => f === 'write' && node === 'n2', []],
-  ['a leader that changes', (f, node, round) => f === 'write' && node === (round > 5 ? 'n1' : 'n2'), []],
+  ['a node that never writes', (f, node) => f === 'write' && node === 'n2', ['write n2']],
+  ['a leader that changes', (f, node, round) => f === 'write' && node === (round > 5 ? 'n1' : 'n2'), ['write n1']],
   ['writes that return', (f, _, round) => f === 'write' && round > 5 && round < 29, []],
   ['a few failures at the end', (f, _, round) => f === 'write' && round > 25, []],
   ['a total outage, which the final operations test', (_, __, round) => round > 5, []],
