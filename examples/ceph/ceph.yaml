@@ -27,6 +27,8 @@ status:
   leads: body.state = "leader"
   term: body.election_epoch
 logErrors: ['FAILED ceph_assert', 'Caught signal']
+# Monitors still execute requests whose clients have given up, so a backlog can last as long as the load.
+allowDoubts: [outage]
 # librados sends a command again after it reconnects, so only operations that can be repeated are listed.
 operations:
   set-add:

@@ -63,6 +63,8 @@ const groupReplication = defineSystem({
   nodes: 3,
   direct: true,
   hasLeader: true,
+  // Secondaries reject writes. They serve reads, which `onlyLeaderServes` would leave untested.
+  allowDoubts: ['outage'],
   user: 'nobody',
   readyWithinMs: 120_000,
   // SERIALIZABLE orders transactions, and BEFORE_AND_AFTER makes each wait for all earlier ones, on any member.

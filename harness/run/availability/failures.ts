@@ -15,33 +15,39 @@ const conflictMarginNs = 100 * nsPerMs;
 
 export class Failures {
   readonly #attempts: Attempts;
-  readonly #mayRefuseAny: boolean;
+  readonly #workload: Workload;
   /** The writes that can have won a conflict, in the order of their invocations. */
   readonly #winners: readonly number[];
   /** For each of them: when it and all earlier ones had ended. */
   readonly #allEndedNs: number[] = [];
 
-  constructor(attempts: Attempts, { isOwn, object }: Workload) {
+  constructor(attempts: Attempts, workload: Workload) {
     const { history } = attempts;
     this.#attempts = attempts;
-    this.#mayRefuseAny = isOwn === true || object === 'lease';
+    this.#workload = workload;
     this.#winners = [...attempts.writes]
       .filter((op) => history.outcome[op] !== FAILED || history.error(op) === abortedOnPurpose)
       .sort((a, b) => a - b);
     for (const op of this.#winners) this.#allEndedNs.push(Math.max(this.#allEndedNs.at(-1) ?? 0, attempts.endedNs(op)));
   }
 
-  /** Whether the request alone shows that the system may have been right not to execute it. */
+  /** Whether the request may fail however long the system works. A user's data may run out, for example. */
+  mayBeIntended(op: number): boolean {
+    const { history } = this.#attempts;
+    if (this.#attempts.isServed(op)) return false;
+    const error = String(history.error(op));
+    if (history.outcome[op] === FAILED && this.#workload.isOwn) return true;
+    return error === abortedOnPurpose || error.includes('too-large');
+  }
+
+  /** Whether the system's state may have kept it from executing the request. */
   mayBeRefusal(op: number): boolean {
     const { history } = this.#attempts;
     if (this.#attempts.isServed(op)) return false;
     const f = this.#attempts.nameOf(op);
-    const error = String(history.error(op));
-    // The client rejects a response that is too large, and a request for a lock may wait for it.
-    if (error.includes('too-large') || (f === 'acquire' && isTimeout(error))) return true;
-    return (
-      history.outcome[op] === FAILED && (this.#mayRefuseAny || !unconditional.has(f) || error === abortedOnPurpose)
-    );
+    // A request for a lock may wait for it.
+    if (f === 'acquire' && isTimeout(String(history.error(op)))) return true;
+    return history.outcome[op] === FAILED && (this.#workload.object === 'lease' || !unconditional.has(f));
   }
 
   /** Whether the system aborted the request while another one wrote. The key is ignored, since a lock may cover many. */

@@ -63,13 +63,14 @@ export class OperationKind {
   readonly #start: Period | undefined;
 
   constructor(all: Operations, judged: Judged) {
-    const { attempts, periods } = judged;
+    const { attempts, failures, periods } = judged;
     this.#judged = judged;
     this.#attempts = attempts;
     this.#served = all.filter(this.#isServed);
     this.#calm = periods.filter(({ faults, healthy }) => faults.length === 0 && healthy.length > 0);
     this.#start = this.#calm.find((period) => period === periods[0]);
-    const due = all.filter((op) => op >= (this.#served[0] ?? Infinity) && attempts.isDue(op));
+    const [firstServed = Infinity] = this.#served;
+    const due = all.filter((op) => op >= firstServed && attempts.isDue(op) && !failures.mayBeIntended(op));
     const indexAt = (ns: number): number => firstWhere(due.length, (at) => attempts.invokedNs(due[at] ?? 0) >= ns);
     for (const period of periods.filter(({ healthy }) => healthy.length > 0)) {
       const started = due.slice(indexAt(period.fromNs), indexAt(period.toNs));
@@ -110,11 +111,14 @@ export class OperationKind {
     const due = (this.#due.get(period) ?? []).filter((op) => this.#attempts.invokedNs(op) >= fromNs);
     // A node may be ready some time before it first serves.
     const counted = isStart ? this.#sinceFirstSuccess(period) : due.filter(this.#counts);
-    const general = this.#outage('', due) ?? this.#failingKeys(counted, period.faults.length > 0 ? period.healthy : []);
-    // During a fault, a healthy node may be unable to reach the leader.
-    if (period.faults.length > 0) return general;
-    const nodes = Map.groupBy(counted, this.#nodeOf);
-    return firstOf(nodes, (node) => this.#outage(...node)) ?? general ?? this.#failingShare(counted);
+    // During a fault, a healthy node may be unable to reach the leader, or the node that has a key.
+    if (period.faults.length > 0) return this.#outage('', due) ?? this.#failingKeys(counted, period.healthy);
+    return (
+      this.#outage('', due) ??
+      firstOf(Map.groupBy(counted, this.#nodeOf), (node) => this.#outage(...node)) ??
+      this.#failingShare(counted) ??
+      this.#failingKeys(counted, [])
+    );
   }
 
   /** A recovery explains failures soon after a fault, except for these, which are summed over the run. */

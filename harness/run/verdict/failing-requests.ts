@@ -1,4 +1,5 @@
 /** Requests that keep failing while no fault explains it make a run suspect. */
+import { isTimeout } from '../../client/request-timeout.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn } from '../../store/observations.ts';
 import { count } from '../../support/format.ts';
@@ -90,12 +91,16 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
     if (found === undefined) return [];
     const { where, failed, tried } = found;
     const span = spanOf(failed, attempts);
-    const error = errorText(history.error(failed.at(-1) ?? 0));
+    const error = errorText(history.error(failed.at(-1) ?? 0)).trimEnd();
     const remedy = where.startsWith(' at ') ? "if only the leader serves, set 'onlyLeaderServes'; " : '';
     const what =
       `${count(failed.length)} of ${count(tried)} ${f} operations${where} failed in ${(lengthOf(span) / nsPerSecond).toFixed(1)} s, ` +
       `and no fault explains that; the last error: ${error} (${remedy}if that is normal, add 'allowDoubts: [outage]')`;
     const check = { ...condition('success-share', f), ok: false, what, ...timeoutFlag(error) };
+    // An overload causes timeouts and elections. Other errors are the system's own.
+    const hasElection = observations.leaders.some(({ atNs }) => atNs > span.fromNs && atNs <= span.toNs);
+    if (!hasElection && !failed.some((op) => isTimeout(errorText(history.error(op)))))
+      return { ...check, atNs: span.fromNs };
     return unlessOverloaded(check, span, (starvedShare * lengthOf(span) * failed.length) / tried, recorded);
   });
 }
