@@ -63,7 +63,7 @@ function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability
   if (doubt === 'outside-server')
     return "Start that server as a node or a role. If faults need not reach it, add 'allowDoubts: [outside-server]' to the system.";
   if (doubt === 'missed-role') return 'Replay it again, since another node may win the election then.';
-  if (kind === 'available')
+  if (kind === 'available' && cause !== 'busy')
     return `See the node logs. With a bound such as ${setting('progress-within', '2s')}, the outage is a violation.`;
   if (cause === 'outage') return outageAdvice(availability);
   if (cause === 'no effect')

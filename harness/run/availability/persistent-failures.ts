@@ -106,9 +106,11 @@ export class OperationKind {
   }
 
   #afterGrace(period: Period): Found {
+    const { graceNs, hasBound } = this.#judged;
     const isStart = period === this.#start;
-    const fromNs = period.fromNs + (isStart ? 0 : this.#judged.graceNs);
-    const due = (this.#due.get(period) ?? []).filter((op) => this.#attempts.invokedNs(op) >= fromNs);
+    const isLate = (op: number): boolean => isStart || this.#attempts.invokedNs(op) >= period.fromNs + graceNs;
+    // A bound limits the whole outage, including the failover or the recovery.
+    const due = (this.#due.get(period) ?? []).filter((op) => hasBound || isLate(op));
     // A node may be ready some time before it first serves.
     const counted = isStart ? this.#sinceFirstSuccess(period) : due.filter(this.#counts);
     // During a fault, a healthy node may be unable to reach the leader, or the node that has a key.
@@ -116,7 +118,7 @@ export class OperationKind {
     return (
       this.#outage('', due) ??
       firstOf(Map.groupBy(counted, this.#nodeOf), (node) => this.#outage(...node)) ??
-      this.#failingShare(counted) ??
+      this.#failingShare(counted.filter(isLate)) ??
       this.#failingKeys(counted, [])
     );
   }

@@ -96,7 +96,13 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
     const what =
       `${count(failed.length)} of ${count(tried)} ${f} operations${where} failed in ${(lengthOf(span) / nsPerSecond).toFixed(1)} s, ` +
       `and no fault explains that; the last error: ${error} (${remedy}if that is normal, add 'allowDoubts: [outage]')`;
-    const check = { ...condition('success-share', f), ok: false, what, ...timeoutFlag(error) };
+    const check: CoverageCheck = {
+      ...condition('success-share', f),
+      ok: false,
+      what,
+      cause: 'errors',
+      ...timeoutFlag(error),
+    };
     // An overload causes timeouts and elections. Other errors are the system's own.
     const hasElection = observations.leaders.some(({ atNs }) => atNs > span.fromNs && atNs <= span.toNs);
     if (!hasElection && !failed.some((op) => isTimeout(errorText(history.error(op)))))

@@ -18,5 +18,5 @@ test('keys that stay unavailable beyond the bound do not pass, and are named', a
   const flags = '--nodes 3 --workload register --nemesis kill:n1=5s --rate 60 --time-limit 7s --progress-within 2s';
   const { verdict, why } = await run(flags);
   expect(verdict).toBe('undecided');
-  expect(why).toMatch(/^no operation on the keys? "r\w+".* although 2 of 3 nodes were healthy/);
+  expect(why).toMatch(/^\d+ of \d+ (read|write|cas) operations on "r\w+".* failed in/);
 });
