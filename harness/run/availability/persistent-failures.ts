@@ -23,6 +23,8 @@ export interface PersistentFailure {
   readonly where: string;
   readonly failed: Operations;
   readonly tried: number;
+  /** They failed in a row, for longer than the limit. */
+  readonly isOutage?: true;
 }
 type Found = PersistentFailure | undefined;
 
@@ -166,7 +168,7 @@ export class OperationKind {
 
   #outage(where: string, operations: Operations): Found {
     const failed = this.#burstsIn(operations).find((burst) => this.#lasts(burst, this.#judged.limitNs));
-    return failed && { where, failed, tried: failed.length };
+    return failed && { where, failed, tried: failed.length, isOutage: true };
   }
 
   /** A workload soon moves on to other keys, so the keys that fail until then count together. */

@@ -66,8 +66,12 @@ function longOutages(recorded: RecordedRun, { attempts, periods, limitNs }: Judg
         const outage = { ...gap, kind: kind.name, fault, nodes, healthy: [...period.healthy], unsuccessful };
         if (lengthOf(gap) <= allowedNs || !isEvident(outage)) return [];
         const what = `${describeOutage(outage)} (if that is normal, declare a longer 'progress.within')`;
-        const excessNs = Math.min(lengthOf(gap) - allowedNs, starvedShare * lengthOf(gap));
-        return unlessOverloaded({ ...condition('available'), ok: false, what }, gap, excessNs, recorded);
+        return unlessOverloaded(
+          { ...condition('available'), ok: false, what },
+          gap,
+          excessOf(gap, allowedNs),
+          recorded,
+        );
       }),
     ),
   );
@@ -89,7 +93,7 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
     const isMixed = own.some((op) => attempts.isServed(op)) && !own.every((op) => attempts.isServed(op));
     const found = listed.includes(f) && isMixed ? new OperationKind(own, judged).persistentFailure : undefined;
     if (found === undefined) return [];
-    const { where, failed, tried } = found;
+    const { where, failed, tried, isOutage } = found;
     const span = spanOf(failed, attempts);
     const error = errorText(history.error(failed.at(-1) ?? 0)).trimEnd();
     const remedy = where.startsWith(' at ') ? "if only the leader serves, set 'onlyLeaderServes'; " : '';
@@ -103,13 +107,17 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
       cause: 'errors',
       ...timeoutFlag(error),
     };
-    // An overload causes timeouts and elections. Other errors are the system's own.
+    if (isOutage) return unlessOverloaded(check, span, excessOf(span, judged.limitNs), recorded);
+    // An overload causes outages, timeouts and elections. Other errors are the system's own.
     const hasElection = observations.leaders.some(({ atNs }) => atNs > span.fromNs && atNs <= span.toNs);
     if (!hasElection && !failed.some((op) => isTimeout(errorText(history.error(op)))))
       return { ...check, atNs: span.fromNs };
     return unlessOverloaded(check, span, (starvedShare * lengthOf(span) * failed.length) / tried, recorded);
   });
 }
+
+const excessOf = (outage: Interval, allowedNs: number): number =>
+  Math.min(lengthOf(outage) - allowedNs, starvedShare * lengthOf(outage));
 
 /** An overload explains the failures if the nodes lost at least `excessNs` meanwhile. */
 function unlessOverloaded(
