@@ -65,7 +65,7 @@ function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability
   if (kind === 'mock-calls') return 'Add or correct that route of the mock.';
   if (kind === 'assertions') return 'A failed assertion may have gone unnoticed.';
   if (doubt === 'missed-role') return 'Replay it again, since another node may win the election then.';
-  if (kind === 'available')
+  if (kind === 'available' && cause !== 'busy')
     return `See the node logs. With a bound such as ${setting('progress-within', '2s')}, the outage is a violation.`;
   if (cause === 'outage') return outageAdvice(availability);
   if (cause === 'no effect')
