@@ -8,7 +8,12 @@
  */
 export type Verdict =
   | { readonly kind: 'pass' }
-  | { readonly kind: 'undecided'; readonly why: string }
+  | {
+      readonly kind: 'undecided';
+      readonly why: string;
+      /** The history shows a violation, but something else may explain it. */
+      readonly isExcused?: true;
+    }
   | {
       readonly kind: 'violation';
       readonly why: string;
@@ -62,5 +67,9 @@ const severity = { pass: 0, undecided: 1, violation: 2 } as const satisfies Reco
  */
 export const graver = (a: Verdict, b: Verdict): Verdict => (severity[b.kind] > severity[a.kind] ? b : a);
 
-/** Joins what else may have caused a violation to its description, in an undecided verdict. @internal */
-export const excusePhrase = ', which may explain: ';
+/** The verdict for a violation that `cause` may explain. @internal */
+export const excused = (cause: string, violation: string): Extract<Verdict, { kind: 'undecided' }> => ({
+  kind: 'undecided',
+  why: `${cause}, which may explain: ${violation}`,
+  isExcused: true,
+});

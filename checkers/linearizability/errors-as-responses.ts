@@ -2,7 +2,7 @@ import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
 import { dependsOnErrors, unclearErrors } from '../history/unclear-errors.ts';
 import type { AnyModel } from '../models/model.ts';
-import type { Verdict } from '../verdict.ts';
+import { undecided, type Verdict } from '../verdict.ts';
 
 export interface SecondReading {
   readonly history: History;
@@ -10,8 +10,8 @@ export interface SecondReading {
   readonly model?: AnyModel;
   /** Why a key that passes only in the first reading is undecided. */
   readonly doubtOfKey: string;
-  /** Why the first reading cannot pass, given the verdict of this one. */
-  doubtOf(verdict: Verdict): string | undefined;
+  /** Replaces the pass of the first reading, if the verdict of this one casts doubt on it. */
+  doubtOf(verdict: Verdict): Verdict | undefined;
 }
 
 /** The further history that a pass must hold for, if the file has unclear errors. A missing key reads as it does initially. */
@@ -28,6 +28,6 @@ export function errorsAsResponses(
   return {
     history: errors.asResponses(absent),
     doubtOfKey: 'it may depend on the meaning of an error',
-    doubtOf: (second) => (second.kind === 'pass' ? undefined : dependsOnErrors(errors, second.why)),
+    doubtOf: (second) => (second.kind === 'pass' ? undefined : undecided(dependsOnErrors(errors, second.why))),
   };
 }

@@ -8,7 +8,7 @@ import type { LockInput, LockResponse } from '../models/lease.ts';
 import type { Model } from '../models/model.ts';
 import { ownerMutex } from '../models/owner-mutex.ts';
 import { field } from '../models/value.ts';
-import { excusePhrase, type Verdict } from '../verdict.ts';
+import { excused, type Verdict } from '../verdict.ts';
 import type { SecondReading } from './errors-as-responses.ts';
 
 const undeclared =
@@ -23,8 +23,8 @@ export function leasesFromGrant(history: History, verdict: Verdict, given: unkno
     model: startingAtGrant(model),
     doubtOfKey: 'it may depend on when a lease starts',
     doubtOf(second) {
-      if (second.kind === 'violation') return undeclared + excusePhrase + second.why;
-      return second.kind === 'undecided' ? second.why : undefined;
+      if (second.kind === 'violation') return excused(undeclared, second.why);
+      return second.kind === 'undecided' ? second : undefined;
     },
   };
 }

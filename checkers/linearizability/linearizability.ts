@@ -146,7 +146,7 @@ export function confirmed<Result extends LinearizabilityResult>(
   const passed = new Set(perKey.filter(({ kind }) => kind === 'pass').map(({ key }) => JSON.stringify(key)));
   return {
     ...result,
-    verdict: undecided(doubt),
+    verdict: doubt,
     perKey: result.perKey.map((one) =>
       passed.has(JSON.stringify(one.key)) ? one : asUndecided(one, second.doubtOfKey),
     ),

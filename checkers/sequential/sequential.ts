@@ -107,7 +107,7 @@ export function checkSequential(
   const left = timeLimitMs !== undefined && now && { timeLimitMs: Math.max(0, startedMs + timeLimitMs - now()) };
   const doubt = second.doubtOf(findOrder(model, second.history, { ...options, ...left, vacuous: 'pass' }).verdict);
   const { order: _, ...counts } = result;
-  return doubt === undefined ? result : { ...counts, verdict: undecided(doubt) };
+  return doubt === undefined ? result : { ...counts, verdict: doubt };
 }
 
 function findOrder(model: CustomModel, history: History, options: SequentialOptions): SequentialResult {

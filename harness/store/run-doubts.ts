@@ -1,5 +1,4 @@
 /** Turns the unmet conditions and the undecided findings of a run into doubts. */
-import { excusePhrase } from '../../checkers/verdict.ts';
 import type { ConditionKind, CoverageCheck } from './conditions.ts';
 import { type Doubt, type DoubtKind, doubt, mostSeriousFirst } from './doubts.ts';
 import type { Finding, VerdictRecord } from './run-record.ts';
@@ -64,7 +63,7 @@ export function deriveDoubts({ coverage, findings }: Evidence): Doubt[] {
 export const kindOfCheck = ({ doubt: own, cause, kind }: CoverageCheck): DoubtKind =>
   own ?? (cause && ofCauses[cause]) ?? ofConditions[kind] ?? 'incomplete';
 
-function kindOfFinding({ checker, own, why }: Finding, lacksOperations: boolean): DoubtKind {
-  if (why.includes(excusePhrase)) return 'unproven-violation';
+function kindOfFinding({ checker, own, excuse }: Finding, lacksOperations: boolean): DoubtKind {
+  if (excuse !== undefined) return 'unproven-violation';
   return (own ? undefined : ofCheckers.get(checker)) ?? (lacksOperations ? 'untested-check' : 'unchecked');
 }

@@ -163,8 +163,11 @@ const finding = z.object({
   operations: z.array(z.number()),
   /** The checker is the user's, whatever its name. */
   own: z.literal(true).exactOptional(),
-  /** It was a violation on fast clocks, which does not count until it recurs at normal speed. */
-  needsNormalSpeed: z.literal(true).exactOptional(),
+  /**
+   * The finding is undecided, because something else may explain its violation. `timing`: fast clocks may, so it counts
+   * once it recurs at normal speed.
+   */
+  excuse: z.enum(['timing', 'other']).exactOptional(),
   /** Checker-specific data. For linearizability see `explanation` in harness/report, for isolation `anomaly`. */
   details: value.exactOptional(),
 });
@@ -261,6 +264,7 @@ export function findingRecord({ checker, verdict, details }: CheckerFinding): Fi
     verdict: verdict.kind,
     why: verdict.kind === 'pass' ? '' : verdict.why,
     operations: verdict.kind === 'violation' ? [...verdict.operations] : [],
+    ...(verdict.kind === 'undecided' && verdict.isExcused && { excuse: 'other' }),
     ...(details === undefined ? {} : { details }),
   };
 }

@@ -98,7 +98,7 @@ async function checkBothReadings(
   const second = errorsAsResponses(history, result.verdict);
   const doubt = second?.doubtOf((await checkProperty(property, second.history, budget, explain)).verdict);
   const { checker, procedure } = result;
-  return doubt === undefined ? result : { checker, procedure, verdict: undecided(doubt), perKey: [] };
+  return doubt === undefined ? result : { checker, procedure, verdict: doubt, perKey: [] };
 }
 
 async function checkProperty(

@@ -38,7 +38,7 @@ export function concludeRun(
     .filter((finding) => !isOfNodes(finding))
     .map((finding, at) => {
       const own = ofWorkload[at];
-      return own !== undefined && isDeepStrictEqual(own.verdict, verdictIn(finding)) ? own : resultOf(finding);
+      return own !== undefined && isSameVerdict(findingRecord(own), finding) ? own : resultOf(finding);
     });
   const ofNodes = findings
     .filter(isOfNodes)
@@ -57,6 +57,8 @@ export function concludeRun(
     results: [...judged, ...[...ofNodes, ofCoverage].map(resultOf)],
   };
 }
+
+const isSameVerdict = (a: Finding, b: Finding): boolean => isDeepStrictEqual(verdictIn(a), verdictIn(b));
 
 const resultOf = ({ checker, details, ...finding }: Finding): PropertyResult => ({
   checker,

@@ -24,7 +24,7 @@ const afterMs = 30_000;
 /** Undefined if the run has no such finding, or another one that counts. */
 export function confirmationOf(unchecked: UncheckedRun, outcome: RunOutcome): Confirmation | undefined {
   const { record, verdict, schedule } = outcome;
-  const isUnconfirmed = verdict.verdict === 'undecided' && verdict.findings.some((one) => one.needsNormalSpeed);
+  const isUnconfirmed = verdict.verdict === 'undecided' && verdict.findings.some(({ excuse }) => excuse === 'timing');
   if (!isUnconfirmed || schedule === undefined) return undefined;
   const guarantees = { ...unchecked.observations.guarantees, timeDependent: undefined };
   const incidents = unchecked.observations.incidents.filter(({ kind }) => kind !== 'distortion');

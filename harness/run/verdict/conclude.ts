@@ -1,7 +1,7 @@
 /** The last step of a verdict. A violation needs no coverage; a pass needs all of it. */
 
 import type { History } from '../../../checkers/history/history.ts';
-import { excusePhrase } from '../../../checkers/verdict.ts';
+import { excused } from '../../../checkers/verdict.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { type Doubt, doubtRules } from '../../store/doubts.ts';
 import { deriveDoubts } from '../../store/run-doubts.ts';
@@ -55,11 +55,15 @@ export function lostHistory({ operations }: RunRecord, { length }: History): str
 }
 
 /** A violation is no proof if something other than the system may have caused it. */
-export const excusing = (cause: string | undefined, findings: readonly Finding[]): Finding[] =>
+export const excusing = (
+  cause: string | undefined,
+  findings: readonly Finding[],
+  excuse: Finding['excuse'] = 'other',
+): Finding[] =>
   findings.map((finding) => {
     if (cause === undefined || finding.verdict !== 'violation') return finding;
     const { details: _, why, ...rest } = finding;
-    return { ...rest, verdict: 'undecided', why: cause + excusePhrase + why, operations: [] };
+    return { ...rest, verdict: 'undecided', why: excused(cause, why).why, operations: [], excuse };
   });
 
 function whyPassed(coverage: readonly CoverageCheck[]): string {

@@ -37,7 +37,7 @@ export function unlessTimeDependent(recorded: RecordedRun, findings: readonly Fi
   };
   return findings.flatMap((finding) =>
     finding.verdict === 'violation' && dependsOnTime(finding)
-      ? excusing(distortion ?? `the clocks ran at speed ${run.speed}`, [{ ...finding, needsNormalSpeed: true }])
+      ? excusing(distortion ?? `the clocks ran at speed ${run.speed}`, [finding], 'timing')
       : finding,
   );
 }

@@ -1,7 +1,6 @@
 /** The verdict of a run, for every command. It is a pure function of what the run stores. */
 
 import { type Checker, judge } from '../../../checkers/checker.ts';
-import { excusePhrase } from '../../../checkers/verdict.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
 import { latenessNotes } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
@@ -137,7 +136,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   };
 }
 
-const isUnchecked = ({ verdict, why }: Finding): boolean => verdict === 'undecided' && !why.includes(excusePhrase);
+const isUnchecked = ({ verdict, excuse }: Finding): boolean => verdict === 'undecided' && excuse === undefined;
 
 function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageCheck, 'what' | 'cause'> | undefined {
   const what =

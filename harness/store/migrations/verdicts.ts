@@ -46,6 +46,13 @@ const withCurrentChecker = object((finding) =>
   finding.checker === 'eventual-set' && !finding.own ? { ...finding, checker: 'broadcast', details: {} } : finding,
 );
 
+/** An excuse was only a phrase in the description. */
+const withExcuse = object(({ needsNormalSpeed, ...finding }) =>
+  finding.verdict === 'undecided' && String(finding.why).includes(', which may explain: ')
+    ? { ...finding, excuse: needsNormalSpeed ? 'timing' : 'other' }
+    : finding,
+);
+
 const evidence = z.object({ coverage: z.array(coverageCheckSchema), findings: verdictRecordSchema.shape.findings });
 
 const withDoubts = object((verdict) => {
@@ -79,7 +86,7 @@ export const verdictFrom1 = inTurn(
   renamed({ vacuity: 'coverage' }),
   fields({
     coverage: each(inTurn(withKind, withFaultName)),
-    findings: each(withCurrentChecker),
+    findings: each(inTurn(withCurrentChecker, withExcuse)),
     diagnosis: fields({ association: fields({ fault: nemesis }) }),
     doubts,
     availability,

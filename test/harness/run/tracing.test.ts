@@ -62,7 +62,7 @@ test('a violation that the tracer may have caused is undecided, and a pass stays
   const verdicts = (distortion?: string) => excusing(distortion, findingsBy(checkers, {} as History));
   expect(verdicts().map(({ verdict }) => verdict)).toEqual(['violation', 'pass']);
   expect(verdicts('a timer was early')).toMatchObject([
-    { verdict: 'undecided', why: 'a timer was early, which may explain: a stale read' },
+    { verdict: 'undecided', why: 'a timer was early, which may explain: a stale read', excuse: 'other' },
     { verdict: 'pass' },
   ]);
 });

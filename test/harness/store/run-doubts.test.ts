@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { excused, undecided } from '../../../checkers/verdict.ts';
 import { doubtRules } from '../../../harness/store/doubts.ts';
 import { migrating } from '../../../harness/store/migrate.ts';
-import { verdictRecordSchema } from '../../../harness/store/run-record.ts';
+import { deriveDoubts } from '../../../harness/store/run-doubts.ts';
+import { findingRecord, verdictRecordSchema } from '../../../harness/store/run-record.ts';
 
 test.each([
   [[{ name: 'enough read' }], [], ['few-operations']],
@@ -30,6 +32,12 @@ test.each([
     expect(verdict.doubts.map(({ kind }) => kind)).toEqual(kinds);
   },
 );
+
+test('the field of a finding makes it an unproven violation, and its words do not', () => {
+  const verdict = excused('the lease may start early', 'two holders');
+  const findings = [verdict, undecided(verdict.why)].map((one) => findingRecord({ checker: 'locks', verdict: one }));
+  expect(deriveDoubts({ findings, coverage: [] }).map(({ kind }) => kind)).toEqual(['unproven-violation', 'unchecked']);
+});
 
 test("the manual's table has every kind of doubt, with its class", () => {
   const page = readFileSync(new URL('../../../docs/reference/doubts.md', import.meta.url), 'utf8');
