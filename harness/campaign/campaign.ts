@@ -1,6 +1,5 @@
 import { outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
-import { repetitions } from '../run/repetitions.ts';
 import type { FirstAttempt, RunSummary } from '../store/run-summary.ts';
 import type { Triage } from './kept/triage.ts';
 import { type JobPlan, whyOneCopy } from './races/jobs.ts';
@@ -71,8 +70,7 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
   await dispatch(jobs, nextJob, options, async (job) => {
     const first = await execute(job);
     const summary = first.result.kind === 'summary' ? first.result.summary : undefined;
-    const isPostponed = summary !== undefined && repetitions.alone({ overload: summary.overload }) !== undefined;
-    if (onOverload === undefined || !isPostponed || signal.aborted) return end(first);
+    if (onOverload === undefined || summary?.overload === undefined || signal.aborted) return end(first);
     overloaded.push({ job, first, summary });
     onOverload(first);
   });

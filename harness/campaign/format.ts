@@ -94,7 +94,7 @@ export function failureLines({ groups, restated }: Overview, reportOf: ReportOf)
 }
 
 function groupLines(group: FailureGroup, reportOf: ReportOf): string[] {
-  const { id, bugs, races, operations, headline, story = [], shrunk, instruments, whyNew } = group.smallest;
+  const { id, bugs, races, operations, headline, story = [], shrunk, whyNew } = group.smallest;
   const report = reportOf(shrunk?.id ?? id);
   const planted = bugs.length === 0 ? [] : [`bug ${bugs.join(', ')}`];
   const size = races ? [] : [counted(operations, 'operation')];
@@ -103,9 +103,7 @@ function groupLines(group: FailureGroup, reportOf: ReportOf): string[] {
     ...wrapText(oneLine(formatFailureGroup(group)), width),
     ...wrapWithPrefix('  ', oneLine(headline), width),
     ...(shrunk?.id === undefined ? story : shrunk.story).flatMap(wrappedStoryLine),
-    ...[instruments ?? [], shrunk?.results ?? []]
-      .flat()
-      .flatMap((result) => wrapWithPrefix('  ', oneLine(result), width)),
+    ...(shrunk?.results ?? []).flatMap((result) => wrapWithPrefix('  ', oneLine(result), width)),
     ...(whyNew === undefined ? [] : wrapWithPrefix('  why new   ', oneLine(whyNew), width)),
     ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
     ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),

@@ -30,7 +30,6 @@ const campaignRun = z.object({
   explanation: z.array(z.string()).exactOptional(),
   /** See `RunDot`. */
   story: z.array(z.string()).exactOptional(),
-  instruments: z.string().exactOptional(),
   investigation: z
     .object({
       result: z.string(),

@@ -93,10 +93,9 @@ function missingCases(record: CampaignRecord, planned: readonly PlannedRun[] | u
     }));
 }
 
-const accountOf = ({ story = [], shrunk, instruments, whyNew }: RunDot): string[] => [
+const accountOf = ({ story = [], shrunk, whyNew }: RunDot): string[] => [
   ...(whyNew === undefined ? [] : [`new: ${whyNew}`]),
   ...(shrunk?.id === undefined ? story : shrunk.story),
-  ...(instruments === undefined ? [] : [instruments]),
   ...(shrunk?.results ?? []),
 ];
 

@@ -38,7 +38,6 @@ import { freshSeed, monotonicMs, now, requireWritable } from '../support/host.ts
 import { onInterrupt } from '../support/interrupt.ts';
 import { oneLine, printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
-import { checkInstruments } from './campaign-instruments.ts';
 import { KeptInCampaign } from './campaign-kept.ts';
 import { campaignOptions, runSettings, toleratedShareIn } from './campaign-options.ts';
 import { printPlan } from './campaign-plan.ts';
@@ -233,9 +232,8 @@ export const campaign: Command = {
     writer.update(timed?.recordFields(expected) ?? { planned: expected.length });
     const { record: written, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
-    const mayReplay = isLocal && infrastructureError === undefined;
-    let record = mayReplay ? await checkInstruments(written, store, interrupt.signal) : written;
-    if (mayReplay && args.shrink !== false && !found.signal.aborted)
+    let record = written;
+    if (isLocal && infrastructureError === undefined && args.shrink !== false && !found.signal.aborted)
       record = await investigateSuspects(record, { store, ...local, signal: interrupt.signal, notify: logToStderr });
     if (record !== written) await writeCampaignRecord(store, record);
     let done = await finishCampaign(store, record);

@@ -1,10 +1,20 @@
 /** An endless loop is detected by a limit in real time, so one run alone does not prove it. */
 import type { Crash } from '../cluster/environment.ts';
-import { endlessLoop } from '../simulator/core/stalled.ts';
+import { endlessLoop, retryStalled } from '../simulator/core/stalled.ts';
 import { seconds } from '../support/format.ts';
 
 export const loopAmong = (crashes: readonly Crash[]): Crash | undefined =>
   crashes.find(({ how }) => how === endlessLoop);
+
+/** Repeats an attempt that has an endless loop, once. See `RunOptions.earlierLoop`. */
+export async function repeatingLoop<Result extends { readonly crashes: readonly Crash[] }>(
+  attempt: (earlierLoop: Crash | undefined) => Promise<Result>,
+  signal: AbortSignal | undefined,
+): Promise<Result> {
+  const first = await retryStalled(() => attempt(undefined));
+  const loop = loopAmong(first.crashes);
+  return loop === undefined || signal?.aborted ? first : retryStalled(() => attempt(loop));
+}
 
 /** Describes a run's endless loop, unless the earlier attempt had it on the same node at the same virtual time. */
 export function unconfirmedLoop(crashes: readonly Crash[], earlier: Crash | undefined): string | undefined {

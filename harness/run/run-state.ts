@@ -4,6 +4,7 @@ import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
 import type { ChangedFile, Crash, Environment } from '../cluster/environment.ts';
 import type { UsedNetwork } from '../cluster/network-choice.ts';
+import type { TracedCalls } from '../config/traced-calls.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { RoleTracker } from '../schedule/role-tracker.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -68,6 +69,8 @@ export interface RunOptions {
   readonly watchesLeader?: true | undefined;
   /** The endless loop of an earlier attempt at this run. A loop is a violation only if it repeats this one. */
   readonly earlierLoop?: Crash | undefined;
+  /** Replaces the calls that the faults need traced, in a control run that has no faults. */
+  readonly tracedCalls?: TracedCalls | undefined;
   /** Without it, local nodes get namespaces only if the request or the system needs them. */
   readonly prefersNamespaces?: boolean;
   /** The run repeats a finding, whose request names the network that it happened to have. */

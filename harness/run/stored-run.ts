@@ -1,6 +1,5 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
-import type { Crash } from '../cluster/environment.ts';
 import { LogCapture } from '../cluster/log-capture.ts';
 import { watchLogFiles } from '../cluster/log-errors.ts';
 import { describeNetwork } from '../cluster/network-choice.ts';
@@ -11,7 +10,7 @@ import { createEnvironment, environmentNamed } from '../environments/catalogue.t
 import { FaultJournal } from '../environments/control/fault-journal.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { Schedule } from '../schedule/schedule.ts';
-import { retryStalled, StalledSimulation } from '../simulator/core/stalled.ts';
+import { StalledSimulation } from '../simulator/core/stalled.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { incidentIn, type Observations, writeObservations } from '../store/observations.ts';
@@ -24,18 +23,20 @@ import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
 import { checkLimits } from './check-run.ts';
+import { blamesInstrument, type ControlOutcome, type ControlRun } from './control/experiment.ts';
+import { doubtedInstruments, experimentOn, type Instrument, type InstrumentedRun } from './control/instruments.ts';
+import { type Confirmation, confirmationOf, requestAtNormalSpeed } from './control/normal-speed.ts';
+import { repeatingLoop } from './endless-loop.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
-import { blameOfNamespaces, type ControlOutcome, needsControl } from './network-control.ts';
 import { hostGauges } from './observe/host-gauges.ts';
-import { isValidRequest, plan as planOf, type RunPlan, type RunRequest } from './plan.ts';
-import { attemptOf, type Changes, repetitions, type Symptoms, withRepetitions } from './repetitions.ts';
+import { isValidRequest, plan as planOf, type RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
 import type { RunOptions } from './run-state.ts';
-import { type Confirmation, confirmationOf } from './speed/confirmation.ts';
 import { TestedPrograms } from './tested-programs.ts';
+import { callsOfFaults } from './tracing.ts';
 import { ViolationRecorder } from './violation/violation-recorder.ts';
 import { Waits } from './waits.ts';
 
@@ -55,20 +56,21 @@ interface StoredRunOptions {
   readonly notes?: readonly string[];
   readonly trial?: RunOptions['trial'];
   readonly waits?: Waits;
-  /** Whether a finding in namespaces gets control runs. By default, it does if the run has chosen its network. */
-  readonly doubtsNetwork?: boolean;
+  /** The instruments that get a control experiment after a finding. By default, a replay and a recipe have none. */
+  readonly doubted?: readonly Instrument[];
   /** The directory may remain after an error, if the message names a log. */
   readonly onDirectory?: (directory: string) => void;
 }
 
-interface Attempt extends StoredRunOptions {
-  readonly earlierLoop: Crash | undefined;
+interface Attempt extends StoredRunOptions, Pick<RunOptions, 'earlierLoop' | 'tracedCalls'> {
   /** The user has not asked for this run, so it prints nothing. */
   readonly isControl?: true;
 }
 
 interface Outcome extends RunOutcome {
   readonly confirmation?: Confirmation | undefined;
+  /** The instrument that has caused the run's finding. */
+  readonly blamed?: Instrument;
 }
 
 export interface StoredRun extends Outcome {
@@ -81,48 +83,38 @@ export interface StoredRun extends Outcome {
  * Executes one run in its own directory, from cluster startup to the report, and shows progress on stderr. A write
  * error in the store stops the run, but its history is still checked.
  *
- * A finding that fast clocks may have caused is repeated at normal speed, by a replay and then by its recipe. If it
- * recurs, that run is the result.
+ * If a finding that timing alone could cause recurs at normal speed, that run is the result.
  */
 export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   const first = await runOnce(work);
-  const { confirmation: unconfirmed, record, infrastructureError } = first;
-  const change = repetitions.atNormalSpeed({ unconfirmed, speed: record.speed });
-  if (change === undefined || work.signal.aborted || infrastructureError !== undefined) return first;
-  if (!work.quiet) process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${unconfirmed?.what}`)}\n`);
-  async function confirm(
-    request: RunRequest,
-    changes: Pick<StoredRunOptions, 'notes' | 'schedule'>,
-  ): Promise<StoredRun> {
+  const { confirmation, record, infrastructureError } = first;
+  if (confirmation === undefined || work.signal.aborted || infrastructureError !== undefined) return first;
+  const { what, runs } = confirmation;
+  if (!work.quiet) process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${what}`)}\n`);
+  const notes = [`this run at normal speed confirms a finding of a run at speed ${record.speed}: ${what}`];
+  const common = { ...work, notes, stopOnViolation: true, doubted: doubtedIn(work) };
+  const verdicts: string[] = [];
+  for (const { request, schedule } of runs) {
     const plan = planOf(request);
     using _ = work.waits?.begin('a run at normal speed to confirm its finding', plan.timeLimitMs);
-    return await runOnce({ ...work, ...changes, plan, stopOnViolation: true, doubtsNetwork: doubtsNetwork(work) });
-  }
-  const second = await confirm(change.schedule.request, change);
-  if (second.verdict.verdict === 'violation') return second;
-  await rm(second.directory, { recursive: true });
-  const recipe = work.signal.aborted ? undefined : unconfirmed?.recipe;
-  if (recipe !== undefined) {
-    const notes = [
-      `this run at normal speed confirms a finding of a run at speed ${record.speed}: ${unconfirmed?.what}`,
-    ];
-    const third = await confirm(recipe.request, { notes });
-    if (third.verdict.verdict === 'violation') return third;
-    await rm(third.directory, { recursive: true });
+    const control = await runOnce({ ...common, plan, ...(schedule && { schedule }) });
+    if (control.verdict.verdict === 'violation') return control;
+    await rm(control.directory, { recursive: true });
+    if (work.signal.aborted) return finish(work, first.directory, first);
+    verdicts.push(control.verdict.verdict);
   }
   const again = shellCommand([...replayCommand(first.directory), '--speed', '1']);
-  const ofRecipe = recipe === undefined ? '' : ', nor did a run that repeated its last faults';
-  const text = `one replay at normal speed showed no violation (${second.verdict.verdict})${ofRecipe}; to replay all of the run: ${again}`;
-  const noted = {
+  const ofRecipe = verdicts.length > 1 ? ', nor did a run that repeated its last faults' : '';
+  const text = `one replay at normal speed showed no violation (${verdicts[0]})${ofRecipe}; to replay all of the run: ${again}`;
+  return finish(work, first.directory, {
     ...first,
     verdict: { ...first.verdict, notes: [...(first.verdict.notes ?? []), text] },
     observations: { ...first.observations, notes: [...first.observations.notes, { text }] },
-  };
-  return finish(work, first.directory, work.signal.aborted ? first : noted);
+  });
 }
 
-const doubtsNetwork = ({ doubtsNetwork: given, plan, schedule, isProvisional }: StoredRunOptions): boolean =>
-  given ?? (plan.request.network === undefined && schedule === undefined && !isProvisional);
+const doubtedIn = ({ doubted, plan, schedule, isProvisional }: StoredRunOptions): readonly Instrument[] =>
+  doubted ?? (schedule === undefined && !isProvisional ? doubtedInstruments(plan) : []);
 
 /** `runAndStore` without the replay at normal speed. */
 export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
@@ -147,23 +139,24 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   return finish(work, directory, outcome);
 }
 
-function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Outcome> {
-  function start({ earlierLoop, speed, notes }: Changes) {
-    const { speed: _, ...request } = work.plan.request;
-    const plan = speed === undefined ? work.plan : planOf(speed === 1 ? request : { ...request, speed });
-    const outcome = retryStalled(() => inDirectory(directory, { ...work, plan, earlierLoop, ...(notes && { notes }) }));
-    return attemptOf(outcome, symptomsOf, plan.request.speed);
-  }
+/** A start can be mostly work, such as copying a database, which fast timeouts cut short again and again. */
+async function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Outcome> {
+  const attempt = (options: StoredRunOptions): Promise<Outcome> =>
+    repeatingLoop((earlierLoop) => inDirectory(directory, { ...options, earlierLoop }), work.signal);
+  const first = attempt(work);
+  const { speed = 1 } = work.plan.request;
   // A single run, a replay and a trial keep the speed that they were asked for.
-  const keepsSpeed = work.campaign === undefined || (work.schedule ?? work.trial) !== undefined;
-  return withRepetitions(keepsSpeed ? ['forSameLoop'] : ['forSameLoop', 'slower'], start, work.signal);
+  if (speed === 1 || work.campaign === undefined || (work.schedule ?? work.trial) !== undefined) return first;
+  const why = await first.then(whyNotStarted, (error) =>
+    error instanceof EnvironmentError ? error.message : undefined,
+  );
+  if (why === undefined || work.signal.aborted) return first;
+  const notes = [`the cluster did not start at speed ${speed}, so the run was repeated at normal speed: ${why}`];
+  return attempt({ ...work, plan: planOf(requestAtNormalSpeed(work.plan)), notes });
 }
 
-const symptomsOf = ({ observations, verdict: { diagnosis }, crashes }: Outcome): Symptoms => ({
-  hasViolation: diagnosis !== undefined,
-  failedStart: incidentIn(observations, 'failed-start', 'not-ready')?.what,
-  crashes,
-});
+const whyNotStarted = ({ observations, verdict }: Outcome): string | undefined =>
+  verdict.verdict === 'violation' ? undefined : incidentIn(observations, 'failed-start', 'not-ready')?.what;
 
 async function finish(work: StoredRunOptions, directory: string, outcome: Outcome): Promise<StoredRun> {
   try {
@@ -240,7 +233,7 @@ async function execute(
   stopEarly: AbortSignal | undefined,
 ): Promise<Outcome> {
   const { plan, schedule, store, basePort, campaign, signal, trial, notes: given = [] } = attempt;
-  const { earlierLoop, isProvisional, waits } = attempt;
+  const { earlierLoop, tracedCalls, isProvisional, waits } = attempt;
   let pendingWrite: Promise<void> | undefined;
   const commit = await projectCommit();
   markPublic([directory]);
@@ -274,6 +267,7 @@ async function execute(
     signal,
     ...(stopEarly === undefined ? {} : { stopEarly }),
     earlierLoop,
+    tracedCalls,
     prefersNamespaces: true,
     isRepetition: isProvisional === true && trial === undefined,
     waits,
@@ -310,10 +304,13 @@ async function execute(
     using _ = waits?.block('the checkers', checkLimits.timeMs);
     return await checkInterruptibly(() => outcomeOf({ ...unchecked, observations }), signal);
   }
-  let outcome = await check(observations);
-  const what = state.network?.mayNeedSharing ? await controlNetwork(attempt, outcome) : undefined;
-  if (what !== undefined)
-    outcome = await check({ ...observations, incidents: [...observations.incidents, { kind: 'unfit-network', what }] });
+  const outcome = await check(observations);
+  const instrumented = { ...outcome, plan, network: state.network, tracedCalls: callsOfFaults(attempt) };
+  const blame = environment.isVirtualTime ? undefined : await findBlame(attempt, instrumented);
+  if (blame !== undefined) {
+    const incidents = [...observations.incidents, { kind: 'distortion' as const, what: blame.what }];
+    return { ...(await check({ ...observations, incidents })), blamed: blame.instrument };
+  }
   try {
     if (outcome.verdict.verdict === 'violation')
       await violationRecorder.store(directory, state.options.plan.system, outcome.verdict);
@@ -326,30 +323,39 @@ async function execute(
   }
 }
 
-/** The control runs are not stored. */
-async function controlNetwork(attempt: Attempt, finding: RunOutcome): Promise<string | undefined> {
-  const { plan, store, basePort, signal, campaign, quiet, waits = new Waits(monotonicMs) } = attempt;
-  if (signal.aborted || !doubtsNetwork(attempt) || !needsControl(plan, finding)) return undefined;
-  if (!quiet) process.stderr.write('running briefly without faults, in case the namespaces caused the finding\n');
-  const common = { store, basePort, signal, campaign, waits, quiet: true, stopOnViolation: true };
-  async function run(request: RunRequest): Promise<ControlOutcome | undefined> {
-    if (signal.aborted || !isValidRequest(request)) return undefined;
-    const control = planOf(request);
-    using _ = waits.begin(`a run without faults on ${request.network}`, control.timeLimitMs);
-    const directory = await newDirectory(store, control);
-    try {
-      return await inDirectory(directory, { ...common, plan: control, earlierLoop: undefined, isControl: true });
-    } finally {
-      removeTree(directory);
-    }
+/** Resolves to the first instrument that its control experiment blames for the run's finding. */
+async function findBlame(
+  attempt: Attempt,
+  run: InstrumentedRun,
+): Promise<{ instrument: Instrument; what: string } | undefined> {
+  for (const instrument of doubtedIn(attempt)) {
+    const experiment = await experimentOn(instrument, run);
+    if (experiment === undefined || attempt.signal.aborted) continue;
+    if (!attempt.quiet) process.stderr.write(`${experiment.announcement}\n`);
+    const isBlamed = await blamesInstrument(experiment, (control) => runControl(attempt, control));
+    if (isBlamed) return { instrument, what: experiment.blame };
   }
-  return await blameOfNamespaces(plan, finding, (request) =>
-    run(request).catch((error: unknown) => {
-      if (error instanceof EnvironmentError || error instanceof UsageError || describeDiskErrorOfRun(error, store))
-        return undefined;
-      throw error;
-    }),
-  );
+  return undefined;
+}
+
+/** Such a run is not stored. */
+async function runControl(attempt: Attempt, { request, ...control }: ControlRun): Promise<ControlOutcome | undefined> {
+  const { store, basePort, signal, campaign, waits = new Waits(monotonicMs) } = attempt;
+  if (signal.aborted || !isValidRequest(request)) return undefined;
+  const plan = planOf(request);
+  using _ = waits.begin('a control run', plan.timeLimitMs);
+  const common = { store, basePort, signal, campaign, waits, quiet: true, stopOnViolation: true };
+  let directory: string | undefined;
+  try {
+    directory = await newDirectory(store, plan);
+    return await inDirectory(directory, { ...common, ...control, plan, doubted: [], isControl: true });
+  } catch (error) {
+    if (error instanceof EnvironmentError || error instanceof UsageError || describeDiskErrorOfRun(error, store))
+      return undefined;
+    throw error;
+  } finally {
+    if (directory !== undefined) removeTree(directory);
+  }
 }
 
 async function journalOf(

@@ -8,7 +8,7 @@ import { setting } from '../support/settings.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 import { excludedFrom } from './select-faults.ts';
 
-type TracedRun = Pick<RunOptions, 'plan' | 'schedule'>;
+type TracedRun = Pick<RunOptions, 'plan' | 'schedule' | 'tracedCalls'>;
 
 export function tracedCallsOf(options: TracedRun & Partial<Pick<RunOptions, 'startedAt'>>): TracedCalls {
   const { speed } = options.plan.system;
@@ -17,7 +17,8 @@ export function tracedCallsOf(options: TracedRun & Partial<Pick<RunOptions, 'sta
   return { ...callsOfFaults(options), clock: true, fast: { speed, originMs }, isOptional: false };
 }
 
-function callsOfFaults({ plan, schedule }: TracedRun): TracedCalls {
+export function callsOfFaults({ plan, schedule, tracedCalls }: TracedRun): TracedCalls {
+  if (tracedCalls !== undefined) return tracedCalls;
   const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes) };
   if (plan.crash !== undefined) return { ...calls, storage: true, reads: false, isOptional: false };
   if (plan.request.hasDrawnFaults) calls.isOptional = true;

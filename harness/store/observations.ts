@@ -172,10 +172,8 @@ const incident = z.discriminatedUnion('kind', [
       'stalled-operation',
       // Weak replicas stayed apart.
       'unconverged',
-      // See `RunningCluster.distortion`.
+      // See `RunningCluster.distortion` and `blamesInstrument`.
       'distortion',
-      // See `blameOfNamespaces`.
-      'unfit-network',
       // See `RunningCluster.hiddenTimeouts`.
       'hidden-timeouts',
       // A node stayed unready after a full disk, until the harness restarted it.

@@ -2,16 +2,14 @@ import { createHash } from 'node:crypto';
 import type { Crash } from '../../cluster/environment.ts';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
 import { simulatedEnvironment } from '../../environments/simulated/simulated.ts';
-import { loopAmong } from '../../run/endless-loop.ts';
+import { loopAmong, repeatingLoop } from '../../run/endless-loop.ts';
 import { HistoryBuffer } from '../../run/history-buffer.ts';
 import { plan, type RunRequest } from '../../run/plan.ts';
-import { attemptOf, withRepetitions } from '../../run/repetitions.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
 import { crashesIn } from '../../run/verdict/crashes.ts';
 import { progressChecker } from '../../run/verdict/witnesses.ts';
 import { StartLog } from '../../run/violation/start-log.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { retryStalled } from '../../simulator/core/stalled.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { Doubt } from '../../store/doubts.ts';
 import type { Finding, SkippedFault, VerdictKind } from '../../store/run-record.ts';
@@ -87,15 +85,7 @@ export const simulatedRun = async (request: RunRequest, options: SimulationOptio
 
 /** The check is separate, because it must not run inside the simulation, and because a repetition rarely needs it. */
 const uncheckedRun = (request: RunRequest, options: SimulationOptions) =>
-  withRepetitions(
-    ['forSameLoop'],
-    ({ earlierLoop }) =>
-      attemptOf(
-        retryStalled(() => attemptRun(request, options, earlierLoop)),
-        ({ crashes }) => ({ crashes }),
-      ),
-    options.signal,
-  );
+  repeatingLoop((earlierLoop) => attemptRun(request, options, earlierLoop), options.signal);
 
 async function attemptRun(
   request: RunRequest,

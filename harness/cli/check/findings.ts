@@ -38,7 +38,7 @@ export function concludeRun(
     .filter((finding) => !isOfNodes(finding))
     .map((finding, at) => {
       const own = ofWorkload[at];
-      return own !== undefined && isSameVerdict(findingRecord(own), finding) ? own : resultOf(finding);
+      return own !== undefined && isSameVerdict(own, finding) ? own : resultOf(finding);
     });
   const ofNodes = findings
     .filter(isOfNodes)
@@ -58,7 +58,8 @@ export function concludeRun(
   };
 }
 
-const isSameVerdict = (a: Finding, b: Finding): boolean => isDeepStrictEqual(verdictIn(a), verdictIn(b));
+const isSameVerdict = ({ checker, verdict }: PropertyResult, finding: Finding): boolean =>
+  isDeepStrictEqual(verdictIn(findingRecord({ checker, verdict })), verdictIn(finding));
 
 const resultOf = ({ checker, details, ...finding }: Finding): PropertyResult => ({
   checker,

@@ -39,8 +39,6 @@ export interface RunDot {
   readonly command: readonly string[];
   /** In a campaign, for a violation: a few lines of its story. */
   readonly story?: string[];
-  /** The last line of the story: what a replay without proxies and tracer showed. */
-  readonly instruments?: string;
   readonly shrunk?: ShrunkFinding;
   /** In a campaign: the names of the accepted findings that it showed. They do not count towards its verdict. */
   readonly accepted?: string[];
@@ -145,7 +143,7 @@ export function overviewOf(runs: readonly RunDot[]): Overview {
   const failures = sorted.filter(({ kind }) => kind !== '');
   const groups = failureGroups(failures);
   const hidden = failures
-    .flatMap(({ fault: _, story: __, shrunk: ___, instruments: ____, otherFailures = [], ...run }) =>
+    .flatMap(({ fault: _, story: __, shrunk: ___, otherFailures = [], ...run }) =>
       otherFailures.map((other) => ({ ...run, ...other })),
     )
     .filter((run) => !groups.some(({ system, kind }) => system === run.system && kind === run.kind));

@@ -10,6 +10,7 @@ import type { TrialResult } from '../../store/trial-result.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { nowMs } from '../../support/time.ts';
+import { doubtedInstruments } from '../control/instruments.ts';
 import { plan as planOf, type RunPlan } from '../plan.ts';
 import type { RunState } from '../run-state.ts';
 import type { StartedSystem } from '../started-system.ts';
@@ -50,17 +51,17 @@ export async function runTrial(
 /** The first trial chooses the network of its campaign, unless the user has. */
 async function onFittingNetwork(plan: RunPlan, options: TrialOptions): Promise<Trial> {
   const choosesNetwork = plan.request.network === undefined && !options.triesSpeed;
-  const first = await tryOnce(plan, options, choosesNetwork);
+  const first = await tryOnce(plan, options);
   const whyProxies = choosesNetwork && !options.signal.aborted ? await whyUnfit(plan, first) : undefined;
   if (whyProxies === undefined) return first;
-  const second = await tryOnce(planOf({ ...plan.request, network: 'proxies' }), options, false);
+  const second = await tryOnce(planOf({ ...plan.request, network: 'proxies' }), options);
   const fits = second.result.startMs !== undefined;
   await discard((fits ? first : second).directory);
   return fits ? { ...second, result: { ...second.result, whyProxies } } : first;
 }
 
 async function whyUnfit(plan: RunPlan, { result, run }: Trial): Promise<string | undefined> {
-  if (run !== undefined && incidentIn(run.observations, 'unfit-network') !== undefined)
+  if (run?.blamed === 'network' && run.record.network === 'namespaces')
     return "short runs without faults failed in namespaces, and passed on the machine's network";
   if (result.startMs !== undefined) return undefined;
   const network = await environmentNamed(plan.environment)
@@ -73,7 +74,7 @@ async function discard(directory: string | undefined): Promise<void> {
   if (directory !== undefined) await rm(directory, { recursive: true, force: true });
 }
 
-async function tryOnce(plan: RunPlan, options: TrialOptions, doubtsNetwork: boolean): Promise<Trial> {
+async function tryOnce(plan: RunPlan, options: TrialOptions): Promise<Trial> {
   const { triesSpeed } = options;
   const machine = { speed: plan.system.speed ?? 1, cores: availableParallelism() };
   let result: TrialResult = { ...machine };
@@ -93,9 +94,10 @@ async function tryOnce(plan: RunPlan, options: TrialOptions, doubtsNetwork: bool
   function onDirectory(created: string): void {
     directory = created;
   }
+  const doubted = triesSpeed ? (['speed'] as const) : doubtedInstruments(plan);
   let run: StoredRun;
   try {
-    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true, doubtsNetwork, onDirectory });
+    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true, doubted, onDirectory });
   } catch (error) {
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
     return { result: { ...result, problem: error.message }, directory };

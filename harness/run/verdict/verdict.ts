@@ -15,11 +15,11 @@ import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn, oomNotes } from './crashes.ts';
 import { mayNeedOperator, withDeclarations } from './declared.ts';
 import { type JudgedExit, judgeExits } from './exit-excuses.ts';
-import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { incidentChecks } from './incident-checks.ts';
+import { instrumentNotes, unlessFromInstrument } from './instruments.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, logNotes } from './logs.ts';
 import { judgeLongLeases } from './long-leases.ts';
@@ -103,22 +103,20 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   );
   measured.push(...unread.map(({ why: what }) => ({ ...condition('recovered'), ok: false, what })));
   const checks = withDeclarations(measured, observations);
-  // On fast clocks, a replay at normal speed decides.
-  const distortion = run.speed === undefined ? incidentIn(observations, 'distortion') : undefined;
-  const findings = excusing((incidentIn(observations, 'unfit-network') ?? distortion)?.what, [
+  const findings = [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
     ...excusing(incidentIn(observations, 'old-data')?.what, checked),
     ...findingsOf(repeats.checkers),
     ...findingsOf(nodeCheckers(recordedRun, exits, progress.checkers)),
-  ]);
+  ];
   const figures = limits && figuresOf(history, run.messages, findings);
   if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
 
-  const verdict = conclude(unlessTimeDependent(recordedRun, findings), checksNamingTimeout(checks, errors, timeoutMs));
+  const verdict = conclude(unlessFromInstrument(recordedRun, findings), checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
     ...latenessNotes(observations),
-    ...speedNotes(recordedRun),
+    ...instrumentNotes(recordedRun, verdict),
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
     ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),
@@ -174,12 +172,11 @@ function nodeCheckers(
   ];
 }
 
-function notesOf({ run, observations, workload }: RecordedRun, { verdict, why }: VerdictRecord): string[] {
+function notesOf({ run, observations, workload }: RecordedRun, { verdict }: VerdictRecord): string[] {
   const { notes, incidents, statuses } = observations;
   return [
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
-    ...incidents.filter(({ kind, what }) => kind === 'unfit-network' && !why.includes(what)).map(({ what }) => what),
     ...oomNotes(observations),
     ...logNotes(observations),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),

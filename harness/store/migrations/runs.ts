@@ -1,7 +1,19 @@
 /** `run.json`, `observations.json` and `history.jsonl`. */
 import type { History, NamedEvent } from '../../../checkers/history/history.ts';
 import { missedTriggerNote } from '../../../nemesis/trigger.ts';
-import { each, fields, inTurn, isObject, keys, object, objectsIn, renamed, type Stored, text } from './convert.ts';
+import {
+  each,
+  fields,
+  inTurn,
+  isObject,
+  keys,
+  object,
+  objectsIn,
+  renamed,
+  renaming,
+  type Stored,
+  text,
+} from './convert.ts';
 import {
   command,
   isReferenceSystem,
@@ -70,4 +82,9 @@ const withStatusTimes = object((sample) => {
   return { firstResponseNs: fromNs + statusDelayNs, lastRequestNs: toNs - statusDelayNs, ...sample };
 });
 
-export const observationsFrom1 = inTurn(withExits, fields({ statuses: each(withStatusTimes) }));
+const withIncidentKind = fields({ kind: text(renaming({ 'unfit-network': 'distortion' })) });
+
+export const observationsFrom1 = inTurn(
+  withExits,
+  fields({ statuses: each(withStatusTimes), incidents: each(withIncidentKind) }),
+);

@@ -1,6 +1,6 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
 
 const system = join(import.meta.dirname, '../../testdata/systems/forwarding/system.yaml');
@@ -16,12 +16,14 @@ const campaign = (store: string, ...flags: string[]) =>
   faultline('campaign', '--system', system, ...load, '--store', store, ...flags);
 
 test.each([
-  ['always', /It showed again without faults, proxies and tracer/],
-  ['behind-proxy', /did not show in one replay without proxies and\s+tracer/],
-])('a campaign keeps the finding of the defect %s, and says whether it needs the proxies', async (defect, line) => {
-  const { code, stdout } = await campaign(newStore(), '--option', `defect=${defect}`, '--network', 'proxies');
-  expect(stdout).toMatch(line);
-  expect(code).toBe(1);
+  ['always', 1, /stale/],
+  ['behind-proxy', 2, /does not work behind proxies/],
+])('without namespaces, a campaign with the defect %s exits with %d', async (defect, expected, text) => {
+  vi.stubEnv('FAULTLINE_NAMESPACES', 'off');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { code, stdout } = await campaign(newStore(), '--option', `defect=${defect}`);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(text);
+  expect(code).toBe(expected);
 });
 
 test('a password in an option is neither stored nor printed, and a replay asks for it', async () => {
@@ -29,7 +31,7 @@ test('a password in an option is neither stored nor printed, and a replay asks f
   const password = 'correct-horse-battery';
   const options = ['--option', 'defect=always', '--option', `password=${password}`];
   const { stdout, stderr } = await campaign(store, ...options, '--junit', join(store, 'junit.xml'));
-  expect(stdout).toContain('It showed again');
+  expect(stdout).toContain('stale');
   expect(stdout + stderr).not.toContain(password);
   const paths = globSync(join(store, '**/*')).filter((path) => statSync(path).isFile());
   expect(paths.filter((path) => path.endsWith('schedule.json'))).not.toEqual([]);

@@ -14,12 +14,20 @@ const run = (defect: string) =>
 const speedOf = ({ dir }: { dir: string }) => JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')).speed;
 
 describe.runIf(canTrace)('on fast clocks', () => {
-  test('lost data counts at once, and replays at normal speed', async () => {
+  test('lost data stays a violation of the fast run, and replays at normal speed', async () => {
     const summary = await run('loss');
     expect([summary.verdict, speedOf(summary)]).toEqual(['violation', 3]);
     const { stdout } = await faultline('replay', summary.dir, '--speed', '1', '--json', '--store', store.path);
     const [{ run: replayed }] = JSON.parse(stdout);
     expect([replayed.verdict, speedOf(replayed)]).toEqual(['violation', undefined]);
+  });
+
+  test('a stale read through a lease on a real clock is put down to the speed', async () => {
+    const summary = await run('real-lease');
+    expect(summary).toMatchObject({
+      verdict: 'undecided',
+      why: expect.stringContaining('3 replays failed at speed 3'),
+    });
   });
 
   test('a crash counts once it recurs at normal speed', async () => {
@@ -49,13 +57,12 @@ describe.runIf(canTrace)('on fast clocks', () => {
     expect(readFileSync(join(summary.dir, 'history.jsonl'), 'utf8')).toMatch(/"ttlMs":200\b/);
   });
 
-  test('a campaign repeats a run at a lower speed if its cluster does not start, and a single run does not', async () => {
-    const flags = '--workload set --nemesis pause --rate 60 --time-limit 4s --speed 12 --option defect=slow-start';
+  test('a campaign repeats a run at normal speed if its cluster does not start, and a single run does not', async () => {
+    const flags = '--workload set --nemesis pause --rate 60 --time-limit 2s --speed 10 --option defect=slow-start';
     const { stdout } = await faultline('campaign', ...server, ...flags.split(' '), '--json');
     const repeated = JSON.parse(stdout.split('\n')[0]!);
-    expect([repeated.verdict, speedOf(repeated)], repeated.why).toEqual(['pass', 4]);
-    expect(repeated.notes).toContain('the cluster did not start at speed 12, so the run was repeated at speed 4');
-    expect(repeated.notes).toContainEqual(expect.stringMatching(/^at speed 12: .*the start timed out/s));
+    expect([repeated.verdict, speedOf(repeated)], repeated.why).toEqual(['pass', undefined]);
+    expect(repeated.notes).toContainEqual(expect.stringMatching(/did not start at speed 10.*the start timed out/s));
 
     const single = await faultline('run', ...server, ...flags.split(' '));
     expect(single.stdout + single.stderr).toContain('the start timed out');

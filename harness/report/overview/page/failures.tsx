@@ -64,8 +64,7 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
 function Account({ run, isSecondary }: { readonly run: RunDot; readonly isSecondary: boolean }) {
   const { path } = useContext(Store);
   const { shrunk } = run;
-  const events = (shrunk?.id === undefined ? run.story : shrunk.story) ?? [];
-  const story = run.instruments === undefined ? events : [...events, run.instruments];
+  const story = (shrunk?.id === undefined ? run.story : shrunk.story) ?? [];
   const command = nextCommand(run, (id) => (path === undefined ? id : `${path}/${id}`), isSecondary);
   return (
     <>

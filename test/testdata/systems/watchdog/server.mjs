@@ -26,8 +26,21 @@ if (defect === 'slow-start') {
   if (gainedMs > 0.85 * (Date.now() - startMs)) throw new Error('the start timed out');
 }
 
-createServer((request, response) => {
+// Reads use a copy whose lease is on real time. A write waits out that lease on the node's own clock.
+const leaseMs = 300;
+let copy = { sets, untilMs: 0 };
+async function respondWithLease(method, key, value) {
+  if (method === 'PUT') {
+    sets.set(key, [...(sets.get(key) ?? []), Number(value)]);
+    return await setTimeout(leaseMs + 50, []);
+  }
+  if (realMs() >= copy.untilMs) copy = { sets: new Map(sets), untilMs: realMs() + leaseMs };
+  return copy.sets.get(key) ?? [];
+}
+
+createServer(async (request, response) => {
   const [, key, value] = request.url.split('/');
+  if (defect === 'real-lease') return response.end(JSON.stringify(await respondWithLease(request.method, key, value)));
   const items = sets.get(key) ?? [];
   if (request.method === 'PUT') {
     const isDue = ++additions >= 5;

@@ -1,7 +1,7 @@
 name: watchdog
 summary: a server that fails on fast clocks, or at any speed
 options:
-  defect: { summary: how it fails, default: none, values: [none, watchdog, crash, loss, slow-start] }
+  defect: { summary: how it fails, default: none, values: [none, watchdog, crash, loss, slow-start, real-lease] }
 start:
   command: [node, server.mjs, '{{clientPort}}', '{{directory}}', '{{options.defect}}']
   nodes: 1
