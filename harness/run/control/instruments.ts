@@ -85,8 +85,8 @@ function onTracer(run: InstrumentedRun): Experiment | undefined {
   };
 }
 
-/** Short, because a real bug that recurs pays for one replay at normal speed. */
-const speedMargins = { beforeMs: 20_000, afterMs: 5000 };
+/** Short, because a real bug that recurs pays for it once at normal speed. */
+const leadMs = 20_000;
 
 /**
  * A node may measure a lease on a clock that stays real, while its elections are fast. That shows only under faults, so
@@ -95,7 +95,7 @@ const speedMargins = { beforeMs: 20_000, afterMs: 5000 };
 function onSpeed({ plan, record, verdict: { diagnosis }, schedule }: InstrumentedRun): Experiment | undefined {
   const { speed } = record;
   if (speed === undefined || diagnosis === undefined || schedule === undefined) return undefined;
-  const normal = partAtNormalSpeed({ plan, record, schedule, diagnosis }, speedMargins);
+  const normal = partAtNormalSpeed({ plan, record, schedule, diagnosis }, leadMs);
   const fast = withSpeed(normal, speed);
   return {
     announcement: 'replaying the violation, in case fast clocks caused it',

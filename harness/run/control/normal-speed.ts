@@ -34,10 +34,14 @@ export const seenAtMs = (record: RunRecord, diagnosis: Diagnosis | undefined): n
 const readyWithinOf = ({ system, environment }: RunPlan): string =>
   `${(system.speed ?? 1) * readyTimeoutMs(system, environment)}ms`;
 
+/** A replay ends at its first violation, so only one that shows nothing lasts this long. */
+const afterMs = 30_000;
+
 /** The part around the violation, since the whole could take an hour. The margins are on the nodes' clocks. */
 export function partAtNormalSpeed(
   { plan, record, schedule, diagnosis }: FastRun,
-  { beforeMs, afterMs, slackMs = 0 }: { beforeMs: number; afterMs: number; slackMs?: number },
+  beforeMs: number,
+  slackMs = 0,
 ): Schedule {
   const { speed = 1 } = record;
   const whole = withSpeed(withActionLeaders(schedule), 1);
@@ -47,7 +51,7 @@ export function partAtNormalSpeed(
   return { ...part, request: { ...part.request, readyWithin: readyWithinOf(plan) } };
 }
 
-const margins = { beforeMs: 90_000, afterMs: 30_000 };
+const leadMs = 90_000;
 
 /** Undefined if the run has no such finding, or another one that counts. */
 export function confirmationOf(unchecked: UncheckedRun, outcome: RunOutcome): Confirmation | undefined {
@@ -64,7 +68,7 @@ export function confirmationOf(unchecked: UncheckedRun, outcome: RunOutcome): Co
   const { speed = 1 } = record;
   const { plan } = unchecked.state.options;
   const slackMs = 2 * speed * (guarantees.progress?.withinMs ?? 0);
-  const part = partAtNormalSpeed({ plan, record, schedule, diagnosis }, { ...margins, slackMs });
+  const part = partAtNormalSpeed({ plan, record, schedule, diagnosis }, leadMs, slackMs);
   const seenMs = speed * Math.min(limitMs(schedule), seenAtMs(record, diagnosis));
   const timeLimit = `${Math.ceil(2 * limitMs(part))}ms`;
   const recipes = (part.actions.length === 0 ? [] : recipesOf(withSpeed(schedule, 1), [seenMs]))

@@ -23,10 +23,12 @@ describe.runIf(canTrace)('on fast clocks', () => {
   });
 
   test('a stale read through a lease on a real clock is put down to the speed', async () => {
-    const summary = await run('real-lease');
+    const flags =
+      '--workload set --rate 60 --time-limit 1500ms --speed 8 --concurrency 10 --request-timeout 10s --seed 1';
+    const summary = await summaryOfRun(...server, ...flags.split(' '), '--option', 'defect=real-lease');
     expect(summary).toMatchObject({
       verdict: 'undecided',
-      why: expect.stringContaining('3 replays failed at speed 3'),
+      why: expect.stringContaining('3 replays failed at speed 8'),
     });
   });
 

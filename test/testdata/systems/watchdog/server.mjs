@@ -27,7 +27,7 @@ if (defect === 'slow-start') {
 }
 
 // Reads use a copy whose lease is on real time. A write waits out that lease on the node's own clock.
-const leaseMs = 300;
+const leaseMs = 1000;
 let copy = { sets, untilMs: 0 };
 async function respondWithLease(method, key, value) {
   if (method === 'PUT') {
