@@ -38,7 +38,7 @@ export function concludeRun(
     .filter((finding) => !isOfNodes(finding))
     .map((finding, at) => {
       const own = ofWorkload[at];
-      return own !== undefined && isDeepStrictEqual(own.verdict, verdictIn(finding)) ? own : resultOf(finding);
+      return own !== undefined && isSameVerdict(own, finding) ? own : resultOf(finding);
     });
   const ofNodes = findings
     .filter(isOfNodes)
@@ -57,6 +57,9 @@ export function concludeRun(
     results: [...judged, ...[...ofNodes, ofCoverage].map(resultOf)],
   };
 }
+
+const isSameVerdict = ({ checker, verdict }: PropertyResult, finding: Finding): boolean =>
+  isDeepStrictEqual(verdictIn(findingRecord({ checker, verdict })), verdictIn(finding));
 
 const resultOf = ({ checker, details, ...finding }: Finding): PropertyResult => ({
   checker,

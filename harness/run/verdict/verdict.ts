@@ -1,7 +1,6 @@
 /** The verdict of a run, for every command. It is a pure function of what the run stores. */
 
 import { type Checker, judge } from '../../../checkers/checker.ts';
-import { excusePhrase } from '../../../checkers/verdict.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
 import { latenessNotes } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
@@ -15,11 +14,11 @@ import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn, memoryChecks } from './crashes.ts';
 import { mayNeedOperator, withDeclarations } from './declared.ts';
 import { exitChecks, type JudgedExit, judgeExits } from './exit-excuses.ts';
-import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { incidentChecks } from './incident-checks.ts';
+import { instrumentNotes, unlessFromInstrument } from './instruments.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, panicChecks } from './logs.ts';
 import { judgeLongLeases } from './long-leases.ts';
@@ -107,22 +106,20 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   );
   measured.push(...unread.map(({ why: what }) => ({ ...condition('recovered'), ok: false, what })));
   const checks = withDeclarations(measured, observations);
-  // On fast clocks, a replay at normal speed decides.
-  const distortion = run.speed === undefined ? incidentIn(observations, 'distortion') : undefined;
-  const findings = excusing((incidentIn(observations, 'unfit-network') ?? distortion)?.what, [
+  const findings = [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
     ...excusing(incidentIn(observations, 'old-data')?.what, checked),
     ...findingsOf(repeats.checkers),
     ...findingsOf(nodeCheckers(recordedRun, exits, progress.checkers)),
-  ]);
+  ];
   const figures = limits && figuresOf(history, run.messages, findings);
   if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
 
-  const verdict = conclude(unlessTimeDependent(recordedRun, findings), checksNamingTimeout(checks, errors, timeoutMs));
+  const verdict = conclude(unlessFromInstrument(recordedRun, findings), checksNamingTimeout(checks, errors, timeoutMs));
   const notes = [
     ...latenessNotes(observations),
-    ...speedNotes(recordedRun),
+    ...instrumentNotes(recordedRun, verdict),
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
     ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),
@@ -140,7 +137,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   };
 }
 
-const isUnchecked = ({ verdict, why }: Finding): boolean => verdict === 'undecided' && !why.includes(excusePhrase);
+const isUnchecked = ({ verdict, excuse }: Finding): boolean => verdict === 'undecided' && excuse === undefined;
 
 function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageCheck, 'what' | 'cause'> | undefined {
   const what =
@@ -169,13 +166,12 @@ function nodeCheckers(
   ];
 }
 
-function notesOf({ run, observations, workload }: RecordedRun, { verdict, why }: VerdictRecord): string[] {
+function notesOf({ run, observations, workload }: RecordedRun, { verdict }: VerdictRecord): string[] {
   const { notes, incidents, statuses } = observations;
   return [
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
-    ...incidents.filter(({ kind, what }) => kind === 'unfit-network' && !why.includes(what)).map(({ what }) => what),
-    ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
+        ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
     ...(verdict === 'pass' ? [...uncomparedReplicas(statuses), ...weakReadNotes(workload, run.reads)] : []),
     ...(verdict === 'pass' && workload.unchecked !== undefined ? [workload.unchecked] : []),
   ];
