@@ -39,8 +39,6 @@ export const coverageCheckSchema = z.object({
   ok: z.boolean(),
   /** How often a situation occurred. */
   count: z.number().exactOptional(),
-  /** The condition was met, but the run provides less evidence than its duration suggests. */
-  weak: z.literal(true).exactOptional(),
   /** It was not met, but the system's `allowDoubts` declares that as normal. */
   declared: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */

@@ -91,7 +91,6 @@ export function checkProgress(
     checks.push({
       ...condition('rate'),
       ok: true,
-      weak: true,
       what: 'the machine was overloaded during an outage',
       cause: 'overload',
     });

@@ -26,10 +26,8 @@ export function checksNamingTimeout(
   );
 }
 
-function concerns({ f, outcome }: FrequentError, { kind, subject }: CoverageCheck): boolean {
-  if (kind === 'enough-successes' || kind === 'success-share') return f === subject;
-  return kind === 'known-outcomes' && outcome === 'unknown';
-}
+const concerns = ({ f }: FrequentError, { kind, subject }: CoverageCheck): boolean =>
+  (kind === 'enough-successes' || kind === 'success-share') && f === subject;
 
 /** Without faults, timeouts may also explain why a checker could not decide. */
 export function timeoutNotes(

@@ -171,7 +171,7 @@ function notesOf({ run, observations, workload }: RecordedRun, { verdict }: Verd
   return [
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
-        ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
+    ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
     ...(verdict === 'pass' ? [...uncomparedReplicas(statuses), ...weakReadNotes(workload, run.reads)] : []),
     ...(verdict === 'pass' && workload.unchecked !== undefined ? [workload.unchecked] : []),
   ];
