@@ -52,6 +52,7 @@ function withTriage(store: string, entry: CampaignRun, run: FinishedRun): Campai
     ...failure,
     id,
     whyNew: newFinding.why,
+    ...(newFinding.mayBe !== undefined && { mayBe: newFinding.mayBe }),
     ...(isSame && explanation && { explanation }),
     ...(isSame && fault !== undefined && { fault }),
     ...(others.length > 0 && { otherFailures: others }),

@@ -94,7 +94,7 @@ export function failureLines({ groups, restated }: Overview, reportOf: ReportOf)
 }
 
 function groupLines(group: FailureGroup, reportOf: ReportOf): string[] {
-  const { id, bugs, races, operations, headline, story = [], shrunk, instruments, whyNew } = group.smallest;
+  const { id, bugs, races, operations, headline, story = [], shrunk, instruments, whyNew, mayBe } = group.smallest;
   const report = reportOf(shrunk?.id ?? id);
   const planted = bugs.length === 0 ? [] : [`bug ${bugs.join(', ')}`];
   const size = races ? [] : [counted(operations, 'operation')];
@@ -110,8 +110,15 @@ function groupLines(group: FailureGroup, reportOf: ReportOf): string[] {
     ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
     ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
     ...commandLines(group, reportOf),
+    ...sameAsLines(reportOf(id), mayBe),
   ];
 }
+
+/** The command that adds the symptoms of the run with this report to an accepted finding. */
+export const sameAsLines = (report: string | undefined, finding: string | undefined): string[] =>
+  report === undefined || finding === undefined
+    ? []
+    : wrappedCommand(['npx', 'faultline', 'keep', relative('', dirname(report)), '--same-as', finding], '  same bug? ');
 
 function commandLines({ smallest, isSecondary }: FailureGroup, reportOf: ReportOf): string[] {
   const { id, shrunk, command } = smallest;

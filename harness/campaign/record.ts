@@ -78,6 +78,7 @@ const campaignRun = z.object({
   missing: z.literal(true).exactOptional(),
   accepted: z.array(z.string()).exactOptional(),
   whyNew: z.string().exactOptional(),
+  mayBe: z.string().exactOptional(),
   fault: z.string().exactOptional(),
   operations: z.number(),
   /** Set if the job is a race. See `RaceHead`. */

@@ -74,7 +74,6 @@ function reportOf(store: string, id: string): string | undefined {
   return id !== '' && existsSync(path) ? shownPath(path) : undefined;
 }
 
-const sameAsAdvice = ['If a new finding is a known bug: npx faultline keep RUN --same-as NAME'];
 const maxUndecidedShown = 5;
 
 /** Empty for a pass, unless `isWhole`. */
@@ -90,7 +89,6 @@ function problemSections({ store, record, overview }: FinishedCampaign, paint: P
   return [
     kept.flatMap((result) => keptLines(result, store, paint)),
     failureLines(overview, (id) => reportOf(store, id)),
-    record.runs.some(({ whyNew }) => whyNew !== undefined) ? sameAsAdvice : [],
     suspectLines(suspects, (id) => reportOf(store, id), maxShown),
     undecided.length + suspects.length === 0
       ? []

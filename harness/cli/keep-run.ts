@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { readAcceptance, soughtIn, unexplainedBy } from '../campaign/kept/accepted.ts';
-import { doubtsAfterAccepting } from '../campaign/kept/accepted-doubts.ts';
+import { doubtsAfterAccepting, doubtsCausedBy } from '../campaign/kept/accepted-doubts.ts';
 import { faultsIn } from '../campaign/kept/fault-subsets.ts';
 import { extended, identityOf } from '../campaign/kept/keep.ts';
 import {
@@ -18,7 +18,7 @@ import { type FailedRun, measureTest } from '../campaign/kept/measure-test.ts';
 import { portable } from '../campaign/kept/project-paths.ts';
 import { readRunRecords } from '../campaign/replay/baseline.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
-import { failuresOf, recurrenceIn, recurs } from '../campaign/replay/same-violation.ts';
+import { failuresOf, recurrenceIn, recurs, type Symptom } from '../campaign/replay/same-violation.ts';
 import { faultOfAction } from '../diagnosis/fault-episodes.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { formatStory } from '../diagnosis/story.ts';
@@ -29,6 +29,7 @@ import { isSuspect, isSuspectKind } from '../store/doubts.ts';
 import { readActions } from '../store/read-actions.ts';
 import { readRecipe } from '../store/recurrence.ts';
 import { readReproduction } from '../store/reproduction.ts';
+import type { VerdictRecord } from '../store/run-record.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
@@ -85,24 +86,29 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
       logToStderr(`the shrunk run does not show '${sought.kind}', so the whole run is kept`);
   }
   if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
-  if (shrunk === undefined) return keepWithoutReplay(record.system, sought.failure, args);
+  if (shrunk === undefined) return keepWithoutReplay(original, sought.failure, args);
 
   await using replayer = new LocalReplayer(store, 1);
   const limited = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
   const test = await measureTest(shrunk, { replayer, sought, signal: limited, isFresh: !isShrunk });
   if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
   const failure = defined(recurrenceIn(shrunk.records.verdict, sought), 'the shrunk run shows the violation');
-  if (test === undefined) return keepWithoutReplay(record.system, failure, args);
+  if (test === undefined) return keepWithoutReplay(original, failure, args);
   if (test.isTooRare && args.accept === undefined) return { lines: [test.sentence, tooRareAdvice] };
 
-  const seen = [...failuresOf(shrunk.records.verdict), ...test.seen].filter(
-    (other) =>
-      isSuspectKind(other.kind) === isSuspectKind(sought.kind) && !sought.ignores?.({ headline: '', ...other }),
-  );
+  const isSought = (other: Symptom): boolean =>
+    isSuspectKind(other.kind) === isSuspectKind(sought.kind) && !sought.ignores?.({ headline: '', ...other });
+  const shown = {
+    shrunk: [...failuresOf(shrunk.records.verdict), ...failedRecoveryAfter(failure, verdict)].filter(isSought),
+    replays: test.seen.filter(isSought),
+  };
   const { version, ...content } = test.content;
   const { needs, replay, recipe } = content;
-  const identity = identityOf(failure, seen, needs);
-  const path = await write({ version, system: record.system, ...identity, ...content }, commentOn(failure), args);
+  const identity = identityOf(failure, shown, needs);
+  const doubts = doubtsField(identity.kinds, [verdict, shrunk.records.verdict]);
+  const head = { version, system: record.system, ...identity, ...doubts };
+  const path = await write({ ...head, ...content }, commentOn(failure), args);
+  const seen = [...shown.shrunk, ...shown.replays];
   const leftOut = [...new Set(seen.map(({ kind }) => kind))].filter((kind) => !identity.kinds.includes(kind));
   const faults = needs.length === 0 ? 'no fault' : formatList(needs);
   return {
@@ -139,27 +145,42 @@ export async function extendKept(name: string, given: string, args: Args): Promi
   const failures =
     kind === undefined ? unexplainedBy([finding, ...others], diagnosis) : [soughtIn(diagnosis, [], kind).failure];
   const identity = extended(finding, failures);
+  const known = finding.doubts ?? [];
+  const doubts = doubtsCausedBy(identity.kinds, [verdict]).filter((one) => !known.includes(one));
   const added = [
     ...identity.kinds.slice(finding.kinds.length),
     ...(identity.messages ?? []).slice(finding.messages?.length ?? 0),
+    ...doubts,
   ];
   if (added.length === 0)
     return {
       lines: ['The kinds and messages of this run are known. If it differs in its faults, keep it on its own.'],
     };
-  await writeIdentity(finding.path, identity);
+  await writeIdentity(finding.path, { ...identity, ...(doubts.length > 0 && { doubts: [...known, ...doubts] }) });
   return { path: finding.path, lines: [`${finding.name} now also shows as:`, ...added.map((one) => `- ${one}`)] };
+}
+
+/** The replays of a crash end at the crash, so only the original run shows whether the system then recovers. */
+const failedRecoveryAfter = ({ kind }: Symptom, original: VerdictRecord): Symptom[] =>
+  kind === 'node crashed' ? failuresOf(original).filter((other) => other.kind === 'no recovery') : [];
+
+function doubtsField(kinds: readonly string[], verdicts: readonly VerdictRecord[]): Pick<KeptContent, 'doubts'> {
+  const doubts = doubtsCausedBy(kinds, verdicts);
+  return doubts.length === 0 ? {} : { doubts };
 }
 
 const tooRareAdvice = 'Raise --shrink-time, or keep another run that shows it.';
 
 /** A message identifies a finding even if no replay shows it. */
-async function keepWithoutReplay(system: string, failure: OtherFailure, args: Args): Promise<Kept> {
+async function keepWithoutReplay({ records }: FailedRun, failure: OtherFailure, args: Args): Promise<Kept> {
   const problem = 'It did not recur often enough within the time, so it cannot be a test.';
   if (failure.messages === undefined) return { lines: [problem, tooRareAdvice] };
   if (args.accept === undefined)
     return { lines: [problem, tooRareAdvice, 'With --accept REASON, it is accepted by its message.'] };
-  const path = await write({ version: 3, system, ...identityOf(failure, [], []), needs: [] }, commentOn(failure), args);
+  const identity = identityOf(failure, { shrunk: failedRecoveryAfter(failure, records.verdict), replays: [] }, []);
+  const doubts = doubtsField(identity.kinds, [records.verdict]);
+  const content: KeptContent = { version: 3, system: records.record.system, ...identity, ...doubts, needs: [] };
+  const path = await write(content, commentOn(failure), args);
   return { path, lines: [problem, 'It is accepted by its message.'] };
 }
 
@@ -195,7 +216,8 @@ async function keepSuspect(directory: string, args: Args): Promise<Kept | undefi
     suspects.map((one) => ({ kind: one.kind, messages: [one.what] })),
   );
   const comment = [first.what, ...(first.story ?? []).map((line) => `  ${line}`)];
-  const path = await write({ version: 3, system: record.system, ...identity, needs }, comment, args);
+  const doubts = doubtsField(identity.kinds, [verdict]);
+  const path = await write({ version: 3, system: record.system, ...identity, ...doubts, needs }, comment, args);
   const scope = needs.length === 0 ? 'in any run' : `in runs with ${formatList(needs)}`;
   return { path, lines: [problem, `It is accepted by its message, ${scope}: ${first.what}`] };
 }

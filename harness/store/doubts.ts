@@ -11,7 +11,7 @@ export type DoubtClass = (typeof doubtClasses)[number];
 
 interface DoubtRule {
   readonly class: DoubtClass;
-  /** A crash or an outage causes it, so accepting that finding also accepts this doubt. */
+  /** A crash or an outage causes it, so a kept finding that showed both also covers this doubt. */
   readonly followsOutage?: true;
   /** A busy machine can cause it although the doubt is not thin, so a campaign repeats the run alone. */
   readonly followsOverload?: true;

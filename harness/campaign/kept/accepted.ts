@@ -1,6 +1,5 @@
 /** The kept findings that are accepted, and which failures they can explain without a replay. */
 import { join } from 'node:path';
-import { rankOf, violatesSafety } from '../../diagnosis/failures/rank.ts';
 import { defaultAcceptedFile, readAccepted } from '../../store/accepted-file.ts';
 import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import { isSuspectKind } from '../../store/doubts.ts';
@@ -42,7 +41,10 @@ export const isKnownByMessage = ({ kinds, messages }: Pick<KeptFinding, 'kinds' 
 export const isKeptSuspect = ({ kinds }: Pick<KeptFinding, 'kinds'>): boolean => isSuspectKind(kinds[0]);
 
 /** The failure is of a kind that the finding shows, and has one of its messages, if it has any. */
-export function resembles({ kind, messages = [] }: OtherFailure, finding: KeptFinding): boolean {
+export function resembles(
+  { kind, messages = [] }: OtherFailure,
+  finding: Pick<KeptFinding, 'kinds' | 'messages'>,
+): boolean {
   if (!finding.kinds.includes(kind)) return false;
   if (messages.length === 0) return !isKnownByMessage(finding);
   return messages.some((message) => finding.messages?.includes(patternOf(message)));
@@ -52,30 +54,16 @@ export function resembles({ kind, messages = [] }: OtherFailure, finding: KeptFi
 export const unknownMessage = (failure: OtherFailure, findings: readonly KeptFinding[]): string | undefined =>
   failure.messages?.find((message) => !findings.some((one) => resembles({ ...failure, messages: [message] }, one)));
 
-/** The failures of a run that these findings cannot explain, whatever its faults were. */
+/** The failures of a run whose kind or message none of these findings has shown. */
 export function unexplainedBy(findings: readonly KeptFinding[], diagnosis: Diagnosis | undefined): OtherFailure[] {
   const failures = failuresIn(diagnosis);
   const shown = findings.filter((finding) => failures.some((failure) => resembles(failure, finding)));
-  return failures.filter((failure) => {
-    if (failure.messages !== undefined) return unknownMessage(failure, shown) !== undefined;
-    const isExplainedBy = (finding: KeptFinding): boolean =>
-      finding.kinds.includes(failure.kind) ||
-      failures.some((cause) => resembles(cause, finding) && mayFollow(failure, cause, finding));
-    return !failure.isRestatement && !shown.some(isExplainedBy);
-  });
+  return failures.filter((failure) =>
+    failure.messages === undefined
+      ? !shown.some(({ kinds }) => kinds.includes(failure.kind))
+      : unknownMessage(failure, shown) !== undefined,
+  );
 }
-
-/**
- * Lost writes also show as stale reads, but not the other way round. Only replays without the finding's faults distinguish
- * such a consequence from another bug, and a finding with a message gets none. A node that has crashed cannot recover.
- */
-const mayFollow = ({ kind }: OtherFailure, cause: OtherFailure, finding: KeptFinding): boolean =>
-  cause.kind === 'node crashed'
-    ? kind === 'no recovery'
-    : cause.messages === undefined &&
-      finding.needs.length > 0 &&
-      rankOf(kind) >= rankOf(cause.kind) &&
-      violatesSafety(kind) === violatesSafety(cause.kind);
 
 /**
  * What to shrink or keep of a run: the given kind, or else the first that is not accepted. Replays then ignore the

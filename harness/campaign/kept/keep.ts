@@ -1,5 +1,4 @@
 /** Turns a shrunk run into a kept finding. */
-import { rankOf } from '../../diagnosis/failures/rank.ts';
 import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Cause } from '../../store/reproduction.ts';
@@ -21,13 +20,19 @@ export function extended({ kinds: [main, ...kinds], messages = [] }: Identity, f
 }
 
 /**
- * One defect often shows in several kinds, so a finding has those that its shrunk run shows. If it needs no fault, no
- * replay can tell it from another bug later, so it leaves out the more severe ones: stale reads must not hide lost writes.
+ * One defect often shows in several kinds, so a finding has those of its shrunk run and of that run's replays. If it needs
+ * no fault, no replay can distinguish it from another bug later, so it has only the kinds without a message of the shrunk run.
  */
-export function identityOf(main: Symptom, seen: readonly Symptom[], needs: readonly string[]): Identity {
-  const isOwn = ({ kind, messages }: Symptom): boolean =>
-    needs.length > 0 || (messages === undefined && rankOf(kind) >= rankOf(main.kind));
-  return extended({ kinds: [main.kind] }, [main, ...seen.filter(isOwn)]);
+export function identityOf(
+  main: Symptom,
+  shown: { readonly shrunk: readonly Symptom[]; readonly replays: readonly Symptom[] },
+  needs: readonly string[],
+): Identity {
+  const others =
+    needs.length > 0
+      ? [...shown.shrunk, ...shown.replays]
+      : shown.shrunk.filter(({ messages }) => messages === undefined);
+  return extended({ kinds: [main.kind] }, [main, ...others]);
 }
 
 interface Replays {

@@ -9,6 +9,7 @@ import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/l
 import type { RunRequest } from '../../run/plan.ts';
 import { scheduleSchema } from '../../schedule/schedule.ts';
 import { writeFileAtomic } from '../../store/atomic-file.ts';
+import { doubtKindSchema } from '../../store/doubt-schema.ts';
 import { migrate } from '../../store/migrate.ts';
 import { measuredRecipeSchema } from '../../store/recurrence.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -33,6 +34,8 @@ const fields = z.strictObject({
   kinds: z.tuple([z.string()], z.string()),
   /** See `patternOf`. A failure that has messages must have one of these. */
   messages: z.array(z.string()).exactOptional(),
+  /** The kinds of doubt that followed its crash or outage. See `doubtsCausedBy`. */
+  doubts: z.array(doubtKindSchema).exactOptional(),
   /** The kinds of fault without which it does not show. */
   needs: z.array(z.string()),
   /** Absent if no replay has shown the finding. */
@@ -128,20 +131,19 @@ export function serialiseKept({ replay, ...head }: KeptContent, story: readonly 
 
 const style = { lineWidth: 0, singleQuote: true, flowCollectionPadding: false };
 
-/** Replaces the kinds and messages in a file, and keeps its comments. */
+/** Replaces the kinds, messages and doubts in a file, and keeps its comments. */
 export async function writeIdentity(
   path: string,
-  { kinds, messages }: Pick<KeptContent, 'kinds' | 'messages'>,
+  { kinds, messages, doubts }: Pick<KeptContent, 'kinds' | 'messages' | 'doubts'>,
 ): Promise<void> {
   const document = parseDocument(readTextFile(path, 'kept finding'));
   document.set('kinds', document.createNode(kinds, { flow: true }));
-  if (messages !== undefined) {
-    document.set('messages', document.createNode(messages));
-    // The long part stays last.
-    for (const name of ['replay', 'recipe']) {
-      const test = document.get(name, true);
-      if (document.delete(name)) document.set(name, test);
-    }
+  if (messages !== undefined) document.set('messages', document.createNode(messages));
+  if (doubts !== undefined) document.set('doubts', document.createNode(doubts, { flow: true }));
+  // The long part stays last.
+  for (const name of ['replay', 'recipe']) {
+    const test = document.get(name, true);
+    if (document.delete(name)) document.set(name, test);
   }
   await writeFileAtomic(path, document.toString(style));
 }

@@ -37,7 +37,7 @@ export interface KeptTesterOptions {
   readonly withSettings: (request: RunRequest, name: string) => RunRequest;
 }
 
-interface Outcome extends Pick<KeptResult, 'state' | 'why' | 'story' | 'notes' | 'doubts'> {
+interface Outcome extends Pick<KeptResult, 'state' | 'why' | 'mayBe' | 'story' | 'notes' | 'doubts'> {
   readonly directory?: string;
 }
 
@@ -190,7 +190,9 @@ export class KeptTester {
     if (own !== undefined && this.#reasonFor(finding) === undefined) return { state: 'recurred', ...explained(own) };
     const { newFinding, doubts } = await triage(run, accepted, { replayer, signal, own: finding });
     const [failure] = newFinding?.failures ?? [];
-    if (failure !== undefined) return { state: 'new', ...explained(failure, newFinding?.directory) };
+    const mayBe = newFinding?.mayBe;
+    if (failure !== undefined)
+      return { state: 'new', ...explained(failure, newFinding?.directory), ...(mayBe !== undefined && { mayBe }) };
     if (own !== undefined && !doubts.some(isSuspect)) return { state: 'accepted', ...explained(own) };
     return { ...run, ...defined(await readRunRecords(run.directory), 'a checked run has its records'), doubts };
   }

@@ -6,7 +6,7 @@ import { files } from '../../store/names.ts';
 import { shellCommand } from '../../support/format.ts';
 import { oneLine, type Paint, verdictStyle } from '../../support/terminal.ts';
 import type { CiResults } from '../ci/results.ts';
-import { width, wrappedStoryLine } from '../format.ts';
+import { sameAsLines, width, wrappedStoryLine } from '../format.ts';
 import type { KeptResult } from './result.ts';
 
 const labelWidth = 10;
@@ -39,7 +39,13 @@ export function keptLines(result: KeptResult, store: string, paint: Paint): stri
   const text = [paint(verdictStyle(verdict), label) + first.slice(label.length), ...rest];
   const noteLines = notes.flatMap((note) => wrapWithPrefix('  note'.padEnd(labelWidth), oneLine(note), width));
   if (verdict === 'pass' || id === undefined) return [...text, ...noteLines];
-  return [...text, ...story.flatMap(wrappedStoryLine), `  report    ${oneLine(join(store, id, files.report))}`];
+  const report = join(store, id, files.report);
+  return [
+    ...text,
+    ...story.flatMap(wrappedStoryLine),
+    `  report    ${oneLine(report)}`,
+    ...sameAsLines(report, result.mayBe),
+  ];
 }
 
 export function resultsOfKept(results: readonly KeptResult[], store: string, startedAt: Date): CiResults {

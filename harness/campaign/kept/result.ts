@@ -11,6 +11,8 @@ export const keptResultSchema = z.object({
   why: z.string(),
   /** Only for an accepted finding. */
   reason: z.string().exactOptional(),
+  /** The accepted finding that a new violation could be a symptom of. */
+  mayBe: z.string().exactOptional(),
   /** Why it is undecided, the most serious first. */
   doubts: z.array(doubtSchema).exactOptional(),
   replays: z.number(),

@@ -1,6 +1,6 @@
 /**
  * Decides whether the violations of a run are accepted findings. A message identifies its finding. Any other violation
- * must have a kind that the finding can cause, recur with only that finding's faults, and not recur without them. In doubt, it is new.
+ * must have a kind that the finding has shown, recur with only that finding's faults, and not recur without them. In doubt, it is new.
  */
 
 import { join } from 'node:path';
@@ -24,11 +24,10 @@ import { isEvidenceOfAbsence } from '../replay/judge-replays.ts';
 import { momentsOf } from '../replay/moments.ts';
 import { RunParts } from '../replay/parts.ts';
 import { windowsOf } from '../replay/removals.ts';
-import { isKnownByMessage, resembles, unexplainedBy, unknownMessage } from './accepted.ts';
+import { isKeptSuspect, isKnownByMessage, resembles, unexplainedBy, unknownMessage } from './accepted.ts';
 import { doubtsAfterAccepting } from './accepted-doubts.ts';
 import { faultsIn, withOnly, without } from './fault-subsets.ts';
 import type { KeptFinding } from './kept-file.ts';
-import { mayShowAs, withSymptomsIn } from './other-symptoms.ts';
 
 export interface NewFinding {
   /** The run itself, or a replay of it that shows the finding more clearly, and has no report yet. */
@@ -36,6 +35,8 @@ export interface NewFinding {
   /** At least one. */
   readonly failures: readonly OtherFailure[];
   readonly why: string;
+  /** For a new kind or message: an accepted finding that could be the same bug. Only the user can decide that. */
+  readonly mayBe?: string;
 }
 
 export interface Triage {
@@ -53,9 +54,13 @@ export interface TriageOptions {
   readonly own?: KeptFinding | undefined;
 }
 
-export async function triage(run: CheckedRun, known: readonly KeptFinding[], options: TriageOptions): Promise<Triage> {
-  const accepted = await withOtherSymptoms(run, known, options);
+export async function triage(
+  run: CheckedRun,
+  accepted: readonly KeptFinding[],
+  options: TriageOptions,
+): Promise<Triage> {
   const { directory, verdict } = run;
+  const faults = await faultsOfRun(directory);
   const failures = failuresIn(verdict.diagnosis);
   const shown = accepted.filter((finding) =>
     failures.some((failure) => failure.messages !== undefined && resembles(failure, finding)),
@@ -66,11 +71,11 @@ export async function triage(run: CheckedRun, known: readonly KeptFinding[], opt
   if (unknown !== undefined) {
     const what = unknownMessage(unknown, accepted) === undefined ? 'kind of violation' : 'message';
     const why = `no accepted finding has this ${what}`;
-    return result({ directory, failures: [unknown, ...more], why });
+    const mayBe = closestOf(accepted, failures, faults)?.name;
+    return result({ directory, failures: [unknown, ...more], why, ...(mayBe !== undefined && { mayBe }) });
   }
   for (;;) {
     const open = unexplainedBy(shown, verdict.diagnosis);
-    // The others may be its consequences.
     const failure = open.find((one) => accepted.some((finding) => resembles(one, finding))) ?? open[0];
     if (failure === undefined) break;
     const others = open.filter((one) => one !== failure);
@@ -78,27 +83,20 @@ export async function triage(run: CheckedRun, known: readonly KeptFinding[], opt
     if ('name' in found) shown.push(found);
     else return result({ directory, failures: [failure, ...others], ...found });
   }
-  const rest = doubtsAfterAccepting(verdict, accepted, await faultsOfRun(directory));
+  const rest = doubtsAfterAccepting(verdict, accepted, faults);
   return { accepted: [...names(), ...rest.accepted], doubts: rest.doubts };
 }
 
-/** Adds the kinds that the findings cause under the workload of this run, as far as the run needs an explanation. */
-async function withOtherSymptoms(
-  { directory, verdict }: CheckedRun,
-  known: readonly KeptFinding[],
-  options: TriageOptions,
-): Promise<readonly KeptFinding[]> {
-  const accepted = [...known];
-  const schedule = unexplainedBy(accepted, verdict.diagnosis).length === 0 ? undefined : scheduleIn(directory);
-  if (schedule === undefined || 'why' in schedule) return accepted;
-  for (const { kind } of unexplainedBy(known, verdict.diagnosis))
-    for (const [at, finding] of accepted.entries()) {
-      const failure = unexplainedBy(accepted, verdict.diagnosis).find((one) => one.kind === kind);
-      const hasFaults = finding.needs.every((fault) => faultsIn(schedule).includes(fault));
-      if (failure === undefined || !hasFaults || !mayShowAs(failure, finding)) continue;
-      accepted[at] = (await withSymptomsIn(schedule, kind, finding, options)) ?? finding;
-    }
-  return accepted;
+/** Of the findings whose faults the run has, one that the run also shows, or else the one that needs the most. */
+function closestOf(
+  accepted: readonly KeptFinding[],
+  failures: readonly OtherFailure[],
+  faults: readonly string[],
+): KeptFinding | undefined {
+  const possible = accepted
+    .filter((finding) => !isKeptSuspect(finding) && finding.needs.every((fault) => faults.includes(fault)))
+    .sort((a, b) => b.needs.length - a.needs.length);
+  return possible.find((finding) => failures.some((failure) => resembles(failure, finding))) ?? possible[0];
 }
 
 function scheduleIn(directory: string): Schedule | Mismatch {
@@ -158,7 +156,7 @@ class Attribution {
 
   async #mismatchWith(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
     const failures = failuresIn(this.#run.verdict.diagnosis);
-    const hasOnlyItsKinds = failures.every(({ kind, isRestatement }) => isRestatement || finding.kinds.includes(kind));
+    const hasOnlyItsKinds = failures.every(({ kind }) => finding.kinds.includes(kind));
     if (finding.name === this.#options.own?.name && hasOnlyItsKinds) {
       const mismatch = await (finding.recipe === undefined
         ? this.#without(finding, schedule)
@@ -256,6 +254,8 @@ class Attribution {
       await replayer.discard(attempt.run);
       return { shown: verdict };
     }
-    return { directory, failures, why: `it shows in a replay ${description}, where no accepted finding explains it` };
+    const why = `it shows in a replay ${description}, where no accepted finding explains it`;
+    const mayBe = closestOf(possible, failuresIn(verdict.diagnosis), faults)?.name;
+    return { directory, failures, why, ...(mayBe !== undefined && { mayBe }) };
   }
 }

@@ -46,6 +46,8 @@ export interface RunDot {
   readonly accepted?: string[];
   /** In a campaign that has accepted findings: why the violation is none of them. */
   readonly whyNew?: string;
+  /** The accepted finding that such a violation could be a new symptom of. */
+  readonly mayBe?: string;
   /** It measured the system before a search. */
   readonly isTrial?: true;
   /** In a campaign, for an undecided run. */

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judgeCampaign } from '../../../harness/campaign/judge.ts';
-import { doubtsAfterAccepting } from '../../../harness/campaign/kept/accepted-doubts.ts';
+import { doubtsAfterAccepting, doubtsCausedBy } from '../../../harness/campaign/kept/accepted-doubts.ts';
 import { doubtsOfReplay, judgeReplays } from '../../../harness/campaign/replay/judge-replays.ts';
 import { patternOf } from '../../../harness/campaign/replay/same-violation.ts';
 import type { SeedsRecord } from '../../../harness/campaign/seeds-record.ts';
@@ -135,10 +135,17 @@ test('an accepted suspect needs its kind, its message and its fault', () => {
     expect(left([suspect, other], ['disk'])).toEqual([other]);
 });
 
-test('an accepted crash explains only what follows it, and supplies no coverage', () => {
+test('an accepted crash explains only the doubts that it has shown, after it, and supplies no coverage', () => {
   const diagnosis = { kind: 'node crashed', proof: { fromNs: 10e9 } };
-  const left = (doubts: Doubt[], coverage: object[] = []) =>
-    doubtsAfterAccepting({ diagnosis, doubts, coverage } as never, [], []).doubts.map(({ kind }) => kind);
+  const verdictWith = (doubts: Doubt[], coverage: object[] = []) => ({ diagnosis, doubts, coverage }) as never;
+  const left = (doubts: Doubt[], coverage: object[] = [], shown = ['no-recovery', 'outage', 'incomplete']) => {
+    const finding = { name: 'known', kinds: [diagnosis.kind], doubts: shown, needs: [] } as never;
+    return doubtsAfterAccepting(verdictWith(doubts, coverage), [finding], []).doubts.map(({ kind }) => kind);
+  };
+  const ofKeptRun = [doubt('no-recovery', ''), doubt('outage', '', { atNs: 2e9 }), doubt('missed-fault', '')];
+  expect(doubtsCausedBy(['node crashed'], [verdictWith(ofKeptRun)])).toEqual(['no-recovery']);
+  expect(doubtsCausedBy(['stale read'], [verdictWith(ofKeptRun)])).toEqual([]);
+  expect(left([doubt('no-recovery', ''), doubt('unchecked', '')], [], [])).toEqual(['no-recovery', 'cut-short']);
   expect(left([doubt('no-recovery', ''), doubt('outage', '', { atNs: 10e9 }), doubt('incomplete', '')])).toEqual([]);
   expect(left([doubt('outage', '', { atNs: 2e9 }), doubt('unexplained-exit', ''), doubt('missed-fault', '')])).toEqual([
     'outage',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { soughtIn } from '../../../../harness/campaign/kept/accepted.ts';
 import { proofRequestOf } from '../../../../harness/campaign/kept/fault-proof.ts';
 import { faultsIn } from '../../../../harness/campaign/kept/fault-subsets.ts';
-import { identityOf, needsOf } from '../../../../harness/campaign/kept/keep.ts';
+import { extended, identityOf, needsOf } from '../../../../harness/campaign/kept/keep.ts';
 import type { KeptFinding } from '../../../../harness/campaign/kept/kept-file.ts';
 import { triage } from '../../../../harness/campaign/kept/triage.ts';
 import type { Replayer } from '../../../../harness/campaign/replay/attempts.ts';
@@ -34,8 +34,6 @@ const scheduleWith = (faults: readonly string[]): Schedule => ({
 
 interface Bug extends Symptom {
   needs: string[];
-  /** It shows only under this workload. */
-  workload?: string;
 }
 
 function verdictOf([first, ...otherFailures]: Symptom[], more = {}) {
@@ -53,11 +51,9 @@ function verdictOf([first, ...otherFailures]: Symptom[], more = {}) {
 /** A system in which each bug shows exactly if a run has all the faults that it needs. */
 function systemWith(bugs: Bug[]) {
   const shown = (schedule: Schedule) =>
-    bugs
-      .filter(({ workload }) => workload === undefined || workload === schedule.request.workload)
-      .filter(({ needs }) => needs.every((fault) => faultsIn(schedule).includes(fault)));
+    bugs.filter(({ needs }) => needs.every((fault) => faultsIn(schedule).includes(fault)));
   const failuresOf = (schedule: Schedule) => [
-    ...new Map(shown(schedule).map(({ needs, workload, ...one }) => [one.kind, one])).values(),
+    ...new Map(shown(schedule).map(({ needs, ...one }) => [one.kind, one])).values(),
   ];
   const stored = new Set();
   const replayer: Replayer & { replays: number } = {
@@ -74,7 +70,8 @@ function systemWith(bugs: Bug[]) {
 }
 
 const { signal } = new AbortController();
-const known = (bug: Bug) => ({ name: 'known', ...identityOf(bug, [], bug.needs), needs: bug.needs }) as KeptFinding;
+const known = (bug: Bug) =>
+  ({ name: 'known', ...identityOf(bug, { shrunk: [], replays: [] }, bug.needs), needs: bug.needs }) as KeptFinding;
 
 async function triaged(
   accepted: KeptFinding[],
@@ -164,27 +161,40 @@ test('an accepted violation does not hide a cluster that did not recover, or a f
     { kind: 'no-recovery' },
   ]);
   const oops = crash('oops');
-  expect((await triaged([known(oops)], [oops], all, unmet({ kind: 'recovered' }))).doubts).toEqual([]);
+  expect((await triaged([known(oops)], [oops], all, unmet({ kind: 'recovered' }))).doubts).toHaveLength(1);
+  const lasting: KeptFinding = { ...known(oops), doubts: ['no-recovery'] };
+  expect((await triaged([lasting], [oops], all, unmet({ kind: 'recovered' }))).doubts).toEqual([]);
   expect((await triaged([known(oops)], [oops], all, unmet({ cause: 'missed' }))).doubts).toMatchObject([
     { kind: 'missed-fault' },
   ]);
 });
 
-test('a finding without faults leaves out a more severe kind', () => {
-  const seen = [{ kind: 'lost write' }, { kind: 'causal reverse' }];
-  expect(identityOf(stale, seen, []).kinds).toEqual(['stale read', 'causal reverse']);
-  expect(identityOf(stale, seen, ['kill']).kinds).toEqual(['stale read', 'lost write', 'causal reverse']);
+test('a finding without faults has only the kinds of its shrunk run', () => {
+  const shown = { shrunk: [{ kind: 'causal reverse' }, crash('oops')], replays: [{ kind: 'lost write' }] };
+  expect(identityOf(stale, shown, []).kinds).toEqual(['stale read', 'causal reverse']);
+  expect(identityOf(stale, shown, ['kill']).kinds).toEqual([
+    'stale read',
+    'causal reverse',
+    'node crashed',
+    'lost write',
+  ]);
 });
 
-test('a lesser kind in the same run is a consequence, unless it needs other faults or the finding needs none', async () => {
-  const lost = { kind: 'lost write', needs: ['kill'] };
-  const kindOfNew = async (accepted: Bug, other: Bug) =>
-    (await triaged([known(accepted)], [other, accepted], all)).newFinding?.failures.map(({ kind }) => kind);
-  expect(await kindOfNew(lost, { ...stale, needs: ['kill'] })).toBeUndefined();
-  expect(await kindOfNew(lost, stale)).toEqual(['stale read']);
-  expect(await kindOfNew({ ...lost, needs: [] }, { ...stale, needs: [] })).toEqual(['stale read']);
-  expect(await kindOfNew(lost, { kind: 'no progress', needs: ['kill'] })).toEqual(['no progress']);
-  expect(await kindOfNew(crash('oops'), { kind: 'no recovery', needs: ['kill'] })).toBeUndefined();
+test.each([
+  [{ kind: 'lost write' }, { kind: 'phantom value' }],
+  [{ kind: 'lost write' }, { kind: 'stale read', isRestatement: true }],
+  [crash('oops'), { kind: 'no recovery' }],
+])('%j covers %j under the same fault only if it has shown that too', async (main, symptom) => {
+  const [bug, other] = [main, symptom].map((one) => ({ ...one, needs: ['kill'] })) as [Bug, Bug];
+  const { newFinding, replays } = await triaged([known(bug)], [bug, other], all);
+  expect([newFinding, replays]).toMatchObject([{ failures: [{ kind: other.kind }], mayBe: 'known' }, 0]);
+  const widened = { ...known(bug), ...extended(known(bug), [other]) };
+  expect((await triaged([widened], [bug, other], all)).newFinding).toBeUndefined();
+});
+
+test('a new kind is not offered as a symptom of a finding whose faults the run lacks', async () => {
+  const { newFinding } = await triaged([known(stale)], [{ kind: 'lost write', needs: ['kill'] }], ['kill']);
+  expect([newFinding?.why, newFinding?.mayBe]).toEqual([expect.stringContaining('this kind'), undefined]);
 });
 
 test.each([
@@ -236,22 +246,6 @@ test('the replay of an accepted finding is new if it also fails without its faul
   expect((await triaged([own], [stale], ['partition', 'kill'], { own })).accepted).toEqual(['known']);
   const { newFinding } = await triaged([own], [{ ...stale, needs: [] }], ['partition'], { own });
   expect(newFinding?.why).toContain('without partition');
-});
-
-const underRegister = { ...stale, workload: 'register' };
-const lostInSet = { kind: 'lost write', needs: ['partition'], workload: 'set' };
-
-test.each([
-  ['its faults cause it', [underRegister, lostInSet], undefined],
-  ['other faults cause it', [underRegister, { ...lostInSet, needs: ['kill'] }], 'lost write'],
-  ['it needs no fault', [underRegister, { ...lostInSet, needs: [] }], 'lost write'],
-  ['the finding is fixed', [lostInSet], 'lost write'],
-  ['it is an outage', [underRegister, { ...lostInSet, kind: 'no progress' }], 'no progress'],
-])('another kind under another workload, if %s', async (_, bugs, newKind) => {
-  const schedule = scheduleWith(['partition']);
-  const replay = { schedule: { ...schedule, request: { ...schedule.request, workload: 'register' } } };
-  const { newFinding } = await triaged([{ ...known(stale), replay } as KeptFinding], bugs, all);
-  expect(newFinding?.failures[0]?.kind).toBe(newKind);
 });
 
 test.each([
