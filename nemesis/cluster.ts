@@ -106,6 +106,8 @@ export interface LinkQualities {
   shape(links: readonly Link[], quality: LinkQuality): Promise<void>;
   /** Undoes `shape` on every link. */
   unshape(): Promise<void>;
+  /** `unshape` cannot fail on simulated links, so one round of probes confirms it. */
+  isSimulated?(): boolean;
   /**
    * Measures the round-trip time of links.
    *

@@ -44,6 +44,9 @@ const parts: Readonly<Record<MinorityFault, readonly string[]>> = {
   new: ['membership', 'slow-disk', 'partition', 'kill'],
 };
 
+/** The name of the progress test's fault in the notes of a history, and in actions. */
+export const progressTestFault = 'minority';
+
 export type Minority = { readonly outage: MinorityFault; readonly nodes: readonly NodeName[] };
 
 /**

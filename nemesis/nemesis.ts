@@ -22,7 +22,7 @@ import { between, pick, type RandomSource, stream } from './random.ts';
 import { reachGoal } from './reach-goal.ts';
 import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
-import type { StepRecorder } from './step.ts';
+import type { FaultRecorder } from './step.ts';
 import { Timeline } from './timeline.ts';
 import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
 
@@ -72,9 +72,8 @@ export interface NemesisOptions {
   readonly journal?: Journal | undefined;
   /** Required if a fault has a trigger. */
   readonly logs?: Logs | undefined;
-  /** Returns the cluster through which a triggered injection acts, so that its actions are recorded with the trigger. */
-  triggeredBy?(firing: Firing): Cluster;
-  readonly steps?: StepRecorder | undefined;
+  /** Absent if the actions are not recorded. */
+  recorderOf?(fault: string): FaultRecorder;
 }
 
 interface MakeUp {
@@ -156,7 +155,17 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   const tracks = new Map(
     faults.map((fault): [string, FaultTrack] => {
       const random = stream(seed, `victims of ${fault.name}`);
-      const context = { ...options, signal, random, draw: shuffledChoices(random), startMs, timeline, walk };
+      const recorder = options.recorderOf?.(fault.name);
+      const context = {
+        ...options,
+        ...recorder,
+        signal,
+        random,
+        draw: shuffledChoices(random),
+        startMs,
+        timeline,
+        walk,
+      };
       return [fault.name, { fault, context, evidence: [], skipped: 0, isExercised: false }];
     }),
   );
@@ -253,7 +262,7 @@ function* withFollowing(turns: readonly Turn[], signal: AbortSignal): Generator<
   }
 }
 
-interface TrackContext extends NemesisOptions {
+interface TrackContext extends NemesisOptions, Partial<Omit<FaultRecorder, 'cluster'>> {
   readonly draw: Draw;
   readonly startMs: number;
   readonly timeline: Timeline;

@@ -1,4 +1,5 @@
 import { join, relative, resolve, sep } from 'node:path';
+import { withoutSecrets } from '../config/secret-options.ts';
 import { notesOf } from '../report/data/warnings.ts';
 import type { OtherKind } from '../report/overview/overview.ts';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
@@ -20,10 +21,22 @@ import { shortStory } from './short-story.ts';
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
-  const entry = withDoubts(withTriage(store, await entryOf(store, campaign, run), run), run);
+  const judged = withDoubts(withTriage(store, await entryOf(store, campaign, run), run), run);
+  const entry = { ...judged, setup: setupOf(run) };
   if (run.firstAttempt === undefined) return entry;
   const { dir, why, overload } = run.firstAttempt;
   return { ...entry, firstAttempt: { id: idIn(store, dir), why, overload } };
+}
+
+function setupOf({ plan }: FinishedRun): Record<string, string> {
+  const { system, options } = plan.request;
+  const { isolation, progressWithin } = 'races' in plan ? {} : plan.request;
+  return {
+    system,
+    ...(isolation !== undefined && { isolation }),
+    ...(progressWithin !== undefined && { 'progress-within': progressWithin }),
+    ...Object.fromEntries(Object.entries(withoutSecrets(options)).map(([name, value]) => [`option ${name}`, value])),
+  };
 }
 
 function withDoubts(entry: CampaignRun, run: FinishedRun): CampaignRun {

@@ -18,18 +18,15 @@ export interface Judgement {
 export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
   verdict === 'interrupted' ? 'undecided' : verdict;
 
-/** The flags that change the system, or what it is checked for. */
-const setupFlag = /^--(system|option|bug|isolation|progress-within)$/;
-
 /** Describes each thing that the run was to test. They are equal only for the same system, options and workload. */
 function requirementsOf(run: CampaignRun): { readonly key: string; readonly name: string }[] {
-  const { system, environment, workload, nemesis, skippedFaults = [], command } = run;
-  const flags = command.flatMap((word, at) => (setupFlag.test(word) ? `${word} ${command[at + 1]}` : [])).sort();
+  const { system, environment, workload, nemesis, skippedFaults = [], bugs, setup = {} } = run;
+  const settings = [bugs.toSorted(), Object.entries(setup).sort()];
   const faults = splitFaults(withoutDurations(nemesis)).filter(
     (fault) => fault !== 'none' && !skippedFaults.some(({ name }) => name === faultNameIn(fault)),
   );
   return [workload, ...faults.map((fault) => `${workload} with ${fault}`)].map((name) => ({
-    key: JSON.stringify([system, environment, flags, name]),
+    key: JSON.stringify([system, environment, settings, name]),
     name,
   }));
 }

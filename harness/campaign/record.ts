@@ -97,6 +97,8 @@ const campaignRun = z.object({
   commit: z.string().exactOptional(),
   campaign: z.string().exactOptional(),
   command: z.array(z.string()),
+  /** The settings that change the system, or what it is checked for, such as `isolation` or `option NAME`. */
+  setup: z.record(z.string(), z.string()).exactOptional(),
   /** Wall-clock duration, including the check. */
   wallMs: z.number().exactOptional(),
   /** Zero-based index in the plan of the whole campaign. */

@@ -2,13 +2,13 @@
 
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
+import { basicFaultOf } from '../../nemesis/actions/basic-fault.ts';
 import { isExclusive } from '../campaign/campaign.ts';
 import { idIn } from '../campaign/finished-run.ts';
 import type { CampaignRecord, CampaignRun } from '../campaign/record.ts';
 import { readRunRecords } from '../campaign/replay/baseline.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
 import { type Sufficient, sufficientFaults } from '../campaign/replay/sufficient-faults.ts';
-import { faultOfAction } from '../diagnosis/fault-episodes.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { type Investigation, lastingKindOf } from '../report/overview/overview.ts';
 import { writeReport } from '../report/write-report.ts';
@@ -68,7 +68,7 @@ async function investigate(directory: string, options: Options): Promise<Investi
   const { found, violations } = sufficient;
   for (const run of [...violations, ...(found ? [found.run] : [])]) await writeReport(run.directory);
   const result = describe(sufficient);
-  const own = [...new Set(schedule.actions.map(faultOfAction))];
+  const own = [...new Set(schedule.actions.map(basicFaultOf))];
   if (found === undefined) return { result, ...(own.length === 1 && { faults: own }) };
   const story = found.run.verdict.doubts?.[0]?.story;
   return { result, faults: [...found.faults], id: idIn(store, found.run.directory), ...(story && { story }) };

@@ -44,6 +44,13 @@ export const flag = (args: Args, name: string): boolean => args[name] === true;
 /** For progress and warnings: standard output is reserved for results. */
 export const logToStderr = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
 
+/** For an error that ends the process. The command that started a child process gets its first line too. */
+export function reportFatal(message: string): void {
+  logToStderr(`faultline: ${message}`);
+  if (process.connected && process.argv.includes('--child'))
+    process.send?.({ faultlineError: printable(message).split('\n')[0] }, () => undefined);
+}
+
 export const warn = (line: string): void => logToStderr(`faultline: warning: ${line}`);
 
 /** Warns about each of these flags that was given. They must have no default value. */

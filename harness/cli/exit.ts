@@ -3,7 +3,7 @@
 import { EnvironmentError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { interruptAll, uncaughtErrorReason, wasHungUp } from '../support/interrupt.ts';
-import { logToStderr } from './command.ts';
+import { logToStderr, reportFatal } from './command.ts';
 
 const exitProcess = process.exit.bind(process);
 
@@ -34,7 +34,7 @@ export class Exit {
     };
     process.on('exit', () => {
       if (this.#result === undefined && this.#uncaughtCode === undefined)
-        logToStderr('faultline: the command ended without a result: it was waiting for a promise that never settles');
+        reportFatal('the command ended without a result: it was waiting for a promise that never settles');
       process.exitCode = this.#code;
     });
   }
@@ -72,7 +72,7 @@ export class Exit {
     this.#uncaughtCode = this.#report(error);
     if (!interruptAll(uncaughtErrorReason)) exitProcess();
     setTimeout(() => {
-      logToStderr(`faultline: the command did not stop within ${shutdownLimitMs / 1000} s; run 'faultline clean'`);
+      reportFatal(`the command did not stop within ${shutdownLimitMs / 1000} s; run 'faultline clean'`);
       exitProcess();
     }, shutdownLimitMs).unref();
   }

@@ -1,6 +1,7 @@
 /** The work of `faultline keep`: shrinks a run, measures it, and writes its file. */
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { basicFaultOf } from '../../nemesis/actions/basic-fault.ts';
 import { readAcceptance, soughtIn, unexplainedBy } from '../campaign/kept/accepted.ts';
 import { doubtsAfterAccepting, doubtsCausedBy } from '../campaign/kept/accepted-doubts.ts';
 import { faultsIn } from '../campaign/kept/fault-subsets.ts';
@@ -19,7 +20,6 @@ import { portable } from '../campaign/kept/project-paths.ts';
 import { readRunRecords } from '../campaign/replay/baseline.ts';
 import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
 import { failuresOf, recurrenceIn, recurs, type Symptom } from '../campaign/replay/same-violation.ts';
-import { faultOfAction } from '../diagnosis/fault-episodes.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { formatStory } from '../diagnosis/story.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
@@ -209,7 +209,7 @@ async function keepSuspect(directory: string, args: Args): Promise<Kept | undefi
       : `The run is suspect (${first.kind}), but has no proof, so it cannot be a test.`;
   if (args.accept === undefined) return { lines: [problem, 'With --accept REASON, it is accepted by its message.'] };
   // Among several faults, none is known to be the cause.
-  const faults = [...new Set(actions.map(faultOfAction))];
+  const faults = [...new Set(actions.map(basicFaultOf))];
   const needs = faults.length === 1 ? faults : [];
   const identity = extended(
     { kinds: [first.kind] },

@@ -7,7 +7,7 @@ import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { adviseFor } from '../support/settings.ts';
 import { faultlineVersion } from '../support/version.ts';
-import { type Args, logToStderr, text, warnIgnored } from './command.ts';
+import { type Args, logToStderr, reportFatal, text, warnIgnored } from './command.ts';
 import { type CommandEntry, commands } from './commands.ts';
 import { Exit } from './exit.ts';
 import { commandUsage, configOption, mainUsage } from './help.ts';
@@ -134,6 +134,6 @@ function reportError(error: unknown): number {
 }
 
 function printError(message: string, code: number): number {
-  logToStderr(`faultline: ${message}`);
+  reportFatal(message);
   return code;
 }

@@ -3,7 +3,7 @@ import type { Json } from '../../nemesis/fault.ts';
 import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { perNode } from '../../nemesis/faults/kind.ts';
 import { allLinks, split } from '../../nemesis/faults/partition-shapes.ts';
-import type { MinorityFault } from '../../nemesis/minority.ts';
+import { type MinorityFault, progressTestFault } from '../../nemesis/minority.ts';
 import type { Injection, NoteValue } from '../schedule/notes.ts';
 import { replayedEvidence } from '../schedule/replayed-faults.ts';
 import { nsPerMs } from '../support/time.ts';
@@ -18,7 +18,9 @@ export function actionsOfNotes(injections: readonly Injection[], nodes: readonly
   const atMs = (ns: number): number => (ns - span.beganNs) / nsPerMs;
   return injections.flatMap((injection) => {
     const times = { atMs: atMs(injection.fromNs), untilMs: atMs(injection.toNs ?? span.endNs) };
-    return actionsOfInjection(injection, nodes).map((done): Action => ({ ...done, ...times }));
+    // A replay names its notes after the kind of action.
+    const origin = isReplayed(injection) ? {} : { fault: injection.fault };
+    return actionsOfInjection(injection, nodes).map((done): Action => ({ ...done, ...times, ...origin }));
   });
 }
 
@@ -27,13 +29,17 @@ interface Span {
   readonly endNs: number;
 }
 
-function actionsOfInjection({ fault, startNotes }: Injection, nodes: readonly string[]): readonly UntimedAction[] {
+const isReplayed = ({ startNotes }: Injection): boolean =>
+  (startNotes[0]?.value as NoteValue | undefined)?.evidence?.what === replayedEvidence;
+
+function actionsOfInjection(injection: Injection, nodes: readonly string[]): readonly UntimedAction[] {
+  const { fault, startNotes } = injection;
   const value = (startNotes[0]?.value ?? {}) as NoteValue & Fields;
-  if (fault === 'minority') return minorityOutageActions(value, nodes);
+  if (fault === progressTestFault) return minorityOutageActions(value, nodes);
   const target = value.target as Fields | undefined;
   if (target === undefined || target === null || typeof target !== 'object') return [];
   // A replay records the action itself as the target.
-  if (value.evidence?.what === replayedEvidence) return [{ kind: fault, ...target } as unknown as UntimedAction];
+  if (isReplayed(injection)) return [{ kind: fault, ...target } as unknown as UntimedAction];
   return faultKindNamed(fault)?.actionsOf?.(target) ?? [];
 }
 

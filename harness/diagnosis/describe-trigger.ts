@@ -3,10 +3,12 @@ import { compilePattern } from '../../nemesis/fault-list.ts';
 import { noteOf } from '../schedule/notes.ts';
 import { excerptAround } from '../support/excerpt.ts';
 import { nsPerMs } from '../support/time.ts';
-import { actionKindOf, type FaultEpisode, noteDelayNs } from './fault-episodes.ts';
+import { actionKindOf, type FaultEpisode } from './fault-episodes.ts';
 import type { RunFacts } from './run-facts.ts';
 
 const maxQuotedLength = 80;
+/** The note with the line may be stamped this much later than the first action. */
+const noteDelayNs = 5 * nsPerMs;
 
 /** ` after n2 logs "sending snapshot"`, or empty if the fault did not wait for a log line. */
 export function triggerSuffix(episode: FaultEpisode, { notes, schedule, beganNs }: RunFacts): string {

@@ -6,8 +6,10 @@ import {
   definitionOf,
   linkName,
 } from '../../nemesis/actions/action.ts';
-import { faultKindNamed, faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
+import { basicFaultOf, faultOf } from '../../nemesis/actions/basic-fault.ts';
+import { kindsOf } from '../../nemesis/faults/catalogue.ts';
 import { smallestMajority } from '../../nemesis/faults/targets.ts';
+import { progressTestFault } from '../../nemesis/minority.ts';
 import { type Injection, injectionsOf } from '../schedule/notes.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
@@ -55,30 +57,14 @@ export interface Healed {
   readonly clients: readonly number[];
 }
 
-/** The fault name under which the notes record the progress test. */
-const progressTestFault = 'minority';
-
 const isSimple = (fault: string): boolean => kindsOf(fault).length > 0;
-const performs = (fault: string, kind: ActionKind): boolean =>
-  kindsOf(fault).includes(kind) || faultKindNamed(fault)?.steps?.includes(kind) === true;
-/** The first fault that consists of this kind of action. */
-export const usualFaultOf = (kind: ActionKind): string =>
-  faultKinds.find(({ actions }) => actions.includes(kind))?.name ?? kind;
-
-/** The fault that a user would name to get this action. */
-export function faultOfAction(action: Action): string {
-  if ('power' in action) return 'power';
-  if (action.kind === 'damage-files') return action.how === 'wipe' ? 'data-loss' : 'disk';
-  return 'graceMs' in action ? 'graceful-restart' : usualFaultOf(action.kind);
-}
 
 export const actionKindOf = ({ actions }: FaultEpisode): ActionKind =>
   defined(actions[0], 'an episode has an action').kind;
 
 /** `kill` or `partition`, also for a step of a scenario. */
 export function faultKindOf(episode: FaultEpisode): string {
-  if (!episode.isScenario) return episode.fault;
-  return isPowerLoss(episode) ? 'power' : usualFaultOf(actionKindOf(episode));
+  return episode.isScenario ? basicFaultOf(defined(episode.actions[0], 'an episode has an action')) : episode.fault;
 }
 
 export const isPowerLoss = ({ fault, actions, followsCrash }: FaultEpisode): boolean =>
@@ -90,30 +76,24 @@ export const hasEffect = (episode: FaultEpisode): boolean => !episode.followsCra
 /** All fault episodes of a run, in order of their start. */
 export function faultEpisodesOf(facts: RunFacts): FaultEpisode[] {
   const { notes, nodes, beganNs, endNs, schedule } = facts;
-  const injections = injectionsOf(notes);
-  const performed = schedule?.actions ?? actionsOfNotes(injections, nodes, { beganNs, endNs });
+  const performed = schedule?.actions ?? actionsOfNotes(injectionsOf(notes), nodes, { beganNs, endNs });
   const at = (ms: number): number => Math.max(0, Math.min(endNs, Math.round(beganNs + ms * nsPerMs)));
   // Healing re-adds every member, including those that were never removed.
-  const actions = mergeCrashLoops(
-    performed.filter(({ kind }) => kind !== 'add'),
-    injections,
-    at,
-  );
-  const faultAt = (action: Action): string => faultOf(action, at(action.atMs), injections);
+  const actions = mergeCrashLoops(performed.filter(({ kind }) => kind !== 'add'));
   const followsCrash = (action: Action): boolean =>
     action.kind === 'kill' && isDownAfterCrash(action.node, at(action.atMs), facts);
   const others = actions.filter(({ kind }) => kind !== 'cut');
   const intervals = [
-    ...[...Map.groupBy(others, (action) => `${faultAt(action)} ${followsCrash(action)}`).values()].flatMap(intervalsOf),
+    ...[...Map.groupBy(others, (action) => `${faultOf(action)} ${followsCrash(action)}`).values()].flatMap(intervalsOf),
     ...intervalsOfCuts(actions.filter((action) => action.kind === 'cut')),
   ];
   const episodes = intervals.map((interval): FaultEpisode => {
     const action = defined(interval.actions[0], 'an episode has an action');
-    const fault = faultAt(action);
+    const fault = faultOf(action);
     const isProgressTest = fault === progressTestFault;
     const victims = victimsOf(joined(interval.actions), nodes);
     return {
-      fault: isProgressTest ? usualFaultOf(action.kind) : fault,
+      fault: isProgressTest ? basicFaultOf(action) : fault,
       isScenario: !isSimple(fault) && !isProgressTest,
       isProgressTest,
       followsCrash: followsCrash(action),
@@ -185,47 +165,18 @@ function healedAfter({ actions, toMs, lastMs }: FaultInterval, all: readonly Act
 /** How long a node that fails to start is retried. */
 const crashLoopMs = 1000;
 
-/**
- * Merges repeated kills of a crash-looping node. A node that exits right after it starts is recorded as killed again,
- * although it was down throughout. A kill is genuine if a scenario is running, or if a killing fault was injected since
- * the previous kill and is not yet being healed.
- */
-function mergeCrashLoops(
-  actions: readonly Action[],
-  injections: readonly Injection[],
-  nsOf: (ms: number) => number,
-): readonly Action[] {
-  const isIntended = ({ atMs }: Action, previous: Action): boolean =>
-    injections.some(({ fault, fromNs, healingNs = Number.POSITIVE_INFINITY }) => {
-      if (fromNs > nsOf(atMs) + noteDelayNs || healingNs < nsOf(atMs)) return false;
-      return isScenario(fault) || (performs(fault, 'kill') && fromNs > nsOf(previous.atMs) + noteDelayNs);
-    });
+/** Extends a kill by the failed starts that follow it, since the node was down throughout. A scenario shows each step. */
+function mergeCrashLoops(actions: readonly Action[]): readonly Action[] {
   const merged: Action[] = [];
   for (const action of actions) {
-    const before = merged.findLastIndex(
-      (other) => other.kind === 'kill' && action.kind === 'kill' && other.node === action.node,
-    );
+    const isRetry = action.kind === 'kill' && action.isFailedStart && isSimple(faultOf(action));
+    const before = isRetry ? merged.findLastIndex((other) => other.kind === 'kill' && other.node === action.node) : -1;
     const previous = merged[before];
-    const mayLoop = previous !== undefined && !('graceMs' in previous);
-    if (mayLoop && action.atMs - previous.untilMs < crashLoopMs && !isIntended(action, previous))
+    if (previous !== undefined && !('graceMs' in previous) && action.atMs - previous.untilMs < crashLoopMs)
       merged[before] = { ...previous, untilMs: action.untilMs };
     else merged.push(action);
   }
   return merged;
-}
-
-/** The note of an injection may be stamped this much later than its first action. */
-export const noteDelayNs = 5 * nsPerMs;
-
-/** Attributes an action to an active fault that performs this kind of action. A scenario can perform any kind. */
-function faultOf(action: Action, atNs: number, injections: readonly Injection[]): string {
-  const active = injections
-    .filter(({ fromNs, toNs }) => fromNs <= atNs + noteDelayNs && atNs <= (toNs ?? Number.POSITIVE_INFINITY))
-    .map(({ fault }) => fault);
-  const known = active.findLast((fault) => performs(fault, action.kind));
-  const fault = known ?? active.findLast(isScenario) ?? usualFaultOf(action.kind);
-  // A replay names its notes after the kind of action.
-  return fault === 'kill' && 'graceMs' in action ? faultOfAction(action) : fault;
 }
 
 const victimsOf = (actions: readonly Action[], nodes: readonly string[]): readonly string[] =>

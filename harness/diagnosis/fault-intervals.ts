@@ -105,7 +105,9 @@ function periodsOf(cuts: readonly Cut[]): Cut[] {
     const atMs = defined(times[index], 'the time exists');
     const active = cuts.filter((cut) => cut.atMs <= atMs && cut.untilMs >= untilMs);
     const step = active.findLast((cut) => cut.step !== undefined)?.step;
-    return { kind: 'cut', links: distinct(active.flatMap((cut) => cut.links)), atMs, untilMs, ...(step && { step }) };
+    const fault = active.at(-1)?.fault;
+    const links = distinct(active.flatMap((cut) => cut.links));
+    return { kind: 'cut', links, atMs, untilMs, ...(fault !== undefined && { fault }), ...(step && { step }) };
   });
   return periods.filter(({ links }) => links.length > 0);
 }

@@ -3,7 +3,6 @@ import type { Fault, Json, Stage } from '../../nemesis/fault.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
 import type { Loss } from '../../nemesis/quorum.ts';
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
-import type { Firing } from '../../nemesis/trigger.ts';
 import { servingRole } from '../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { playActions } from '../schedule/playback.ts';
@@ -55,8 +54,7 @@ export function injectFaults(
     signal: stop,
     earlyMs: environment.isVirtualTime ? 0 : earlyLineMs,
     logs: logsOf(options, running),
-    triggeredBy: (firing: Firing) => recording.triggeredBy(firing),
-    steps: recording,
+    recorderOf: (fault: string) => recording.recorderOf(fault),
   };
   if (schedule !== undefined)
     return playActions(roles === undefined ? withLeader(schedule, recording.leader) : schedule, stage, roles);

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Fault } from '../../nemesis/fault.ts';
-import { preparationMs } from '../../nemesis/minority.ts';
+import { preparationMs, progressTestFault } from '../../nemesis/minority.ts';
 import { clientNodes, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { peersOf } from '../schedule/peers.ts';
@@ -315,7 +315,7 @@ async function loseMinority(
     return undefined;
   }
   return await testProgress({
-    cluster: state.activeRecording.cluster,
+    cluster: state.activeRecording.recorderOf(progressTestFault).cluster,
     time,
     seed: plan.seed,
     withinMs: limits.servedMs,

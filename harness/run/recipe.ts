@@ -3,6 +3,7 @@
  * repeats its times, once.
  */
 import type { Action } from '../../nemesis/actions/action.ts';
+import { basicFaultOf } from '../../nemesis/actions/basic-fault.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkIn } from '../../nemesis/fault-list.ts';
 import type { RecordedStep } from '../../nemesis/step.ts';
@@ -16,7 +17,6 @@ import {
   type RecipeStep,
   tokenOf,
 } from '../../nemesis/walk/recipe-steps.ts';
-import { faultOfAction } from '../diagnosis/fault-episodes.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { limitMs } from '../schedule/times.ts';
 import { isValidRequest, plan, type RunRequest } from './plan.ts';
@@ -70,7 +70,7 @@ function nemesisUntil(ms: number, schedule: Schedule): string {
   if (walkIn(schedule.request.nemesis) === undefined) return schedule.request.nemesis;
   const steps = stepsUntil(ms, schedule);
   if (steps.length > 0) return nemesisOf(steps, listedFaults(schedule));
-  const earlier = schedule.actions.filter(({ atMs }) => atMs <= ms).map(faultOfAction);
+  const earlier = schedule.actions.filter(({ atMs }) => atMs <= ms).map(basicFaultOf);
   return nemesisOf(
     [],
     listedFaults(schedule).filter((fault) => earlier.includes(faultNameIn(fault))),
@@ -103,7 +103,7 @@ function stepsOfEpisode(episode: readonly RecordedStep[], actions: readonly Acti
   // What the operator does in the background is recorded with the step that is under way.
   const hadOperator = actions.some(
     (action) =>
-      ['admin', 'membership'].includes(faultOfAction(action)) &&
+      ['admin', 'membership'].includes(basicFaultOf(action)) &&
       episode.some(({ number }) => number === action.step?.number),
   );
   return hadOperator && !hasOperations && scenariosIn(steps).length === 0 ? [{ name: operateStep }, ...steps] : steps;

@@ -1,4 +1,4 @@
-import { type Action, type ActionKind, definitionOf, renameNodes } from '../../nemesis/actions/action.ts';
+import { type Action, type ActionKind, definitionOf, nodesIn, renameNodes } from '../../nemesis/actions/action.ts';
 import { reachesMajority } from '../../nemesis/quorum.ts';
 
 /**
@@ -40,13 +40,24 @@ export class NodeMapping {
 
   /** The action with its actual nodes. */
   apply(action: Action): Action {
-    if (!this.#hasUserAdmin || action.kind !== 'administer' || action.outcome === undefined)
-      return renameNodes(action, this.actualOf);
-    // A user's admin action has no field for its node. Its choice is the node's position among its peers.
-    const peers = this.#peersOf(action.outcome.node);
-    const recorded = peers[Math.floor(action.choice * peers.length)] ?? action.outcome.node;
+    const recorded = this.#firstTriedBy(action);
+    if (recorded === undefined || action.kind !== 'administer') return renameNodes(action, this.actualOf);
+    const peers = this.#peersOf(recorded);
     const choice = (peers.indexOf(this.actualOf(recorded)) + 0.5) / peers.length;
     return renameNodes({ ...action, choice }, this.actualOf);
+  }
+
+  /** The actual nodes that a recorded action acts on. */
+  targetsOf(action: Action): string[] {
+    const tried = this.#firstTriedBy(action);
+    return (tried === undefined ? nodesIn(action) : [tried]).map(this.actualOf);
+  }
+
+  /** A user's admin action has no field for its node. Its choice is the node's position among its peers. */
+  #firstTriedBy(action: Action): string | undefined {
+    if (!this.#hasUserAdmin || action.kind !== 'administer' || action.outcome === undefined) return undefined;
+    const peers = this.#peersOf(action.outcome.node);
+    return peers[Math.floor(action.choice * peers.length)] ?? action.outcome.node;
   }
 
   /** Maps the recorded leader to the actual one by swapping two nodes. All others keep their identity. */

@@ -75,12 +75,15 @@ export function playbackGenerator({ operations, adapt, beganNs, endNs, roles }: 
 /** Replays operations unchanged, regardless of earlier responses. */
 export const asRecorded: Adapt = (operation) => operation;
 
-interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'triggeredBy' | 'steps'> {
+interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'recorderOf'> {
   readonly cluster: Cluster;
   readonly time: Time;
   readonly note: (f: string, value: Json) => void;
   readonly signal: AbortSignal;
 }
+
+/** The fields of an action that are no part of its target. */
+const circumstances = ['kind', 'atMs', 'untilMs', 'fault', 'leader', 'trigger', 'step', 'isFailedStart'];
 
 /** Plays the actions of a schedule in place of a nemesis. It reports the actions that miss the system. */
 export async function playActions(
@@ -97,9 +100,9 @@ export async function playActions(
   if (observing !== undefined) await observing;
   const beganAtMs = time.nowMs();
   const note = (action: Action, end: 'start' | 'stop', firing?: Firing): void => {
-    const { kind, atMs: _, untilMs: __, leader: _leader, trigger: _trigger, step: _step, ...target } = action;
-    stage.note(`${kind}-${end}`, {
-      target: target as Json,
+    const target = Object.entries(action).filter(([field]) => !circumstances.includes(field));
+    stage.note(`${action.kind}-${end}`, {
+      target: Object.fromEntries(target) as Json,
       ...(firing && end === 'start' && { trigger: notedTrigger(firing) }),
       evidence: { what: isPossible(action, cluster) ? replayedEvidence : 'not possible here' },
     });

@@ -1,10 +1,9 @@
 import type { Action } from '../../nemesis/actions/action.ts';
-import { type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
+import { type Actor, type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { withoutDurations } from '../../nemesis/fault-length.ts';
 import { severalGroups } from '../../nemesis/faults/targets.ts';
-import type { AwaitedElection, RecordedStep, StepRecorder } from '../../nemesis/step.ts';
-import type { Firing } from '../../nemesis/trigger.ts';
+import type { AwaitedElection, FaultRecorder } from '../../nemesis/step.ts';
 import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';
@@ -29,7 +28,7 @@ export interface ScheduleRecordingOptions {
 }
 
 /** Records a run as a schedule, from the start of its load. */
-export class ScheduleRecording implements StepRecorder {
+export class ScheduleRecording {
   #after: FinalPhases;
   readonly leader: string | undefined;
   readonly #nowMs: () => number;
@@ -69,18 +68,21 @@ export class ScheduleRecording implements StepRecorder {
     this.#sightings = recordsActionLeaders ? [...this.#leaders] : undefined;
   }
 
-  /** The cluster to inject faults through. It records all actions and the observed leaders. */
+  /** The cluster for whatever is no fault, such as healing. It records all actions and the observed leaders. */
   get cluster(): Cluster {
     return this.#withLeaders(this.#actions.cluster);
   }
 
-  /** Like `cluster`, for the actions that follow a log line. */
-  triggeredBy(firing: Firing): Cluster {
-    return this.#withLeaders(this.#actions.triggeredBy(firing));
-  }
-
-  inStep(stepNow: () => RecordedStep | undefined): Cluster {
-    return this.#withLeaders(this.#actions.inStep(stepNow));
+  recorderOf(fault: string): FaultRecorder {
+    const clusterOf = (actor: Actor): Cluster => this.#withLeaders(this.#actions.clusterOf({ fault, ...actor }));
+    return {
+      cluster: clusterOf({}),
+      triggeredBy: (firing) => clusterOf({ firing }),
+      steps: {
+        inStep: (stepNow) => clusterOf({ stepNow }),
+        elected: (election, waitedMs) => this.elected(election, waitedMs),
+      },
+    };
   }
 
   elected(election: AwaitedElection, waitedMs: number): void {

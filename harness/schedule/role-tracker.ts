@@ -1,6 +1,6 @@
 /** Gives the nodes of a replay on real processes the roles that they had in the schedule. */
 
-import { type Action, type DirectedLink, linkName, nodesIn, swapNodes } from '../../nemesis/actions/action.ts';
+import { type Action, type DirectedLink, linkName, swapNodes } from '../../nemesis/actions/action.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Time } from '../../nemesis/fault.ts';
 import type { StepRecorder } from '../../nemesis/step.ts';
@@ -21,13 +21,10 @@ const minElectionWaitMs = 5000;
 const simultaneousMs = 20;
 const maxListed = 3;
 
-/** How the note begins. Stored in verdicts. */
-export const missedRolesNote = 'the replay could not give the nodes their recorded roles for';
-
 export interface RoleTrackerOptions {
   readonly schedule: Schedule;
   readonly cluster: Pick<Cluster, 'leader' | 'groups' | 'administration'>;
-  readonly steps?: StepRecorder | undefined;
+  readonly steps?: Pick<StepRecorder, 'elected'> | undefined;
   /** The leader at the start of the load. */
   readonly leader: string | undefined;
   /** The nodes that can replace a node, including itself. */
@@ -42,7 +39,7 @@ export class RoleTracker {
   readonly actions: readonly Action[];
   readonly clock: ReplayClock;
   readonly #cluster: RoleTrackerOptions['cluster'];
-  readonly #steps: StepRecorder | undefined;
+  readonly #steps: RoleTrackerOptions['steps'];
   /** Those that are still to come. */
   #elections: readonly Election[];
   readonly #mapping: NodeMapping;
@@ -181,7 +178,7 @@ export class RoleTracker {
     const expected = this.actualOf(recorded);
     const reason = alignment === 'electing' ? 'no leader was elected' : `${actual} led instead of ${expected}`;
     for (const action of starting) {
-      const nodes = nodesIn(this.#mapping.apply(action));
+      const nodes = this.#mapping.targetsOf(action);
       const isAffected = alignment === 'electing' || nodes.some((node) => node === expected || node === actual);
       if (nodes.length > 0 && isAffected) this.#misses.add(`${action.kind} at ${seconds(atMs * nsPerMs)} (${reason})`);
     }
@@ -192,6 +189,8 @@ export class RoleTracker {
     const misses = [...this.#misses];
     if (misses.length === 0) return [];
     const more = misses.length > maxListed ? ` and ${misses.length - maxListed} more` : '';
-    return [`${missedRolesNote} ${misses.slice(0, maxListed).join(', ')}${more}`];
+    return [
+      `the replay could not give the nodes their recorded roles for ${misses.slice(0, maxListed).join(', ')}${more}`,
+    ];
   }
 }

@@ -94,6 +94,7 @@ const action = z.discriminatedUnion(
       ...fields,
       atMs: ms,
       untilMs: ms,
+      fault: z.string().exactOptional(),
       leader: node.exactOptional(),
       trigger: trigger.exactOptional(),
       step: step.exactOptional(),

@@ -1,4 +1,6 @@
 import type { Span } from '../../nemesis/actions/action.ts';
+import { asBasicFault } from '../../nemesis/actions/basic-fault.ts';
+import { progressTestFault } from '../../nemesis/minority.ts';
 import { defined } from '../support/defined.ts';
 import { durationMs } from '../support/units.ts';
 import type { Leadership, Schedule } from './schedule.ts';
@@ -58,6 +60,7 @@ export function withoutProgressTest(schedule: Schedule): Schedule {
   const endMs = Math.floor(defined(timesOf(schedule).at(-1), 'a schedule has an end')) + 1;
   return {
     ...schedule,
+    actions: schedule.actions.map((action) => (action.fault === progressTestFault ? asBasicFault(action) : action)),
     progressTest: false,
     endedMs: endMs,
     request: { ...schedule.request, timeLimit: `${endMs}ms` },

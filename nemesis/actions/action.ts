@@ -1,5 +1,5 @@
 /**
- * An action records what was actually done to a cluster: the capability that was used, not the fault that used it. A
+ * An action records what was actually done to a cluster: the capability that was used, and the fault that used it. A
  * list of actions can be replayed without targeting or measuring anything, and remains valid if any action is removed.
  *
  * `actionKinds` fully defines each kind. The schedule format, recording, replay, healing and the report's story all
@@ -77,6 +77,8 @@ export interface Span {
 
 /** The circumstances in which an action was recorded. */
 interface Recorded extends Span {
+  /** The fault, scenario or walk that took the action. A written schedule may omit it, so read it with `faultOf`. */
+  readonly fault?: string;
   /** The leader when the action started. A replay on real processes maps it to the leader of that moment. */
   readonly leader?: NodeName;
   /** The action followed a log line. A replay waits for such a line, and starts the action after it. */
@@ -97,10 +99,10 @@ export const definitionOf = (kind: ActionKind): ActionDefinition<Action, Capabil
 export const victimOf = (action: Action): NodeName | undefined =>
   'node' in action && definitionOf(action.kind).endsWithProcess ? action.node : undefined;
 
-/** Maps every string in an action. This is safe because only the name of a group can equal that of a node. */
+/** Maps every string in an action. This is safe because only the name of a group or a fault can equal that of a node. */
 export const renameNodes = (action: Action, name: (text: string) => string): Action =>
   JSON.parse(JSON.stringify(action), (key, value) =>
-    typeof value === 'string' && key !== 'group' ? name(value) : value,
+    typeof value === 'string' && key !== 'group' && key !== 'fault' ? name(value) : value,
   );
 
 /** The node that the action targets, or the ends of its links. */

@@ -1,9 +1,10 @@
 /** Records what faults actually do to a cluster, regardless of what they intended. */
 
 import type { Cluster, NodeName } from '../cluster.ts';
-import type { RecordedStep, StepRecorder } from '../step.ts';
+import type { RecordedStep } from '../step.ts';
 import type { Firing, RecordedTrigger } from '../trigger.ts';
 import { type Action, type ActionKind, actionKinds, definitionOf, victimOf } from './action.ts';
+import { basicFaultOf } from './basic-fault.ts';
 import type { ActionRecorder, CapabilityMethod, CapabilityName } from './definition.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: must match the parameters of every capability method
@@ -22,6 +23,7 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
   'partitioning.probe': true,
   'linkQualities.probe': true,
   'linkQualities.volley': true,
+  'linkQualities.isSimulated': true,
   'connections.routes': true,
   'connections.events': true,
   'clocks.canSet': true,
@@ -43,11 +45,19 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
   'membership.isUserDefined': true,
 };
 
-export interface Recording extends Pick<StepRecorder, 'inStep'> {
+/** Who acts on the cluster. Without a `fault`, each action is its own basic fault. */
+export interface Actor {
+  readonly fault?: string;
+  /** The line that has just been logged, and that the actions follow. */
+  readonly firing?: Firing;
+  readonly stepNow?: () => RecordedStep | undefined;
+}
+
+export interface Recording {
   /** A wrapper with the same capabilities that records their use. */
   readonly cluster: Cluster;
-  /** Like `cluster`, for the actions that follow a line which has just been logged. */
-  triggeredBy(firing: Firing): Cluster;
+  /** Like `cluster`, and records the actor with each action. */
+  clusterOf(actor: Actor): Cluster;
   /** All actions so far, ordered by start time. Those still active end at the current time. */
   actions(): readonly Action[];
 }
@@ -55,20 +65,22 @@ export interface Recording extends Pick<StepRecorder, 'inStep'> {
 /** `nowMs` counts from the start of the fault phase. */
 export function record(cluster: Cluster, nowMs: () => number): Recording {
   const log = new ActionLog(nowMs);
-  return {
-    cluster: recordingCluster(cluster, (kind) => log.of(kind)),
-    triggeredBy(firing) {
-      const triggerAt = log.fire(firing);
-      return recordingCluster(cluster, (kind) => log.of(kind, (atMs) => ({ trigger: triggerAt(atMs) })));
-    },
-    inStep: (stepNow) => recordingCluster(cluster, (kind) => log.of(kind, () => originOf(stepNow()))),
-    actions: () => log.actions(),
-  };
+  function clusterOf({ fault, firing, stepNow }: Actor): Cluster {
+    const triggerAt = firing && log.fire(firing);
+    const originAt = (atMs: number): Origin => {
+      const step = stepNow?.();
+      return {
+        ...(fault !== undefined && { fault }),
+        ...(triggerAt && { trigger: triggerAt(atMs) }),
+        ...(step && { step }),
+      };
+    };
+    return recordingCluster(cluster, (kind) => log.of(kind, originAt));
+  }
+  return { cluster: clusterOf({}), clusterOf, actions: () => log.actions() };
 }
 
-type Origin = Pick<Action, 'trigger' | 'step'>;
-
-const originOf = (step: RecordedStep | undefined): Origin => (step === undefined ? {} : { step });
+type Origin = Pick<Action, 'fault' | 'trigger' | 'step'>;
 
 type RecorderOf = (kind: ActionKind) => ActionRecorder<Action>;
 
@@ -153,10 +165,10 @@ class ActionLog {
     return (atMs) => ({ ...common, waitedMs: toNanosecond(waitedMs), delayMs: toNanosecond(atMs - lineMs) });
   }
 
-  of(kind: ActionKind, originAt?: (atMs: number) => Origin): ActionRecorder<Action> {
+  of(kind: ActionKind, originAt: (atMs: number) => Origin): ActionRecorder<Action> {
     const begin = (action: Action, atMs: number, untilMs: number): void => {
-      const origin = originAt?.(atMs);
-      this.#actions = [...this.#actions, { kind, ...(action as object), atMs, untilMs, ...origin } as Action];
+      const timed = { kind, ...(action as object), atMs, untilMs } as Action;
+      this.#actions = [...this.#actions, { ...timed, fault: basicFaultOf(timed), ...originAt(atMs) }];
     };
     const isOwn = (predicate: (action: Action) => boolean) => (action: Action) =>
       action.kind === kind && predicate(action);

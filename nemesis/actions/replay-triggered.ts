@@ -23,7 +23,10 @@ interface TriggeredReplay extends TriggerOptions {
   readonly startMs: number;
   readonly untilMs: number;
   /** Called at the line. The function that it returns applies actions at their times. */
-  playerFor(firing: Firing): (actions: readonly Action[], untilMs: number) => Promise<void>;
+  playerFor(
+    recorded: readonly Action[],
+    firing: Firing,
+  ): (actions: readonly Action[], untilMs: number) => Promise<void>;
 }
 
 type TriggeredAction = Action & { readonly trigger: RecordedTrigger };
@@ -52,7 +55,7 @@ async function replayInjection(actions: readonly TriggeredAction[], replay: Trig
   if (signal.aborted) return;
   if (line === undefined) return replay.onMissedTrigger?.({ fault, pattern, replayed: true });
   const lineMs = time.nowMs();
-  const play = replay.playerFor({ ...line, fault, pattern, aim, waitedMs: lineMs - armedMs });
+  const play = replay.playerFor(actions, { ...line, fault, pattern, aim, waitedMs: lineMs - armedMs });
   const aimed =
     node === undefined
       ? ((await replay.retargetTriggered?.(actions)) ?? actions)

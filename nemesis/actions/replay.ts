@@ -3,9 +3,10 @@
 import type { Cluster, NodeName } from '../cluster.ts';
 import { defined } from '../defined.ts';
 import type { Time } from '../fault.ts';
-import type { RecordedStep, StepRecorder } from '../step.ts';
+import type { FaultRecorder, RecordedStep } from '../step.ts';
 import type { Firing } from '../trigger.ts';
 import { type Action, definitionOf, victimOf } from './action.ts';
+import { faultOf } from './basic-fault.ts';
 import type { ReplayState } from './definition.ts';
 import { replayTriggered, type TriggerOptions } from './replay-triggered.ts';
 
@@ -22,9 +23,8 @@ export interface ReplayOptions extends TriggerOptions {
   retarget?: ((starting: readonly Action[], active: readonly Action[]) => Promise<readonly Action[]>) | undefined;
   /** Called before the replay waits for its next action, with the active ones. It may move `time` in either direction. */
   beforeWait?: ((untilMs: number, active: readonly Action[]) => Promise<void>) | undefined;
-  readonly steps?: StepRecorder | undefined;
   /** See `NemesisOptions`. */
-  triggeredBy?(firing: Firing): Cluster;
+  recorderOf?(fault: string): FaultRecorder;
   /** Called when an action starts and when it ends. `firing` is the line that it has waited for. */
   note(action: Action, end: 'start' | 'stop', firing?: Firing): void;
   /** Called just before an action begins. The function that it returns is called once the action has, or has failed. */
@@ -42,12 +42,18 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
   // An action ends on the nodes where it began.
   const replacements = new Map<Action, Action>();
   const replaced = (action: Action): Action => replacements.get(action) ?? action;
-  const playerFor = (firing?: Firing) => {
+  const playerFor = (played: readonly Action[], firing?: Firing) => {
     let step: RecordedStep | undefined;
-    const cluster = (firing && options.triggeredBy?.(firing)) ?? options.steps?.inStep(() => step) ?? options.cluster;
+    const clusters = new Map(
+      Array.from(new Set(played.map(faultOf)), (fault) => {
+        const recorder = options.recorderOf?.(fault);
+        return [fault, firing ? recorder?.triggeredBy(firing) : recorder?.steps.inStep(() => step)];
+      }),
+    );
     const apply = (action: Action, end: 'begin' | 'end'): void => {
       note(action, end === 'begin' ? 'start' : 'stop', firing);
       if (end === 'end' && isKilled(victimOf(action), active)) return;
+      const cluster = clusters.get(faultOf(action)) ?? options.cluster;
       work.push(attempt(action, end, cluster, active, end === 'begin' ? options.observe?.(action) : undefined));
     };
     return async (actions: readonly Action[], untilMs: number): Promise<void> => {
@@ -77,7 +83,7 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
   };
   const timed = options.actions.filter(({ trigger }) => trigger === undefined);
   const triggered = replayTriggered(options.actions, { ...options, startMs, playerFor });
-  await Promise.all([playerFor()(timed, options.untilMs), ...triggered]);
+  await Promise.all([playerFor(timed)(timed, options.untilMs), ...triggered]);
   await Promise.all(work);
 }
 

@@ -3,7 +3,7 @@
  * and after.
  */
 import { capabilityOf } from '../capability.ts';
-import { type LinkProbe, type LinkQualities, retransmissionMs } from '../cluster.ts';
+import { type Link, type LinkProbe, retransmissionMs } from '../cluster.ts';
 import { type Evidence, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { linksIn } from './link-scope.ts';
 import { type LinkTarget, linksOf, type StreamDefect } from './link-target.ts';
@@ -29,19 +29,45 @@ export async function verifyByRoundTrips(stage: Stage, target: Target, shape: ()
 }
 
 /** The links are healed once their round-trip times no longer show the defect. */
-export async function verifyHealByRoundTrips(capability: LinkQualities, target: Target): Promise<Evidence> {
+export async function verifyHealByRoundTrips(stage: Stage, target: Target): Promise<Evidence> {
+  const capability = capabilityOf(stage.cluster, 'linkQualities');
+  const needed = target.defect === 'loss' && !capability.isSimulated?.() ? repliesToRuleOut(target.loss) : 1;
   // A busy host only ever makes a probe slower, so a slow round is repeated.
   for (let round = 1; ; round++) {
-    const evidence = evaluateHeal(target, roundTrips(await capability.probe(linksOf(target), payloadOf(target))));
+    const evidence = evaluateHeal(target, await probeHealed(stage, target, needed), needed);
     if (evidence.proven || evidence.unmeasurable || round === maxHealRounds) return evidence;
   }
 }
 
-function evaluateHeal(target: Target, times: readonly number[]): Evidence {
+/** Most probes are fast on a lossy link too. This many are all fast with a probability of 0.5%. */
+const repliesToRuleOut = (loss = 0.1): number =>
+  Math.max(1, Math.min(repliesNeeded.loss, Math.ceil(Math.log(0.005) / Math.log(1 - loss))));
+
+/** Probes the links that reply, until `needed` replies have arrived or one of them shows the defect. */
+async function probeHealed({ cluster, signal }: Stage, target: Target, needed: number): Promise<number[]> {
+  const probes: LinkProbe[] = [];
+  let links = linksOf(target);
+  for (;;) {
+    const round = await capabilityOf(cluster, 'linkQualities').probe(links, payloadOf(target));
+    probes.push(...round);
+    links = replyingIn(round);
+    const times = roundTrips(probes);
+    if (links.length === 0 || times.length >= needed || showsDefect(target, times) || signal.aborted) return times;
+  }
+}
+
+const replyingIn = (round: readonly LinkProbe[]): Link[] =>
+  round.filter((probe) => probe.roundTripMs !== undefined).map((probe) => probe.link);
+
+function evaluateHeal(target: Target, times: readonly number[], needed: number): Evidence {
   const measured = { answers: times.length, medianMs: median(times), mostMs: times.at(-1) ?? null };
   if (times.length === 0) return unmeasurable('no probe over the links got a reply', measured);
   const what = `round trips of ${times[0]} to ${times.at(-1)} ms over the healed links`;
-  const thresholdMs = target.defect === 'bandwidth' ? 200 : target.defect === 'loss' ? lossMs : (target.delayMs ?? 0);
+  if (target.defect === 'loss') {
+    if (showsDefect(target, times)) return unproven(what, measured);
+    return times.length < needed ? unmeasurable(`${what}: too few samples`, measured) : proven(what, measured);
+  }
+  const thresholdMs = target.defect === 'bandwidth' ? 200 : (target.delayMs ?? 0);
   // The base delay under jitter is so short that a busy host reaches it anyway, so check the spread instead.
   const healed = (times[0] ?? 0) < thresholdMs || (target.defect === 'jitter' && !showsDefect(target, times));
   return healed ? proven(what, measured) : unproven(what, measured);
@@ -81,7 +107,7 @@ async function probeUntilSeen({ cluster, time, signal }: Stage, target: Target):
     if (times.length >= repliesNeeded[target.defect] || showsDefect(target, times)) return probes;
     if (signal.aborted || time.nowMs() >= deadlineMs) return probes;
     // Skip links that another fault has silenced, since they delay every round. If all are silent, retry them all.
-    const replying = round.filter((probe) => probe.roundTripMs !== undefined).map((probe) => probe.link);
+    const replying = replyingIn(round);
     links = replying.length > 0 ? replying : linksOf(target);
     if (replying.length === 0) await time.sleep(pollIntervalMs, signal);
   }

@@ -63,12 +63,10 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
     return isStreamDefect(target) ? verifyByRoundTrips(stage, target, shape) : verifyByVolleys(stage, target, shape);
   },
 
-  async heal({ cluster }: Stage, target) {
-    const capability = capabilityOf(cluster, 'linkQualities');
+  async heal(stage: Stage, target) {
+    const capability = capabilityOf(stage.cluster, 'linkQualities');
     await capability.unshape();
-    return isStreamDefect(target)
-      ? verifyHealByRoundTrips(capability, target)
-      : verifyHealByVolleys(capability, target);
+    return isStreamDefect(target) ? verifyHealByRoundTrips(stage, target) : verifyHealByVolleys(capability, target);
   },
 });
 

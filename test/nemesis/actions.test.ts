@@ -67,9 +67,9 @@ describe('actions', () => {
       await processes!.start('n1');
     });
     expect(actions).toEqual([
-      { kind: 'step-clock', node: 'n1', byMs: 500, atMs: 0, untilMs: 10 },
-      { kind: 'slow-syncs', node: 'n1', delayMs: 100, atMs: 0, untilMs: 10 },
-      { kind: 'kill', node: 'n1', atMs: 10, untilMs: 20 },
+      { kind: 'step-clock', node: 'n1', byMs: 500, atMs: 0, untilMs: 10, fault: 'clock' },
+      { kind: 'slow-syncs', node: 'n1', delayMs: 100, atMs: 0, untilMs: 10, fault: 'slow-disk' },
+      { kind: 'kill', node: 'n1', atMs: 10, untilMs: 20, fault: 'kill' },
     ]);
   });
 
@@ -83,8 +83,8 @@ describe('actions', () => {
       await partitioning!.cut([]);
     });
     expect(actions).toEqual([
-      { kind: 'cut', links: [['n1', 'n2'], ['n2', 'n1']], atMs: 0, untilMs: 10 }, // biome-ignore format: links are pairs
-      { kind: 'cut', links: [['n3', 'n1']], atMs: 0, untilMs: 20 },
+      { kind: 'cut', links: [['n1', 'n2'], ['n2', 'n1']], atMs: 0, untilMs: 10, fault: 'partition' }, // biome-ignore format: links are pairs
+      { kind: 'cut', links: [['n3', 'n1']], atMs: 0, untilMs: 20, fault: 'partition' },
     ]);
   });
 

@@ -178,6 +178,13 @@ describe('a fault that has no effect is not proven', () => {
     expect((await injectAndHeal(membership('remove'), {}, misread)).inject.proven).toBe(false);
   });
 
+  test('the heal of a lossy link, if most probes are fast but the loss remains', async () => {
+    const stayLossy = async ({ linkQualities }: FakeCluster) =>
+      Object.assign(linkQualities, { unshape: async () => {} });
+    const { inject, heal } = await injectAndHeal(link('loss'), {}, stayLossy);
+    expect([inject.proven, heal.proven, heal.unmeasurable]).toEqual([true, false, undefined]);
+  });
+
   test('slow-disk, if syncs are no slower', async () => {
     const { inject } = await injectAndHeal(slowDisk('one'), { slowsNothing: true });
     expect(inject.proven).toBe(false);

@@ -9,6 +9,7 @@ import { runFaults } from '../../nemesis/nemesis.ts';
 import { defaultFaultSettings, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
+import type { FaultRecorder } from '../../nemesis/step.ts';
 import type { Logs, MissedTrigger } from '../../nemesis/trigger.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { VirtualTime } from './virtual-time.ts';
@@ -38,7 +39,12 @@ function stageFor(lines: Lines) {
       return signal.aborted ? undefined : { node, line: 'sending a snapshot' };
     },
   };
-  return { ...recording, time, logs, signal: new AbortController().signal };
+  const recorderOf = (fault: string): FaultRecorder => ({
+    cluster: recording.clusterOf({ fault }),
+    triggeredBy: (firing) => recording.clusterOf({ fault, firing }),
+    steps: { inStep: (stepNow) => recording.clusterOf({ fault, stepNow }), elected: () => undefined },
+  });
+  return { ...recording, recorderOf, time, logs, signal: new AbortController().signal };
 }
 
 async function run(nemesis: string, lines: Lines) {

@@ -5,6 +5,7 @@ import type { Stage } from '../../nemesis/fault.ts';
 import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { hasQuorum } from '../../nemesis/quorum.ts';
 import { stream } from '../../nemesis/random.ts';
+import type { RecordedStep } from '../../nemesis/step.ts';
 import { faultInside } from '../../nemesis/walk/aimed-fault.ts';
 import { needDamagedNode } from '../../nemesis/walk/node-steps.ts';
 import { Walker } from '../../nemesis/walk/walker.ts';
@@ -24,7 +25,7 @@ async function walk(
 ) {
   const time = new VirtualTime();
   const fake = Object.assign(new FakeCluster(time, 6), more(time));
-  const { cluster, actions, inStep } = record(fake, () => time.nowMs());
+  const { cluster, actions, clusterOf } = record(fake, () => time.nowMs());
   const parsed = parseNemesis(nemesis.startsWith('random-walk') ? nemesis : `random-walk,${nemesis}`, {
     leaseMs: 1000,
     pluggedIn: true,
@@ -38,7 +39,7 @@ async function walk(
     signal: never,
     hadLeader: true,
     watchLoad,
-    steps: { inStep, elected: () => undefined },
+    steps: { inStep: (stepNow: () => RecordedStep | undefined) => clusterOf({ stepNow }), elected: () => undefined },
   };
   const holding = fault.hold!({ ...stage, signal: over.signal }, { seed }).catch(() => undefined);
   await time.run(Promise.all([holding, time.sleep(forMs).then(() => over.abort())]));

@@ -1,7 +1,8 @@
 /** A replay does not wait to probe its faults. So a kept finding is fixed only if an ordinary run can still prove them. */
+
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
-import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import { plan, type RunRequest } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { type Doubt, doubt } from '../../store/doubts.ts';
@@ -26,7 +27,7 @@ export function proofRequestOf(schedule: Schedule): RunRequest | undefined {
   if (schedule.actions.length === 0) return undefined;
   // An option that is given as `OLD..NEW` requires this fault.
   const upgrade = splitFaults(request.nemesis).filter((fault) => faultNameIn(fault) === 'upgrade');
-  const faults = [...new Set([...schedule.actions.map(faultOfAction), ...upgrade.map(faultNameIn)])].sort();
+  const faults = [...new Set([...schedule.actions.map(basicFaultOf), ...upgrade.map(faultNameIn)])].sort();
   const seconds = (baseSeconds + secondsPerFault * faults.length) * Math.max(1, failoverMs / usualFailoverMs);
   return plan({ ...request, nemesis: faults.join(','), timeLimit: `${Math.ceil(seconds)}s` }).request;
 }

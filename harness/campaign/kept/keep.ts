@@ -1,5 +1,5 @@
 /** Turns a shrunk run into a kept finding. */
-import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import type { Replayer } from '../replay/attempts.ts';
@@ -67,7 +67,7 @@ export async function needsOf(
     const smaller = without(fault, rest);
     if (await stillFails(smaller)) rest = smaller;
   }
-  return [...new Set(rest.actions.map(faultOfAction))].sort();
+  return [...new Set(rest.actions.map(basicFaultOf))].sort();
 }
 
 const minReplays = 10;

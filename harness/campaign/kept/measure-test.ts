@@ -1,7 +1,8 @@
 /** Measures the test of a finding for `keep`, within the time that shrinking has left. */
+
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
-import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { listedFaults } from '../../run/recipe.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -100,7 +101,7 @@ async function measureRecipe(shrunk: FailedRun, stored: StoredRecipe, options: M
   if (isFresh) await sampler.until(({ failed }) => failed >= enoughFailures, signal);
   const rate = sampler.recurrence;
   const { subject, requiredOptions } = portable(sampler.subject);
-  const used = [...new Set(shrunk.schedule.actions.map(faultOfAction))];
+  const used = [...new Set(shrunk.schedule.actions.map(basicFaultOf))];
   const listed = listedFaults(recipe).map(faultNameIn);
   // A scenario, or `all`, acts through other faults than it names.
   const needs = listed.every((fault) => used.includes(fault)) ? listed : [...used, ...listed.filter(isOwnFault)];

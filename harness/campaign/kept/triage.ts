@@ -4,9 +4,9 @@
  */
 
 import { join } from 'node:path';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
 import { healStep } from '../../../nemesis/walk/recipe-steps.ts';
-import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { plan } from '../../run/plan.ts';
 import { type Recipe, stepsOf, stepsUntil } from '../../run/recipe.ts';
@@ -166,7 +166,7 @@ class Attribution {
     if (finding.recipe !== undefined) return this.#mismatchWithRecipe(finding, finding.recipe, schedule);
     const lacking = finding.needs.filter((fault) => !faultsIn(schedule).includes(fault));
     if (lacking.length > 0) return { why: `${finding.name} needs ${formatList(lacking)}, which this run lacks` };
-    const hasOtherFaults = schedule.actions.some((action) => !finding.needs.includes(faultOfAction(action)));
+    const hasOtherFaults = schedule.actions.some((action) => !finding.needs.includes(basicFaultOf(action)));
     return (hasOtherFaults ? await this.#withOnly(finding, schedule) : undefined) ?? this.#without(finding, schedule);
   }
 

@@ -2,7 +2,6 @@
 import { z } from 'zod';
 import { everyReplayedFault } from '../../run/verdict/incident-checks.ts';
 import { progressChecker } from '../../run/verdict/witnesses.ts';
-import { missedRolesNote } from '../../schedule/role-tracker.ts';
 import { doubtKindSchema } from '../../store/doubt-schema.ts';
 import { type Doubt, doubtRules } from '../../store/doubts.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
@@ -64,7 +63,7 @@ export function baselineOf({ record, verdict, observations, lateSuccesses = {} }
   // Without a bound, the checker of progress appears only when it fails.
   const violated = verdict.findings.filter((one) => one.verdict === 'violation' && one.checker !== progressChecker);
   const shareable = verdict.doubts.filter(({ kind }) => doubtRules[kind].isShareable);
-  const hasMissedRoles = shareable.some(({ what }) => what.startsWith(missedRolesNote));
+  const hasMissedRoles = shareable.some(({ kind }) => kind === 'missed-role');
   const doubts = shareable
     .filter(({ kind }) => kind !== 'untested-fault' && kind !== 'missed-role')
     .map(({ kind, subject }) => ({ kind, ...(subject !== undefined && { subject }) }));

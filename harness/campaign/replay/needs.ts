@@ -1,6 +1,6 @@
 /** What a bug needs: replays a shrunk run without each of its kinds of fault, to see whether it still fails. */
 import { type Action, nodesIn, swapNodes } from '../../../nemesis/actions/action.ts';
-import { faultOfAction, usualFaultOf } from '../../diagnosis/fault-episodes.ts';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { plan } from '../../run/plan.ts';
 import { peersOf } from '../../schedule/peers.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -19,7 +19,7 @@ const maxLuck = 0.05;
 export function probesOf(schedule: Schedule): Probe[] {
   const { actions } = schedule;
   const peers = peersOf(plan(schedule.request));
-  return [...Map.groupBy(actions, faultOfAction)].flatMap(([fault, own]): Probe[] => {
+  return [...Map.groupBy(actions, basicFaultOf)].flatMap(([fault, own]): Probe[] => {
     const changing = (change: Probe['change'], replace: (action: Action) => Action[]): Probe => ({
       fault,
       change,
@@ -67,6 +67,6 @@ export function excludableFaults({ request }: Schedule, needs: readonly Need[]):
 /** The kinds of fault that shrinking has removed altogether. */
 export function absentFaults(original: Schedule, shrunk: Schedule): string[] {
   // A power loss is a kill too.
-  const kept = shrunk.actions.flatMap((action) => [faultOfAction(action), usualFaultOf(action.kind)]);
-  return [...new Set(original.actions.map(faultOfAction))].filter((fault) => !kept.includes(fault));
+  const kept = shrunk.actions.flatMap((action) => [basicFaultOf(action), ...(action.kind === 'kill' ? ['kill'] : [])]);
+  return [...new Set(original.actions.map(basicFaultOf))].filter((fault) => !kept.includes(fault));
 }

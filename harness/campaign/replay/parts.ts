@@ -3,6 +3,7 @@
  * what a replay has shown about one removal still holds after others.
  */
 import type { Action } from '../../../nemesis/actions/action.ts';
+import { asBasicFault } from '../../../nemesis/actions/basic-fault.ts';
 import { withoutDurations } from '../../../nemesis/fault-length.ts';
 import { isValidRequest, plan } from '../../run/plan.ts';
 import { withActionLeaders } from '../../schedule/action-leaders.ts';
@@ -33,7 +34,11 @@ export class RunParts {
     const schedule = withActionLeaders(given.progressTest ? withoutProgressTest(given) : given);
     // The durations of the faults need not fit into a shorter time limit, and `2n` would change with the nodes.
     const request = { ...schedule.request, nemesis: withoutDurations(schedule.request.nemesis) };
-    this.whole = { ...schedule, request: { ...request, concurrency: String(plan(request).concurrency) } };
+    this.whole = {
+      ...schedule,
+      actions: schedule.actions.map(asBasicFault),
+      request: { ...request, concurrency: String(plan(request).concurrency) },
+    };
   }
 
   /** With their times in the whole run. */
@@ -93,9 +98,9 @@ const remaining = (kind: 'slice' | 'client', count: number, removed: Removed): n
 export function weakened(action: Action, removed: Removed): Action {
   if (action.kind !== 'kill') return action;
   const { power, graceMs, ...kill } = action;
-  return {
+  return asBasicFault({
     ...kill,
     ...(power && !removed.has('power') && { power }),
     ...(graceMs !== undefined && !removed.has('grace') && { graceMs }),
-  };
+  });
 }

@@ -1,5 +1,5 @@
 /** The ways to make a failing run smaller on real processes: windows of time, kinds of fault, steps, nodes and load. */
-import { usualFaultOf } from '../../diagnosis/fault-episodes.ts';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { simultaneousMs } from '../../diagnosis/fault-intervals.ts';
 import { hasNumberedNodes } from '../shrinking/cluster-size.ts';
 import { type KeptAction, minNodes, type Part, type Removed, type RunParts, sliceMs } from './parts.ts';
@@ -95,7 +95,8 @@ const conditions = ['link', 'slow-disk', 'slow-cpu', 'clock'];
 
 function faultRemovals({ run, removed }: Rest): Removal[] {
   const all = run.actions(removed);
-  const kindOf = ({ action }: KeptAction): string => usualFaultOf(action.kind);
+  // Power losses and graceful stops are reduced to kills by parts of their own.
+  const kindOf = ({ action }: KeptAction): string => (action.kind === 'kill' ? 'kill' : basicFaultOf(action));
   const groupedBy = (keyOf: (one: KeptAction) => unknown): KeptAction[][] => [...Map.groupBy(all, keyOf).values()];
   const kinds = groupedBy(kindOf);
   // Outside a walk, the actions that start together take the place of a step.

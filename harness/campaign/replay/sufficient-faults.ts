@@ -2,7 +2,7 @@
  * Finds out which faults a lasting suspect needs. Each replay that shows it must wait for the system in vain, which makes
  * shrinking slow. So this tries single kinds of fault side by side, and one recurrence is enough.
  */
-import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { between, limitMs } from '../../schedule/times.ts';
 import { faultsIn, withOnly } from '../kept/fault-subsets.ts';
@@ -40,7 +40,7 @@ const maxCombined = 3;
 /** The empty set first, and a plain kill before the faults that include one. */
 export function candidatesOf({ actions }: Schedule, momentMs = Infinity): Faults[] {
   const earlier = actions.filter(({ atMs }) => atMs <= momentMs);
-  const closest = [...new Set(earlier.toSorted((a, b) => b.atMs - a.atMs).map(faultOfAction))];
+  const closest = [...new Set(earlier.toSorted((a, b) => b.atMs - a.atMs).map(basicFaultOf))];
   const singles = [...new Set([...faultsIn({ actions: earlier }).filter((fault) => fault === 'kill'), ...closest])];
   const combined = closest.slice(0, maxCombined);
   const pairs = combined.flatMap((one, at) => combined.slice(at + 1).map((other) => [one, other]));

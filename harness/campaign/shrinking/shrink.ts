@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { asBasicFault } from '../../../nemesis/actions/basic-fault.ts';
 import { withoutDurations } from '../../../nemesis/fault-length.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -48,7 +49,7 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
   const { starts, stages, maxRuns, maxRunsWithoutProgress = maxRuns, parallelRuns, signal } = options;
   const passed = new Set<string>();
   let candidates: Iterator<Candidate> = starts
-    .map((start) => ({ schedule: withShrinkableRequest(start), position: startOfStage(0) }))
+    .map((start) => ({ schedule: shrinkable(start), position: startOfStage(0) }))
     .values();
   let started: Attempt[] = [];
   let schedule: Schedule | undefined;
@@ -130,7 +131,8 @@ const eventsIn = ({ actions, operations }: Schedule): number => actions.length +
  * Resolves the concurrency to a number, because `2n` would change when nodes are removed. Drops the durations of the
  * faults, which need not fit into a shorter time limit: the actions have their own.
  */
-function withShrinkableRequest(schedule: Schedule): Schedule {
+function shrinkable(schedule: Schedule): Schedule {
   const request = { ...schedule.request, nemesis: withoutDurations(schedule.request.nemesis) };
-  return { ...schedule, request: { ...request, concurrency: String(plan(request).concurrency) } };
+  const actions = schedule.actions.map(asBasicFault);
+  return { ...schedule, actions, request: { ...request, concurrency: String(plan(request).concurrency) } };
 }

@@ -1,4 +1,4 @@
-import { usualFaultOf } from '../../diagnosis/fault-episodes.ts';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { formatStory } from '../../diagnosis/story.ts';
 import type { RunRequest } from '../../run/plan.ts';
@@ -141,7 +141,7 @@ async function causeOf(
   if (schedule.progressTest) return undefined;
   if (schedule.actions.length === 0) return 'It needs no fault.';
   const needed: string[] = [];
-  for (const [fault, own] of Map.groupBy(schedule.actions, ({ kind }) => usualFaultOf(kind))) {
+  for (const [fault, own] of Map.groupBy(schedule.actions, basicFaultOf)) {
     if (signal.aborted) return undefined;
     const actions = schedule.actions.filter((action) => !own.includes(action));
     const trial = await replay({ ...schedule, actions }).catch((error: unknown) => {

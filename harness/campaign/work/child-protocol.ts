@@ -24,6 +24,8 @@ type Request<Call> = { call: Call } | { abort: string } | { end: true };
 interface Message<Reply, Status> {
   readonly faultlineReply?: Reply;
   readonly faultlineStatus?: Status;
+  /** See `reportFatal`. */
+  readonly faultlineError?: string;
 }
 
 const commonOptions = { ipc: true, reject: false } as const;
@@ -57,6 +59,12 @@ export class Child<Call, Reply, Status = never> {
     this.send({ abort: reason });
     for (const [name, delayMs] of Object.entries(delaysMs))
       if (delayMs !== undefined) setTimeout(() => this.exited.kill(name as NodeJS.Signals), delayMs).unref();
+  }
+
+  /** Waits for the exit, and resolves to the last error that the child has reported. */
+  async lastError(): Promise<string | undefined> {
+    const messages = (await this.exited).ipcOutput as readonly (Message<Reply, Status> | null)[];
+    return messages.map((message) => message?.faultlineError).findLast((error) => error !== undefined);
   }
 
   async end(): Promise<void> {

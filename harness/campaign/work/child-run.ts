@@ -56,7 +56,7 @@ async function execute(
   if (summary !== undefined && !('verdict' in summary)) return child.exited.then(() => ({ kind: 'trial', ...summary }));
   if (summary !== undefined && call.isShared) return { kind: 'summary', summary };
   const { stderr, exitCode, signal: killedBy } = await child.exited;
-  const why = watchdog.why ?? causeIn(stderr ?? '');
+  const why = watchdog.why ?? (await child.lastError()) ?? causeIn(stderr ?? '');
   const exit = killedBy === undefined ? `the run exited with code ${exitCode}` : `the run ended with ${killedBy}`;
   if (summary === undefined) {
     // Ctrl-C kills a run that has no handler yet, and this process may see that before its own signal.
@@ -68,11 +68,10 @@ async function execute(
   return { kind: 'summary', summary: { ...summary, infrastructureError: why ?? exit } };
 }
 
-/** Extracts the cause of a failure from a run's stderr: the last error message, or else the last line. */
+/** What Node printed about a process that could not report its own error: the last exception, or else the last line. */
 export function causeIn(stderr: string): string | undefined {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const errorLine = lines.findLast((line) => /^(faultline: |\w*Error\b)/.test(line));
-  return (errorLine ?? lines.at(-1))?.replace(/^faultline: /, '');
+  return lines.findLast((line) => /^\w*Error\b/.test(line)) ?? lines.at(-1);
 }
 
 async function timed(signal: AbortSignal, work: () => Promise<Result>): Promise<RunResult> {

@@ -106,13 +106,14 @@ export class CrashStage {
     const node =
       (await this.nodesOf(on ?? 'follower')).at(-1) ??
       defined(replicatedNodes(system, nodes).at(-1), 'a plan with a catch-up has a replicated node');
-    await this.kill([node]);
+    await this.kill([node], 'kill');
     await this.waitFor(timeLimitMs / 2);
     return node;
   }
 
-  async kill(nodes: readonly string[]): Promise<void> {
-    await Promise.all(nodes.map((node) => capabilityOf(this.state.activeRecording.cluster, 'processes').kill(node)));
+  async kill(nodes: readonly string[], fault = this.#fault): Promise<void> {
+    const { cluster } = this.state.activeRecording.recorderOf(fault);
+    await Promise.all(nodes.map((node) => capabilityOf(cluster, 'processes').kill(node)));
   }
 
   /** A start that fails shows as a crash, or as a node that is not ready. */

@@ -1,6 +1,6 @@
 import type { Action } from '../../../nemesis/actions/action.ts';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
-import { faultOfAction } from '../../diagnosis/fault-episodes.ts';
 import { simultaneousMs } from '../../diagnosis/fault-intervals.ts';
 import type { Availability } from '../../store/availability.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
@@ -37,7 +37,7 @@ function injectionsByFault(
   // Healing re-adds every member, including those that were never removed.
   const byFault = Map.groupBy(
     actions.filter(({ kind, atMs }) => kind !== 'add' && atMs < loadMs),
-    faultOfAction,
+    basicFaultOf,
   );
   const counts = [
     ...Array.from(byFault, ([fault, own]) => [fault, injectionsIn(own)] as const),

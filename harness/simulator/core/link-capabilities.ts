@@ -28,6 +28,7 @@ export function linkCapabilities(context: LinkContext): Pick<Cluster, 'partition
     linkQualities: {
       shape: (links, quality) => simulation.atOnce(() => network.shape(links, quality)),
       unshape: () => simulation.atOnce(() => network.unshape()),
+      isSimulated: () => true,
       probe,
       ...(carriesMessages && { volley }),
     },

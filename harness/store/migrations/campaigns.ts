@@ -38,7 +38,7 @@ export function campaignFrom1({ hasProjectCommits, ...campaign }: Stored, verdic
   );
   return fields({
     command: command(objectsIn(campaign.runs)[0]?.system),
-    runs: each(inTurn(withProjectCommit, campaignRun, withDoubtsOfRun(verdictOf))),
+    runs: each(inTurn(withProjectCommit, campaignRun, withSetup, withDoubtsOfRun(verdictOf))),
     scope: fields({ allowed: values(each(nemesis)), excluded: namedFaults, blind: namedFaults }),
     kept: each(fields({ doubts })),
   })(campaign);
@@ -56,6 +56,19 @@ const campaignRun = object((run) =>
     doubts,
   })(run),
 );
+
+/** Only the command had the settings of a run. */
+const withSetup = object((run) => {
+  const words: unknown[] = Array.isArray(run.command) ? run.command : [];
+  const entries = words.flatMap((word, at) => {
+    const [, flag] = /^--(system|option|isolation|progress-within)$/.exec(String(word)) ?? [];
+    const value = String(words[at + 1]);
+    if (flag !== 'option') return flag === undefined ? [] : [[flag, value]];
+    const [name, ...rest] = value.split('=');
+    return [[`option ${name}`, rest.join('=')]];
+  });
+  return { ...run, setup: Object.fromEntries(entries) };
+});
 
 /** At first, the record said only whether anything suggested that the system had failed. The run's verdict says more. */
 const withDoubtsOfRun = (verdictOf: (id: string) => unknown): Convert =>

@@ -1,4 +1,10 @@
 /** Schedules, and the files that say how to repeat a finding. */
+import type { Action } from '../../../nemesis/actions/action.ts';
+import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
+import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { splitFaults } from '../../../nemesis/fault-list.ts';
+import { faultKindNamed, kindsOf } from '../../../nemesis/faults/catalogue.ts';
+import { progressTestFault } from '../../../nemesis/minority.ts';
 import { each, fields, inTurn, isObject, keys, object, renamed, type Stored, text } from './convert.ts';
 import {
   doubts,
@@ -16,6 +22,26 @@ const withRowSecurity = object(({ appliesRowSecurity, ...schedule }) =>
   schedule.servers !== undefined && !appliesRowSecurity ? { ...schedule, bypassesRowSecurity: true } : schedule,
 );
 
+/** An action did not store its fault. Where that is not the action's basic fault, the request shows which one it was. */
+const withFaults = object((schedule) => {
+  const { request, progressTest, endedMs } = schedule;
+  const names = isObject(request) && typeof request.nemesis === 'string' ? splitFaults(request.nemesis) : [];
+  const listed = names.map(faultNameIn).filter((name) => name !== 'none' && name !== 'all');
+  const faultOf = (action: Action): string | undefined => {
+    if (progressTest === true && action.atMs > Number(endedMs)) return progressTestFault;
+    if (action.step !== undefined) return listed.find((name) => name === 'random-walk');
+    if (listed.includes(basicFaultOf(action))) return undefined;
+    const takes = (name: string): boolean =>
+      [...kindsOf(name), ...(faultKindNamed(name)?.steps ?? [])].includes(action.kind);
+    return listed.find(takes) ?? listed.find((name) => kindsOf(name).length === 0);
+  };
+  const withFault = object((action) => {
+    const fault = faultOf(action as unknown as Action);
+    return fault === undefined ? action : { ...action, fault };
+  });
+  return fields({ actions: each(withFault) })(schedule);
+});
+
 export const scheduleFrom1 = inTurn(
   renamed({ deeds: 'actions', majority: 'progressTest' }),
   withRowSecurity,
@@ -23,6 +49,7 @@ export const scheduleFrom1 = inTurn(
     request,
     actions: each(fields({ step: fields({ name: text(scenarioName) }), trigger: fields({ fault: nemesis }) })),
   }),
+  withFaults,
 );
 
 export const reproductionFrom1 = fields({

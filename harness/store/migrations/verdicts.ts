@@ -1,6 +1,5 @@
 /** `verdict.json`. */
 import { z } from 'zod';
-import { missedRolesNote } from '../../schedule/role-tracker.ts';
 import { type CoverageCheck, condition, conditionKinds, coverageCheckSchema } from '../conditions.ts';
 import { doubtSchema } from '../doubt-schema.ts';
 import { doubt, mostSeriousFirst } from '../doubts.ts';
@@ -58,7 +57,7 @@ const remarks = z.object({ doubts: z.array(doubtSchema), notes: z.array(z.string
 /** Roles that a replay had missed were only a note. A pass has no doubts. */
 const withMissedRoles = object((verdict) => {
   const { data } = remarks.safeParse(verdict);
-  const note = data?.notes.find((one) => one.startsWith(missedRolesNote));
+  const note = data?.notes.find((one) => one.startsWith('the replay could not give the nodes their recorded roles'));
   if (data === undefined || note === undefined || verdict.verdict === 'pass') return verdict;
   if (data.doubts.some(({ kind }) => kind === 'missed-role')) return verdict;
   return { ...verdict, doubts: mostSeriousFirst([...data.doubts, doubt('missed-role', note)]) };

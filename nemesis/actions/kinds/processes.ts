@@ -5,7 +5,7 @@ import { percent } from '../wording.ts';
 
 type NodeFields = { readonly node: NodeName };
 
-type KillFields = NodeFields & { readonly power?: true; readonly graceMs?: number };
+type KillFields = NodeFields & { readonly power?: true; readonly graceMs?: number; readonly isFailedStart?: true };
 type KillMethod =
   | 'processes.kill'
   | 'processes.stop'
@@ -21,19 +21,29 @@ export const startUnlessKilled = async (
   if (!isKilled(node)) await cluster.processes?.start(node);
 };
 
-function recordKill(log: ActionRecorder<KillFields>, node: NodeName): void {
+function recordKill(
+  log: ActionRecorder<KillFields>,
+  node: NodeName,
+  how: Pick<KillFields, 'isFailedStart'> = {},
+): void {
   // A kill may cut a graceful stop short.
   if (log.isActive((action) => action.node === node && action.graceMs === undefined)) return;
   log.endProcess(node);
-  log.begin({ node });
+  log.begin({ node, ...how });
 }
 
 /**
  * The node stays down until it is restarted. With `power`, it also loses unsynced writes, and with `graceMs`, it first
- * gets SIGTERM, where the cluster can do that.
+ * gets SIGTERM, where the cluster can do that. With `isFailedStart`, the node was not killed: it stayed down because
+ * it failed to start.
  */
 export const kill = define<KillFields, 'processes', KillMethod>({
-  fields: { node, power: z.literal(true).exactOptional(), graceMs: ms.exactOptional() },
+  fields: {
+    node,
+    power: z.literal(true).exactOptional(),
+    graceMs: ms.exactOptional(),
+    isFailedStart: z.literal(true).exactOptional(),
+  },
   capability: 'processes',
   stopsNode: true,
   observe: (hits, { node, power }) => (power ? hits.power : hits.stop)?.([node]),
@@ -44,7 +54,7 @@ export const kill = define<KillFields, 'processes', KillMethod>({
   end: (_, action, now) => startUnlessKilled(action, now),
   heal: (processes, { nodes }) => repairEach(nodes, 'start', (node) => processes.start(node)),
   recorders: {
-    'processes.kill': recordKill,
+    'processes.kill': (log, node) => recordKill(log, node),
     'processes.stop'(log, node, graceMs) {
       if (log.isActive(at(node))) return;
       log.endProcess(node);
@@ -55,12 +65,12 @@ export const kill = define<KillFields, 'processes', KillMethod>({
       log.endProcess(node);
       log.begin({ node, power: true });
     },
-    'dataLoss.destroy': recordKill,
+    'dataLoss.destroy': (log, node) => recordKill(log, node),
     // A new, running server replaces the node.
     'membership.replace': (log, node) => log.end(at(node)),
     'processes.start'(log, node) {
       log.end(at(node));
-      return () => recordKill(log, node); // if the start fails, the node is still down
+      return () => recordKill(log, node, { isFailedStart: true });
     },
   },
   wording: {

@@ -33,7 +33,7 @@ const otherRuns = fc.array(
 const verdictOf = (doubts: Doubt[]) => (doubts.length === 0 ? 'pass' : 'undecided');
 
 function campaign(runs: Doubt[][], toleratedShare: number) {
-  const head = { system: 'db', workload: 'set', nemesis: 'kill', environment: 'local', command: [] };
+  const head = { system: 'db', workload: 'set', nemesis: 'kill', environment: 'local', bugs: [] };
   const entries = runs.map((doubts, place) => ({ ...head, verdict: verdictOf(doubts), doubts, place }));
   return judgeCampaign({ planned: runs.length, runs: entries, toleratedShare } as never).verdict;
 }

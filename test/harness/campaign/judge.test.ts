@@ -51,11 +51,11 @@ test.each([
   ['whose fault missed', campaign([withDoubt('missed-fault')], 0.5), 'undecided', /no evidence/],
   [
     'with another option',
-    campaign([{ ...undecided, command: ['--option', 'mode=b'] }], 0.5),
+    campaign([{ ...undecided, setup: { 'option mode': 'b' } }], 0.5),
     'undecided',
     /same options/,
   ],
-  ['of another file', campaign([{ ...undecided, command: ['--system', 'b.yaml'] }], 0.5), 'undecided', /same options/],
+  ['of another file', campaign([{ ...undecided, setup: { system: 'b.yaml' } }], 0.5), 'undecided', /same options/],
   ['with another variant', campaign([{ ...undecided, nemesis: 'kill:all' }], 0.5), 'undecided', /with kill:all passed/],
   ['that an accepted crash cut short', campaign([withDoubt('cut-short')], undefined), 'pass', /^tol/],
   [

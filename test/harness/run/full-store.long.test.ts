@@ -46,7 +46,6 @@ test('a run with a full store is an error unless it is a violation', () => {
 test('a campaign reports why a run crashed, not the Node version line', () => {
   const trace = ['file.ts:1', 'throw error', '^', '', 'Error: ENOSPC: no space left', '    at write (node:fs)', ''];
   expect(causeIn([...trace, 'Node.js v24.21.0', ''].join('\n'))).toBe('Error: ENOSPC: no space left');
-  expect(causeIn('load\nfaultline: store: no space left on the disk\n')).toBe('store: no space left on the disk');
   expect(causeIn('')).toBeUndefined();
 });
 

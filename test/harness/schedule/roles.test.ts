@@ -146,8 +146,9 @@ async function replay(schedule: Schedule, world: ElectingCluster, peersOf = (_: 
   const { time, leader } = world;
   const recording = world.record();
   const { cluster } = recording;
+  const recorderOf = (fault: string) => recording.recorderOf(fault);
   const roles = new RoleTracker({ schedule, cluster, steps: recording, leader, peersOf, time });
-  await time.run(playActions(schedule, { cluster, steps: recording, time, signal, note: () => undefined }, roles));
+  await time.run(playActions(schedule, { cluster, recorderOf, time, signal, note: () => undefined }, roles));
   return { roles, hits: world.hits, victims: world.victims, schedule: recording.schedule };
 }
 
@@ -158,7 +159,8 @@ describe('a step that restarts the leader 300 ms after the election of its succe
     const world = electingIn(600);
     const { time } = world;
     const recording = world.record();
-    const stage = { cluster: recording.inStep(() => step), time, signal, steps: recording };
+    const { steps } = recording.recorderOf('random-walk');
+    const stage = { cluster: steps.inStep(() => step), time, signal, steps };
     const walker = new Walker(stage, { random: stream(1, 'step'), faults: ['kill'], unitMs: 500 });
     const take = async () => {
       await walker.findLeader();
@@ -202,7 +204,9 @@ test("a step on one group follows that group's leader", async () => {
   const withGroups = (one: ElectingCluster, second: string) =>
     Object.defineProperty(one, 'cluster', { value: { ...one.cluster, groups: groupsLedBy(second) } });
   const recording = withGroups(world, 'n4').record();
-  const cluster = recording.inStep(() => ({ number: 1, name: 'pause the leader', seed: 1, group: 'second' }));
+  const cluster = recording
+    .recorderOf('random-walk')
+    .steps.inStep(() => ({ number: 1, name: 'pause the leader', seed: 1, group: 'second' }));
   await world.time.run(cluster.leader().then(() => cluster.processes!.pause('n4')));
   await world.time.run(world.time.sleep(100));
   const { hits } = await replay(recording.schedule, withGroups(new ElectingCluster(2, 'n1'), 'n5'));
@@ -365,7 +369,7 @@ describe('an admin action at the recorded leader', () => {
     leader: 'n1',
   });
 
-  async function replayedChoices(leader: string, isUserDefined: boolean) {
+  async function replayed(leader: string, isUserDefined: boolean, peers?: string[]) {
     const world = new ElectingCluster(1, leader);
     const { time, nodes } = world;
     const choices: number[] = [];
@@ -375,17 +379,23 @@ describe('an admin action at the recorded leader', () => {
       carryOut: async (_: string, choice: number) => String(choices.push(choice)),
     };
     const cluster = { ...world.cluster, administration };
-    const roles = new RoleTracker({ schedule, cluster, leader, peersOf: () => nodes, time });
+    const roles = new RoleTracker({ schedule, cluster, leader, peersOf: () => peers ?? nodes, time });
     await time.run(playActions(schedule, { cluster, time, signal, note: () => undefined }, roles));
-    return choices;
+    return { choices, notes: roles.notes };
   }
 
   test.each(['n1', 'n2', 'n5'])('runs at %s if that leads the replay', async (leader) => {
-    const choices = await replayedChoices(leader, true);
+    const { choices, notes } = await replayed(leader, true);
+    expect(notes).toEqual([]);
     expect(choices.map((choice) => `n${1 + Math.floor(5 * choice)}`)).toEqual([leader]);
   });
 
   test('keeps its choice in a reference system, where that selects a variant', async () => {
-    expect(await replayedChoices('n4', false)).toEqual([0.07]);
+    expect(await replayed('n4', false)).toEqual({ choices: [0.07], notes: [] });
+  });
+
+  test('is reported if it cannot follow the leader', async () => {
+    const { notes } = await replayed('n4', true, ['n1', 'n2']);
+    expect(notes).toEqual([expect.stringMatching(/administer at 1.* \(n4 led instead of n1\)/)]);
   });
 });

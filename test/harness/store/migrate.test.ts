@@ -5,7 +5,6 @@ import { readCampaign } from '../../../harness/campaign/record.ts';
 import { dotOf } from '../../../harness/report/overview/run-dot.ts';
 import { readRunHistory } from '../../../harness/report/read-run-history.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
-import { missedRolesNote } from '../../../harness/schedule/role-tracker.ts';
 import { readRunRecord, readVerdictRecord } from '../../../harness/store/layout.ts';
 import { type Format, migrate } from '../../../harness/store/migrate.ts';
 import { readHead } from '../../../harness/store/record-heads.ts';
@@ -182,7 +181,10 @@ test("a campaign's run gets its doubts from its verdict, or else from its entry"
 });
 
 test.each([
-  [{ notes: [`${missedRolesNote} kill`] }, { doubts: [{ kind: 'missed-role' }] }],
+  [
+    { notes: ['the replay could not give the nodes their recorded roles for kill'] },
+    { doubts: [{ kind: 'missed-role' }] },
+  ],
   [{ findings: [{ checker: 'eventual-set' }] }, { findings: [{ checker: 'broadcast' }] }],
   [{ findings: [{ checker: 'eventual-set', own: true }] }, { findings: [{ checker: 'eventual-set' }] }],
   [

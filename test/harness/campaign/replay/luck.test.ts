@@ -4,7 +4,6 @@ import { baselineOf } from '../../../../harness/campaign/replay/baseline.ts';
 import { progressOf } from '../../../../harness/campaign/replay/hits.ts';
 import { doubtsOfReplay } from '../../../../harness/campaign/replay/judge-replays.ts';
 import { cleanReplaysNeeded, exposureNeeded, intervalOf, luckOf } from '../../../../harness/campaign/replay/luck.ts';
-import { missedRolesNote } from '../../../../harness/schedule/role-tracker.ts';
 import type { Finding } from '../../../../harness/store/run-record.ts';
 import { sampleVerdict } from '../../store/sample-run.ts';
 
@@ -71,7 +70,7 @@ test('a checker that lacks operations matters only if it found the violation', (
 });
 
 test.each([
-  { name: 'every replayed fault took hold', doubt: 'missed-role', what: `${missedRolesNote} kill at 1.0 s` },
+  { name: 'every replayed fault took hold', doubt: 'missed-role', what: 'kill at 1.0 s' },
   { name: 'every fault took hold', doubt: 'outside-server', what: 'n1 uses a server' },
   { name: 'replayed admin action compact took hold', cause: 'missed', what: 'status 404' },
 ])('a blind replay counts only if the run that failed was blind in the same way: $name', (check) => {
