@@ -7,6 +7,7 @@ import {
   linkName,
 } from '../../nemesis/actions/action.ts';
 import { basicFaultOf, faultOf } from '../../nemesis/actions/basic-fault.ts';
+import { failedStart } from '../../nemesis/actions/kinds/processes.ts';
 import { kindsOf } from '../../nemesis/faults/catalogue.ts';
 import { smallestMajority } from '../../nemesis/faults/targets.ts';
 import { progressTestFault } from '../../nemesis/minority.ts';
@@ -169,12 +170,17 @@ const crashLoopMs = 1000;
 function mergeCrashLoops(actions: readonly Action[]): readonly Action[] {
   const merged: Action[] = [];
   for (const action of actions) {
-    const isRetry = action.kind === 'kill' && action.isFailedStart && isSimple(faultOf(action));
-    const before = isRetry ? merged.findLastIndex((other) => other.kind === 'kill' && other.node === action.node) : -1;
+    if (action.kind !== 'kill' || action.fault !== failedStart) {
+      merged.push(action);
+      continue;
+    }
+    const before = merged.findLastIndex((other) => other.kind === 'kill' && other.node === action.node);
     const previous = merged[before];
-    if (previous !== undefined && !('graceMs' in previous) && action.atMs - previous.untilMs < crashLoopMs)
+    const isRecent = previous !== undefined && action.atMs - previous.untilMs < crashLoopMs;
+    const fault = isRecent ? faultOf(previous) : 'kill';
+    if (isRecent && isSimple(fault) && !('graceMs' in previous))
       merged[before] = { ...previous, untilMs: action.untilMs };
-    else merged.push(action);
+    else merged.push({ ...action, fault });
   }
   return merged;
 }

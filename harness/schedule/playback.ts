@@ -83,7 +83,7 @@ interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'reco
 }
 
 /** The fields of an action that are no part of its target. */
-const circumstances = ['kind', 'atMs', 'untilMs', 'fault', 'leader', 'trigger', 'step', 'isFailedStart'];
+const circumstances = ['kind', 'atMs', 'untilMs', 'fault', 'leader', 'trigger', 'step'];
 
 /** Plays the actions of a schedule in place of a nemesis. It reports the actions that miss the system. */
 export async function playActions(

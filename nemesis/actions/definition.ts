@@ -81,7 +81,8 @@ export interface Repair {
 
 /** Records the actions of one kind. */
 export interface ActionRecorder<Fields> {
-  begin(action: Fields): void;
+  /** `fault` replaces the name of the fault that is acting. */
+  begin(action: Fields, fault?: string): void;
   /** Records an instantaneous action. Returns a function that adds what becomes known later. */
   instant(action: Fields): (more: Partial<Fields>) => void;
   end(predicate: (action: Fields) => boolean): void;

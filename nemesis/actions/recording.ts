@@ -166,18 +166,21 @@ class ActionLog {
   }
 
   of(kind: ActionKind, originAt: (atMs: number) => Origin): ActionRecorder<Action> {
-    const begin = (action: Action, atMs: number, untilMs: number): void => {
+    const begin = (action: Action, atMs: number, untilMs: number, fault?: string): void => {
       const timed = { kind, ...(action as object), atMs, untilMs } as Action;
-      this.#actions = [...this.#actions, { ...timed, fault: basicFaultOf(timed), ...originAt(atMs) }];
+      this.#actions = [
+        ...this.#actions,
+        { ...timed, fault: basicFaultOf(timed), ...originAt(atMs), ...(fault !== undefined && { fault }) },
+      ];
     };
     const isOwn = (predicate: (action: Action) => boolean) => (action: Action) =>
       action.kind === kind && predicate(action);
     // A recorder serves one call. Its actions, such as the links of a partition, start at the same time.
     let calledMs: number | undefined;
     return {
-      begin: (action) => {
+      begin: (action, fault) => {
         calledMs ??= this.#nowMs();
-        begin(action, calledMs, openEnded);
+        begin(action, calledMs, openEnded, fault);
       },
       instant: (action) => {
         const nowMs = this.#nowMs();

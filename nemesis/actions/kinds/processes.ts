@@ -5,7 +5,7 @@ import { percent } from '../wording.ts';
 
 type NodeFields = { readonly node: NodeName };
 
-type KillFields = NodeFields & { readonly power?: true; readonly graceMs?: number; readonly isFailedStart?: true };
+type KillFields = NodeFields & { readonly power?: true; readonly graceMs?: number };
 type KillMethod =
   | 'processes.kill'
   | 'processes.stop'
@@ -21,29 +21,22 @@ export const startUnlessKilled = async (
   if (!isKilled(node)) await cluster.processes?.start(node);
 };
 
-function recordKill(
-  log: ActionRecorder<KillFields>,
-  node: NodeName,
-  how: Pick<KillFields, 'isFailedStart'> = {},
-): void {
+/** The `fault` of a kill that only records that the node stayed down, because it failed to start. */
+export const failedStart = 'failed-start';
+
+function recordKill(log: ActionRecorder<KillFields>, node: NodeName, fault?: string): void {
   // A kill may cut a graceful stop short.
   if (log.isActive((action) => action.node === node && action.graceMs === undefined)) return;
   log.endProcess(node);
-  log.begin({ node, ...how });
+  log.begin({ node }, fault);
 }
 
 /**
  * The node stays down until it is restarted. With `power`, it also loses unsynced writes, and with `graceMs`, it first
- * gets SIGTERM, where the cluster can do that. With `isFailedStart`, the node was not killed: it stayed down because
- * it failed to start.
+ * gets SIGTERM, where the cluster can do that.
  */
 export const kill = define<KillFields, 'processes', KillMethod>({
-  fields: {
-    node,
-    power: z.literal(true).exactOptional(),
-    graceMs: ms.exactOptional(),
-    isFailedStart: z.literal(true).exactOptional(),
-  },
+  fields: { node, power: z.literal(true).exactOptional(), graceMs: ms.exactOptional() },
   capability: 'processes',
   stopsNode: true,
   observe: (hits, { node, power }) => (power ? hits.power : hits.stop)?.([node]),
@@ -70,7 +63,7 @@ export const kill = define<KillFields, 'processes', KillMethod>({
     'membership.replace': (log, node) => log.end(at(node)),
     'processes.start'(log, node) {
       log.end(at(node));
-      return () => recordKill(log, node, { isFailedStart: true });
+      return () => recordKill(log, node, failedStart);
     },
   },
   wording: {

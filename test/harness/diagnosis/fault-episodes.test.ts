@@ -29,7 +29,7 @@ test('overlapping faults keep their own actions', () => {
 test('a failed start extends the kill before it, and a second kill does not', () => {
   const first: Action = { kind: 'kill', node: 'n1', ...span };
   const second = { ...first, atMs: 2100, untilMs: 3000 };
-  expect(faultsOf([first, { ...second, isFailedStart: true }])).toEqual(['kill']);
+  expect(faultsOf([first, { ...second, fault: 'failed-start' }])).toEqual(['kill']);
   expect(faultsOf([first, second])).toEqual(['kill', 'kill']);
 });
 

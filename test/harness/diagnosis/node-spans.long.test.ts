@@ -57,7 +57,7 @@ test('leader times are relative to the start of the load, and a crash-looping no
     leaders: [{ node: 'n1', atMs: 0, untilMs: 1000 }],
     actions: [
       { kind: 'kill', node: 'n2', atMs: 500, untilMs: 900 },
-      { kind: 'kill', node: 'n2', isFailedStart: true, atMs: 910, untilMs: 1500 },
+      { kind: 'kill', node: 'n2', fault: 'failed-start', atMs: 910, untilMs: 1500 },
       {
         kind: 'cut',
         links: [
