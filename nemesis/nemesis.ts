@@ -8,6 +8,7 @@
  * A fault with a trigger is armed throughout. Time and randomness come from the caller.
  */
 
+import type { FaultRecorder } from './actions/recording.ts';
 import { waitForLine } from './actions/wait-for-line.ts';
 import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
 import { confirmHit, missed, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
@@ -22,7 +23,6 @@ import { between, pick, type RandomSource, stream } from './random.ts';
 import { reachGoal } from './reach-goal.ts';
 import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
-import type { FaultRecorder } from './step.ts';
 import { Timeline } from './timeline.ts';
 import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
 

@@ -1,6 +1,5 @@
 /** What a schedule records about a walk besides its actions: the step behind each, and the elections that it waited for. */
 import type { Cluster, NodeName } from './cluster.ts';
-import type { Firing } from './trigger.ts';
 
 export interface RecordedStep {
   /** Counts the steps of the walk, from 1. */
@@ -26,12 +25,4 @@ export interface StepRecorder {
   inStep(stepNow: () => RecordedStep | undefined): Cluster;
   /** Records a wait that has just ended. */
   elected(election: AwaitedElection, waitedMs: number): void;
-}
-
-/** What one fault acts through, so that each action is recorded with the name of that fault. */
-export interface FaultRecorder {
-  readonly cluster: Cluster;
-  readonly steps: StepRecorder;
-  /** Like `cluster`, for the actions that follow a line which has just been logged. */
-  triggeredBy(firing: Firing): Cluster;
 }

@@ -7,21 +7,20 @@ import { actionKindOf, type FaultEpisode } from './fault-episodes.ts';
 import type { RunFacts } from './run-facts.ts';
 
 const maxQuotedLength = 80;
-/** The note with the line may be stamped this much later than the first action. */
-const noteDelayNs = 5 * nsPerMs;
 
 /** ` after n2 logs "sending snapshot"`, or empty if the fault did not wait for a log line. */
 export function triggerSuffix(episode: FaultEpisode, { notes, schedule, beganNs }: RunFacts): string {
   const { fault, firstNs } = episode;
   // The actions of a partition's episode are derived, and lack the trigger.
   const startsEpisode = ({ kind, atMs }: Action): boolean =>
-    kind === actionKindOf(episode) && Math.abs(beganNs + atMs * nsPerMs - firstNs) <= noteDelayNs;
+    kind === actionKindOf(episode) && Math.abs(beganNs + atMs * nsPerMs - firstNs) < nsPerMs;
   const recorded = schedule?.actions.find((action) => action.trigger !== undefined && startsEpisode(action))?.trigger;
   if (schedule !== undefined && recorded === undefined) return '';
+  // Only the notes have the line, and their clock may differ slightly from that of the schedule.
   const trigger = notes
-    .filter(({ time }) => time <= firstNs + noteDelayNs)
+    .toSorted((a, b) => Math.abs(a.time - firstNs) - Math.abs(b.time - firstNs))
     .map((note) => noteOf(note)?.noted.trigger)
-    .findLast((noted) => noted?.fault === (recorded?.fault ?? fault));
+    .find((noted) => noted?.fault === (recorded?.fault ?? fault));
   if (trigger === undefined) return '';
   const pattern = compilePattern(trigger.pattern);
   const line = typeof pattern === 'string' ? trigger.line : excerptAround(trigger.line, pattern, maxQuotedLength);

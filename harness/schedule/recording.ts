@@ -1,9 +1,15 @@
 import type { Action } from '../../nemesis/actions/action.ts';
-import { type Actor, type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
+import {
+  type Actor,
+  type FaultRecorder,
+  type Recording,
+  record,
+  toNanosecond,
+} from '../../nemesis/actions/recording.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { withoutDurations } from '../../nemesis/fault-length.ts';
 import { severalGroups } from '../../nemesis/faults/targets.ts';
-import type { AwaitedElection, FaultRecorder } from '../../nemesis/step.ts';
+import type { AwaitedElection } from '../../nemesis/step.ts';
 import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';

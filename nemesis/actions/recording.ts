@@ -1,7 +1,7 @@
 /** Records what faults actually do to a cluster, regardless of what they intended. */
 
 import type { Cluster, NodeName } from '../cluster.ts';
-import type { RecordedStep } from '../step.ts';
+import type { RecordedStep, StepRecorder } from '../step.ts';
 import type { Firing, RecordedTrigger } from '../trigger.ts';
 import { type Action, type ActionKind, actionKinds, definitionOf, victimOf } from './action.ts';
 import { basicFaultOf } from './basic-fault.ts';
@@ -51,6 +51,14 @@ export interface Actor {
   /** The line that has just been logged, and that the actions follow. */
   readonly firing?: Firing;
   readonly stepNow?: () => RecordedStep | undefined;
+}
+
+/** What one fault acts through, so that each action is recorded with the name of that fault. */
+export interface FaultRecorder {
+  readonly cluster: Cluster;
+  readonly steps: StepRecorder;
+  /** Like `cluster`, for the actions that follow a line which has just been logged. */
+  triggeredBy(firing: Firing): Cluster;
 }
 
 export interface Recording {

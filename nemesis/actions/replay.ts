@@ -3,11 +3,12 @@
 import type { Cluster, NodeName } from '../cluster.ts';
 import { defined } from '../defined.ts';
 import type { Time } from '../fault.ts';
-import type { FaultRecorder, RecordedStep } from '../step.ts';
+import type { RecordedStep } from '../step.ts';
 import type { Firing } from '../trigger.ts';
 import { type Action, definitionOf, victimOf } from './action.ts';
 import { faultOf } from './basic-fault.ts';
 import type { ReplayState } from './definition.ts';
+import type { FaultRecorder } from './recording.ts';
 import { replayTriggered, type TriggerOptions } from './replay-triggered.ts';
 
 export interface ReplayOptions extends TriggerOptions {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Action } from '../../nemesis/actions/action.ts';
-import { record } from '../../nemesis/actions/recording.ts';
+import { type FaultRecorder, record } from '../../nemesis/actions/recording.ts';
 import { replayActions } from '../../nemesis/actions/replay.ts';
 import type { Fault, Json } from '../../nemesis/fault.ts';
 import { withoutDurations } from '../../nemesis/fault-length.ts';
@@ -9,7 +9,6 @@ import { runFaults } from '../../nemesis/nemesis.ts';
 import { defaultFaultSettings, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
-import type { FaultRecorder } from '../../nemesis/step.ts';
 import type { Logs, MissedTrigger } from '../../nemesis/trigger.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { VirtualTime } from './virtual-time.ts';
