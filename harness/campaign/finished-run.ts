@@ -33,6 +33,7 @@ function setupOf({ plan }: FinishedRun): Record<string, string> {
   const { isolation, progressWithin } = 'races' in plan ? {} : plan.request;
   return {
     system,
+    ...Object.fromEntries(plan.bugs.map((name) => [`bug ${name}`, 'planted'])),
     ...(isolation !== undefined && { isolation }),
     ...(progressWithin !== undefined && { 'progress-within': progressWithin }),
     ...Object.fromEntries(Object.entries(withoutSecrets(options)).map(([name, value]) => [`option ${name}`, value])),

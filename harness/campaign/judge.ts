@@ -20,8 +20,8 @@ export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
 
 /** Describes each thing that the run was to test. They are equal only for the same system, options and workload. */
 function requirementsOf(run: CampaignRun): { readonly key: string; readonly name: string }[] {
-  const { system, environment, workload, nemesis, skippedFaults = [], bugs, setup = {} } = run;
-  const settings = [bugs.toSorted(), Object.entries(setup).sort()];
+  const { system, environment, workload, nemesis, skippedFaults = [], setup = {} } = run;
+  const settings = Object.entries(setup).sort();
   const faults = splitFaults(withoutDurations(nemesis)).filter(
     (fault) => fault !== 'none' && !skippedFaults.some(({ name }) => name === faultNameIn(fault)),
   );

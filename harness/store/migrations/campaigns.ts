@@ -61,8 +61,9 @@ const campaignRun = object((run) =>
 const withSetup = object((run) => {
   const words: unknown[] = Array.isArray(run.command) ? run.command : [];
   const entries = words.flatMap((word, at) => {
-    const [, flag] = /^--(system|option|isolation|progress-within)$/.exec(String(word)) ?? [];
+    const [, flag] = /^--(system|option|bug|isolation|progress-within)$/.exec(String(word)) ?? [];
     const value = String(words[at + 1]);
+    if (flag === 'bug') return [[`bug ${value}`, 'planted']];
     if (flag !== 'option') return flag === undefined ? [] : [[flag, value]];
     const [name, ...rest] = value.split('=');
     return [[`option ${name}`, rest.join('=')]];
