@@ -68,7 +68,7 @@ const withSetup = object((run) => {
     const [name, ...rest] = value.split('=');
     return [[`option ${name}`, rest.join('=')]];
   });
-  return { ...run, setup: Object.fromEntries(entries) };
+  return entries.length === 0 ? run : { ...run, setup: Object.fromEntries(entries) };
 });
 
 /** At first, the record said only whether anything suggested that the system had failed. The run's verdict says more. */
