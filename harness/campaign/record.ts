@@ -77,6 +77,7 @@ const campaignRun = z.object({
   missing: z.literal(true).exactOptional(),
   accepted: z.array(z.string()).exactOptional(),
   whyNew: z.string().exactOptional(),
+  mayBe: z.string().exactOptional(),
   fault: z.string().exactOptional(),
   operations: z.number(),
   /** Set if the job is a race. See `RaceHead`. */
@@ -95,6 +96,8 @@ const campaignRun = z.object({
   commit: z.string().exactOptional(),
   campaign: z.string().exactOptional(),
   command: z.array(z.string()),
+  /** The settings that change the system, or what it is checked for, such as `isolation` or `option NAME`. */
+  setup: z.record(z.string(), z.string()).exactOptional(),
   /** Wall-clock duration, including the check. */
   wallMs: z.number().exactOptional(),
   /** Zero-based index in the plan of the whole campaign. */

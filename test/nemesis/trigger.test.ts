@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Action } from '../../nemesis/actions/action.ts';
-import { record } from '../../nemesis/actions/recording.ts';
+import { type FaultRecorder, record } from '../../nemesis/actions/recording.ts';
 import { replayActions } from '../../nemesis/actions/replay.ts';
 import type { Fault, Json } from '../../nemesis/fault.ts';
 import { withoutDurations } from '../../nemesis/fault-length.ts';
@@ -38,7 +38,12 @@ function stageFor(lines: Lines) {
       return signal.aborted ? undefined : { node, line: 'sending a snapshot' };
     },
   };
-  return { ...recording, time, logs, signal: new AbortController().signal };
+  const recorderOf = (fault: string): FaultRecorder => ({
+    cluster: recording.clusterOf({ fault }),
+    triggeredBy: (firing) => recording.clusterOf({ fault, firing }),
+    steps: { inStep: (stepNow) => recording.clusterOf({ fault, stepNow }), elected: () => undefined },
+  });
+  return { ...recording, recorderOf, time, logs, signal: new AbortController().signal };
 }
 
 async function run(nemesis: string, lines: Lines) {

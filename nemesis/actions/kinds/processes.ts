@@ -21,11 +21,14 @@ export const startUnlessKilled = async (
   if (!isKilled(node)) await cluster.processes?.start(node);
 };
 
-function recordKill(log: ActionRecorder<KillFields>, node: NodeName): void {
+/** The `fault` of a kill that only records that the node stayed down, because it failed to start. */
+export const failedStart = 'failed-start';
+
+function recordKill(log: ActionRecorder<KillFields>, node: NodeName, fault?: string): void {
   // A kill may cut a graceful stop short.
   if (log.isActive((action) => action.node === node && action.graceMs === undefined)) return;
   log.endProcess(node);
-  log.begin({ node });
+  log.begin({ node }, fault);
 }
 
 /**
@@ -44,7 +47,7 @@ export const kill = define<KillFields, 'processes', KillMethod>({
   end: (_, action, now) => startUnlessKilled(action, now),
   heal: (processes, { nodes }) => repairEach(nodes, 'start', (node) => processes.start(node)),
   recorders: {
-    'processes.kill': recordKill,
+    'processes.kill': (log, node) => recordKill(log, node),
     'processes.stop'(log, node, graceMs) {
       if (log.isActive(at(node))) return;
       log.endProcess(node);
@@ -55,12 +58,12 @@ export const kill = define<KillFields, 'processes', KillMethod>({
       log.endProcess(node);
       log.begin({ node, power: true });
     },
-    'dataLoss.destroy': recordKill,
+    'dataLoss.destroy': (log, node) => recordKill(log, node),
     // A new, running server replaces the node.
     'membership.replace': (log, node) => log.end(at(node)),
     'processes.start'(log, node) {
       log.end(at(node));
-      return () => recordKill(log, node); // if the start fails, the node is still down
+      return () => recordKill(log, node, failedStart);
     },
   },
   wording: {
