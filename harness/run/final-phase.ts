@@ -2,7 +2,6 @@
 
 import { canonical } from '../../checkers/history/tables/values.ts';
 import { incidentIn } from '../store/observations.ts';
-import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { finalRequirement } from '../workloads/final-reads.ts';
 import type { ClientOperation, Completed, Generator } from '../workloads/generator/generator.ts';
@@ -79,7 +78,7 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
     using _ = state.waitFor('the replicas to settle', settleMs);
     await sleep(time, settleMs, state.options.signal);
   }
-  const keys = plan.workload.finalSample ? state.keys.sample(randomFrom(plan.seed, 'final sample')) : state.keys.all;
+  const keys = state.keys.all;
   const nodes = clients.nodes.filter((node) => !lost.includes(node));
   if (lost.length > 0) clients.avoided = lost;
   const recoveryTimeout = mayStillRecover(state) ? state.timeoutAfterLoad : undefined;
@@ -108,8 +107,8 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   const generator = forLaterPhase(plan.workload, plan.workload.final(nodes, keys));
   await clients.work('final', withRecoveryTimeout(state, generator), late.signal);
   timer.cancel();
-  // The state of an application is read by its invariants, and a lock has none that lasts.
-  if (state.invariants === undefined && !plan.workload.finalIsLoad) observer.note(state.keys.notes());
+  if (state.endsEarly) return;
+  if (nodes.length > 0) reportUnread(state);
   if (lost.length > 0)
     observer.note([`the final operations omit ${lost.join(', ')}, which did not recover from damaged files`]);
   const stallMs = recorder.longestStallNs / nsPerMs;
@@ -125,6 +124,22 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
         ? `the final operations did not finish within ${inSeconds(limitMs, (state.nowNs - startNs) / nsPerMs)} s`
         : `no final operation succeeded for ${inSeconds(idleTimeoutMs, idleMs)} s${waited}`,
     );
-  else if (stallMs > minFinalIdleTimeoutMs)
-    observer.note([`the final operations stalled for ${Math.round(stallMs / 1000)} s`]);
+  else if (stallMs > minFinalIdleTimeoutMs + (finalDeadlineMs ?? 0)) reportStall(state, stallMs);
+}
+
+function reportUnread({ options, observer, keys, invariants }: RunState): void {
+  const { finalIsLoad, isOwn } = options.plan.workload;
+  const { unread } = keys;
+  // The state of an application is read by its invariants, and a lock has none that lasts.
+  if (unread === undefined || invariants !== undefined || finalIsLoad) return;
+  // The author of a workload decides what it reads back.
+  if (isOwn) observer.note([unread]);
+  else observer.report('unread-keys', unread);
+}
+
+/** After a fault, the system may still have been recovering. A bound judges the stall by itself. */
+function reportStall({ observer, activeRecording, progressBound }: RunState, stallMs: number): void {
+  const what = `the final operations stalled for ${Math.round(stallMs / 1000)} s`;
+  if (activeRecording.schedule.actions.length > 0 || progressBound?.isDeclared) observer.note([what]);
+  else observer.report('final-stall', `${what} without a fault (if that is meant, declare allowDoubts: [outage])`);
 }

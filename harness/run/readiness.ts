@@ -17,6 +17,8 @@ export interface WaitOptions {
   readonly nodes: readonly string[];
   readonly time: Time;
   readonly limitMs: number;
+  /** How long the caller has already waited for the same condition. The message includes it. */
+  readonly waitedMs?: number;
   readonly signal: AbortSignal;
   /** Sees each round of statuses, and prolongs the wait beyond `limitMs` while it returns true. */
   readonly goesOn?: ((statuses: Statuses) => boolean) | undefined;
@@ -83,7 +85,8 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
     const goesOn = wait.goesOn?.(statuses) ?? false;
     if (signal.aborted || hasCrashed || (time.nowNs() >= endNs && !goesOn)) {
       const isOnTime = !(hasCrashed && wait.explainsCrash) && wait.goesOn === undefined;
-      const within = `within ${Math.round((isOnTime ? wait.limitMs : (time.nowNs() - startNs) / nsPerMs) / 1000)} s`;
+      const waitedMs = (wait.waitedMs ?? 0) + (isOnTime ? wait.limitMs : (time.nowNs() - startNs) / nsPerMs);
+      const within = `within ${Math.round(waitedMs / 1000)} s`;
       const isSilent = signal.aborted || (hasCrashed && !wait.explainsCrash);
       const explained = isSilent ? undefined : await explainUnready(wait, statuses, within);
       return { missing: explained ?? `${missing} ${within}`, statuses };

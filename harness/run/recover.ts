@@ -19,7 +19,9 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   if (progressBound !== undefined) recoveryTimeout?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
   else if (unserved === undefined) recoveryTimeout?.begin();
   recoveryTimeout?.backdate(Math.max(state.recorder.lastNoteNs, state.activeClients.stalls.failingSinceNs) / nsPerMs);
-  const wait = { stopsAtCrash, onRequest: state.observeStatus };
+  // The load has ended because its own wait was in vain.
+  const waitedMs = unserved === undefined ? 0 : (extensibleTimeout?.waitedMs ?? 0);
+  const wait = { stopsAtCrash, waitedMs, onRequest: state.observeStatus };
   const limitMs =
     progressBound?.withinMs ?? (extensibleTimeout ? minLimitMs : readyTimeoutMs(plan.system, plan.environment));
   using _ = state.waitFor('the nodes to recover', extensibleTimeout ? () => extensibleTimeout.leftMs : limitMs);
@@ -33,7 +35,8 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const firstEndNs = state.nowNs;
   const mayRecover = first.missing !== undefined && !state.endsEarly && started.running.crashes().length === 0;
   const extraMs = mayRecover ? timeToMakeUp(state, fromNs) : 0;
-  const { missing, statuses } = extraMs > 0 ? await started.untilRecovered(wait, extraMs) : first;
+  const extraWait = { ...wait, waitedMs: waitedMs + (firstEndNs - fromNs) / nsPerMs };
+  const { missing, statuses } = extraMs > 0 ? await started.untilRecovered(extraWait, extraMs) : first;
   state.statuses = statuses;
 
   const healErrors = state.nemesis?.healing.errors ?? [];
@@ -41,12 +44,12 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   else if (missing === undefined) observer.recoveredNs = state.nowNs;
   if (missing === undefined && state.nowNs - fromNs > usualRecoveryMs * nsPerMs) recoveryTimeout?.recovered();
   // Without a bound, it is enough that the nodes recovered in the time that they really had.
-  const isSlow = (progressBound === undefined ? missing : first.missing) !== undefined;
-  if (isSlow && !observer.has('heal-failed')) {
+  const overdue = progressBound === undefined ? missing : first.missing;
+  if (overdue !== undefined && !observer.has('heal-failed')) {
     const toNs = missing === undefined ? firstEndNs : state.nowNs;
     const stopped = observer.statusLog.stoppedIn(statuses, state.nowNs);
     const since = stopped.map(({ node, atNs }) => `; ${node} has the same index as at ${seconds(atNs)}`).join('');
-    const what = `after the faults ended, ${first.missing}${since}`;
+    const what = `after the faults ended, ${overdue}${since}`;
     observer.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped });
   }
   const [crash] = started.running.crashes();

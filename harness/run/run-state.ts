@@ -104,7 +104,7 @@ export class RunState {
   readonly recorder: Recorder;
   readonly observer = new Observer();
   readonly redactor: Redactor;
-  readonly keys = new UsedKeys();
+  readonly keys: UsedKeys;
 
   clients: Clients | undefined;
   /** Only for the requests of an application. */
@@ -138,6 +138,7 @@ export class RunState {
 
   constructor(options: RunOptions) {
     this.options = options;
+    this.keys = new UsedKeys(options.plan.nodes.length);
     this.redactor = options.redactor ?? new Redactor(options.plan.system, options.plan.options);
     const onEvent: Recorder['onEvent'] = (event) => {
       options.onEvent?.(event);

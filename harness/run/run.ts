@@ -46,7 +46,7 @@ import { reloadedPlan } from './reloaded-plan.ts';
 import { resumeStalledLoad } from './resume-load.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
-import { separateCopiesNote } from './separate-copies.ts';
+import { separateCopies } from './separate-copies.ts';
 import { setUp, setUpLimitMs } from './set-up.ts';
 import { sparesOf } from './spare-nodes.ts';
 import { StartedSystem } from './started-system.ts';
@@ -235,9 +235,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
     observer.report('stayed-down', stayedDown(topology, health, state.statuses, clients.finalAttempts));
   if (!state.endsEarly) await checkInvariantsAfterLoad(state);
   await clients.close();
-  const startNote = await startNoteOf(state, running);
-  // A pass shows that the nodes were started as intended.
-  if (startNote !== undefined) observer.note([startNote], ['violation', 'undecided']);
+  await inspectStart(state, running);
 }
 
 function placeOfNodes({ plan }: RunOptions): HostObservations['nodes'] {
@@ -245,10 +243,15 @@ function placeOfNodes({ plan }: RunOptions): HostObservations['nodes'] {
   return environmentNamed(plan.environment).nodes === 'processes' ? 'children' : 'containers';
 }
 
-function startNoteOf({ options, activeClients }: RunState, running: RunningCluster): Promise<string | undefined> {
+async function inspectStart({ options, activeClients, observer }: RunState, running: RunningCluster): Promise<void> {
   const { system, nodes, environment } = options.plan;
   const hasServed = Object.values(activeClients.counts).some((kinds) => Object.values(kinds).some(({ ok }) => ok > 0));
-  return hasServed ? separateCopiesNote(system, nodes, running) : notListeningNote(running, system, environment);
+  const what = await (hasServed
+    ? separateCopies(system, nodes, running)
+    : notListeningNote(running, system, environment));
+  if (hasServed) observer.report('separate-copies', what);
+  // A pass shows that the nodes were started as intended.
+  if (what !== undefined) observer.note([what], ['violation', 'undecided']);
 }
 
 /** For nodes that never became ready, or whose tracer has failed. A start may also fail at its injected crash. */

@@ -2,8 +2,8 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { setting } from '../support/settings.ts';
 
-/** A note if the nodes of a user's system seem to be copies of a standalone server. Call it while they still run. */
-export async function separateCopiesNote(
+/** Describes nodes of a user's system that seem to be copies of a standalone server. Call it while they still run. */
+export async function separateCopies(
   { describeField, topology, bootstrap, processes }: System,
   nodes: readonly string[],
   running: Pick<RunningCluster, 'usedLinks' | 'outsideServers' | 'mayBypassLinks' | 'network'>,
@@ -11,7 +11,7 @@ export async function separateCopiesNote(
   const isDeclaredCluster = (topology ?? bootstrap ?? processes?.maxNodes) !== undefined || processes?.direct === true;
   if (describeField === undefined || nodes.length < 2 || isDeclaredCluster) return undefined;
   const links = await running.usedLinks?.().catch(() => undefined);
-  if (links === undefined || links.some(({ from, to }) => from !== to)) return undefined;
+  if (links === undefined || links.some(({ from, to }) => from !== to && nodes.includes(from))) return undefined;
   // The nodes may also share their state through another server.
   if (running.outsideServers?.().length || (await running.mayBypassLinks?.())) return undefined;
   const lock =

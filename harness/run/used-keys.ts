@@ -2,22 +2,23 @@ import type { HistoryEvent, Value } from '../../checkers/history/operation.ts';
 import { canonical } from '../../checkers/history/tables/values.ts';
 import { brief } from '../../system-under-test/contract/json.ts';
 import { count, counted } from '../support/format.ts';
-import { integer, type Random } from '../support/random.ts';
-
-/** A sample has this many of the newest keys, and as many older ones. */
-const halfSample = 5000;
 
 /** Tracks the keys of a run, and which of them the final operations have read back. */
 export class UsedKeys {
   /** Oldest first. */
   readonly all: Value[] = [];
-  /** When a final operation last succeeded on a key of the load for the first time. */
+  /** When a final operation last read a key of the load back, unless it had been read once for each node. */
   progressNs = 0;
-  readonly #unread = new Map<Value, Value>();
+  readonly #nodeCount: number;
+  /** How many final operations have succeeded on each key. */
+  readonly #reads = new Map<Value, number>();
   readonly #acknowledged = new Set<Value>();
   /** A final operation without a key, such as an audit, may cover any key. */
   #isAudited = false;
-  #sampleNote: string | undefined;
+
+  constructor(nodeCount: number) {
+    this.#nodeCount = nodeCount;
+  }
 
   record(event: HistoryEvent): void {
     const { type, phase, time } = event;
@@ -30,46 +31,29 @@ export class UsedKeys {
     for (const key of keys) {
       const id = idOf(key);
       if (type === 'ok') this.#acknowledged.add(id);
-      else if (!this.#unread.has(id)) {
-        this.#unread.set(id, key);
+      else if (!this.#reads.has(id)) {
+        this.#reads.set(id, 0);
         this.all.push(key);
       }
     }
   }
 
-  /**
-   * Returns all keys or, if they are too many, the newest and one from each equal stretch of the others. No loss of two
-   * stretches in a row can be missed.
-   */
-  sample(random: Random): readonly Value[] {
-    const keys = this.all;
-    if (keys.length <= 2 * halfSample) return keys;
-    const startOf = (stretch: number): number => Math.floor((stretch * (keys.length - halfSample)) / halfSample);
-    const drawn = new Set(Array.from({ length: halfSample }, (_, at) => integer(random, startOf(at), startOf(at + 1))));
-    const older = keys.filter((_, index) => drawn.has(index));
-    const chosen = new Set([...older, ...keys.slice(-halfSample)]);
-    for (const key of keys) if (!chosen.has(key)) this.#unread.delete(idOf(key));
-    const half = count(halfSample);
-    this.#sampleNote = `the final reads cover a sample of ${count(chosen.size)} of ${counted(keys.length, 'key')}: the newest ${half}, and ${half} that the seed chose from the rest of the run`;
-    return [...chosen];
-  }
-
-  /** What the final operations have left out. */
-  notes(): string[] {
-    const notes = this.#sampleNote === undefined ? [] : [this.#sampleNote];
-    const unread = [...this.#unread].filter(([id]) => this.#acknowledged.has(id));
-    const [first] = unread;
-    if (first === undefined || this.#isAudited) return notes;
-    const [, example] = first;
-    notes.push(
-      `no final operation succeeded on ${count(unread.length)} of ${counted(this.#acknowledged.size, 'key')}, such as ${brief(example)}, so a loss there may go unnoticed`,
-    );
-    return notes;
+  /** Describes the keys that the final operations have left out. */
+  get unread(): string | undefined {
+    const unread = this.all.filter((key) => this.#reads.get(idOf(key)) === 0 && this.#acknowledged.has(idOf(key)));
+    const [example] = unread;
+    if (example === undefined || this.#isAudited) return undefined;
+    return `no final operation succeeded on ${count(unread.length)} of ${counted(this.#acknowledged.size, 'key')}, such as ${brief(example)}, so a loss there may go unnoticed`;
   }
 
   #readBack(keys: readonly Value[], nowNs: number): void {
     this.#isAudited ||= keys.length === 0;
-    for (const key of keys) if (this.#unread.delete(idOf(key))) this.progressNs = nowNs;
+    for (const id of keys.map(idOf)) {
+      const reads = this.#reads.get(id);
+      if (reads === undefined || reads >= this.#nodeCount) continue;
+      this.#reads.set(id, reads + 1);
+      this.progressNs = nowNs;
+    }
   }
 }
 

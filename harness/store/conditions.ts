@@ -56,6 +56,7 @@ export const coverageCheckSchema = z.object({
       'no bound',
       'unused service',
       'failing request',
+      'interrupted',
     ])
     .exactOptional(),
   /** What it means that it is unmet, where `kind` and `cause` do not say so. See `deriveDoubts`. */

@@ -23,6 +23,8 @@ export const guaranteesSchema = z.object({
   situations: names.optional(),
   /** See `Workload.leaseMs`. */
   leaseMs: z.number().optional(),
+  /** The system does not declare its longest lease. */
+  mayCapLeases: flag,
   /** How long the system remembers a request id, if requests were sent again. `isAssumed`: it did not declare that. */
   requestIds: z.object({ rememberedMs: z.number().optional(), isAssumed: flag }).optional(),
   /** Only on fast clocks: the findings that can depend on time. */
@@ -164,10 +166,16 @@ const incident = z.discriminatedUnion('kind', [
       // A node exited before the cluster was ready.
       'failed-start',
       'old-data',
+      // See `separateCopies`.
+      'separate-copies',
       'unrecognised-responses',
       'heal-failed',
       'stayed-down',
       'final-timeout',
+      // The final operations paused for long in a run without faults.
+      'final-stall',
+      // No final operation succeeded on some keys.
+      'unread-keys',
       // A kind of operation kept failing in a load that was resumed after the recovery.
       'stalled-operation',
       // Weak replicas stayed apart.

@@ -53,8 +53,11 @@ export function deriveDoubts({ coverage, findings }: Evidence): Doubt[] {
       .filter(({ verdict }) => verdict === 'undecided')
       .map((one) => doubt(kindOfFinding(one, lacks('enough-successes')), one.why, { subject: one.checker })),
   ];
+  const isInterrupted = unmet.some(({ cause }) => cause === 'interrupted');
   // A system cannot be seen to serve if its responses are misread, nor to recover if the run ends first.
-  const rootOf = ({ kind }: Doubt): DoubtKind => {
+  const rootOf = ({ kind, class: doubtClass }: Doubt): DoubtKind => {
+    // The rest of the run might have cleared any suspicion.
+    if (isInterrupted && doubtClass === 'suspect') return 'incomplete';
     if (lacks('understood') && (kind === 'no-recovery' || kind === 'outage')) return 'misread';
     return lacks('completed') && (kind === 'no-recovery' || kind === 'not-ready') ? 'incomplete' : kind;
   };

@@ -24,8 +24,7 @@ export const archive: Workload = {
   attempts: 1,
   timeoutMs: 1500,
   load: (series = '') => fill(series, 0),
-  final: (nodes, keys) => finalReads(nodes, keys),
-  finalSample: true,
+  final: finalReads,
   checkers: () => [linearizable('kv', { vacuous: 'pass' })],
 };
 

@@ -1,7 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { deletedKeys } from '../../checkers/index.ts';
 import { integer, pick, type Random } from '../support/random.ts';
-import { finalReadsOnEveryNode } from './final-reads.ts';
+import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { convergenceMs } from './lost-keys.ts';
 import type { Workload } from './workload.ts';
@@ -28,8 +28,7 @@ export const deletes: Workload = {
   settleMs: convergenceMs,
   alwaysSettles: true,
   load: (series = '') => load({ prefix: `d${series}`, written: 0, candidates: [], due: [] }),
-  final: finalReadsOnEveryNode,
-  finalSample: true,
+  final: finalReads,
   checkers: () => [deletedKeys()],
 };
 

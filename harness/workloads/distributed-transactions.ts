@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { integer, type Random } from '../support/random.ts';
+import { onEveryNode } from './final-reads.ts';
 import { insist, perKey, phases } from './generator/combinators.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
@@ -64,13 +65,16 @@ export const distributedTransactions = ({
         operationsPerKey: operationsPerGroup,
         start: (n) => group(`g${series}${n}`, 0),
       }),
-    final(_nodes, keys) {
+    final(nodes, keys) {
       const names = keys.map(String);
       const started = names.filter((name) => name.includes(idSeparator));
       const groups = [...new Set(names.map((name) => name.replace(/[/#].*/, '')))];
       return phases([
-        insist(started.map(statusOf), { ...retryPolicy, enough: ({ value }) => value !== pendingState }),
-        insist(groups.flatMap(allAccounts).map(readOf), retryPolicy),
+        insist(onEveryNode(nodes, started.map(statusOf)), {
+          ...retryPolicy,
+          enough: ({ value }) => value !== pendingState,
+        }),
+        insist(onEveryNode(nodes, groups.flatMap(allAccounts).map(readOf)), retryPolicy),
       ]);
     },
   };

@@ -1,15 +1,12 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { insist, phases } from './generator/combinators.ts';
+import { insist } from './generator/combinators.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
 
-/** Beyond this many keys, each node reads its share of them instead of all. */
-const keysOnEveryNode = 20;
 const retries = { attempts: 20, restMs: 100, waitsForRecovery: true } as const;
 
 /**
- * Reads every key until that succeeds: the newest keys on every node, older ones on one. For the `final` operations of
- * a workload.
+ * Reads every key on every node, until that succeeds. For the `final` operations of a workload.
  *
  * @example
  * import { defineWorkload, finalReads, generators } from 'faultline';
@@ -31,28 +28,17 @@ export function finalReads(
   keys: readonly Value[],
   read = (key: Value): ClientOperation => ({ f: 'read', key }),
 ): Generator {
-  const newest = keys.slice(-keysOnEveryNode);
-  const older = keys.slice(0, -keysOnEveryNode);
-  const reads = [
-    ...older.map((key, i) => ({ ...read(key), node: nodes[i % nodes.length]! })),
-    ...newest.flatMap((key) => nodes.map((node) => ({ ...read(key), node }))),
-  ];
-  return insist(reads, retries);
-}
-
-export const finalReadsOnEveryNode = (nodes: readonly string[], keys: readonly Value[]): Generator =>
-  insist(
-    keys.flatMap((key) => nodes.map((node) => ({ f: 'read', key, node }))),
+  return insist(
+    onEveryNode(
+      nodes,
+      keys.map((key) => read(key)),
+    ),
     retries,
   );
+}
 
-/** Makes a `final` that uses `finalReads` read the older keys on every node too. */
-export const withAllKeysOnEveryNode =
-  (final: Workload['final']): Workload['final'] =>
-  (nodes, keys) => {
-    const batches = Map.groupBy(keys, (_, index) => Math.floor(index / keysOnEveryNode));
-    return phases([...batches.values()].map((batch) => final(nodes, batch)));
-  };
+export const onEveryNode = (nodes: readonly string[], operations: readonly ClientOperation[]): ClientOperation[] =>
+  operations.flatMap((operation) => nodes.map((node) => ({ ...operation, node })));
 
 /**
  * Which final operations with the name `f` must succeed, at least on a retry: `each` of them, one `per key` with any value

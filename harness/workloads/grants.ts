@@ -69,10 +69,6 @@ export function maxLengthNs(history: History, { acquire, renewals, successor }: 
 export const longLeasesIn = (history: History): Grant[] =>
   grantsIn(history).filter(({ acquire }) => hasPrefix(history.operation(acquire).key, longPrefix));
 
-/** The long leases that ended early, among those that the service was allowed to cap. */
+/** The long leases that ended early. */
 export const shortenedLeases = (history: History): Grant[] =>
-  longLeasesIn(history).filter(
-    (grant) =>
-      requestField(history, grant.acquire, 'minTtlMs') !== undefined &&
-      maxLengthNs(history, grant) < (1 - leaseMargin) * grant.leaseNs,
-  );
+  longLeasesIn(history).filter((grant) => maxLengthNs(history, grant) < (1 - leaseMargin) * grant.leaseNs);

@@ -1,7 +1,7 @@
 import { idempotency } from '../../checkers/index.ts';
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
 import { integer } from '../support/random.ts';
-import { insist } from './generator/combinators.ts';
+import { finalReads } from './final-reads.ts';
 import { conversations, type Round } from './generator/conversations.ts';
 import type { ClientOperation, Completed } from './generator/generator.ts';
 import { overlapping } from './situations/overlaps.ts';
@@ -32,12 +32,7 @@ export const idempotencyWorkload: Workload = {
         return { operations: Array.from({ length: copies }, () => ({ ...request })), next: after(request, maxRetries) };
       },
     }),
-  final: (_nodes, keys) =>
-    insist(
-      [...new Set(keys)].map((key) => ({ f: 'idempotent-effects', key })),
-      { attempts: 20, restMs: 100 },
-    ),
-  finalSample: true,
+  final: (nodes, keys) => finalReads(nodes, keys, (key) => ({ f: 'idempotent-effects', key })),
   checkers: () => [idempotency()],
 };
 

@@ -6,6 +6,7 @@ import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { nsPerMs } from '../support/time.ts';
+import { finalReads } from './final-reads.ts';
 import { insist, phases } from './generator/combinators.ts';
 import { conversations, type Round } from './generator/conversations.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
@@ -49,26 +50,31 @@ export const jobQueueWorkload: Workload = {
         };
       },
     }),
-  final: (_nodes, keys) => finalStatuses([...new Set(keys)], ({ nowMs }) => nowMs >= finalWaitMs),
+  final: (nodes, keys) =>
+    phases([finalStatuses(keys, ({ nowMs }) => nowMs >= finalWaitMs), ...ofAllNodes(nodes, keys)]),
   configured(_options, { jobs }) {
     const withinMs = parseDurationMs(jobs?.within);
     if (withinMs === undefined || this.final !== jobQueueWorkload.final) return {};
     const isOver: IsOver = ({ roundStartMs }) => roundStartMs >= withinMs + afterDeadlineMs;
     // The newest jobs come first: the load has not seen them finish, so they need a read before the deadline.
     return {
-      final(_nodes, keys) {
-        const jobs = [...new Set(keys)].reverse();
-        return phases(
-          [jobs.slice(0, maxUrgentJobs), jobs.slice(maxUrgentJobs)].map((some) => finalStatuses(some, isOver)),
+      final(nodes, keys) {
+        const jobs = keys.toReversed();
+        const polls = [jobs.slice(0, maxUrgentJobs), jobs.slice(maxUrgentJobs)].map((some) =>
+          finalStatuses(some, isOver),
         );
+        return phases([...polls, ...ofAllNodes(nodes, keys)]);
       },
     };
   },
-  finalSample: true,
   checkers: () => [jobQueue()],
 };
 
 const statusOf = (key: Value): ClientOperation => ({ f: 'job-status', key });
+
+/** The polls for the end of a job go to any node. */
+const ofAllNodes = (nodes: readonly string[], keys: readonly Value[]): Generator[] =>
+  nodes.length > 1 ? [finalReads(nodes, keys, statusOf)] : [];
 
 const fieldsOf = ({ type, value }: Completed) => fieldsIn(type === 'ok' ? (value as Json | undefined) : undefined);
 

@@ -1,5 +1,6 @@
 import { jobs as countOnce } from '../../checkers/index.ts';
 import { integer, type Random } from '../support/random.ts';
+import { onEveryNode } from './final-reads.ts';
 import { insist } from './generator/combinators.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
@@ -20,9 +21,12 @@ export const jobsWorkload: Workload = {
   attempts: 2,
   timeoutMs: 1500,
   load: (series = '') => submitting(`j${series}`, 0),
-  final: (_nodes, keys) =>
+  final: (nodes, keys) =>
     insist(
-      [...new Set(keys)].map((key) => ({ f: 'job-result', key })),
+      onEveryNode(
+        nodes,
+        keys.map((key) => ({ f: 'job-result', key })),
+      ),
       {
         attempts: 30,
         restMs: 100,

@@ -1,6 +1,6 @@
 import { linearizable } from '../../checkers/index.ts';
 import { integer } from '../support/random.ts';
-import { finalReadsOnEveryNode } from './final-reads.ts';
+import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { paddingOf, valueBytesOption } from './value-bytes.ts';
 import { areWeak, weakRegisterCheckers } from './weak-reads.ts';
@@ -33,8 +33,7 @@ export const keyspace: Workload = {
   timeoutMs: 1500,
   load: loadWith(false),
   recordedResult: (f, result) => (f === 'delete' && result === true ? undefined : result),
-  final: (nodes, keys) => fewAtOnce(finalReadsOnEveryNode(nodes, keys)),
-  finalSample: true,
+  final: (nodes, keys) => fewAtOnce(finalReads(nodes, keys)),
   checkers: () => [linearizable('kv', { vacuous: 'pass' })],
 };
 

@@ -3,13 +3,11 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { leaseMargin } from '../../checkers/models/lease.ts';
 import { pick } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
-import { followed } from './generator/combinators.ts';
 import { type Move, type Round, withContests } from './generator/contests.ts';
 import type { Completed, Context, Generator } from './generator/generator.ts';
 import { steadyHolders } from './lease-holders.ts';
 import {
   acquire,
-  afterEarlyEnd,
   asHolder,
   delayAfter,
   grantIn,
@@ -22,20 +20,13 @@ import {
 } from './lease-moves.ts';
 import { overdueRelease } from './lease-overdue.ts';
 import { regrants } from './lease-regrants.ts';
-import { afterExpiryProbe, controlLeases } from './lease-trials.ts';
-import { type LeaseSettings, validUntil } from './lock-cycle.ts';
+import { afterExpiryProbe } from './lease-trials.ts';
 
 /** For each of the two lengths. */
 const concurrentLocks = 3;
 const maxFinalLocks = 20;
 
 export const isContestedLock = (key: Value | undefined): boolean => hasPrefix(key, shortPrefix, longPrefix);
-
-/** If a long lease ended early, control leases follow the `final` operations. */
-export const withControls = (settings: LeaseSettings, keys: readonly Value[], final: Generator): Generator =>
-  keys.some((key) => hasPrefix(key, longPrefix) && String(key).endsWith(afterEarlyEnd))
-    ? followed(final, controlLeases(settings))
-    : final;
 
 /** The locks that may still be abandoned, and whose leases are short enough to wait for. */
 export const abandonedLocks = (keys: readonly Value[]): string[] =>
@@ -59,22 +50,18 @@ export function withLeaseContests(background: Generator, options: LeaseContestOp
 }
 
 /** The holder never releases the lock, and other clients ask for it until the lease ends. */
-function longLease(options: LeaseContestOptions, number: number, afterMs: number, suffix = ''): Round {
-  const { series, longLeaseMs: ttlMs, leaseMs, mayBeCapped } = options;
-  const move = acquire(`${longPrefix}${series}${number}${suffix}`, ttlMs, mayBeCapped ? leaseMs : undefined);
-  const nextLock = (delayMs: number, nextSuffix?: string): Round =>
-    longLease(options, number + concurrentLocks, delayMs, nextSuffix);
+function longLease(options: LeaseContestOptions, number: number, afterMs: number): Round {
+  const { series, longLeaseMs: ttlMs } = options;
+  const move = acquire(`${longPrefix}${series}${number}`, ttlMs);
+  const nextLock = (delayMs: number): Round => longLease(options, number + concurrentLocks, delayMs);
 
-  function holding(holder: Completed, requestedNs: number, grantedNs: number): Round {
+  function holding(holder: Completed, grantedNs: number): Round {
     const endNs = grantedNs + (1 - leaseMargin) * ttlMs * nsPerMs;
-    const promisedNs = Math.min(endNs, validUntil(holder.value, requestedNs));
     const challenge = (delayMs: number): Round => ({
       moves: [{ ...move, notBy: holder.process }],
       afterMs: delayMs,
-      next(completed, { nowNs }) {
-        if (grantIn(completed) === undefined) return nowNs >= endNs ? nextLock(0) : challenge(delayAfter(completed));
-        return mayBeCapped && nowNs < promisedNs ? { ...nextLock(0, afterEarlyEnd), isUrgent: true } : nextLock(0);
-      },
+      next: (completed, { nowNs }) =>
+        grantIn(completed) || nowNs >= endNs ? nextLock(0) : challenge(delayAfter(completed)),
     });
     return challenge(retryMs);
   }
@@ -82,9 +69,9 @@ function longLease(options: LeaseContestOptions, number: number, afterMs: number
   return {
     moves: [move],
     afterMs,
-    next(completed, { nowNs }, startNs) {
+    next(completed, { nowNs }) {
       const grant = grantIn(completed);
-      return grant === undefined ? nextLock(delayAfter(completed)) : holding(grant, startNs, nowNs);
+      return grant === undefined ? nextLock(delayAfter(completed)) : holding(grant, nowNs);
     },
   };
 }

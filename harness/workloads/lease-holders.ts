@@ -1,11 +1,8 @@
 /** Holders that keep a lock for as long as they can, as a leader that is elected through it does. */
-import { leaseMargin } from '../../checkers/models/lease.ts';
-import { nsPerMs } from '../support/time.ts';
 import type { Move, Round } from './generator/contests.ts';
 import type { Completed } from './generator/generator.ts';
 import {
   acquire,
-  afterEarlyEnd,
   asHolder,
   delayAfter,
   grantIn,
@@ -16,7 +13,6 @@ import {
   roamingPrefix,
   roamingProbePrefix,
 } from './lease-moves.ts';
-import { validUntil } from './lock-cycle.ts';
 
 const maxProbes = 4;
 /** Some clients report a lost lease as a failure. */
@@ -65,24 +61,20 @@ interface HolderOptions extends LeaseContestOptions {
 }
 
 /** The holder and its rivals are separate scripts, so that a rival that hangs does not delay a renewal. */
-function heldLock(options: HolderOptions, number: number, afterMs = 0, suffix = ''): Round {
-  const { name, ttlMs, leaseMs, mayBeCapped, roams } = options;
-  const move = acquire(`${name}${number}${suffix}`, ttlMs, mayBeCapped ? leaseMs : undefined);
+function heldLock(options: HolderOptions, number: number, afterMs = 0): Round {
+  const { name, ttlMs, leaseMs, roams } = options;
+  const move = acquire(`${name}${number}`, ttlMs);
   const intervalMs = Math.min(ttlMs / 3, 2 * leaseMs);
-  const endOf = ({ value }: Completed, startNs: number): number =>
-    Math.min(startNs + (1 - leaseMargin) * ttlMs * nsPerMs, validUntil(value, startNs));
-  const nextLock = (delayMs: number, nextSuffix?: string): Round => heldLock(options, number + 1, delayMs, nextSuffix);
+  const nextLock = (delayMs: number): Round => heldLock(options, number + 1, delayMs);
 
-  /** Until `promisedNs`, only a cap on the lease explains its loss. */
-  const renewing = (renewal: Move, promisedNs: number, failures: number): Round => ({
+  const renewing = (renewal: Move, failures: number): Round => ({
     moves: [renewal],
     afterMs: failures === 0 ? intervalMs : intervalMs / 3,
     isPunctual: true,
-    next([response], { nowNs }, startNs) {
+    next([response]) {
       if (response === undefined || failures >= maxFailures) return nextLock(0);
-      if (response.type !== 'ok') return renewing(renewal, promisedNs, failures + 1);
-      if (response.result !== false) return renewing(renewal, endOf(response, startNs), 0);
-      return nextLock(0, mayBeCapped && nowNs < promisedNs ? afterEarlyEnd : '');
+      if (response.type !== 'ok') return renewing(renewal, failures + 1);
+      return response.result === false ? nextLock(0) : renewing(renewal, 0);
     },
   });
 
@@ -95,14 +87,11 @@ function heldLock(options: HolderOptions, number: number, afterMs = 0, suffix = 
   return {
     moves: [move],
     afterMs,
-    next(completed, _, startNs) {
+    next(completed) {
       const grant = grantIn(completed);
       if (grant === undefined) return nextLock(delayAfter(completed));
       const renewal = renewalOf(grant, options);
-      return [
-        renewing(roams ? byAnyClient(renewal) : renewal, endOf(grant, startNs), 0),
-        challenging(grant.process, retryMs),
-      ];
+      return [renewing(roams ? byAnyClient(renewal) : renewal, 0), challenging(grant.process, retryMs)];
     },
   };
 }

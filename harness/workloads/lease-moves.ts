@@ -13,17 +13,14 @@ export const renewedPrefix = `${longPrefix}-renewed`;
 export const regrantPrefix = `${shortPrefix}-twice`;
 /** Short leases that are released long after their end. */
 export const overduePrefix = `${shortPrefix}-overdue`;
-/** Marks the lock after a long lease that ended early. The final phase knows only the keys of the load. */
-export const afterEarlyEnd = '-again';
 export const probePrefix = 'probe';
 export const roamingProbePrefix = `${probePrefix}-roaming`;
-export const controlPrefix = 'control';
 export const retryMs = 400;
 
 export const hasPrefix = (key: Value | undefined, ...prefixes: readonly string[]): boolean =>
   prefixes.some((prefix) => String(key).startsWith(prefix));
 
-/** With `minTtlMs`, the checkers allow the service to shorten the lease to that length. */
+/** A probe has a `minTtlMs` of 0, so that no checker relies on its lease. */
 export const acquire = (key: string, ttlMs: number, minTtlMs?: number): Move => ({
   operation: (process) => ({
     f: 'acquire',

@@ -1,10 +1,9 @@
-/** Experiments on the leases of a service that has not declared them. */
+/** An experiment on the leases of a service that has not declared them. */
 import { leaseMargin } from '../../checkers/models/lease.ts';
 import { nsPerMs } from '../support/time.ts';
-import { contestsOnly, type Round } from './generator/contests.ts';
-import type { Completed, Generator } from './generator/generator.ts';
-import { acquire, controlPrefix, grantIn, probePrefix, retryMs } from './lease-moves.ts';
-import type { LeaseSettings } from './lock-cycle.ts';
+import type { Round } from './generator/contests.ts';
+import type { Completed } from './generator/generator.ts';
+import { acquire, grantIn, probePrefix, retryMs } from './lease-moves.ts';
 
 const pollMs = 150;
 /** Expiry is lazy in many services. Consul documents twice the requested time. */
@@ -45,29 +44,4 @@ export function afterExpiryProbe(scripts: readonly Round[], leaseMs: number, ser
     };
   }
   return probe(0, 0);
-}
-
-export const controlCount = 5;
-/** Not a round number, so that the leases meet a periodic sweep at different points of its period. */
-const controlSpacingMs = 370;
-
-/** Measures how long the long leases last without faults. */
-export function controlLeases({ leaseMs, longLeaseMs }: LeaseSettings): Generator {
-  function control(number: number): Round {
-    const move = acquire(`${controlPrefix}${number}`, longLeaseMs, leaseMs);
-    const poll = (holder: number, endNs: number): Round => ({
-      moves: [{ ...move, notBy: holder }],
-      afterMs: pollMs,
-      next: (completed, { nowNs }) => (grantIn(completed) || nowNs >= endNs ? [] : poll(holder, endNs)),
-    });
-    return {
-      moves: [move],
-      afterMs: number * controlSpacingMs,
-      next(completed, { nowNs }) {
-        const grant = grantIn(completed);
-        return grant === undefined ? [] : poll(grant.process, nowNs + longLeaseMs * nsPerMs);
-      },
-    };
-  }
-  return contestsOnly(Array.from({ length: controlCount }, (_, number) => control(number)));
 }

@@ -13,7 +13,6 @@ export interface LeaseSettings {
   readonly renews: boolean;
   /** Any request of a client may keep all its locks, so it cannot abandon one while it uses others. */
   readonly hasSessions: boolean;
-  readonly mayBeCapped: boolean;
   readonly mayIgnoreTtl: boolean;
   readonly checksToken: boolean;
   /** It may keep a lock beyond its lease. No reference system does. */
@@ -33,7 +32,6 @@ export function leaseSettings(preferredMs: number, system: Context['system'], re
     longLeaseMs: longLeaseMs(leases) / speed,
     renews: system === undefined || Object.hasOwn(system.operations, renewal),
     hasSessions: leases?.session === true,
-    mayBeCapped: system === undefined || leases?.mayBeCapped === true,
     mayIgnoreTtl: leases?.mayIgnoreTtl === true,
     checksToken: leases?.checksToken === true,
     mayExpireLate: system?.simulation === undefined,
@@ -150,7 +148,7 @@ export function valueReadBy({ operation, value }: Completed): Value | undefined 
 }
 
 /** `validMs` counts from the invocation. */
-export function validUntil(value: Value | undefined, sinceNs: number): number {
+function validUntil(value: Value | undefined, sinceNs: number): number {
   const { validMs } = (value ?? {}) as { readonly validMs?: number };
   return validMs === undefined ? Number.POSITIVE_INFINITY : sinceNs + validMs * nsPerMs;
 }

@@ -3,7 +3,7 @@ import type { Leases } from '../../system-under-test/contract/leases.ts';
 import { adaptLock } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
 import type { ClientOperation, Context, Generator } from './generator/generator.ts';
-import { abandonedLocks, withControls, withLeaseContests } from './lease-contests.ts';
+import { abandonedLocks, withLeaseContests } from './lease-contests.ts';
 import {
   everyLockOnce,
   type LeaseSettings,
@@ -67,11 +67,7 @@ function generators(system: Context['system']): LockGenerators {
     ...leaseTimes(settings),
     load: (series = '') => withLeaseContests(eachProcess(cycleOf), { ...settings, series, renewsWithTtl: false }),
     final: (_, keys) =>
-      withControls(
-        settings,
-        keys,
-        everyLockOnce([...usual, ...longHeldLocks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
-      ),
+      everyLockOnce([...usual, ...longHeldLocks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
   };
 }
 

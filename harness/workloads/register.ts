@@ -1,7 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/index.ts';
 import { defined } from '../support/defined.ts';
-import { finalReadsOnEveryNode } from './final-reads.ts';
+import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import { withContests } from './generator/contests.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
@@ -55,8 +55,7 @@ export const register: Workload = {
   // Many systems acknowledge the delete of a missing key, but to the model, true means that the key existed.
   recordedResult: (f, result) => (f === 'delete' && result === true ? undefined : result),
   // Keys are so few that every node can read all of them.
-  final: finalReadsOnEveryNode,
-  finalSample: true,
+  final: finalReads,
   checkers: () => [linearizable('kv', { vacuous: 'pass' })],
 };
 

@@ -1,4 +1,5 @@
 import { monotonicReads, monotonicWrites, readYourWrites, writesFollowReads } from '../../checkers/index.ts';
+import { addedElements } from '../../checkers/properties/sessions/added-elements.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';
@@ -35,6 +36,7 @@ export const sessions: Workload = {
     monotonicWrites(),
     writesFollowReads(),
     lostKeys({ perKey: true }),
+    addedElements(),
   ],
 };
 

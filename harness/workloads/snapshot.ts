@@ -1,5 +1,6 @@
 import { consistentCut } from '../../checkers/index.ts';
 import { integer, pick } from '../support/random.ts';
+import { onEveryNode } from './final-reads.ts';
 import { insist, phases } from './generator/combinators.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
@@ -22,7 +23,10 @@ export const snapshotWorkload: Workload = {
   load: (series = '', nodes = []) => work({ series, nodes }, 0),
   // Some snapshots complete only after clients stopped polling them. New snapshots expose any lasting damage.
   final: (nodes, keys) => {
-    const gets = keys.map((key, at) => ({ f: 'get-snapshot', key, node: nodes[at % nodes.length]! }));
+    const gets = onEveryNode(
+      nodes,
+      keys.map((key) => ({ f: 'get-snapshot', key })),
+    );
     const names = Array.from({ length: finalSnapshots }, (_, at) => `final${at}`);
     const starts = names.map((key, at) => ({ f: 'start-snapshot', key, node: nodes[at % nodes.length]! }));
     const complete = names.map((key) => ({ f: 'get-snapshot', key }));
@@ -32,7 +36,6 @@ export const snapshotWorkload: Workload = {
       insist(complete, { attempts: 100, restMs: 100, enough }),
     ]);
   },
-  finalSample: true,
   checkers: () => [consistentCut()],
 };
 

@@ -4,7 +4,7 @@ import { nsPerMs } from '../support/time.ts';
 import { adaptLock, resourceOf } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
 import type { Context } from './generator/generator.ts';
-import { abandonedLocks, withControls, withLeaseContests } from './lease-contests.ts';
+import { abandonedLocks, withLeaseContests } from './lease-contests.ts';
 import {
   type CriticalStep,
   everyLockOnce,
@@ -79,7 +79,7 @@ function generators(system: Context['system']): LockGenerators {
   return {
     ...leaseTimes(settings),
     load: (series = '') => withLeaseContests(cycles, { ...settings, series, renewsWithTtl: true }),
-    final: (_, keys) => withControls(settings, keys, everyLockOnce([...locks, ...abandonedLocks(keys)], finalCycle)),
+    final: (_, keys) => everyLockOnce([...locks, ...abandonedLocks(keys)], finalCycle),
   };
 }
 

@@ -3,7 +3,6 @@ import type { Checker } from '../../checkers/checker.ts';
 import { causalReverse, monotonicReads, readYourWrites, setFull } from '../../checkers/index.ts';
 import { orderedReads, writtenValues } from '../../checkers/properties/sessions/stale-registers.ts';
 import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
-import { withAllKeysOnEveryNode } from './final-reads.ts';
 import { withLoadReadsFailed } from './load-reads.ts';
 import { convergenceMs } from './lost-keys.ts';
 import type { WeakReads, Workload } from './workload.ts';
@@ -55,8 +54,6 @@ export function atReads(workload: Workload, reads: ReadGuarantee | undefined, se
     ...workload,
     settleMs,
     alwaysSettles: true,
-    // One node's read cannot distinguish a lost write from a replica that lags.
-    final: withAllKeysOnEveryNode(workload.final),
     checkers: () => weakReadCheckers(workload, reads),
   };
 }

@@ -113,7 +113,6 @@ const rules: Readonly<Record<Field, Rule>> = {
   settleMs: delay,
   options: record,
   maelstrom: record,
-  finalSample: flag,
   alwaysSettles: flag,
   clients: ["'in-process' or 'processes'", (value) => value === 'in-process' || value === 'processes'],
 };

@@ -110,8 +110,6 @@ export interface Workload {
    * fails and does not succeed on a retry, the run is undecided.
    */
   final(nodes: readonly string[], keys: readonly Value[]): Generator;
-  /** Of more than 10,000 keys, `final` gets a seeded sample from the whole run, and the verdict states its size. */
-  readonly finalSample?: boolean;
   /** The names of final operations that need not succeed, such as a `cas` that may be rejected. */
   readonly finalMayFail?: readonly string[];
   /**

@@ -24,7 +24,6 @@ export const writeOnce: Workload = {
   timeoutMs: 1500,
   load: (series = '') => race(series, 0),
   final: (nodes, keys) => finalReads(nodes, keys, (key) => ({ f: 'get', key })),
-  finalSample: true,
   checkers: () => [linearizable('write-once', { vacuous: 'pass' })],
 };
 

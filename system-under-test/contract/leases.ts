@@ -11,7 +11,7 @@ import { parseDurationMs } from './duration.ts';
 export interface Leases {
   /** The shortest lease that the service grants, such as `15s`. Default: any. */
   readonly min?: string;
-  /** The longest lease that it grants. Default: measured, if a long lease ends early. */
+  /** The longest lease that it grants. Default: any, and a long lease that ends early is suspect. */
   readonly max?: string;
   /**
    * A lock lasts as long as its client's session, instead of `ttlMs`. Default: false; without `leases`, true until a

@@ -315,7 +315,7 @@ export const commonFields = {
     min: duration.optional().describe('the shortest lease that the service grants, such as 15s; default: any'),
     max: duration
       .optional()
-      .describe('the longest lease that it grants; default: measured, if a long lease ends early'),
+      .describe('the longest lease that it grants; default: any, and a long lease that ends early is suspect'),
     session: flag("a lock lasts as long as its client's session, instead of ttlMs; default: false"),
     quietRelease: flag('a release succeeds even if the lease had ended, and then does nothing; default: false'),
     startsAt: z

@@ -367,7 +367,7 @@ interface SystemParts<Client, Role extends string> {
   readonly ssh?: SshHosts;
   /** Nodes that are already running, for `--environment external`. */
   readonly external?: ExternalNodes;
-  /** The maximum cluster size, which caps `--nodes`. Use 1 for a standalone server. The default campaign uses exactly this size. */
+  /** The maximum cluster size, which caps `--nodes`. Use 1 for a standalone server. The default campaign uses exactly this size. Default: no limit, and a run starts 5. */
   readonly nodes?: number;
   /** Replaces `nodes`: the cluster sizes with which the system works, such as `[3, 5]`. No run has another. */
   readonly sizes?: readonly number[];

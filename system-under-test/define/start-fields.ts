@@ -57,7 +57,7 @@ const startFields = fields({
     .min(1)
     .optional()
     .describe(
-      'max number of nodes, regardless of --nodes; 1 for a server without replicas. Without sizes, the default campaign uses exactly this number',
+      'max number of nodes, regardless of --nodes; 1 for a server without replicas. Without sizes, the default campaign uses exactly this number; default: no limit, and a run starts 5',
     ),
   sizes,
   ports: portNames

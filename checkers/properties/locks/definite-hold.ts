@@ -77,15 +77,10 @@ const fraction: OptionType = {
  */
 export function definiteHoldOverlap(options: HoldOptions = {}): Checker {
   checkOptions('definiteHoldOverlap', options, { margin: fraction });
-  return definiteHoldOverlapGiven(0, options);
-}
-
-/** `provenNs` is a length below which the service is known not to shorten a lease. */
-export function definiteHoldOverlapGiven(provenNs: number, options: HoldOptions = {}): Checker {
   return property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(8 * history.length);
     const margin = options.margin ?? 0.1;
-    const leaseOf = leases(history, margin, provenNs, skipped);
+    const leaseOf = leases(history, margin, skipped);
     const notes = new Notes(history);
     const isWellFormed = (op: number): boolean => {
       budget.step();
@@ -289,10 +284,10 @@ type LeaseOf = (op: number) => number;
  * A lease of unknown length is guaranteed for zero time. A renewal of unknown length may also have shortened an earlier
  * lease.
  */
-function leases(history: History, margin: number, provenNs: number, skipped: Skipped): LeaseOf {
+function leases(history: History, margin: number, skipped: Skipped): LeaseOf {
   const renew = history.names.find('renew');
   return (op) => {
-    const parse = () => Math.min(leaseNs(history, op, margin), Math.max(provenNs, shortestCapNs(history, op, margin)));
+    const parse = () => Math.min(leaseNs(history, op, margin), shortestCapNs(history, op, margin));
     return (history.f[op] === renew ? skipped.operation(op, parse) : skipped.key(parse)) ?? 0;
   };
 }

@@ -2,7 +2,7 @@ import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
 import { checkOptions, type OptionType } from '../../framework/options.ts';
-import { type PropertySpec, property } from '../../framework/property.ts';
+import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import { noteUnansweredFinalReads } from '../../framework/unanswered-reads.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
@@ -34,6 +34,11 @@ const spec: PropertySpec = {
       kind: 'lost update',
       headline: 'An update[ of {key}] was lost despite its lock',
       what: 'lost updates',
+    },
+    phantom: {
+      kind: 'phantom value',
+      headline: 'A read[ of {key}] returned a value that was never written',
+      what: 'reads of unwritten values',
     },
     'refused-write-seen': {
       kind: 'failed write took effect',
@@ -68,13 +73,13 @@ export interface FencingOptions {
  *
  * - `order`: accepted tokens never decrease, as far as the order is revealed by real time (one access completed before the
  *   next started) or by values (a read under a token smaller than any under which its value can have been written). Also,
- *   a refused or failed write is never read.
+ *   a refused or failed write is never read, nor an unwritten value after the first write.
  * - `owner`: under one token, only one owner's writes are accepted. The owner is the one named in the write, or else the one
  *   for which the same process was granted that token. If neither is known, the write is not checked.
  * - `updates`: no update is lost when every writer reads `{"n": n}` under its token and writes n + 1 (`update-chain.ts`).
  *
  * Indeterminate accesses neither prove nor rule out anything. Does not detect: spuriously refused accesses (availability),
- * values that were never written, or other violations of the resource's linearizability as a register.
+ * or other violations of the resource's linearizability as a register.
  *
  * Runs in O(n log n) time, to sort accesses by token, with about 200 bytes per access.
  *
@@ -108,7 +113,7 @@ export function fencing(options: FencingOptions = {}): Checker {
         if (status === 'accepted') tally[isWrite ? 'acceptedWrites' : 'acceptedReads']++;
         else tally[status]++;
       }
-      if (parts.has('order')) reportTokenRegressions(history, resource, violations, notes);
+      if (parts.has('order')) reportTokenRegressions(history, resource, evidence, notes);
       if (parts.has('owner')) reportSharedTokens(history, resource, owners, violations, notes);
       if (parts.has('updates')) tally.chainedTokens += reportLostUpdates(history, resource, evidence, notes);
     }
@@ -119,7 +124,8 @@ export function fencing(options: FencingOptions = {}): Checker {
   });
 }
 
-function reportTokenRegressions(history: History, resource: FencedResource, breaches: Violations, notes: Notes): void {
+function reportTokenRegressions(history: History, resource: FencedResource, evidence: Evidence, notes: Notes): void {
+  const { violations: breaches } = evidence;
   const where = `the resource${ofKey(history, resource.key)}`;
   for (const { earlier, later } of withHighestPredecessor(
     history,
@@ -134,7 +140,7 @@ function reportTokenRegressions(history: History, resource: FencedResource, brea
       despite: 'earlier-writes',
     }));
   }
-  reportImpossibleSources(resource, where, breaches, notes);
+  reportImpossibleSources(history, resource, evidence, notes);
 }
 
 const isAccepted = (access: FencedAccess): boolean => access.status === 'accepted';
@@ -147,7 +153,9 @@ interface Sources {
   rejected: FencedAccess | undefined;
 }
 
-function reportImpossibleSources(resource: FencedResource, where: string, breaches: Violations, notes: Notes): void {
+function reportImpossibleSources(history: History, resource: FencedResource, evidence: Evidence, notes: Notes): void {
+  const { violations: breaches, skipped } = evidence;
+  const where = `the resource${ofKey(history, resource.key)}`;
   const sources = new Map<number, Sources>();
   for (const write of [...resource.accesses, ...resource.failedWrites]) {
     if (!write.isWrite || write.value === ABSENT) continue;
@@ -156,6 +164,12 @@ function reportImpossibleSources(resource: FencedResource, where: string, breach
     if (write.status === 'refused') candidates.rejected = write;
     else if (candidates.lowest === undefined || write.token < candidates.lowest.token) candidates.lowest = write;
   }
+  const first = resource.accesses.find((access) => access.isWrite && isAccepted(access));
+  const hasUnknownValues =
+    skipped.writes.length > 0 || resource.accesses.some(({ isWrite, value }) => isWrite && value === ABSENT);
+  // The initial value needs no write either.
+  const needsWrite = (read: number): boolean =>
+    !hasUnknownValues && first !== undefined && history.precedes(first.op, read);
   for (const read of resource.accesses) {
     if (read.isWrite || read.value === ABSENT || !isAccepted(read)) continue;
     // Null is also the initial value, which needs no write.
@@ -168,8 +182,11 @@ function reportImpossibleSources(resource: FencedResource, where: string, breach
     } else if (lowest === undefined && rejected !== undefined) {
       const why = `${where} returned ${value}, whose write was refused or failed`;
       breaches.add('refused-write-seen', read.op, () => ({ why, operations: [rejected.op, read.op] }));
-    } else if (lowest === undefined)
-      notes.add('unwritten', () => [`${where} returned ${value}, which no fenced write wrote`, read.op]);
+    } else if (lowest === undefined) {
+      const why = `${where} returned ${value}, which no fenced write wrote`;
+      if (needsWrite(read.op)) breaches.add('phantom', read.op, () => ({ why, operations: [read.op] }));
+      else notes.add('unwritten', () => [why, read.op]);
+    }
   }
 }
 

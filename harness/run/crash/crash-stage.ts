@@ -188,6 +188,7 @@ export class CrashStage {
 
   async #fail(suspect: string, symptom: string): Promise<void> {
     const [exit] = this.running.crashes();
+    if (exit === undefined && this.state.interrupted !== undefined) return;
     const node = exit?.node ?? suspect;
     const why = exit === undefined ? symptom : `${node} terminated with ${exit.how}`;
     const doubt = exit === undefined ? await this.#doubtAboutTimeout(node) : undefined;

@@ -94,6 +94,7 @@ function guaranteesOf({ options, progressBound }: RunState): Guarantees {
       ?.filter(({ needs }) => needs === undefined || workload.operations.includes(needs))
       .map(({ name }) => name),
     leaseMs: workload.leaseMs,
+    mayCapLeases: system.leases?.mayBeCapped,
     requestIds:
       memoryMs === undefined
         ? undefined

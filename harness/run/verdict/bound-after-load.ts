@@ -1,4 +1,5 @@
 /** Holds a declared bound against the operations after the load, which go on in real time until it has passed. */
+import { incidentIn } from '../../store/observations.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
 import { lastingFailure } from '../availability/lasting-failure.ts';
 import { noFault } from '../availability/measure.ts';
@@ -30,6 +31,8 @@ function stillFailing(recordedRun: RecordedRun, withinMs: number): Suspicion[] {
   const { history, run, observations, schedule } = recordedRun;
   const healedNs = phaseOf(run, 'recover')?.fromNs;
   if (healedNs === undefined || !schedule?.actions.length || whyNoProof(recordedRun) !== undefined) return [];
+  // The retries that were still to come might have succeeded.
+  if (incidentIn(observations, 'interrupted') !== undefined) return [];
   const { subject, attempts = [] } = lastingFailure(history, healedNs, withinMs * nsPerMs) ?? {};
   const last = attempts.at(-1);
   if (last === undefined) return [];

@@ -5,10 +5,12 @@ import { undecided } from '../../../checkers/verdict.ts';
 import { brief } from '../../../system-under-test/contract/json.ts';
 import { cellOf } from '../../diagnosis/history-columns.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
+import { incidentIn, nodeByOperation } from '../../store/observations.ts';
 import { counted } from '../../support/format.ts';
 import { finalRequirement } from '../../workloads/final-reads.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { errorText } from './frequent-errors.ts';
+import type { RecordedRun } from './recorded-run.ts';
 import { timeoutFlag } from './timeouts.ts';
 
 export const finalChecker = 'final operations';
@@ -55,6 +57,13 @@ export function failedFinalOperations(
     what: `the final ${subject} did not succeed${others}: ${errorText(error)}`,
     ...timeoutFlag(errorText(error)),
   };
+}
+
+/** Also covers the keys that no final operation has read, where no single operation had to succeed. */
+export function failedFinalIn({ history, workload, observations }: RecordedRun): FailedFinal | undefined {
+  const unread = incidentIn(observations, 'unread-keys');
+  const failed = failedFinalOperations(history, workload, nodeByOperation(observations.finalTargets));
+  return failed ?? (unread && { what: unread.what });
 }
 
 /** A finding instead of a coverage check, because other seeds cannot make up for a state that was never read. */

@@ -14,6 +14,8 @@ function conditionOf(incident: Incident): Omit<CoverageCheck, 'ok' | 'what'> | u
   switch (incident.kind) {
     case 'needs-restart':
       return { ...condition('recovered'), name: 'recovered by itself', doubt: 'needs-restart' };
+    case 'final-stall':
+      return { ...condition('recovered'), name: 'final operations without a stall', doubt: 'outage' };
     case 'unconverged':
       return { ...condition('recovered'), name: 'replicas converged', doubt: 'no-convergence' };
     case 'outside-server':

@@ -158,10 +158,15 @@ function afterFaults(recordedRun: RecordedRun): Suspicion[] {
   const { progress } = observations.guarantees;
   if (run.crash?.failure !== undefined && observations.crashes.length === 0)
     return [{ failure: { problem: 'no recovery', why: run.crash.failure.why } }];
-  if (progress === undefined || incidentIn(observations, 'interrupted', 'stopped-early')) return [];
+  if (progress === undefined || incidentIn(observations, 'stopped-early')) return [];
   // A cluster that never started is more likely misconfigured than buggy.
   if (progress.isDeclared && (incidentIn(observations, 'not-ready') ?? infrastructureErrorIn(observations))) return [];
   const slow = slowRecovery(recordedRun);
+  if (incidentIn(observations, 'interrupted')) {
+    const wait = incidentIn(observations, 'slow-recovery');
+    const hasOutlastedBound = wait !== undefined && lengthOf(wait) >= progress.withinMs * nsPerMs;
+    return slow !== undefined && progress.isDeclared && hasOutlastedBound ? [slow] : [];
+  }
   // A replica that stays behind also explains a stall in the test with a lost minority.
   const isBehind = progress.isDeclared && slow?.failure.stopped !== undefined;
   if (!observations.isVirtualTime || progress.hasShortTimeout || isBehind) return slow === undefined ? [] : [slow];

@@ -6,10 +6,11 @@ import { factsOf } from '../../diagnosis/run-facts.ts';
 import { latenessNotes } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { files } from '../../store/names.ts';
-import { incidentIn, nodeByOperation } from '../../store/observations.ts';
+import { incidentIn } from '../../store/observations.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { weakReadNotes } from '../../workloads/weak-reads.ts';
 import { assertionCheckers } from './assertions.ts';
+import { unlessCapped } from './capped-leases.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { conclude, excusing, lostHistory } from './conclude.ts';
 import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
@@ -18,12 +19,11 @@ import { mayNeedOperator, withDeclarations } from './declared.ts';
 import { type JudgedExit, judgeExits } from './exit-excuses.ts';
 import { speedNotes, unlessTimeDependent } from './fast-clocks.ts';
 import { figuresOf, withinLimits } from './figures.ts';
-import { failedFinalOperations, finalCheckers } from './final-operations.ts';
+import { failedFinalIn, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { incidentChecks } from './incident-checks.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, logNotes } from './logs.ts';
-import { judgeLongLeases } from './long-leases.ts';
 import { checkProgress } from './progress.ts';
 import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
@@ -31,6 +31,7 @@ import { judgeRepeats } from './repeated-requests.ts';
 import { divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { resizeCoverage } from './resize-coverage.ts';
+import { unlessSeparate } from './separate-copies.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { unlessUnconverged } from './unconverged.ts';
@@ -58,8 +59,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const errors = frequentErrors(history);
   const timeoutMs = requestTimeoutOf(recordedRun);
   const earlyEnd = earlyEndOf(recordedRun);
-  const finalTargets = nodeByOperation(observations.finalTargets);
-  const failedFinal = earlyEnd ? undefined : failedFinalOperations(history, workload, finalTargets);
+  const failedFinal = earlyEnd ? undefined : failedFinalIn(recordedRun);
   const isOperatorDue = mayNeedOperator(observations);
   const notRecovered = whyNotRecovered(observations) ?? (isOperatorDue ? failedFinal?.what : undefined);
 
@@ -95,8 +95,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
 
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
-  const leases = judgeLongLeases(history, ofWorkload);
-  const repeats = judgeRepeats(recordedRun, leases.findings);
+  const repeats = judgeRepeats(recordedRun, unlessSeparate(recordedRun, unlessCapped(recordedRun, ofWorkload)));
   if (earlyEnd === undefined) measured.push(...repeats.checks);
   // A checker cannot decide without the final state, which such a system need not serve.
   const { unread = [], checked = [] } = Object.groupBy(unlessUnconverged(recordedRun, repeats.findings), (finding) =>
@@ -123,7 +122,6 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...notesOf(recordedRun, verdict),
     ...new Set(exits.map(({ note }) => note)),
     ...(verdict.verdict === 'pass' ? [...situationNotes(checks), ...walkNotes(history.named)] : []),
-    ...leases.notes,
     ...repeats.notes,
     ...(failedFinal?.timedOut ? [] : timeoutNotes(verdict, errors, { nemesis: run.nemesis, timeoutMs })),
     ...(verdict.verdict === 'pass' || progress.failure !== undefined ? progress.notes : []),
@@ -140,9 +138,9 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
 const isUnchecked = ({ verdict, why }: Finding): boolean => verdict === 'undecided' && !why.includes(excusePhrase);
 
 function earlyEndOf({ run, history, observations }: RecordedRun): Pick<CoverageCheck, 'what' | 'cause'> | undefined {
-  const what =
-    infrastructureErrorIn(observations) ?? incidentIn(observations, 'interrupted')?.what ?? lostHistory(run, history);
-  if (what !== undefined) return { what };
+  const interrupt = incidentIn(observations, 'interrupted');
+  const what = infrastructureErrorIn(observations) ?? interrupt?.what ?? lostHistory(run, history);
+  if (what !== undefined) return { what, ...(interrupt && { cause: 'interrupted' }) };
   const stop = incidentIn(observations, 'stopped-early');
   return stop && { what: `stopped early: ${stop.what}`, ...(stop.cause && { cause: stop.cause }) };
 }

@@ -6,7 +6,10 @@ interface InsistOptions {
   readonly attempts: number;
   readonly restMs: number;
   readonly enough?: (completed: Completed) => boolean;
-  /** After its attempts, an operation gets one more per second, while the run is waiting for it. @internal */
+  /**
+   * After its attempts, an operation gets one more per second, while the run is waiting for it. A node that does not
+   * respond comes last. @internal
+   */
   readonly waitsForRecovery?: true;
 }
 
@@ -22,7 +25,8 @@ interface Attempt {
 }
 
 interface State {
-  /** The next operation that has had no attempt. */
+  /** The first attempts, and the position of the next one. */
+  readonly all: readonly Attempt[];
   readonly at: number;
   readonly retries: readonly Attempt[];
   readonly open: readonly Attempt[];
@@ -46,12 +50,11 @@ export function insist(
   { attempts, restMs, enough = () => true, waitsForRecovery }: InsistOptions,
 ): Generator {
   const unstarted = { left: attempts, startedNs: Number.NEGATIVE_INFINITY, wasRefused: false, isAlone: false };
-  const all = operations.map((operation): Attempt => ({ operation, ...unstarted }));
   const restEndOf = ({ startedNs }: Attempt): number => startedNs + restMs * nsPerMs;
   const go = (state: State): Generator => ({
     next(context) {
       const { nowNs, free, isAwaited } = context;
-      const { at, retries, open, spent, notBeforeNs, together } = state;
+      const { all, at, retries, open, spent, notBeforeNs, together } = state;
       const first = all[at] ?? retries[0];
       if (first === undefined) {
         if (open.length > 0) return { kind: 'wait', rest: this };
@@ -84,6 +87,7 @@ export function insist(
       const spent = again.left > 0 || !waitsForRecovery ? state.spent : [...state.spent, again];
       return go({
         ...state,
+        ...(waitsForRecovery && completed.type === 'info' && postponing(ended.operation.node, state)),
         open,
         retries,
         spent,
@@ -92,5 +96,14 @@ export function insist(
       });
     },
   });
-  return go({ at: 0, retries: [], open: [], spent: [], notBeforeNs: 0, together: 0 });
+  const all = operations.map((operation): Attempt => ({ operation, ...unstarted }));
+  return go({ all, at: 0, retries: [], open: [], spent: [], notBeforeNs: 0, together: 0 });
+}
+
+/** A node that does not respond would otherwise occupy all clients, and cost a timeout for each key. */
+function postponing(node: string | undefined, { all, at }: State): Pick<State, 'all' | 'at'> {
+  const { own = [], others = [] } = Object.groupBy(all.slice(at), ({ operation }) =>
+    operation.node === node ? 'own' : 'others',
+  );
+  return { all: [...others, ...own], at: 0 };
 }

@@ -77,7 +77,6 @@ function drawScan({ series, hasRanges }: ScanOptions, scan: string, { nowNs, ran
   return { f: 'scan-range', value: page({ from: directory + suffixes[first], to: directory + suffixes[last] }) };
 }
 
-const groupsOnEveryNode = 2;
 const maxFinalScans = 3;
 
 /** Lists every group until that succeeds: the newest ones on every node, and older ones on one. */
@@ -92,13 +91,7 @@ export function finalScans(nodes: readonly string[], keys: readonly Value[]): Ge
         : [],
     );
   }
-  return contestsOnly(
-    groups.flatMap((group, at) =>
-      nodes
-        .filter((_, place) => at >= groups.length - groupsOnEveryNode || place === at % nodes.length)
-        .map((node) => scan(group, node)),
-    ),
-  );
+  return contestsOnly(groups.flatMap((group) => nodes.map((node) => scan(group, node))));
 }
 
 /** In a replay, a page continues from the cursor of this run. It is left out if its scan has ended or never began. */

@@ -25,7 +25,6 @@ export const linKv = ({ latencyMs }: MaelstromSettings): Workload => ({
   timeoutMs: Math.max(1000, 10 * latencyMs),
   load: () => perKey({ active: activeKeys, operationsPerKey, start: (key) => register(key, null, 0) }),
   final: (nodes, keys) => linKvFinalReads(nodes, keys),
-  finalSample: true,
   checkers: () => [linearizable('cas-register', { vacuous: 'pass' })],
   maelstrom: { client: () => perform },
 });

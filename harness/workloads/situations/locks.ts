@@ -1,5 +1,5 @@
 import { type History, OK, UNKNOWN } from '../../../checkers/history/history.ts';
-import { ownerOf, requestField, resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
+import { ownerOf, resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
 import type { Leases } from '../../../system-under-test/contract/leases.ts';
 import { type Grant, grantsIn, heldUntilNs, longLeasesIn, refusalOutcome, shortenedLeases } from '../grants.ts';
 import { hasPrefix, longPrefix } from '../lease-moves.ts';
@@ -94,13 +94,6 @@ function couldBeSpanned(history: History, restarts: readonly Restart[]): boolean
   );
 }
 
-/** A service that has not declared its leases owes no long ones until it has granted one. */
-function longLeasesFromNs(history: History): number | undefined {
-  if (sentOperations(history, ['acquire']).every((op) => requestField(history, op, 'minTtlMs') === undefined)) return 0;
-  const [first] = longLeasesIn(history);
-  return first && history.operation(first.acquire).completedNs;
-}
-
 const leasesAcrossRestarts: Situation = {
   name: 'leases that were contested after a restart',
   isMain: true,
@@ -118,8 +111,9 @@ const leasesAcrossRestarts: Situation = {
   },
   whyImpossible(history, restarts) {
     if (shortenedLeases(history).length > 0) return 'long leases ended early';
-    const fromNs = longLeasesFromNs(history);
-    if (fromNs === undefined) return 'no long lease was granted';
+    const [first] = longLeasesIn(history);
+    if (first === undefined) return 'no long lease was granted';
+    const fromNs = history.operation(first.acquire).completedNs;
     const later = restarts.filter(({ exitNs }) => exitNs > fromNs);
     return couldBeSpanned(history, later)
       ? undefined

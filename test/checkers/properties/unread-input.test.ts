@@ -300,6 +300,12 @@ test.each<[name: string, checker: Checker, calls: Call[], expected: RegExp]>([
     'fencing: an unwritten value',
     fencing({ parts: ['order'] }),
     [fencedWrite({ token: 1, value: 1 }), fencedRead({ token: 1 }, { out: { value: 2 } })],
+    /^violation.*no fenced write wrote/,
+  ],
+  [
+    'fencing: an initial value',
+    fencing({ parts: ['order'] }),
+    [fencedRead({ token: 1 }, { out: { value: 2 } }), fencedWrite({ token: 1, value: 1 })],
     /^pass;.*no fenced write wrote/,
   ],
 

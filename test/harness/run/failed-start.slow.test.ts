@@ -24,11 +24,11 @@ test('system check quotes and keeps the log of a node that waits', async () => {
   expect(code).toBe(1);
 });
 
-test('a violation among unconnected copies of a server comes with the advice to start one', async () => {
+test('unconnected copies of a server are undecided, with the advice to start one', async () => {
   const args = 'run --system notes.yaml --workload register --nodes 2 --rate 100 --time-limit 2s --seed 1 --json';
   const { stdout } = await start(args.split(' '), { cwd: writeProject(withStart('')) }).ended;
   expect(JSON.parse(stdout)).toMatchObject({
-    verdict: 'violation',
+    verdict: 'undecided',
     notes: expect.arrayContaining([expect.stringContaining("set nodes: 1; see 'start.nodes' (notes.yaml:3:1)")]),
   });
 });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { RunningCluster } from '../../../harness/cluster/environment.ts';
 import { readyWithinField } from '../../../harness/cluster/ready-within.ts';
 import { explainFailedStart, notListeningNote } from '../../../harness/run/failed-start.ts';
-import { separateCopiesNote } from '../../../harness/run/separate-copies.ts';
+import { separateCopies } from '../../../harness/run/separate-copies.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
@@ -82,7 +82,7 @@ test.each([
   [plain, "set nodes: 1; see 'start.nodes' (it.yaml:3:1)"],
   [inTypeScript, "set nodes: 1; see 'nodes' in the definition of system 'it'"],
 ])('suggests one node if the nodes never connect', async (system, advice) => {
-  expect(await separateCopiesNote(system, pair, unconnected)).toContain(advice);
+  expect(await separateCopies(system, pair, unconnected)).toContain(advice);
 });
 
 test.each([
@@ -92,5 +92,5 @@ test.each([
   ['use another server', plain, { ...unconnected, outsideServers: () => ['127.0.0.1:5432'] }],
   ['have a declared number', fileWith('start: { command: [server], nodes: 2 }'), unconnected],
 ])('does not suggest one node if the nodes %s', async (_, system, running) => {
-  expect(await separateCopiesNote(system, pair, running)).toBeUndefined();
+  expect(await separateCopies(system, pair, running)).toBeUndefined();
 });

@@ -3,13 +3,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { runSummary } from '../../../harness/report/run-text.ts';
-import { summarise } from '../../../harness/store/run-summary.ts';
 import { parseSchedule } from '../../../harness/store/schedule-file.ts';
-import { builtInWorkload } from '../../../harness/workloads/built-in-workload.ts';
-import { registerUserWorkloads } from '../../../harness/workloads/catalogue.ts';
-import { each } from '../../../harness/workloads/generator/combinators.ts';
-import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
 import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { notesProject, notesServer, writeProject } from '../../support/project.ts';
@@ -70,12 +64,11 @@ test('final operations that stall for longer than readyWithin leave the run unde
   expect(verdict.verdict, verdict.why).toBe('undecided');
 });
 
-test('a stall of more than 15 s that readyWithin allows passes with a note', async () => {
-  const { verdict, record } = await stalledRun('40s', 30_000);
-  expect(verdict.verdict, verdict.why).toBe('pass');
-  expect(runSummary({ run: record, verdict, reportPath: 'report.html' })).toMatch(
-    /^note +the final operations stalled for 2\d s$/m,
-  );
+test('a stall of more than 15 s without a fault is suspect, until the system declares it', async () => {
+  const { verdict } = await stalledRun('40s', 30_000);
+  expect(verdict.doubts).toMatchObject([{ kind: 'outage', what: expect.stringMatching(/stalled for 2\d s/) }]);
+  const declared = await stalledRun('40s', 30_000, 'allowDoubts: [outage]');
+  expect(declared.verdict.verdict, declared.verdict.why).toBe('pass');
 });
 
 test('a shorter stall has no note', async () => {
@@ -91,19 +84,31 @@ test('a stall that readyWithin allows still violates a shorter progress bound', 
   ).toMatchObject([{ checker: 'makes progress' }]);
 });
 
-test('the summary and the JSON output state the size of a sample', async () => {
-  let key = 0;
-  const load = () => each(() => ({ f: 'write', key: `k${key++}`, value: 1 }));
-  registerUserWorkloads([
-    parseWorkload({ ...builtInWorkload('archive'), name: 'wide', operations: ['write'], load }, 'it'),
-  ]);
-  onTestFinished(() => registerUserWorkloads([]));
-  const { verdict, record } = await simulate({ workload: 'wide', nodes: 1, concurrency: '30', rate: 1100 });
-  const size = `a sample of 10,000 of ${key.toLocaleString('en-US')} keys`;
+test.each(['set', 'archive', 'counter', 'sessions'])('%s reads every key on every node', async (workload) => {
+  const { history, verdict } = await simulate({ workload, nodes: 3, rate: 800, timeLimit: '4s' });
+  const events = history
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const keys = new Set(events.flatMap(({ key }) => key ?? []));
+  const reads = events.filter(({ type, phase }) => type === 'ok' && phase === 'final');
   expect(verdict.verdict, verdict.why).toBe('pass');
-  expect(record.operations.final?.read?.ok).toBe(10_000);
-  expect(runSummary({ run: record, verdict }).replaceAll(/\s+/g, ' ')).toContain(size);
-  expect(summarise({ directory: '', reportPath: '', record, verdict }).notes).toEqual([expect.stringContaining(size)]);
+  expect(reads).toHaveLength(3 * keys.size);
+});
+
+test('copies of a server without `nodes` are undecided, unless one is wrong by itself', async () => {
+  const files = notesProject();
+  const run = (server: string) => {
+    const system = files['notes.yaml']!.replace(/,? ?nodes: 1/, '');
+    const directory = writeProject({ ...files, 'notes.yaml': system, 'dist/notes.mjs': server });
+    return simulate({ system: join(directory, 'notes.yaml'), nodes: 3, timeLimit: '2s' });
+  };
+  const { verdict } = await run(notesServer());
+  expect(verdict.doubts[0]).toMatchObject({
+    kind: 'unproven-violation',
+    what: expect.stringContaining('set nodes: 1'),
+  });
+  expect((await run(notesServer({ isForgetful: true }))).verdict.verdict).toBe('violation');
 });
 
 test.each([
@@ -119,7 +124,7 @@ test.each([
   ['forgets', { verdict: 'violation' }],
   [
     'refuses',
-    { verdict: 'pass', notes: [expect.stringMatching(/^no final operation succeeded on 1 of \d+ keys, such as 0/)] },
+    { verdict: 'undecided', why: expect.stringMatching(/^no final operation succeeded on 1 of \d+ keys, such as 0/) },
   ],
 ])('lin-kv reports a node that %s its oldest key', async (mode, expected) => {
   const system = maelstromSystemName('test/testdata/maelstrom/lin-kv.mjs', [mode]);

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { UsedKeys } from '../../../harness/run/used-keys.ts';
-import { randomFrom } from '../../../harness/support/random.ts';
 
 function keysAfter(completions: readonly Partial<HistoryEvent>[]): UsedKeys {
-  const keys = new UsedKeys();
+  const keys = new UsedKeys(2);
   for (const fields of completions) {
     const event: HistoryEvent = { index: 0, time: 0, process: 0, type: 'ok', f: 'write', ...fields };
     keys.record({ ...event, type: 'invoke' });
@@ -13,16 +12,12 @@ function keysAfter(completions: readonly Partial<HistoryEvent>[]): UsedKeys {
   return keys;
 }
 
-test('a sample depends on the seed, and leaves no long gap in the run', () => {
-  const keys = keysAfter(Array.from({ length: 20_000 }, (_, key) => ({ key })));
-  const [sample, same, other] = [1, 1, 2].map((seed) => keys.sample(randomFrom(seed, 'sample')) as number[]);
-  expect(sample).toEqual(same);
-  expect(sample).not.toEqual(other);
-  expect([sample!.length, sample!.at(-5000)]).toEqual([10_000, 15_000]);
-  expect(Math.max(...sample!.map((key, at) => key - (sample![at - 1] ?? 0)))).toBeLessThan(6);
+test('a key counts as progress once for each node', () => {
+  const reads = [1, 2, 3].map((time) => ({ f: 'read', key: 'a', phase: 'final', time }));
+  expect(keysAfter([{ key: 'a' }, ...reads]).progressNs).toBe(2);
 });
 
-test('acknowledged keys that were not read back are noted, unless an audit may have covered them', () => {
+test('acknowledged keys that were not read back are reported, unless an audit may have covered them', () => {
   const events: Partial<HistoryEvent>[] = [
     { key: ['a'] },
     { key: 'b' },
@@ -30,11 +25,11 @@ test('acknowledged keys that were not read back are noted, unless an audit may h
     { f: 'read', key: ['a'], phase: 'final' },
     { f: 'read', key: 'b', phase: 'final', type: 'info' },
   ];
-  expect(keysAfter(events).notes()).toEqual([expect.stringContaining('1 of 2 keys, such as "b"')]);
-  expect(keysAfter([...events, { f: 'audit', phase: 'final' }]).notes()).toEqual([]);
+  expect(keysAfter(events).unread).toContain('1 of 2 keys, such as "b"');
+  expect(keysAfter([...events, { f: 'audit', phase: 'final' }]).unread).toBeUndefined();
 });
 
 test('a step of a transaction without a key adds none', () => {
   const keys = keysAfter([{ f: 'txn', value: [['w', 'a', 1], ['commit']] }]);
-  expect(keys.sample(randomFrom(1, 'sample'))).toEqual(['a']);
+  expect(keys.all).toEqual(['a']);
 });

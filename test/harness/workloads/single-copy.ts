@@ -28,7 +28,7 @@ type Account = { readonly balance: number; readonly sent: Counts; readonly recei
 /** A single-copy object: the behaviour that every system under test should present to clients. */
 class SingleCopy {
   readonly values = new Map<string, Value>();
-  readonly locks = new Map<string, { owner: string; token: number; untilNs: number }>();
+  readonly locks = new Map<string, { owner: string; token: number; ttlMs: number; untilNs: number }>();
   readonly fences = new Map<string, number>();
   readonly #accounts = new Map<string, Account>();
   readonly #blocks = [{ height: 0, hash: 'h0', previous: '', transactions: issue }];
@@ -271,11 +271,12 @@ class SingleCopy {
       case 'acquire': {
         if (holder !== undefined && this.fault !== 'two holders') return { result: false };
         const token = ++this.#token;
-        this.locks.set(key, { owner: String(value.owner), token, untilNs: now + (value.ttlMs as number) * 1e6 });
+        const ttlMs = value.ttlMs as number;
+        this.locks.set(key, { owner: String(value.owner), token, ttlMs, untilNs: now + ttlMs * 1e6 });
         return { result: token };
       }
       case 'renew':
-        if (mine) holder!.untilNs = now + ((value.ttlMs as number | undefined) ?? 1000) * 1e6;
+        if (mine) holder!.untilNs = now + ((value.ttlMs as number | undefined) ?? holder!.ttlMs) * 1e6;
         return { result: mine };
       case 'release':
         if (mine) this.locks.delete(key);
@@ -319,7 +320,7 @@ export async function singleCopyHistory(
   const random = randomFrom(seed, 'world');
   const copy = new SingleCopy(() => time.nowNs(), fault);
   const lines: string[] = [];
-  const keys = new UsedKeys();
+  const keys = new UsedKeys(1);
   const recorder = new Recorder(time, { append: (line) => lines.push(line) }, (event) => keys.record(event));
   const processes = Array.from({ length: workers }, (_, i) => i);
   const wait = (ms: number) => new Promise<void>((resolve) => time.after(ms, resolve));

@@ -27,10 +27,17 @@ const usual = { workload: 'lock', nodes: 1, concurrency: '5', rate: 50, timeLimi
 const verdictOf = async (request: Partial<RunRequest>) => (await simulate({ ...usual, ...request })).verdict;
 
 test.each([
-  ['leases.yaml', 'lock', 'capped', /ended early.*declare 'leases.max'/],
-  ['leases.yaml', 'unfenced-lock', 'capped', /ended early/],
+  ['leases.yaml', 'lock'],
+  ['leases.yaml', 'unfenced-lock'],
+  ['functions.mjs', 'lock'],
+])('%s is suspect in %s if it caps its leases', async (file, workload) => {
+  const { verdict, doubts } = await verdictOf({ system: fixture(file), workload, options: { design: 'capped' } });
+  expect(verdict).toBe('undecided');
+  expect(doubts[0]).toMatchObject({ class: 'suspect', what: expect.stringContaining('leases: { max: 3s }') });
+});
+
+test.each([
   ['leases.yaml', 'lock', 'refusing', /no long leases \(none was granted/],
-  ['functions.mjs', 'lock', 'capped', /ended early/],
   ['functions.mjs', 'lock', 'fixed', /no long leases \(locks may end with their sessions/],
 ])('%s passes %s with %s leases, and has a note', async (file, workload, design, note) => {
   const { verdict, why, notes } = await verdictOf({ system: fixture(file), workload, options: { design } });
@@ -39,19 +46,16 @@ test.each([
 });
 
 test.each([
-  ['leases.yaml', 'lock', 'capped', 'counts', 'pass'],
-  ['leases.yaml', 'lock', 'swept', 'counts', 'pass'],
-  ['leases.yaml', 'lock', 'capped', 'forgets', 'violation'],
-  ['leases.yaml', 'unfenced-lock', 'capped', 'counts', 'pass'],
+  ['leases.yaml', 'lock', 'capped', 'counts', 'undecided'],
+  ['leases.yaml', 'lock', 'swept', 'counts', 'undecided'],
+  ['leases.yaml', 'lock', 'exact', 'counts', 'pass'],
+  ['leases.yaml', 'unfenced-lock', 'exact', 'forgets', 'violation'],
   ['functions.mjs', 'lock', 'exact', 'forgets', 'violation'],
 ])('%s, %s, %s leases and a restart that %s: %s, also in a replay', async (file, workload, design, restart, kind) => {
   const options = { design, restart };
   const request = { ...usual, system: fixture(file), workload, options, nemesis: 'kill', timeLimit: '15s' };
   const { verdict, schedule } = await simulate(request);
   expect(verdict.verdict, verdict.why).toBe(kind);
-  expect(verdict.notes?.join(), verdict.why).toContain(
-    kind === 'pass' ? 'ended early' : 'no cap explains the lost lease',
-  );
   if (schedule === undefined) throw new Error('the load did not start');
   expect((await simulate(request, { schedule })).verdict.verdict).toBe(kind);
 });
@@ -61,11 +65,10 @@ test.each([
   ['10s', 'violation'],
 ])('a wrapped load relies on a declared maximum of %s: %s', async (max, expected) => {
   const system = fixture('leases.yaml', `leases: { max: ${max} }`);
-  const { verdict, why, notes } = await verdictOf({
+  const { verdict, why } = await verdictOf({
     system,
     workload: fixture('wrapped.mjs'),
     options: { design: 'capped' },
   });
   expect(verdict, why).toBe(expected);
-  expect(notes?.join() ?? '').not.toContain('ended early');
 });

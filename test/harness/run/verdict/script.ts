@@ -202,6 +202,7 @@ export function evidenceOf(script: string): RecordedRun {
   const inVersion1 = { ...observations, version: 1, exitsUnderFaults: undefined };
   const phases = [{ name: 'load', startNs: 0, endNs: end === undefined ? events.at(-1)!.time : ns(end) }];
   if (ready !== undefined) phases.unshift({ name: 'ready', startNs: 0, endNs: ns(ready) });
+  if (recovered !== undefined) phases.push({ name: 'recover', startNs: ns(end), endNs: ns(recovered) });
   const actions = fault.map(
     ({ from, to, words: [kind, node], fields: { grace } }) =>
       ({ kind, node, atMs: 1000 * from, untilMs: 1000 * to, graceMs: grace && 1000 * grace }) as Action,
