@@ -63,7 +63,7 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly reads?: ReadGuarantee;
   /** Regular expressions for the lines of a node's log that are a violation. */
   readonly logErrors?: readonly string[];
-  /** The kinds of doubt that are normal for this system. They cause only a note. */
+  /** The kinds of doubt that are normal for this system, and do not keep a run from passing. */
   readonly allowDoubts?: readonly (typeof allowableDoubts)[number][];
   /** Regular expressions for the lines that a run counts, by name. */
   readonly logEvents?: Readonly<Record<string, string>>;

@@ -260,9 +260,7 @@ export const commonFields = {
   allowDoubts: z
     .array(z.enum(allowableDoubts, `expected one of ${allowableDoubts.join(', ')}`))
     .optional()
-    .describe(
-      'kinds of doubt that are normal for this system, and do not keep a run from passing',
-    ),
+    .describe('kinds of doubt that are normal for this system, and do not keep a run from passing'),
   excludeFaults: z
     .array(z.string())
     .optional()

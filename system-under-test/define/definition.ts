@@ -398,11 +398,8 @@ interface SystemParts<Client, Role extends string> {
   readonly logErrors?: readonly string[];
   /** Regular expressions by name, such as `installed snapshots`. A campaign counts the matching log lines. */
   readonly logEvents?: Readonly<Record<string, string>>;
-  /**
-   * Doubts that are normal for this system, and cause only a note: a node needs a restart after a full disk, or uses a
-   * server that faults need not reach; or an operator must repair the cluster, or its replicas.
-   */
-  readonly allowDoubts?: readonly (typeof allowableDoubts)[number][];
+  /** The kinds of doubt that are normal for this system, and do not keep a run from passing. */
+  readonly allowDoubts?: ReadonlyArray<(typeof allowableDoubts)[number]>;
   /** Faults that the system does not claim to survive, such as `power`. They are injected only by name. */
   readonly excludeFaults?: readonly string[];
   /** Damage to files that the system claims to survive. The default campaign then injects it. */

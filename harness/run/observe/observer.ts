@@ -26,7 +26,10 @@ export class Observer {
   convergenceMs: number | undefined;
 
   /** Does nothing if `what` is undefined. */
-  report(kind: Exclude<Incident['kind'], 'slow-recovery' | 'missed-fault'>, what: string | undefined): void {
+  report(
+    kind: Exclude<Incident['kind'], 'slow-recovery' | 'missed-fault' | 'stopped-early'>,
+    what: string | undefined,
+  ): void {
     if (what !== undefined) this.incidents.push({ kind, what });
   }
 

@@ -12,5 +12,5 @@ test.each<[Misreading, boolean, number, string | undefined]>([
 ])('two %s responses, faults: %s, %i successes', (misreading, hasFaults, ok, expected) => {
   const responses = new MisreadResponses();
   for (const error of ['first', 'second']) responses.add('read', error, misreading);
-  expect(responses.describe([{ read: { ok, unknown: 2 } }], hasFaults)).toBe(expected);
+  expect(responses.describe([{ read: { ok } }], hasFaults)).toBe(expected);
 });
