@@ -146,8 +146,7 @@ export async function loadWithFaults(
   const ofInvariants = checking && (await checking);
   recording.end();
   const [, progressTest] = await Promise.all(all);
-  if (broken.signal.aborted)
-    state.observer.incidents.push({ kind: 'stopped-early', what: String(broken.signal.reason) });
+  if (broken.signal.aborted) state.observer.report('stopped-early', String(broken.signal.reason));
   if (stopEarly?.aborted)
     state.observer.incidents.push({
       kind: 'stopped-early',

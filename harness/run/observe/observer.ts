@@ -26,11 +26,8 @@ export class Observer {
   convergenceMs: number | undefined;
 
   /** Does nothing if `what` is undefined. */
-  report(
-    kind: Exclude<Incident['kind'], 'slow-recovery' | 'missed-fault' | 'stopped-early'>,
-    what: string | undefined,
-  ): void {
-    if (what !== undefined) this.incidents.push({ kind, what });
+  report(kind: Exclude<Incident['kind'], 'slow-recovery' | 'missed-fault'>, what: string | undefined): void {
+    if (what !== undefined) this.incidents.push({ kind, what } as Incident);
   }
 
   has(...kinds: readonly Incident['kind'][]): boolean {
