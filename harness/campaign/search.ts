@@ -204,9 +204,10 @@ function resizeRuns(overrides: CampaignOverrides, workload: string): DefaultRun[
   const largest = Math.max(...sizesOf(systemNamed(overrides.system ?? defaults.system)));
   const setup = { ...setupOf(overrides, workload, largest), canSkipFaults: true };
   if (!allowsFault(resizeName, contextOf(setup))) return [];
-  // It goes on until it has been through its sizes.
+  // In real time, it goes on until it has been through its sizes. A simulation ends at its limit.
+  const limit = isSimulated(setup.environment) ? '40s' : '15s';
   return [
-    { ...setup, faults: [{ name: resizeName }], load: { concurrency: '3n', rate: basicRate, 'time-limit': '15s' } },
+    { ...setup, faults: [{ name: resizeName }], load: { concurrency: '3n', rate: basicRate, 'time-limit': limit } },
   ];
 }
 
