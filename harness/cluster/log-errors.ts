@@ -24,6 +24,8 @@ const usualErrors = [
   /(?<!=)\bjava\.lang\.(AssertionError|OutOfMemoryError|StackOverflowError)\b/,
   // C
   /\bAssertion [`'].*' failed|\bAssertion failed: |\bERROR: AddressSanitizer\b/,
+  // Node.js, as the last line of a process that has died of an uncaught exception
+  /^Node\.js v\d+\.\d+\.\d+$/,
   // Erlang. A crash report with "exception exit" is the usual end of a process that has lost a connection.
   /\bexception error: /,
 ];

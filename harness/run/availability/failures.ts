@@ -40,14 +40,25 @@ export class Failures {
     return error === abortedOnPurpose || error.includes('too-large');
   }
 
+  isTimeout(op: number): boolean {
+    return isTimeout(String(this.#attempts.history.error(op)));
+  }
+
   /** Whether the system's state may have kept it from executing the request. */
   mayBeRefusal(op: number): boolean {
-    const { history } = this.#attempts;
-    if (this.#attempts.isServed(op)) return false;
-    const f = this.#attempts.nameOf(op);
-    // A request for a lock may wait for it.
-    if (f === 'acquire' && isTimeout(String(history.error(op)))) return true;
-    return history.outcome[op] === FAILED && (this.#workload.object === 'lease' || !unconditional.has(f));
+    const attempts = this.#attempts;
+    if (attempts.isServed(op)) return false;
+    return (
+      this.mayWaitForLock(op) || (attempts.history.outcome[op] === FAILED && !unconditional.has(attempts.nameOf(op)))
+    );
+  }
+
+  /** A lock need not be fair, so the clients of one node may never get it. */
+  mayWaitForLock(op: number): boolean {
+    const attempts = this.#attempts;
+    if (attempts.isServed(op)) return false;
+    if (attempts.nameOf(op) === 'acquire' && this.isTimeout(op)) return true;
+    return attempts.history.outcome[op] === FAILED && this.#workload.object === 'lease';
   }
 
   /** Whether the system aborted the request while another one wrote. The key is ignored, since a lock may cover many. */

@@ -10,6 +10,7 @@ import { type Interval, lengthOf, type Period } from './periods.ts';
 
 const minFailures = 10;
 const minFailingShare = 1 / 5;
+const minErrorShare = 1 / 20;
 /** A few outages are not a share of failures, however many requests they hit. */
 const minBursts = 5;
 const maxChance = 1e-6;
@@ -91,15 +92,23 @@ export class OperationKind {
     );
   }
 
-  /** Conflicts count here, unless they are so frequent at the other nodes that chance may explain these. */
+  /** Before the first fault, even a small share of errors is unexplained. A few timeouts may be the machine's. */
+  get errorsAtStart(): Found {
+    const tried = this.#start === undefined ? [] : this.#sinceFirstSuccess(this.#start);
+    const failed = tried.filter((op) => !this.#isServed(op) && !this.#judged.failures.isTimeout(op));
+    const isFrequent = failed.length >= minErrorShare * tried.length && this.#lasts(failed, unexplainedNs);
+    return isFrequent ? { where: '', failed, tried: tried.length } : undefined;
+  }
+
+  /** Conflicts and refusals count here, unless they are so frequent at the other nodes that chance may explain these. */
   #neverServingNode(): Found {
     const { failures } = this.#judged;
     const serving = new Set(this.#served.map(this.#nodeOf));
     const tried = this.#calm
       .flatMap((period) => this.#due.get(period) ?? [])
-      .filter((op) => !failures.mayBeRefusal(op));
+      .filter((op) => !failures.mayWaitForLock(op));
     const others = tried.filter((op) => serving.has(this.#nodeOf(op)));
-    const conflictShare = others.filter((op) => failures.mayBeConflict(op)).length / Math.max(1, others.length);
+    const conflictShare = others.filter((op) => !this.#counts(op)).length / Math.max(1, others.length);
     return firstOf(Map.groupBy(tried, this.#nodeOf), ([where, failed]) =>
       !serving.has(where) && failed.length >= minFailures && conflictShare ** failed.length < maxChance
         ? { where, failed, tried: failed.length }

@@ -1,5 +1,4 @@
 /** Requests that keep failing while no fault explains it make a run suspect. */
-import { isTimeout } from '../../client/request-timeout.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn } from '../../store/observations.ts';
 import { count } from '../../support/format.ts';
@@ -87,11 +86,19 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
   const { history, observations, workload } = recorded;
   const { attempts } = judged;
   const listed = [...observations.guarantees.operations, ...(workload.isOwn ? [] : (workload.occasional ?? []))];
+  const hasElectionIn = (operations: readonly number[]): boolean => {
+    const { fromNs, toNs } = spanOf(operations, attempts);
+    return observations.leaders.some(({ atNs }) => atNs > fromNs && atNs <= toNs);
+  };
   const all = Array.from({ length: history.length }, (_, op) => op);
   return [...Map.groupBy(all, (op) => attempts.nameOf(op))].flatMap(([f, own]) => {
     // Another condition covers a kind that never succeeded.
     const isMixed = own.some((op) => attempts.isServed(op)) && !own.every((op) => attempts.isServed(op));
-    const found = listed.includes(f) && isMixed ? new OperationKind(own, judged).persistentFailure : undefined;
+    if (!listed.includes(f) || !isMixed) return [];
+    const { persistentFailure, errorsAtStart } = new OperationKind(own, judged);
+    // A busy machine can cause an election, and so a few errors.
+    const found =
+      persistentFailure ?? (errorsAtStart && !hasElectionIn(errorsAtStart.failed) ? errorsAtStart : undefined);
     if (found === undefined) return [];
     const { where, failed, tried, isOutage } = found;
     const span = spanOf(failed, attempts);
@@ -109,8 +116,7 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
     };
     if (isOutage) return unlessOverloaded(check, span, excessOf(span, judged.limitNs), recorded);
     // An overload causes outages, timeouts and elections. Other errors are the system's own.
-    const hasElection = observations.leaders.some(({ atNs }) => atNs > span.fromNs && atNs <= span.toNs);
-    if (!hasElection && !failed.some((op) => isTimeout(errorText(history.error(op)))))
+    if (!hasElectionIn(failed) && !failed.some((op) => judged.failures.isTimeout(op)))
       return { ...check, atNs: span.fromNs };
     return unlessOverloaded(check, span, (starvedShare * lengthOf(span) * failed.length) / tried, recorded);
   });

@@ -38,6 +38,8 @@ test.each([
   ['Exception in thread "sync" java.lang.IllegalStateException', 1],
   ["server: wal.c:12: append: Assertion `size > 0' failed.", 1],
   ['    exception error: no function clause matching store:put(1)', 1],
+  ['Node.js v24.21.0', 1],
+  ['listening, on Node.js v24.21.0', 0],
   ['    exception exit: {shutdown,connection_closed}', 0],
   ['Exception in thread "sync" java.lang.RuntimeException: java.lang.InterruptedException', 0],
   ['JVM arguments: -XX:AbortVMOnException=java.lang.OutOfMemoryError', 0],
