@@ -68,7 +68,7 @@ interface SummaryInput {
   readonly infrastructureError?: string;
 }
 
-function declaredIn({ coverage }: VerdictRecord): Pick<RunSummary, 'declared'> {
+export function declaredIn({ coverage }: VerdictRecord): Pick<RunSummary, 'declared'> {
   const declared = coverage.filter((check) => check.declared).map(({ what }) => what);
   return declared.length === 0 ? {} : { declared };
 }

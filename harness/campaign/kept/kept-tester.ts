@@ -6,6 +6,7 @@ import { isSchedule, type Repeatable } from '../../run/recipe.ts';
 import { publish } from '../../run/stored-run.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import { type Doubt, doubt, isSuspect, mostSeriousFirst } from '../../store/doubts.ts';
+import { declaredIn } from '../../store/run-summary.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { counted } from '../../support/format.ts';
@@ -124,7 +125,7 @@ export class KeptTester {
       const doubts = doubtsOfProof(run, run.doubts, neededFaults, replay.checked);
       if (judgeReplays([doubts], 1) !== 'pass')
         return undecided('its faults can no longer be injected', doubts, run.directory);
-      notes.push(...(run.verdict.notes ?? []));
+      notes.push(...(declaredIn(run.verdict).declared ?? []), ...(run.verdict.notes ?? []));
       await replayer.discard(run);
     }
     const why = `${counted(needed, 'clean replay')}; with the bug, ${replay.rate.failed} of ${replay.rate.replays} failed`;

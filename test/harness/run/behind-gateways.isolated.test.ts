@@ -66,7 +66,7 @@ test.each([
   ['slow-disk:gateway', undefined, 2, 'target a node that syncs its data'],
   ['kill:leader', undefined, 2, "add 'leads' to the 'status'"],
   ['kill:leader', { leads: 'node = "keeper1"', digest: 7 }, 0, 'killed: keeper1'],
-  ['none', { leads: true }, 0, 'one leader per term: in keeper, keeper1'],
+  ['none', { leads: true }, 2, 'both claimed to lead term 1'],
   ['none', { digest: 'node' }, 1, 'keeper2'],
 ])('%s, with the status %j, exits with %i', async (nemesis, status, expected, text) => {
   const system = systemFile(status);
