@@ -59,8 +59,8 @@ test('a node that stops serving at a full disk is restarted, and is a suspect', 
 });
 
 test('unless the system declares that it needs the restart', async () => {
-  const { verdict, notes } = await run(project('none', 'allowDoubts: [needs-restart]'), 'disk:full=1s+60s', '10s');
-  expect({ verdict, notes }).toEqual({ verdict: 'pass', notes: expect.arrayContaining([restartNote]) });
+  const { verdict, declared } = await run(project('none', 'allowDoubts: [needs-restart]'), 'disk:full=1s+60s', '10s');
+  expect({ verdict, declared }).toEqual({ verdict: 'pass', declared: [restartNote] });
 });
 
 test('with a progress bound, it must recover by itself', async () => {
