@@ -16,6 +16,8 @@ test('a file that misreads most responses yields neither a violation nor a pass,
   const asked = ['--system', file, '--option', 'numbers=text', '--workload', 'register', '--nemesis', 'none'];
   const { stdout, stderr } = await faultline('run', '--json', ...asked, '--time-limit', '2s', '--store', store.path);
   const { verdict, why } = stdout === '' ? { verdict: 'none', why: stderr } : JSON.parse(stdout);
-  expect(why).toMatch(/^\d+ responses to read were not recognised.*rest\.yaml:9:\d+: read returned the string "\d+"/);
+  expect(why).toMatch(
+    /^[\d,]+ responses to read were not recognised.*rest\.yaml:9:\d+: read returned the string "\d+"/,
+  );
   expect(verdict).toBe('undecided');
 });
