@@ -12,6 +12,7 @@ import {
   readlinkSync,
   realpathSync,
   type Stats,
+  statSync,
   symlinkSync,
   utimesSync,
 } from 'node:fs';
@@ -61,7 +62,8 @@ export class ProjectCopy implements FileView {
       environment: { HOME: join(this.#root, this.#home), TMPDIR: temporary, PYTHONDONTWRITEBYTECODE: '1' },
     };
     this.#add('/', 'link');
-    this.#openedMs = Date.now();
+    // The root was changed last. `Date.now()` has no fraction, and so can be earlier than the last files.
+    this.#openedMs = statSync(this.#root).ctimeMs;
   }
 
   reach(path: string): string {
