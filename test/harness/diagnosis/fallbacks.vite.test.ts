@@ -63,6 +63,9 @@ async function execute(command: Command, words: readonly string[], positionals: 
   return { code, stdout: output.stdout.replaceAll(/\s+/g, ' '), stderr: output.stderr };
 }
 
+/** The limit of `check` counts from the start of the process, which here is the test runner's. */
+const longLimit = ['--time-limit', '1d'];
+
 const system = ['--system', 'raft-kv', '--workload', 'set', '--nemesis', 'partition', '--bug', 'stale-follower-read'];
 const violatingRun = [...system, '--time-limit', '5s', '--rate', '50', '--environment', 'simulated', '--seed', '1'];
 
@@ -88,7 +91,7 @@ test('if an explainer throws, the violation has a generic diagnosis in every com
 
   const failed = { code: 1, stdout: expect.stringContaining(explanationFailed) };
   expect(await execute(run, violatingRun)).toMatchObject(failed);
-  expect(await execute(check, [], { file: [dir] })).toMatchObject(failed);
+  expect(await execute(check, longLimit, { file: [dir] })).toMatchObject(failed);
   expect(await execute(replay, [], { what: [dir] })).toMatchObject(failed);
 
   errors.clear();
@@ -112,7 +115,7 @@ test('an error in the rest of the analysis is a note, and leaves the diagnosis',
 test('check prints the verdict if the findings cannot be converted', async () => {
   const { dir } = await storedRun();
   breakPart('details');
-  const { code, stdout } = await execute(check, [], { file: [dir] });
+  const { code, stdout } = await execute(check, longLimit, { file: [dir] });
   expect(code).toBe(1);
   expect(stdout).toMatch(/^violation .* the explanation failed: broken details/);
 });
@@ -128,7 +131,9 @@ test('if the report cannot be built, a plain page has the verdict and the error'
   const relocation = { directory: dir, run: sampleRun(), replay: undefined, problems: [] };
   expect(await relocatedReport(`${page}<script>alert(1)</script>`, relocation)).toBe(page);
 
-  expect(await execute(check, ['--report', join(store.path, 'checked.html')], { file: [dir] })).toMatchObject({
+  expect(
+    await execute(check, [...longLimit, '--report', join(store.path, 'checked.html')], { file: [dir] }),
+  ).toMatchObject({
     code: 1,
     stdout: expect.stringMatching(/^violation /),
     stderr: expect.stringContaining('broken page'),

@@ -25,6 +25,6 @@ test("a lagging node returns stale states but never omits a write's predecessors
   expect(await brokenBy('leader-local-read')).toEqual(['read-your-writes', 'monotonic-reads']);
 });
 
-test('losing committed entries violates every guarantee', async () => {
-  expect(await brokenBy('vote-ignores-log')).toEqual(guarantees);
+test('losing committed entries violates every guarantee, but invents no element', async () => {
+  expect(await brokenBy('vote-ignores-log')).toEqual(guarantees.filter((name) => name !== 'added-elements'));
 });
