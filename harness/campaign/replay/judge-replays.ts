@@ -24,9 +24,13 @@ export function doubtsOfReplay(
 /** A shrunk run is often too small for a pass, and showed its violation in spite of its doubts. */
 export function beyond(failed: Baseline, doubts: readonly Doubt[]): Doubt[] {
   const shared = doubtsIn(failed);
+  // A bug often shows to several checkers, some of them only by chance. One that could decide is enough.
+  const isUntested = failed.checkers.every((checker) =>
+    doubts.some(({ kind, subject }) => kind === 'untested-check' && subject === checker),
+  );
   return doubts.filter(({ kind, subject }) => {
     if (kind === 'few-operations' || kind === 'cut-short') return false;
-    if (kind === 'untested-check') return subject !== undefined && failed.checkers.includes(subject);
+    if (kind === 'untested-check') return isUntested && subject !== undefined && failed.checkers.includes(subject);
     return !(doubtRules[kind].isShareable && shared.some((one) => one.kind === kind && one.subject === subject));
   });
 }

@@ -69,6 +69,15 @@ test('a checker that lacks operations matters only if it found the violation', (
   expect(doubtsOfReplay(replay, failedIn('loss')).map(({ kind }) => kind)).toEqual(['weaker-check']);
 });
 
+test('it does not matter if another checker that found the violation could decide', () => {
+  const findings = [
+    { checker: 'order', verdict: 'undecided', why: 'no reads' },
+    { checker: 'loss', verdict: 'pass', why: '' },
+  ] as const;
+  const failed = { ...baselineOf(runWith([])), checkers: ['loss', 'order'] };
+  expect(doubtsOfReplay(runWith([{ name: 'enough read' }], 6, [...findings]), failed)).toEqual([]);
+});
+
 test.each([
   { name: 'every replayed fault took hold', doubt: 'missed-role', what: 'kill at 1.0 s' },
   { name: 'every fault took hold', doubt: 'outside-server', what: 'n1 uses a server' },
