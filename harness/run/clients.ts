@@ -5,6 +5,7 @@ import type { Exchange } from '../client/exchange.ts';
 import { MisreadResponses } from '../client/misread-responses.ts';
 import { DirectPerformer } from '../client/performer.ts';
 import { type RequestIdSource, requestIdsOf } from '../client/request-ids.ts';
+import { isTimeout } from '../client/request-timeout.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import { watcherOf } from '../client/watcher.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
@@ -17,6 +18,7 @@ import type { ClientOperation, Generator } from '../workloads/generator/generato
 import { isOwnChecker } from '../workloads/own-checkers.ts';
 import { isAnswered } from '../workloads/requests.ts';
 import { IdleGate } from './idle-gate.ts';
+import { IntermittentErrors } from './intermittent-errors.ts';
 import { drive } from './load.ts';
 import type { RunPlan } from './plan.ts';
 import { asRecorded, committedAbort, withIntendedFailure } from './recorded-result.ts';
@@ -96,6 +98,7 @@ export class Clients {
   /** Can hold back the requests of an application. */
   readonly gate = new IdleGate();
   readonly stalls = new StalledOperations();
+  readonly intermittentErrors = new IntermittentErrors();
   /** For each node that has served its own clients: when the last successful operation started. */
   readonly lastServedNs = new Map<string, number>();
   readonly understood = new ResponseShapes();
@@ -246,6 +249,9 @@ export class Clients {
     const mustServe = isPinned && health.progress?.needs !== 'leader' && !allowDoubts?.includes('outage');
     const nowNs = this.#options.time.nowNs();
     this.stalls.record(operation.f, mustServe ? directed.node : undefined, result.type === 'ok', nowNs);
+    // A definite failure may be a conflict, and a timeout may be the machine's.
+    const isError = result.type === 'info' && !isTimeout(String(result.error));
+    if (mustServe && (isError || result.type === 'ok')) this.intermittentErrors.record(directed.node, isError, nowNs);
     if (isPinned && result.type === 'ok')
       this.lastServedNs.set(directed.node, Math.max(invokedNs, this.lastServedNs.get(directed.node) ?? 0));
     if (phase === 'final') this.#countFinal(result);
