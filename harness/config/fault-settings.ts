@@ -12,7 +12,7 @@ import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 
 /** The names that `--nemesis` can target in this system. */
 export function faultSettingsFor(
-  { health, simulation, topology, processes }: System,
+  { health, simulation, topology, processes, hasRecovered }: System,
   nodes: readonly string[],
 ): FaultSettings {
   const single = [...nodes, ...unmanagedNodes(topology)].map((node) => [node, [node]]);
@@ -21,11 +21,15 @@ export function faultSettingsFor(
     ...defaultFaultSettings,
     roles: Object.keys(health.roles ?? {}),
     nodes,
-    sizes: clusterSizes(processes),
+    sizes: clusterSizes(processes) ?? (hasRecovered && majoritiesOf(nodes)),
     groups: Object.fromEntries([...roles, ...single]),
     pluggedIn: simulation === undefined,
   };
 }
+
+/** Where nodes may lose their data, the harness keeps a majority of all of them in the cluster. */
+const majoritiesOf = (nodes: readonly string[]): number[] =>
+  nodes.map((_, at) => at + 1).filter((size) => 2 * size > nodes.length);
 
 function mayUse(capability: CapabilityName, nemesis: string): boolean {
   const names = splitFaults(nemesis).map(faultNameIn);
