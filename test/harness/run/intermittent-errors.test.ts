@@ -21,7 +21,7 @@ test.each([
 test.each([
   ['every second request', 'x.'.repeat(20), true],
   ['one in ten', 'x.........'.repeat(20), false],
-  ['too few to tell', 'x.'.repeat(9), false],
+  ['fewer than ten errors', 'x.'.repeat(9), false],
 ])('frequent errors: %s', (_, responses, expected) => {
   expect(after(responses).failsOftenSince('n1', 0)).toBe(expected);
 });
