@@ -44,6 +44,11 @@ export class Failures {
     return isTimeout(String(this.#attempts.history.error(op)));
   }
 
+  /** Status 503 blames the server, and not the state that the request met. */
+  isUnavailable(op: number): boolean {
+    return /(^|: )HTTP 503\b/.test(String(this.#attempts.history.error(op)));
+  }
+
   /** Whether the system's state may have kept it from executing the request. */
   mayBeRefusal(op: number): boolean {
     const attempts = this.#attempts;

@@ -92,10 +92,12 @@ export class OperationKind {
     );
   }
 
-  /** Before the first fault, even a small share of errors is unexplained. A few timeouts may be the machine's. */
-  get errorsAtStart(): Found {
-    const tried = this.#start === undefined ? [] : this.#sinceFirstSuccess(this.#start);
-    const failed = tried.filter((op) => !this.#isServed(op) && !this.#judged.failures.isTimeout(op));
+  /** Before the first fault, even a small share of failures is unexplained. Only an overload explains timeouts. */
+  errorsAtStart(isOverloaded: boolean): Found {
+    const { failures } = this.#judged;
+    const counts = (op: number): boolean => this.#counts(op) || failures.isUnavailable(op);
+    const tried = this.#start === undefined ? [] : this.#sinceFirstSuccess(this.#start, counts);
+    const failed = tried.filter((op) => !this.#isServed(op) && !(isOverloaded && failures.isTimeout(op)));
     const isFrequent = failed.length >= minErrorShare * tried.length && this.#lasts(failed, unexplainedNs);
     return isFrequent ? { where: '', failed, tried: tried.length } : undefined;
   }
@@ -152,11 +154,11 @@ export class OperationKind {
     );
   }
 
-  #sinceFirstSuccess(period: Period): Operations {
+  #sinceFirstSuccess(period: Period, counts = this.#counts): Operations {
     const serving = new Set<string>();
     return (this.#due.get(period) ?? []).filter((op) => {
       if (this.#isServed(op)) serving.add(this.#nodeOf(op));
-      return serving.has(this.#nodeOf(op)) && this.#counts(op);
+      return serving.has(this.#nodeOf(op)) && counts(op);
     });
   }
 

@@ -11,6 +11,7 @@ import { type Interval, lengthOf, type Period } from '../availability/periods.ts
 import { type Judged, OperationKind, spanOf } from '../availability/persistent-failures.ts';
 import { errorText } from './frequent-errors.ts';
 import { lostTimeIn } from './host-load.ts';
+import { isOverloaded } from './overload.ts';
 import { type RecordedRun, whyNotRecovered } from './recorded-run.ts';
 import { starvedShare } from './suspicion.ts';
 import { timeoutFlag } from './timeouts.ts';
@@ -95,10 +96,11 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
     // Another condition covers a kind that never succeeded.
     const isMixed = own.some((op) => attempts.isServed(op)) && !own.every((op) => attempts.isServed(op));
     if (!listed.includes(f) || !isMixed) return [];
-    const { persistentFailure, errorsAtStart } = new OperationKind(own, judged);
+    const kind = new OperationKind(own, judged);
+    const errorsAtStart = kind.errorsAtStart(isOverloaded(recorded));
     // A busy machine can cause an election, and so a few errors.
     const found =
-      persistentFailure ?? (errorsAtStart && !hasElectionIn(errorsAtStart.failed) ? errorsAtStart : undefined);
+      kind.persistentFailure ?? (errorsAtStart && !hasElectionIn(errorsAtStart.failed) ? errorsAtStart : undefined);
     if (found === undefined) return [];
     const { where, failed, tried, isOutage } = found;
     const span = spanOf(failed, attempts);

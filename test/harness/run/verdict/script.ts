@@ -8,6 +8,7 @@
  *                                        old=true omits what earlier releases did not record about exits
  *     0..5 write ok                      an operation every 0.1 s; also fail and info; took=, every=, at=, key=, result=
  *                                        from= is the condition of a cas, and owner= asks for a lease of 1 s
+ *                                        error= has underscores for spaces
  *     2..8 status n1 leads=true term=1   a sample every 0.25 s; took=
  *     2..8 host busy=1 wait=0.5          shares of the time; also throttled= and stalled=; oom= is a count
  *     2..8 fault kill n1                 an action on a node; grace= makes a kill graceful
@@ -65,7 +66,9 @@ function eventsOf(lines: Line[]) {
     const { key = 'x', at: node = 'n1', took = 0.01, result } = fields;
     const common = { process, f, key, value: argumentOf(f, fields, process), phase: 'load' };
     const outcome =
-      type === 'ok' ? { result } : { error: fields.error ?? (type === 'info' ? 'timeout' : 'unavailable') };
+      type === 'ok'
+        ? { result }
+        : { error: fields.error?.toString().replaceAll('_', ' ') ?? (type === 'info' ? 'timeout' : 'unavailable') };
     return [
       { ...common, type: 'invoke', time: ns(start) },
       { ...common, type, time: ns(start + took), node, ...outcome },
