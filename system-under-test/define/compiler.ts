@@ -22,7 +22,7 @@ export type Program<Value> = (context: Context) => Promise<Value>;
 
 const maxRemembered = 5000;
 
-/** Each run loads its system file again, and parsing the expressions takes most of that time. */
+/** Each run loads its system file again, and analyzing the expressions takes most of that time. */
 function bySource<Value>(compute: (source: string) => Value): (source: string) => Value {
   const known = new Map<string, Value>();
   return (source) => {
@@ -33,6 +33,8 @@ function bySource<Value>(compute: (source: string) => Value): (source: string) =
 }
 
 const treeOf = bySource((source) => jsonata(source).ast() as unknown as Node);
+const namesIn = bySource((source) => referencedNames(treeOf(source)));
+const hasCallOnSecret = bySource((source) => someNode(treeOf(source), isCallOnSecret));
 
 /** Compiles the expressions and templates of one definition, and reports errors with their location at compile time. */
 export class Compiler {
@@ -59,16 +61,16 @@ export class Compiler {
   source(field: Field, given: Expression, known: readonly string[]): string {
     if (typeof given !== 'string') return JSON.stringify(given);
     const names = [...known, ...this.#globalNames];
-    let tree: unknown;
+    let referenced: readonly string[];
     try {
-      tree = treeOf(given);
+      referenced = namesIn(given);
     } catch (error) {
       const reason = comparisonHint(given) ?? reasonOf(error);
       throw this.#source.error(field, `'${given}' is not valid JSONata: ${reason}`, { cause: error });
     }
     const isKnown = (name: string): boolean =>
       names.some((one) => one === name || one.startsWith(`${name}.`) || name.startsWith(`${one}.`));
-    const unknownName = referencedNames(tree).find((name) => !isKnown(name));
+    const unknownName = referenced.find((name) => !isKnown(name));
     if (unknownName === 'tls')
       throw this.#source.error(
         field,
@@ -112,7 +114,7 @@ export class Compiler {
     // Most requests only reference their arguments, which can be looked up without evaluating JSONata.
     if (!names.includes(undefined))
       return async (context) => build(whole(names.map((name) => context[name!] as Json))) as Json;
-    const compile = slots.some((source) => someNode(treeOf(source), isCallOnSecret)) ? programWithSecrets : program;
+    const compile = slots.some(hasCallOnSecret) ? programWithSecrets : program;
     const all = compile(`{${slots.map((source, at) => `"${at}": ${source}`).join(', ')}}`);
     return async (context) => {
       const values = (await all(context)) as Readonly<Record<number, Json>>;
@@ -335,8 +337,7 @@ interface Node {
 
 /** Whether an expression is allowed to have no value. */
 function mayFindNothing(source: string, optional: readonly string[]): boolean {
-  const tree = treeOf(source);
-  return openCondition(tree) !== undefined || referencedNames(tree).some((name) => optional.includes(name));
+  return openCondition(treeOf(source)) !== undefined || namesIn(source).some((name) => optional.includes(name));
 }
 
 /** The condition without an else branch in which the expression ends, if any. */
