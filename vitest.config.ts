@@ -50,6 +50,7 @@ export default defineConfig({
       project({ name: 'isolated-slow', include: [isolatedSlow], maxConcurrency: 2, ...ownProcess }),
     ],
     exclude: ['**/node_modules/**'],
+    tags: [{ name: 'nightly', description: 'The selections `ci` and `changed` leave it out.' }],
     // Only catches hangs: on a busy machine a real cluster can take ten times as long as usual.
     testTimeout: 300_000,
     hookTimeout: 300_000,

@@ -5,6 +5,7 @@ import { commands } from '../../harness/cli/commands.ts';
 import { exitCodes } from '../../harness/support/exit-codes.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
 import { temporaryStore } from '../support/command-line.ts';
+import { nightlyIf } from '../support/nightly.ts';
 import { type Command, commandsOfManual, root, validation } from './commands.ts';
 import { createInputs, Hosts, shell, typed, writePrograms } from './sandbox.ts';
 
@@ -50,6 +51,10 @@ function isOnlyValidated({ page, line }: Command): boolean {
   );
 }
 
+/** The reference systems have tests of their own, so CI only validates the runs on their pages. */
+const runsOnlyAtNight = ({ page, line }: Command): boolean =>
+  page.startsWith('docs/systems/') && ['run', 'simulate'].includes(commandIn(line));
+
 const folder = temporaryStore();
 const programs = join(folder.path, 'bin');
 /** `latest` has the verdict that the command promises. */
@@ -88,10 +93,11 @@ afterAll(() => {
 test('the manual has commands', () => expect(ofFaultline.length).toBeGreaterThan(40));
 
 describe('a command of the manual exits with the code that it promises', () => {
-  test.concurrent.for(ofFaultline.filter((command) => !isOnlyValidated(command)))('$page: $line', async (command) => {
-    const { code, output } = await ended(command, shortening(command));
-    expect(code, output).toBe(command.exitCode);
-  });
+  for (const command of ofFaultline.filter((one) => !isOnlyValidated(one)))
+    test.concurrent(`${command.page}: ${command.line}`, nightlyIf(runsOnlyAtNight(command)), async () => {
+      const { code, output } = await ended(command, shortening(command));
+      expect(code, output).toBe(command.exitCode);
+    });
 });
 
 async function expectValid(command: Command): Promise<void> {
@@ -101,7 +107,8 @@ async function expectValid(command: Command): Promise<void> {
 }
 
 describe('a command that needs servers, or takes long, is valid', () => {
-  test.concurrent.each(ofFaultline.filter(isOnlyValidated))('$page: $line', expectValid);
+  const validated = ofFaultline.filter((command) => isOnlyValidated(command) || runsOnlyAtNight(command));
+  test.concurrent.each(validated)('$page: $line', expectValid);
 
   test.concurrent.each([
     'simulate --system nosuch --workload register --seeds 1..5',

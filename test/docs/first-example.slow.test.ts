@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { RunSummary } from '../../harness/store/run-summary.ts';
 import { start, temporaryStore } from '../support/command-line.ts';
+import { nightly } from '../support/nightly.ts';
 import { commandsOfManual } from './commands.ts';
 
 const [first] = commandsOfManual()
@@ -55,8 +56,12 @@ test('on processes, a pause is injected with the code for macOS', async () => {
   expect(opsPerSecond).toBeGreaterThan(0);
 });
 
-test('on processes, partitions are refused with the code for macOS, and the error names the alternative', async () => {
-  const { code, stderr } = await faultline(...onProcesses, '--nemesis', 'partition');
-  expect(stderr).toContain('--environment docker');
-  expect(code).toBe(64);
-});
+test(
+  'on processes, partitions are refused with the code for macOS, and the error names the alternative',
+  nightly,
+  async () => {
+    const { code, stderr } = await faultline(...onProcesses, '--nemesis', 'partition');
+    expect(stderr).toContain('--environment docker');
+    expect(code).toBe(64);
+  },
+);

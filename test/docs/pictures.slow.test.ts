@@ -1,17 +1,18 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { canRun } from '../harness/race/suite/installed.ts';
 import { groups } from '../harness/race/suite/suite.ts';
 import { noBrowser } from '../harness/report/browser.ts';
 import { canTrace } from '../harness/tracer/traced.ts';
+import { nightlyFor } from '../support/nightly.ts';
 import { root } from './commands.ts';
 import { recordedTextPath, type Scene, takePictures } from './pictures.ts';
 
 /** The text of the picture of etcd differs in every run. */
 const isAvailable: Partial<Record<Scene, boolean>> = { simulated: true, race: canRun(groups.traps!), crash: canTrace };
 
-test.for(Object.keys(isAvailable) as Scene[])(
+nightlyFor('race', 'crash').for(Object.keys(isAvailable) as Scene[])(
   "the %s pictures are small and show today's pages; if not: npx node test/docs/pictures.ts",
   { timeout: 300_000 },
   async (scene, { skip }) => {

@@ -1,4 +1,5 @@
 /** Follows the tutorial in an empty directory that has only the package's tarball. */
+
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -6,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { pack, userPath } from '../harness/package/tarball.ts';
 import { temporaryStore } from '../support/command-line.ts';
+import { nightlyFor } from '../support/nightly.ts';
 import { blocksOf, pages, promisedExitCode } from './commands.ts';
 
 const project = temporaryStore();
@@ -71,7 +73,7 @@ function expectExcerpt(excerpt: string, page: string): void {
   expect(unindented(sources.join('\n'))).toContain(unindented(excerpt));
 }
 
-test.for(chapters)('%s', { timeout: 900_000 }, async ([, page], context) => {
+nightlyFor('docs/tutorial/find-a-race.md').for(chapters)('%s', { timeout: 900_000 }, async ([, page], context) => {
   if (page.includes('examples/tickets') && !hasPostgres && process.env.CI === undefined) {
     const why = 'PostgreSQL is not installed (Debian package postgresql)';
     console.warn(`skipped: ${why}`);

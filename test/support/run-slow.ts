@@ -14,7 +14,9 @@ const given = process.argv.slice(2);
 const firstOption = given.findIndex((word) => word.startsWith('-'));
 const words = firstOption === -1 ? given : given.slice(0, firstOption);
 const selection = selectionOf(words.length === 0 ? ['all'] : words);
+const omitsNightly = words.includes('ci') || words.includes('changed');
 console.log(describeSelection(selection));
+if (omitsNightly) console.log('the tests with the tag nightly are left out; `all`, a part or a path includes them');
 
 function vitest(name: string, projects: readonly string[], workers: number): string[] {
   return [
@@ -24,6 +26,7 @@ function vitest(name: string, projects: readonly string[], workers: number): str
     // A part or a shard may have no file for these projects.
     '--passWithNoTests',
     ...projects.map((project) => `--project=${project}`),
+    ...(omitsNightly ? ['--tagsFilter=!nightly'] : []),
     `--maxWorkers=${workers}`,
     `--outputFile=node_modules/.cache/test-results/${name}.json`,
     ...given.slice(words.length),

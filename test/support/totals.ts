@@ -1,7 +1,7 @@
 /** `node totals.ts FAILED_STEPS`: the last lines of `.ci/run`, from the results that Vitest has written. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { JsonTestResults } from 'vitest/node';
+import type { JsonAssertionResult, JsonTestResults } from 'vitest/node';
 import { durationsPath } from './file-durations.ts';
 
 const reports: JsonTestResults[] = globSync('node_modules/.cache/test-results/*.json').map((path) =>
@@ -11,6 +11,10 @@ const files = reports
   .flatMap(({ testResults }) => testResults)
   .map((file) => ({ ...file, name: relative('.', file.name) }));
 const tests = files.flatMap(({ assertionResults }) => assertionResults);
+const isSkipped = ({ status }: JsonAssertionResult): boolean => status === 'skipped';
+const isNightly = ({ tags }: JsonAssertionResult): boolean => tags.includes('nightly');
+const omitsNightly = tests.filter(isNightly).every(isSkipped);
+const isLeftOut = (test: JsonAssertionResult): boolean => omitsNightly && isNightly(test);
 const count = (status: string): number => tests.filter((test) => test.status === status).length;
 
 if (existsSync(durationsPath)) {
@@ -21,7 +25,7 @@ if (existsSync(durationsPath)) {
 
 // A program that `.ci/prepare` has not installed shows here.
 for (const { name, assertionResults } of files) {
-  const skipped = assertionResults.filter(({ status }) => status === 'skipped');
+  const skipped = assertionResults.filter((test) => isSkipped(test) && !isLeftOut(test));
   if (skipped.length > 0) console.log(`skipped: ${skipped.length} in ${name}`);
 }
 
@@ -32,6 +36,7 @@ for (const { name, message, assertionResults } of files.filter(({ status }) => s
 
 // A step can also fail without a failed test: lint, types, a hook, or the runner itself.
 const failed = Math.max(count('failed'), Number(process.argv[2]));
-console.log(`${count('skipped')} skipped`);
+const leftOut = tests.filter(isLeftOut).length;
+console.log(`${count('skipped') - leftOut} skipped, ${leftOut} left to the night`);
 console.log(`${count('passed')} passed, ${failed} failed`);
 process.exitCode = failed > 0 || count('passed') === 0 ? 1 : 0;

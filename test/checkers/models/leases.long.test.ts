@@ -95,11 +95,10 @@ function simulate(seed: number, { defect, startsAt }: Service) {
 }
 
 describe.each([fencedMutex, ownerMutex] as AnyModel[])('$name', (model) => {
-  const verdictsOf = (service: Service) =>
-    Array.from(
-      { length: 100 },
-      (_, seed) => checkLinearizability(model, simulate(seed, service), { explain: 'verdict' }).verdict,
-    );
+  const seeds = [...Array(100).keys()];
+  const verdictOf = (service: Service, seed: number) =>
+    checkLinearizability(model, simulate(seed, service), { explain: 'verdict' }).verdict;
+  const verdictsOf = (service: Service) => seeds.map((seed) => verdictOf(service, seed));
   const kindsOf = (service: Service) => [...new Set(verdictsOf(service).map(({ kind }) => kind))].sort();
 
   test.each([undefined, 'grant', 'request'])('a correct service passes with startsAt %s', (startsAt) => {
@@ -127,8 +126,13 @@ describe.each([fencedMutex, ownerMutex] as AnyModel[])('$name', (model) => {
   });
 
   test('a late renewal that shortens a lease is a violation, whatever is declared', () => {
-    for (const startsAt of [undefined, 'grant', 'request'])
-      expect(kindsOf({ defect: 'late renewals shorten', startsAt })).toContain('violation');
+    for (const startsAt of [undefined, 'grant', 'request']) {
+      const service: Service = { defect: 'late renewals shorten', startsAt };
+      expect(
+        seeds.some((seed) => verdictOf(service, seed).kind === 'violation'),
+        startsAt,
+      ).toBe(true);
+    }
   });
 
   test('a lease that counts from the request is judged by the declaration', () => {

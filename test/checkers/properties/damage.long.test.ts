@@ -5,6 +5,7 @@ import { standalone } from '../../../checkers/framework/property.ts';
 import { readHistory } from '../../../checkers/history/format.ts';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { pass } from '../../../checkers/verdict.ts';
+import { nightlyOr } from '../../support/nightly.ts';
 import { Random } from '../linearizability/random.ts';
 import { sweep } from '../sweep.ts';
 import { unlimited } from './check-helpers.ts';
@@ -15,7 +16,7 @@ import { modelSubjects, type Subject } from './simulated/models.ts';
 import { sessionSimulators } from './simulated/sessions.ts';
 import { lines } from './simulated/simulator.ts';
 
-const histories = sweep(10);
+const histories = sweep(nightlyOr(10, 4));
 
 const subjects: readonly Subject[] = [
   ...[...collectionSimulators, ...sessionSimulators, ...applicationSimulators].map(
@@ -48,13 +49,13 @@ function outcomeOf({ checker }: Subject, events: readonly HistoryEvent[]) {
   return { verdict, warnings: [...notesOf(details), ...read.warnings.map(({ what }) => what)] };
 }
 
-function checkDamaged(subject: Subject) {
+function checkDamaged(subject: Subject, count: number) {
   const damaged = { histories: 0, misspelled: 0, retyped: 0, failed: 0 };
   const outcomes = { violation: 0, undecided: 0, rejected: 0, warned: 0, excused: 0, silent: 0 };
   const silent: Damage[] = [];
   const isOpaque = (place: string): boolean =>
     opaque.some(([checkers, places]) => checkers.test(subject.name) && places.test(place));
-  for (let seed = 1; damaged.histories < histories && seed <= 100 * histories; seed++) {
+  for (let seed = 1; damaged.histories < count && seed <= 100 * count; seed++) {
     const random = new Random(seed);
     const events = subject.history(random);
     const intact = outcomeOf(subject, events);
@@ -83,7 +84,7 @@ test.each(subjects.map((subject) => [subject.name, subject] as const))(
   '%s: damage never turns a violation into a pass without a warning',
   { timeout: 3_600_000 },
   (name, subject) => {
-    const { damaged, outcomes, silent } = checkDamaged(subject);
+    const { damaged, outcomes, silent } = checkDamaged(subject, histories);
     if (process.env.FAULTLINE_SWEEP) console.log(`sweep ${JSON.stringify([name, damaged, outcomes])}`);
     if (silent.length > 0) expect.fail(describeSilent(silent));
     expect(damaged.histories).toBe(histories);
@@ -100,7 +101,7 @@ test('every kind of damage exposes a checker that passes whatever it cannot chec
       return { checker: 'careless', verdict: verdict.kind === 'violation' ? verdict : pass };
     },
   };
-  const { silent } = checkDamaged({ ...subject, checker: () => careless });
+  const { silent } = checkDamaged({ ...subject, checker: () => careless }, sweep(10));
   expect(new Set(silent.map(({ kind }) => kind))).toEqual(new Set(['misspelled', 'retyped', 'failed']));
 });
 

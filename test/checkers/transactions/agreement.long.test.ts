@@ -5,11 +5,12 @@ import { historyOf } from '../../../checkers/history/pairing.ts';
 import type { AnomalyReport } from '../../../checkers/transactions/findings.ts';
 import { type Anomaly, forbids, type Isolation } from '../../../checkers/transactions/isolation.ts';
 import { checkTransactions } from '../../../checkers/transactions/transactions.ts';
+import { nightlyOr } from '../../support/nightly.ts';
 import { sweep } from '../sweep.ts';
 import { databases, eventsOf, type Program, run, type Step, type Transaction } from './databases.ts';
 import { isSerializable } from './serial-orders.ts';
 
-const runs = sweep(1500);
+const runs = sweep(nightlyOr(1500, 600));
 const seed = Number(process.env.FAULTLINE_SEED ?? 1);
 const settings = { numRuns: runs, seed };
 

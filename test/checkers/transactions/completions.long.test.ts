@@ -5,12 +5,13 @@ import { pair } from '../../../checkers/history/pairing.ts';
 import { type Isolation, isolations, requiresRealTime } from '../../../checkers/transactions/isolation.ts';
 import type { TransactionModel } from '../../../checkers/transactions/model.ts';
 import { checkTransactions } from '../../../checkers/transactions/transactions.ts';
+import { nightlyOr } from '../../support/nightly.ts';
 import { sweep } from '../sweep.ts';
 import type { Transaction } from './databases.ts';
 import { levelsOf } from './definitions.ts';
 import { smallTransactions } from './small-transactions.ts';
 
-const runs = sweep(200);
+const runs = sweep(nightlyOr(200, 80));
 const settings = { numRuns: runs, seed: Number(process.env.FAULTLINE_SEED ?? 1) };
 
 const types = { ok: 'ok', fail: 'fail', unknown: 'info' } as const;

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { LooseEvent } from '../../../checkers/history/event.ts';
 import { historyOf } from '../../../checkers/history/pairing.ts';
 import { type CustomModel, checkLinearizability, type History } from '../../../checkers/index.ts';
+import { nightlyOr } from '../../support/nightly.ts';
 
 const stateCount = 3;
 const allStates = [0, 1, 2];
@@ -85,6 +86,8 @@ const variants = fc.record({
   hints: fc.option(repeated(fc.option(fc.nat(3), { nil: undefined }), 6), { freq: 2 }),
 });
 
+const numRuns = nightlyOr(3000, 1000);
+
 test('nondeterminism, equality, partitions and any hints give the verdict of brute force', () => {
   const counts: Record<string, number> = {};
   fc.assert(
@@ -107,8 +110,8 @@ test('nondeterminism, equality, partitions and any hints give the verdict of bru
         if (result.kind === 'pass') expect(hasOrder(table, history, result.linearization!, 0, true)).toBe(true);
       }
     }),
-    { numRuns: 3000 },
+    { numRuns },
   );
   for (const kind of ['pass by search', 'pass by likely-order', 'violation by search'])
-    expect(counts[kind], kind).toBeGreaterThan(200);
+    expect(counts[kind], kind).toBeGreaterThan(numRuns / 15);
 });

@@ -10,6 +10,7 @@ import { checkSystems } from '../../../harness/cli/system-check.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { plan, type RunPlan, type RunRequest } from '../../../harness/run/plan.ts';
 import { stream } from '../../../nemesis/random.ts';
+import { nightlyOr } from '../../support/nightly.ts';
 import { writeProject } from '../../support/project.ts';
 import { simulate } from '../environments/simulation.ts';
 
@@ -96,7 +97,7 @@ async function expectNoneOf(excluded: string[], lists: RunRequest[][], seed: num
 
 const exclusions = fc.subarray(excludable, { minLength: 1, maxLength: 6 });
 const seeds = fc.noBias(fc.nat(10_000));
-const sweep = { numRuns: Number(process.env.FAULTLINE_SWEEP ?? 10), endOnFailure: true };
+const sweep = { numRuns: Number(process.env.FAULTLINE_SWEEP ?? nightlyOr(10, 3)), endOnFailure: true };
 const usualFaults = ['partition', 'kill', 'pause', 'clock', 'link'];
 
 test('no drawn run of a described system does anything that is excluded', { timeout: 600_000 }, async () => {

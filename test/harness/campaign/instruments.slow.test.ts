@@ -2,6 +2,7 @@ import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 
 const system = join(import.meta.dirname, '../../testdata/systems/forwarding/system.yaml');
 const load = '--workload register --nemesis none --rate 100 --time-limit 2s --seed 1'.split(' ');
@@ -15,7 +16,7 @@ function newStore() {
 const campaign = (store: string, ...flags: string[]) =>
   faultline('campaign', '--system', system, ...load, '--store', store, ...flags);
 
-test.each([
+nightlyFor('behind-proxy').each([
   ['always', 1, /stale/],
   ['behind-proxy', 2, /does not work behind proxies/],
 ])('without namespaces, a campaign with the defect %s exits with %d', async (defect, expected, text) => {

@@ -1,5 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);
@@ -27,7 +28,7 @@ test('a long search ends at its first violation, with the command that shrinks i
   expect(stdout).not.toMatch(/not executed|undecided/);
 });
 
-test('the search finds a bug that needs another workload and another option', async () => {
+test('the search finds a bug that needs another workload and another option', nightly, async () => {
   const { stdout } = await run('scorecard --blind --json --bug token-resets');
   expect(
     stdout

@@ -10,6 +10,7 @@ import { keysOf } from '../../../harness/run/used-keys.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { workloads, workloadsFor } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const limits = { stages, maxRuns: 3000, parallelRuns: 1, signal: new AbortController().signal };
@@ -135,23 +136,26 @@ describe('a planted bug shrinks to a story of a few lines', () => {
     ['lease-without-fencing', '20s'],
     ['lease-wall-clock', '15s'],
   ] as const;
-  test.each(bugs)('%s, from a run of %s', async (name, timeLimit) => {
-    const bug = systems['raft-kv']!.bugs.find((bug) => bug.name === name)!;
-    const request = { ...requestForBug('raft-kv', bug, 'simulated'), timeLimit, seed: 1 };
-    const failure = (await shrinkFailure(request, limits))!;
-    expect(failure.from.operations).toBeGreaterThan(1000);
-    expect(failure.to.actions).toBeLessThanOrEqual(4);
-    expect(failure.to.operations).toBeLessThanOrEqual(10);
-    const { schedule } = failure;
-    const histories = new Set<string>();
-    for (let time = 0; time < 3; time++) {
-      const { verdict, history } = await simulatedRun(schedule.request, { schedule });
-      expect(verdict.verdict).toBe('violation');
-      histories.add(history);
-    }
-    expect(histories.size).toBe(1);
-    const correct = { ...schedule, request: { ...schedule.request, bugs: [] } };
-    const { verdict } = await simulatedRun(correct.request, { schedule: correct });
-    expect(verdict.verdict).not.toBe('violation');
-  });
+  nightlyFor('no-dedup-on-retry', 'lease-without-fencing', 'lease-wall-clock').each(bugs)(
+    '%s, from a run of %s',
+    async (name, timeLimit) => {
+      const bug = systems['raft-kv']!.bugs.find((bug) => bug.name === name)!;
+      const request = { ...requestForBug('raft-kv', bug, 'simulated'), timeLimit, seed: 1 };
+      const failure = (await shrinkFailure(request, limits))!;
+      expect(failure.from.operations).toBeGreaterThan(1000);
+      expect(failure.to.actions).toBeLessThanOrEqual(4);
+      expect(failure.to.operations).toBeLessThanOrEqual(10);
+      const { schedule } = failure;
+      const histories = new Set<string>();
+      for (let time = 0; time < 3; time++) {
+        const { verdict, history } = await simulatedRun(schedule.request, { schedule });
+        expect(verdict.verdict).toBe('violation');
+        histories.add(history);
+      }
+      expect(histories.size).toBe(1);
+      const correct = { ...schedule, request: { ...schedule.request, bugs: [] } };
+      const { verdict } = await simulatedRun(correct.request, { schedule: correct });
+      expect(verdict.verdict).not.toBe('violation');
+    },
+  );
 });

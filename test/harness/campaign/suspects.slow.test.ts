@@ -2,6 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { inBackground } from '../../support/in-background.ts';
+import { nightly, nightlyFor } from '../../support/nightly.ts';
 import { shortRun, sluggishProject } from '../run/sluggish.ts';
 
 const search = 'campaign --system system.yaml --workload set --rate 30 --time-limit 6s --seed 1 --for 1s';
@@ -21,7 +22,7 @@ describe('data outside the directory', () => {
     expect(code, stdout).toBe(0);
   });
 
-  test.each(['on', 'off'])('is lost otherwise, with namespaces %s', async (FAULTLINE_NAMESPACES) => {
+  nightlyFor('off').each(['on', 'off'])('is lost otherwise, with namespaces %s', async (FAULTLINE_NAMESPACES) => {
     const { code, stdout } = await unsynced.faultline(power, { FAULTLINE_NAMESPACES });
     expect([code, stdout]).toEqual([1, expect.stringContaining('lost')]);
   });
@@ -35,7 +36,7 @@ describe('data outside the directory', () => {
 describe('a log that all nodes append to', () => {
   const { faultline } = sluggishProject('log-outside');
 
-  test.each(['power', 'partition'])('does not void %s', async (fault) => {
+  nightlyFor('power').each(['power', 'partition'])('does not void %s', async (fault) => {
     const { code, stdout } = await faultline(`${shortRun} --nemesis ${fault}`);
     expect(code, stdout).toBe(0);
   });
@@ -44,13 +45,13 @@ describe('a log that all nodes append to', () => {
 describe('a file that carries data between nodes', () => {
   const { faultline } = sluggishProject('shared-file');
 
-  test.each(['on', 'off'])('voids a partition, with namespaces %s', async (FAULTLINE_NAMESPACES) => {
+  nightlyFor('off').each(['on', 'off'])('voids a partition, with namespaces %s', async (FAULTLINE_NAMESPACES) => {
     const { code, stdout } = await faultline(`${shortRun} --nemesis partition`, { FAULTLINE_NAMESPACES });
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/reads \S+n1\/additions, which n1 changes/);
     expect(code).toBe(2);
   });
 
-  test('makes a search omit the faults on links, so that it cannot pass', async () => {
+  test('makes a search omit the faults on links, so that it cannot pass', nightly, async () => {
     const { code, stdout, stderr } = await faultline(`${search} --details`);
     expect(stderr).toMatch(/left untested: partition, link \(n\d reads/);
     expect(stdout).toMatch(/partition, link would miss the system/);
@@ -68,7 +69,7 @@ describe('replicas that stay apart after a restart', () => {
   const ofKeep = sluggishProject('apart');
   const ofFix = sluggishProject('apart');
 
-  test('can be kept as a test', async () => {
+  test('can be kept as a test', nightly, async () => {
     const { faultline } = ofKeep;
     expect((await faultline(`${shortRun} --nemesis kill`)).code).toBe(2);
     const kept = await faultline('keep latest --name apart --shrink-time 140s');

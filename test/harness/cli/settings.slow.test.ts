@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);
@@ -51,7 +52,7 @@ test('slow writes name the timeout, and a replay applies its flags', async () =>
   expect((await json('replay', patient.dir)).verdict).toBe('pass');
 });
 
-test('the timeout of a campaign reaches its runs and their repeat commands', async () => {
+test('the timeout of a campaign reaches its runs and their repeat commands', nightly, async () => {
   const file = join(store.path, 'campaign.yaml');
   const matrix = { workloads: 'register', nemeses: 'none', rate: 20, concurrency: 10, options: { 'write-ms': 2500 } };
   writeFileSync(file, JSON.stringify({ ...matrix, environment: 'simulated', seed: 1, 'request-timeout': '3s' }));

@@ -14,6 +14,7 @@ import { cleanDocker } from '../../../harness/environments/engine/remove-resourc
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
+import { nightly } from '../../support/nightly.ts';
 import { engineFor } from './engine/need-engine.ts';
 import { faultsOfDisks, faultsOnProcesses, injectOnce, whileWriting } from './inject-once.ts';
 
@@ -127,7 +128,7 @@ test('nodes recover from data-loss', async () => {
   expect(healed).toMatchObject({ proven: true });
 });
 
-test('traffic between third-party nodes is delayed, whichever side opened the connection', async () => {
+test('traffic between third-party nodes is delayed, whichever side opened the connection', nightly, async () => {
   const system = systemNamed('etcd');
   const running = await start({ system });
   const { cluster } = running;

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../../harness/network/free-ports.ts';
 import { faultline } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 
 /** Three Python nodes, started by the test rather than by the harness. */
@@ -81,7 +82,7 @@ test('external nodes are paused by their hooks, the pause is observed, and secre
   for (const { name } of kept) expect(readFileSync(join(dir, name), 'utf8').includes(secret), name).toBe(false);
 });
 
-test('an unmeasurable partition of the same nodes is not proven', async () => {
+test('an unmeasurable partition of the same nodes is not proven', nightly, async () => {
   const { verdict, why } = await run('partition');
   expect(why).toMatch(/fault 'partition' is unproven: none of its \d+ injections could be measured/);
   expect(verdict).toBe('undecided');
@@ -91,7 +92,7 @@ test('faults without a hook are rejected', async () => {
   expect(await run('clock')).toMatchObject({ verdict: 'none', why: expect.stringMatching(/clock/) });
 });
 
-test('a paused node that resets connections is resumed, although it looks dead', async () => {
+test('a paused node that resets connections is resumed, although it looks dead', nightly, async () => {
   const marker = join(directory, 'paused');
   const server = createServer((request, response) =>
     existsSync(marker) ? request.socket.destroy() : response.end('{"ok":true,"value":null}'),

@@ -1,4 +1,5 @@
 /** An application with its database, end to end. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -11,6 +12,7 @@ import { acceptsConnections } from '../../../harness/processes/node-process.ts';
 import type { RunRecord } from '../../../harness/store/run-record.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 import { engineFor } from './engine/need-engine.ts';
 import { counters } from './roles/counters.ts';
 
@@ -44,7 +46,7 @@ describe('on local processes', () => {
     expect(stored(result.dir, 'schedule.json').actions[0]).toMatchObject({ kind: 'lose-replies', outcome: 'reset' });
   });
 
-  test('an app that does not recover is reported as staying down', async () => {
+  test('an app that does not recover is reported as staying down', nightly, async () => {
     const { verdict, why } = await runWith({
       system: counters('give-up'),
       nemesis: 'kill:db',

@@ -12,6 +12,7 @@ import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { HostWorld } from '../../../system-under-test/contract/simulation.ts';
 import { start } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 import { worldContract } from '../../system-under-test/kit/world/contract.ts';
 import { simulate } from './simulation.ts';
 
@@ -199,7 +200,7 @@ test('a run reports the milestones that its nodes reached, by their declared nam
 describe('faultline simulate', () => {
   const choice = ['simulate', '--system', 'raft-kv', '--workload', 'register', '--rate', '100', '--time-limit', '6s'];
 
-  test('results do not depend on the number of threads', async () => {
+  test('results do not depend on the number of threads', nightly, async () => {
     const summaries = [];
     for (const jobs of ['1', '2']) {
       const asked = [...choice, '--nemesis', 'all', '--time-limit', '10s', '--seeds', '1..3', '--jobs', jobs, '--json'];

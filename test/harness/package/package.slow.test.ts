@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { nightly, nightlyFor } from '../../support/nightly.ts';
 import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
@@ -158,7 +159,7 @@ describe('the installed package on Node 20', () => {
     expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
   });
 
-  test('a campaign does its runs in parallel', async () => {
+  test('a campaign does its runs in parallel', nightly, async () => {
     writeFileSync(join(directory, 'campaign.yaml'), campaign);
     const args = [launcher, 'campaign', 'campaign.yaml', '--jobs', '2', '--store', 'store-campaign', '--json'];
     const options = { cwd: directory, env: environmentFor(node20), extendEnv: false, reject: false };
@@ -278,10 +279,14 @@ describe('an example, copied out of the package and run by the command on its pa
       execFile('sh', ['-c', command], { cwd: join(directory, 'examples', example), env }, onExit);
     });
 
-  test.for(examples)('%s %s', { timeout: 400_000 }, async ([example, option, programs, printed], context) => {
-    for (const program of programs) needs(program)(context);
-    expect(await outputOf(`${commands.get(example)} ${option}`, example)).toMatch(printed);
-  });
+  nightlyFor('redlock', 'stock', 'settings', 'clients').for(examples)(
+    '%s %s',
+    { timeout: 400_000 },
+    async ([example, option, programs, printed], context) => {
+      for (const program of programs) needs(program)(context);
+      expect(await outputOf(`${commands.get(example)} ${option}`, example)).toMatch(printed);
+    },
+  );
 
   test("the matchers' types compile", async () => {
     const source = `import 'faultline/vitest';\nimport { expect } from 'vitest';\nexpect([]).toBeLinearizable('register');`;

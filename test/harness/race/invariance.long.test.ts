@@ -8,6 +8,7 @@ import { Specification } from '../../../checkers/races/specification.ts';
 import { rules, Tolerances } from '../../../checkers/races/tolerances.ts';
 import { decodeResponse } from '../../../harness/client/response-body.ts';
 import { sweep } from '../../checkers/sweep.ts';
+import { nightlyOr } from '../../support/nightly.ts';
 import { type Recorded, recordedRaces } from './suite/recorded.ts';
 
 const recorded = recordedRaces();
@@ -138,6 +139,6 @@ test.each(recorded.map((race, seed) => [race.name, race, seed] as const))('%s', 
       }
     }
   });
-  fc.assert(property, { seed, numRuns: sweep(needed === undefined ? 5 : 20) });
+  fc.assert(property, { seed, numRuns: sweep(needed === undefined ? nightlyOr(5, 2) : 20) });
   expect(seen.size).toBe(needed === undefined ? 1 : 2);
 });

@@ -6,6 +6,7 @@ import { type Executed, OrderRunner } from '../../../harness/race/search/order-r
 import { SearchCounts, search } from '../../../harness/race/search/search.ts';
 import { clusterOf } from '../../../harness/run/plan.ts';
 import { temporaryStore } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 import { canRun } from './suite/installed.ts';
 import { randomRaces } from './suite/random-programs.ts';
 import { all, type Group, groups, pair, systemOf } from './suite/suite.ts';
@@ -99,7 +100,7 @@ const sweep = Number(process.env.FAULTLINE_SWEEP ?? 5);
 
 test.for(['postgres', 'mysql'] as const)(
   'so it does for random programs on %s',
-  { timeout: sweep * 48_000 },
+  { ...nightly, timeout: sweep * 48_000 },
   async (service, context) => {
     const group = { service, program: 'programs.mjs', count: 1, cases: {} } as const;
     context.skip(!canRun(group));

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { preemptionsIn, SearchCounts, search } from '../../../harness/race/search/search.ts';
 import { nextRequest, type RaceEvent } from '../../../harness/race/search/trace.ts';
 import { Footprint } from '../../../harness/race/traffic/footprint.ts';
+import { nightlyOr } from '../../support/nightly.ts';
 
 type Instruction = { op: 'read' | 'write' | 'skip-if-set' | 'lock' | 'unlock' | 'enqueue'; name: string };
 
@@ -116,7 +117,7 @@ test('so it does if a request enqueues a job in some orders', async () => {
     expect(outcomes).toEqual(new Set(expected));
     expect(counts.executed + counts.skipped).toBe(expected.length);
   });
-  await fc.assert(property, { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? 60) });
+  await fc.assert(property, { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? nightlyOr(60, 20)) });
 });
 
 test('requests on unrelated tables run only serially, unless all orders are asked for', async () => {

@@ -6,13 +6,14 @@ import { expect, onTestFinished, test } from 'vitest';
 import { parseSchedule } from '../../../harness/store/schedule-file.ts';
 import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
 import { temporaryStore } from '../../support/command-line.ts';
+import { nightly, nightlyFor } from '../../support/nightly.ts';
 import { notesProject, notesServer, writeProject } from '../../support/project.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const forgetful = 'test/testdata/systems/forgetful';
 const store = { system: `${forgetful}/system.yaml`, nodes: 1 };
 
-test.each([
+nightlyFor('register').each([
   ['register', 'keeps-12', 300],
   ['archive', 'keeps-200', 900],
 ])('%s finds that old keys were lost in a restart', async (workload, mode, rate) => {
@@ -132,7 +133,7 @@ test.each([
   expect(verdict).toMatchObject(expected);
 });
 
-test('watch finds that a feed silently dropped its old changes', async () => {
+test('watch finds that a feed silently dropped its old changes', nightly, async () => {
   const copy = temporaryStore();
   onTestFinished(copy.remove);
   cpSync('examples/change-feed', copy.path, { recursive: true });

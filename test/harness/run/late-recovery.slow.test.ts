@@ -49,7 +49,7 @@ describe('a system that stays broken', () => {
   }
 });
 
-describe('a declaration', () => {
+describe('a declaration', { tags: ['nightly'] }, () => {
   for (const [defect, kind] of [defects[1], defects[3]]) {
     const run = runOf(defect, { lines: [`allowDoubts: [${kind}]`] });
     test(`lets a system that stays ${defect} pass, and the headline says so`, async () => {
@@ -63,7 +63,7 @@ describe('a declaration', () => {
   });
 });
 
-describe('a bound', () => {
+describe('a bound', { tags: ['nightly'] }, () => {
   for (const [defect] of defects) {
     const run = runOf(defect, { lines: ['progress: { within: 8s }'] });
     test(`makes it a violation to stay ${defect}`, async () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { start } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 import { writeProject } from '../../support/project.ts';
 
 const server = `
@@ -58,7 +59,7 @@ test('a node that stops serving at a full disk is restarted, and is a suspect', 
   expect([verdict, doubts]).toMatchObject(['undecided', [{ kind: 'needs-restart', what: restartNote }]]);
 });
 
-test('unless the system declares that it needs the restart', async () => {
+test('unless the system declares that it needs the restart', nightly, async () => {
   const { verdict, declared } = await run(project('none', 'allowDoubts: [needs-restart]'), 'disk:full=1s+60s', '10s');
   expect({ verdict, declared }).toEqual({ verdict: 'pass', declared: [restartNote] });
 });
@@ -69,7 +70,7 @@ test('with a progress bound, it must recover by itself', async () => {
   expect(notes).not.toContainEqual(restartNote);
 });
 
-test('a system that excludes kills is not restarted either', async () => {
+test('a system that excludes kills is not restarted either', nightly, async () => {
   const { verdict, notes = [] } = await run(project('none', 'excludeFaults: [kill]'), 'disk:full=1s+60s', '10s');
   expect(verdict).toBe('undecided');
   expect(notes).not.toContainEqual(restartNote);

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { nightly } from '../../support/nightly.ts';
 import { canTrace } from '../tracer/traced.ts';
 
 const store = temporaryStore();
@@ -22,7 +23,7 @@ describe.runIf(canTrace)('on fast clocks', () => {
     expect([replayed.verdict, speedOf(replayed)]).toEqual(['violation', undefined]);
   });
 
-  test('a stale read through a lease on a real clock is put down to the speed', async () => {
+  test('a stale read through a lease on a real clock is put down to the speed', nightly, async () => {
     const flags =
       '--workload set --rate 60 --time-limit 1500ms --speed 8 --concurrency 10 --request-timeout 10s --seed 1';
     const summary = await summaryOfRun(...server, ...flags.split(' '), '--option', 'defect=real-lease');
@@ -38,7 +39,7 @@ describe.runIf(canTrace)('on fast clocks', () => {
     expect(summary.notes?.join()).toContain('confirms a finding of a run at speed 3');
   });
 
-  test("a watchdog's exit is undecided, also when the run is checked again", async () => {
+  test("a watchdog's exit is undecided, also when the run is checked again", nightly, async () => {
     const summary = await run('watchdog');
     expect(summary).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('the clocks ran at speed 3') });
     expect(summary.notes?.join()).toContain('replay at normal speed showed no violation');
@@ -59,17 +60,21 @@ describe.runIf(canTrace)('on fast clocks', () => {
     expect(readFileSync(join(summary.dir, 'history.jsonl'), 'utf8')).toMatch(/"ttlMs":200\b/);
   });
 
-  test('a campaign repeats a run at normal speed if its cluster does not start, and a single run does not', async () => {
-    const flags = '--workload set --nemesis pause --rate 60 --time-limit 2s --speed 10 --option defect=slow-start';
-    const { stdout } = await faultline('campaign', ...server, ...flags.split(' '), '--json');
-    const repeated = JSON.parse(stdout.split('\n')[0]!);
-    expect([repeated.verdict, speedOf(repeated)], repeated.why).toEqual(['pass', undefined]);
-    expect(repeated.notes).toContainEqual(expect.stringMatching(/did not start at speed 10.*the start timed out/s));
+  test(
+    'a campaign repeats a run at normal speed if its cluster does not start, and a single run does not',
+    nightly,
+    async () => {
+      const flags = '--workload set --nemesis pause --rate 60 --time-limit 2s --speed 10 --option defect=slow-start';
+      const { stdout } = await faultline('campaign', ...server, ...flags.split(' '), '--json');
+      const repeated = JSON.parse(stdout.split('\n')[0]!);
+      expect([repeated.verdict, speedOf(repeated)], repeated.why).toEqual(['pass', undefined]);
+      expect(repeated.notes).toContainEqual(expect.stringMatching(/did not start at speed 10.*the start timed out/s));
 
-    const single = await faultline('run', ...server, ...flags.split(' '));
-    expect(single.stdout + single.stderr).toContain('the start timed out');
-    expect(single.code).not.toBe(0);
-  });
+      const single = await faultline('run', ...server, ...flags.split(' '));
+      expect(single.stdout + single.stderr).toContain('the start timed out');
+      expect(single.code).not.toBe(0);
+    },
+  );
 
   test('a search measures its system before the first run', async () => {
     const flags = '--for 1ms --time-limit 3s --speed 2 --option defect=loss'.split(' ');

@@ -9,6 +9,7 @@ import { withLeader } from '../../../harness/schedule/swap-leader.ts';
 import { parseSchedule } from '../../../harness/store/schedule-file.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { sweep } from '../../checkers/sweep.ts';
+import { nightly } from '../../support/nightly.ts';
 import { clientHistory } from '../environments/simulation.ts';
 
 async function replay(request: RunRequest, hasLeaders = true): Promise<void> {
@@ -30,7 +31,7 @@ describe('replaying a recorded schedule reproduces the client history and its ti
   test.each([
     ['torn-tail-accepted', 'a node that never comes back'],
     ['snapshot-old-config', 'members that get their votes back at the end'],
-  ])('with the bug %s, %s', (name) => {
+  ])('with the bug %s, %s', nightly, (name) => {
     const bug = systems['raft-kv']!.bugs.find((one) => one.name === name)!;
     return replay({ ...requestForBug('raft-kv', bug, 'simulated'), seed: 1 });
   });

@@ -1,4 +1,5 @@
 /** What earlier commits stored must open whole. `test/testdata/stores/README.md` describes the examples. */
+
 import { cpSync, globSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
@@ -9,6 +10,7 @@ import type { StoreUpdate } from '../../../harness/report/overview/updates.ts';
 import { serve } from '../../../harness/serve/server.ts';
 import { readRecipe } from '../../../harness/store/recurrence.ts';
 import { CommandHost } from '../../support/command-host.ts';
+import { nightlyIf } from '../../support/nightly.ts';
 import { writeProject } from '../../support/project.ts';
 import { canRun } from '../race/suite/installed.ts';
 import { groups } from '../race/suite/suite.ts';
@@ -126,6 +128,9 @@ const replayedVerdicts: Readonly<Record<string, StoredVerdict['verdict']>> = {
   'campaign-e46dd270/store/raft-kv-register-none/20270108T203219.325Z-1': 'pass',
 };
 
+/** CI replays only the examples of this commit in real time. */
+const sampledCommit = 'e46dd270';
+
 test('the README describes every example', () => {
   const described = [...read(examples, 'README.md').matchAll(/^\| `([^`]+)`/gm)].map(([, name]) => name);
   expect(described.sort()).toEqual(globSync('*-*', { cwd: examples }).sort());
@@ -138,6 +143,9 @@ describe.each(runs.map((run) => [run.name, run] as const))('%s', (name, { exampl
   const stored = JSON.parse(read(original, 'verdict.json')) as StoredVerdict;
   const record = JSON.parse(read(original, 'run.json')) as StoredRecord;
   const invocations = invocationsIn(original);
+  // The few operations of a correct cluster could leave a real run undecided on a busy machine.
+  const environment = record.system === 'raft-kv' ? 'simulated' : record.environment;
+  const isReal = environment !== 'simulated';
 
   test('is listed, judged and reported as it was stored', async () => {
     const { directory, faultline } = open(example);
@@ -160,10 +168,8 @@ describe.each(runs.map((run) => [run.name, run] as const))('%s', (name, { exampl
     expect(factsIn([record, stored]).filter((fact) => !shown.has(fact))).toEqual([]);
   });
 
-  test('replays its operations and faults', async () => {
+  test('replays its operations and faults', nightlyIf(isReal && !example.endsWith(sampledCommit)), async () => {
     const { directory, faultline } = open(example);
-    // The few operations of a correct cluster could leave a real run undecided on a busy machine.
-    const environment = record.system === 'raft-kv' ? 'simulated' : record.environment;
     const replayed = await faultline(`replay ${run} --environment ${environment} --store replays`);
     expect(replayed.code, replayed.text).toBe(exitCodes[replayedVerdicts[name] ?? stored.verdict]);
 
@@ -173,7 +179,7 @@ describe.each(runs.map((run) => [run.name, run] as const))('%s', (name, { exampl
     const after = pageOf(join(replay, 'report.html'));
     expect(new Set(faultsOn(after))).toEqual(new Set(faultsOn(before)));
     if (record.faults.length > 0) expect(faultsOn(after)).not.toEqual([]);
-    if (environment !== 'simulated') return;
+    if (isReal) return;
 
     // The load of a replay may include the recorded progress test, which only a simulated original has.
     const withLoadEnd = record.environment === 'simulated' ? before.run : after.run;

@@ -1,7 +1,9 @@
 /** Random calls on a few files, as lines for `calls.py`, and the tree that they leave. */
+
 import fs from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
+import { nightlyOr } from '../../support/nightly.ts';
 
 export function treeOf(directory: string, prefix = ''): Record<string, string> {
   const tree: Record<string, string> = {};
@@ -38,4 +40,4 @@ export const call = fc
     ),
   );
 export const callsOf = (one: fc.Arbitrary<string>) => fc.array(one, { minLength: 25, maxLength: 40 });
-export const runs = { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? 25), endOnFailure: true };
+export const runs = { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? nightlyOr(25, 10)), endOnFailure: true };

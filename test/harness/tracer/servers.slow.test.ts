@@ -8,6 +8,7 @@ import { runInChildProcess } from '../../../harness/campaign/work/child-run.ts';
 import { observationsIn } from '../../../harness/store/observations.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { summaryOfRun } from '../../support/command-line.ts';
+import { nightly, nightlyFor } from '../../support/nightly.ts';
 import { canTrace, scratchDirectory } from './traced.ts';
 
 const system = join(import.meta.dirname, 'servers/system.yaml');
@@ -33,7 +34,7 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
     }, 180_000);
 
     const lost = /was acknowledged.* misses/;
-    test.each([
+    nightlyFor('java').each([
       ['python', 'wall-clock', 'clock:rewind', lost],
       ['go', 'ack-before-sync', 'power=200ms+500ms', lost],
       // If a later sync succeeds, the lost record leaves a hole in the log.
@@ -54,7 +55,7 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
       expect(JSON.stringify(summary)).toMatch(/n1 terminated with exit code \d+ (during|after) a disk fault/);
     });
 
-    test('loses unsynced data outside its directory too', async () => {
+    test('loses unsynced data outside its directory too', nightly, async () => {
       const summary = await run('power,disk:error', '4s', 'language=go', 'bug=ack-before-sync', 'data=outside');
       expect(summary.verdict, summary.why).toBe('violation');
     });

@@ -6,6 +6,7 @@ import { defaultSearch } from '../../../harness/campaign/search.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import type { RunRequest } from '../../../harness/run/plan.ts';
 import { temporaryStore } from '../../support/command-line.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const store = temporaryStore();
@@ -25,7 +26,7 @@ const usual = { system, nodes: 1, concurrency: '6', rate: 40, timeLimit: '10s' }
 const run = (workload: string, defect: string, more: Partial<RunRequest> = {}) =>
   simulate({ ...usual, workload, options: { defect }, ...more });
 
-test.each(['register', 'counter', 'multi-register', 'lock', 'listing'])(
+nightlyFor('counter', 'multi-register').each(['register', 'counter', 'multi-register', 'lock', 'listing'])(
   'a correct server passes %s with lost replies and restarts, also in a replay',
   async (workload) => {
     const nemesis = 'kill,lost-reply';

@@ -1,7 +1,8 @@
 import { appendFileSync, cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect } from 'vitest';
 import { temporaryStore } from '../../support/command-line.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const store = temporaryStore();
@@ -17,7 +18,7 @@ function systemWith(fields: string): string {
 const quiet = 'leases: { quietRelease: true }';
 const long = 'leases: { min: 15s, max: 60s, quietRelease: true }';
 
-test.each([
+nightlyFor('unfenced-lock').each([
   ['register', 'plain', '', 'pass'],
   ['register', 'tags-by-time', '', 'violation'],
   ['register', 'tags-restart', '', 'violation'],

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 import { installMutants, mutantRequest, mutantsOf, servers } from './mutants.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'faultline-mutants-'));
@@ -46,14 +47,18 @@ describe.each(servers)('%s', (server) => {
     expect(notes?.join()).toMatch(/not tested: there were no .*--concurrency 2/);
   });
 
-  test.each(mutantsOf(server).filter((mutant) => mutant !== 'never-expired'))('%s', async (mutant) => {
+  const mutants = mutantsOf(server).filter((mutant) => mutant !== 'never-expired');
+  const harmful = mutants.filter((mutant) => !(`${server} ${mutant}` in harmless));
+  const firstOfEachRule = [...Map.groupBy(harmful, (mutant) => mutant.split('-')[0]).values()].map(([first]) => first);
+
+  nightlyFor(...mutants.filter((mutant) => !firstOfEachRule.includes(mutant))).each(mutants)('%s', async (mutant) => {
     const { verdict, why } = await verdictOf(server, mutant);
     expect(verdict, why).toBe(`${server} ${mutant}` in harmless ? 'pass' : 'violation');
     expect(why).not.toContain('crashed');
   });
 });
 
-test.each([
+nightlyFor('undecided').each([
   ['undecided', {}],
   ['violation', { progressWithin: '5s' }],
 ])('a lock that never expires: %s with %o', async (verdict, more) => {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { nightly, nightlyFor } from '../../support/nightly.ts';
 import { needs } from './need-program.ts';
 
 const store = temporaryStore();
@@ -54,14 +55,18 @@ describe('etcd in processes', () => {
     expect(verdict, why).toBe('pass');
   });
 
-  test('before 3.4.25, sends progress notifications ahead of events (etcd-io/etcd, #15220)', async ({ skip }) => {
-    skip(!/Version: 3\.4\.(1?\d|2[0-4])\b/.test(execFileSync('etcd', ['--version'], { encoding: 'utf8' })));
-    const { verdict, why } = await run('watch', '--rate', '200', '--time-limit', '6s', '--option', 'deletes=off');
-    expect(verdict, why).toBe('violation');
-    expect(why).toMatch(/progress notification/);
-  });
+  test(
+    'before 3.4.25, sends progress notifications ahead of events (etcd-io/etcd, #15220)',
+    nightly,
+    async ({ skip }) => {
+      skip(!/Version: 3\.4\.(1?\d|2[0-4])\b/.test(execFileSync('etcd', ['--version'], { encoding: 'utf8' })));
+      const { verdict, why } = await run('watch', '--rate', '200', '--time-limit', '6s', '--option', 'deletes=off');
+      expect(verdict, why).toBe('violation');
+      expect(why).toMatch(/progress notification/);
+    },
+  );
 
-  test.each(['sessions', 'set', 'counter', 'wr', 'lock'])('passes the workload %s', async (workload) => {
+  test.each(['sessions', 'set', 'counter', 'wr', 'lock'])('passes the workload %s', nightly, async (workload) => {
     const { verdict, why } = await run(
       workload,
       '--nodes',
@@ -75,7 +80,7 @@ describe('etcd in processes', () => {
   });
 });
 
-test('etcd in containers is linearizable under partitions and member replacement', async (context) => {
+test('etcd in containers is linearizable under partitions and member replacement', nightly, async (context) => {
   await engineFor(context);
   const { verdict, why } = await run(
     ...(['register', '--nemesis', 'partition,membership', '--environment', 'docker', '--time-limit', '8s'] as const),
@@ -83,11 +88,14 @@ test('etcd in containers is linearizable under partitions and member replacement
   expect(verdict, why).toBe('pass');
 });
 
-test.for(['local', 'docker'])('etcd lists every key while it is resized (%s)', async (environment, context) => {
-  if (environment === 'docker') await engineFor(context);
-  else needs('etcd')(context);
-  // The changes take about 50 s on a busy machine, and a run allows them five time limits.
-  const flags = ['--nemesis', 'resize', '--nodes', '3', '--rate', '60', '--time-limit', '40s'];
-  const { verdict, why } = await run('listing', ...flags, '--environment', environment);
-  expect(verdict, why).toBe('pass');
-});
+nightlyFor('docker').for(['local', 'docker'])(
+  'etcd lists every key while it is resized (%s)',
+  async (environment, context) => {
+    if (environment === 'docker') await engineFor(context);
+    else needs('etcd')(context);
+    // The changes take about 50 s on a busy machine, and a run allows them five time limits.
+    const flags = ['--nemesis', 'resize', '--nodes', '3', '--rate', '60', '--time-limit', '40s'];
+    const { verdict, why } = await run('listing', ...flags, '--environment', environment);
+    expect(verdict, why).toBe('pass');
+  },
+);

@@ -6,6 +6,7 @@ import { systemNamed } from '../../../harness/config/systems.ts';
 import { localEnvironment } from '../../../harness/environments/local/local.ts';
 import { untilReady, untilRecovered } from '../../../harness/run/readiness.ts';
 import { faultline } from '../../support/command-line.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 import { needs } from './need-program.ts';
 
 beforeEach(needs('etcd'));
@@ -49,7 +50,7 @@ test('members of etcd are replaced and made leader; a removed member has no proc
 
 const whole = readFileSync(join(import.meta.dirname, '../../../system-under-test/plug-in/etcd.yaml'), 'utf8');
 
-test.each([
+nightlyFor('remove').each([
   ['voters', '$substringAfter(peerURLs[0], "//")', 'peerURLs[0]', /voters \[\]/],
   ['remove', '/v3/cluster/member/remove', '/v3/cluster/member/removed', /remove n\d: .* 404/],
 ])('a mistake in %s is reported with its line', async (field, right, wrong, message) => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 
 const store = temporaryStore();
 afterAll(() => store.remove());
@@ -13,13 +14,16 @@ const upgrade = (versions: string, ...more: readonly string[]) =>
   summaryOfRun(...baseArgs, '--nemesis', 'upgrade', '--time-limit', '6s', '--option', `version=${versions}`, ...more);
 
 describe('an upgrade', () => {
-  test.for(['local', 'docker'])('stops a node gracefully and starts the other version: %s', async (where, context) => {
-    if (where === 'docker') await engineFor(context);
-    const { verdict, why, dir } = await upgrade('1..2', '--environment', where);
-    expect(verdict, why).toBe('pass');
-    const versions = readFileSync(join(dir, 'n1.log'), 'utf8').match(/(?<=version )\d/g);
-    expect(versions?.join('')).toMatch(/^1(21)+$/);
-  });
+  nightlyFor('docker').for(['local', 'docker'])(
+    'stops a node gracefully and starts the other version: %s',
+    async (where, context) => {
+      if (where === 'docker') await engineFor(context);
+      const { verdict, why, dir } = await upgrade('1..2', '--environment', where);
+      expect(verdict, why).toBe('pass');
+      const versions = readFileSync(join(dir, 'n1.log'), 'utf8').match(/(?<=version )\d/g);
+      expect(versions?.join('')).toMatch(/^1(21)+$/);
+    },
+  );
 
   test('finds a version that forgets the data of the previous version', async () => {
     const { verdict, why } = await upgrade('1..3');

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Value } from '../../../../checkers/history/operation.ts';
 import { appendMonitor } from '../../../../checkers/linearizability/monitors/append/append.ts';
+import { nightlyOr } from '../../../support/nightly.ts';
 import { sweep } from '../../sweep.ts';
 import { explainable } from '../brute-force.ts';
 import { generated } from '../generated.ts';
@@ -9,7 +10,7 @@ import { Random } from '../random.ts';
 import { type Call, inOrder } from '../recording.ts';
 import { agreesWithDefinition, agreesWithSearch, type Case, decide, expectReasons, noCounts } from './agreement.ts';
 
-const small = sweep(8000);
+const small = sweep(nightlyOr(8000, 2500));
 const middle = sweep(1500);
 
 interface Values {

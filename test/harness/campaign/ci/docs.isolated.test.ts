@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { launcher, temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 
 const root = join(import.meta.dirname, '../../../..');
 const page = readFileSync(join(root, 'docs/guide/ci.md'), 'utf8');
@@ -72,7 +73,7 @@ test('the GitHub Actions matrix runs one complete campaign', async () => {
   expect([code, output]).toEqual([1, expect.stringMatching(isWhole)]);
 });
 
-test('the GitLab jobs run one complete campaign', async () => {
+test('the GitLab jobs run one complete campaign', nightly, async () => {
   const { campaign, merge } = gitlab;
   const project = machine('gitlab');
   for (const node of ['1', '2']) {
@@ -84,7 +85,7 @@ test('the GitLab jobs run one complete campaign', async () => {
   expect(readFileSync(join(project, merge.artifacts.reports.junit), 'utf8')).toContain('<testsuites');
 });
 
-test('the pods of a Kubernetes indexed job run one complete campaign', async () => {
+test('the pods of a Kubernetes indexed job run one complete campaign', nightly, async () => {
   const { completionMode, completions, template } = kubernetes.spec;
   expect([completionMode, completions]).toEqual(['Indexed', 5]);
   const [shell, flag, command] = template.spec.containers[0].command;

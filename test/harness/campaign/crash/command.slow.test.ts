@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { CrashSearchResult } from '../../../../harness/report/overview/crash-search.ts';
 import { faultline } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { canTrace, scratchDirectory } from '../../tracer/traced.ts';
 
 const store = `--system=${join(import.meta.dirname, '../../../../examples/crash-points/store.yaml')}`;
@@ -86,7 +87,7 @@ describe.runIf(canTrace)('crash points', { timeout: 300_000 }, () => {
     expect(exitCode).toBe(1);
   });
 
-  test('the correct store passes those points under every fault', async () => {
+  test('the correct store passes those points under every fault', nightly, async () => {
     const { verdict, why, points } = await crash(
       store,
       '--nemesis=all',

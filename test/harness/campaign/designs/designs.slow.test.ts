@@ -1,8 +1,10 @@
 /** Bugs that need large values, a graceful stop or a trial, which are not simulated. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { faultline, start, temporaryStore } from '../../../support/command-line.ts';
+import { nightly, nightlyFor } from '../../../support/nightly.ts';
 import { writeProject } from '../../../support/project.ts';
 
 const store = temporaryStore();
@@ -29,7 +31,7 @@ describe('graceful-restart', () => {
     expect(replay).toMatchObject({ code: 1, stdout: expect.stringContaining('graceful-restart') });
   });
 
-  test('names an exit that reports a failure', async () => {
+  test('names an exit that reports a failure', nightly, async () => {
     const { verdict, notes } = await run(`${flags} --option behavior=fails-at-shutdown`);
     expect(verdict).toBe('pass');
     expect(notes).toContainEqual(expect.stringContaining('n1 terminated with exit code 3 after SIGTERM'));
@@ -40,7 +42,7 @@ describe('graceful-restart', () => {
     expect([verdict, why]).toEqual(['violation', expect.stringContaining('SIGSEGV')]);
   });
 
-  test('nor that of a server behind a shell', async () => {
+  test('nor that of a server behind a shell', nightly, async () => {
     const { verdict, why } = await run(`${flags} --option behavior=segfaults-at-shutdown --option start=command`);
     expect([verdict, why]).toEqual(['violation', expect.stringContaining('SIGSEGV')]);
   });
@@ -64,7 +66,7 @@ describe('the search sends values as large as the server accepts', () => {
       ...'--nodes 1 --workload keyspace --time-limit 6s --for 1ms --jobs 1'.split(' '),
     );
 
-  test.each([
+  nightlyFor('only-integers').each([
     ['small-values', 'values of up to 1 KiB (a string of 4096 bytes was not accepted by write)'],
     ['only-integers', 'only integer values'],
   ])('%s passes', async (behavior, measured) => {
@@ -73,29 +75,30 @@ describe('the search sends values as large as the server accepts', () => {
     expect(code, stdout).toBe(0);
   });
 
-  test.each(['truncates', 'crashes-on-strings', 'crashes-on-large-values'])(
-    'a server that %s fails its trial, and the replay of it',
-    async (behavior) => {
-      const { code, stdout } = await search(behavior, '--json');
-      const trial = JSON.parse(stdout.split('\n')[0]!);
-      expect([code, trial], stdout).toMatchObject([1, { verdict: 'violation', seed: 0 }]);
-      expect(await faultline('replay', trial.dir, '--store', store.path)).toMatchObject({ code: 1 });
-    },
-  );
+  nightlyFor('crashes-on-strings', 'crashes-on-large-values').each([
+    'truncates',
+    'crashes-on-strings',
+    'crashes-on-large-values',
+  ])('a server that %s fails its trial, and the replay of it', async (behavior) => {
+    const { code, stdout } = await search(behavior, '--json');
+    const trial = JSON.parse(stdout.split('\n')[0]!);
+    expect([code, trial], stdout).toMatchObject([1, { verdict: 'violation', seed: 0 }]);
+    expect(await faultline('replay', trial.dir, '--store', store.path)).toMatchObject({ code: 1 });
+  });
 
-  test('unless the user has chosen the size', async () => {
+  test('unless the user has chosen the size', nightly, async () => {
     const { code, stdout } = await search('crashes-on-strings', '--option', 'value-bytes=0');
     expect(code, stdout).toBe(0);
   });
 
-  test('and notices one that is damaged', async () => {
+  test('and notices one that is damaged', nightly, async () => {
     const { code, stdout } = await search('truncates-at-start');
     expect(code, stdout).toBe(1);
     expect(stdout).toContain('values that were never written');
   });
 });
 
-test('a suspect is not tolerated, and can be accepted by name', async () => {
+test('a suspect is not tolerated, and can be accepted by name', nightly, async () => {
   const cwd = writeProject({});
   const inProject = (line: string) => start(line.split(' '), { cwd }).ended;
   const entry = '{ workloads: register, nemeses: kill, nodes: 1, rate: 50, time-limit: 3s }';

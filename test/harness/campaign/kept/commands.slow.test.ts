@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { start } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { writeProject } from '../../../support/project.ts';
 
 const root = join(import.meta.dirname, '../../../..');
@@ -57,7 +58,7 @@ test('a fixed finding passes in Vitest, unless its fault misses the server', asy
   expect([missed.code, JSON.parse(missed.stdout).state], missed.stdout).toEqual([2, 'undecided']);
 });
 
-test('a server that the kill does not reach prevents a pass, unless it is declared', async () => {
+test('a server that the kill does not reach prevents a pass, unless it is declared', nightly, async () => {
   const outside = createServer((socket) => socket.on('error', () => undefined)).listen(0, '127.0.0.1');
   onTestFinished(() => void outside.close());
   await once(outside, 'listening');
@@ -76,7 +77,7 @@ test('a server that the kill does not reach prevents a pass, unless it is declar
   expect([declared.code, declared.stdout]).toEqual([0, expect.stringContaining(`n1 uses a server on port ${port}`)]);
 });
 
-test('a recipe fails with its bug, and passes only once its steps have hit often enough', async () => {
+test('a recipe fails with its bug, and passes only once its steps have hit often enough', nightly, async () => {
   const project = checkout('forgets');
   cpSync(join(root, 'test/testdata/kept-v2'), project, { recursive: true });
   const path = join(project, 'faultline-findings/lost-write-restart.yaml');

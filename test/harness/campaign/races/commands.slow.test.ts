@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { readRaceRecord } from '../../../../harness/store/race-record.ts';
 import { faultline, start, temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { checkpointed, QueueServer, serverProgram, startWorker } from '../../../support/queue-server.ts';
 import { canRun } from '../../race/suite/installed.ts';
 import { all, definitionOf, groups, pair, sequentially } from '../../race/suite/suite.ts';
@@ -44,7 +45,7 @@ describe.runIf(canRun(group))('races as jobs', () => {
     expect(await merge('shard1')).toMatchObject({ code: 2, stdout: expect.stringContaining('missing: shard 2 of 2') });
   });
 
-  test('--resume repeats only the interrupted race, and only with the same code', async () => {
+  test('--resume repeats only the interrupted race, and only with the same code', nightly, async () => {
     const { child, ended } = start(race('resumed'), { ownGroup: true });
     await once(child.stdout!, 'data');
     process.kill(-child.pid!, 'SIGINT');
@@ -60,7 +61,7 @@ describe.runIf(canRun(group))('races as jobs', () => {
     expect(directoriesIn('resumed')).toHaveLength(1);
   });
 
-  test('two jobs divide a recording', async () => {
+  test('two jobs divide a recording', nightly, async () => {
     const { code, stderr } = await faultline(
       ...race('two', '--jobs', '2', '--record', sequentially(all('deposit', 'insert'))),
     );

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { readCampaigns } from '../../../../harness/campaign/record.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);
@@ -44,7 +45,10 @@ test("a user's failure is shrunk on real processes, and its fix is confirmed", a
   expect([passed.code, passed.stderr]).toEqual([64, expect.stringContaining('has no violation')]);
 }, 400_000);
 
-test('a campaign shrinks its finding, and its summary, record and JUnit file offer the replay', async () => {
+test('a campaign shrinks its finding, and its summary, record and JUnit file offer the replay', {
+  ...nightly,
+  timeout: 400_000,
+}, async () => {
   const system = join(import.meta.dirname, 'forgetful.yaml');
   const junit = join(store.path, 'junit.xml');
   const load = '--workload set --nemesis kill=200ms+1s --rate 50 --concurrency 1 --time-limit 4s --seed 2';
@@ -57,4 +61,4 @@ test('a campaign shrinks its finding, and its summary, record and JUnit file off
   const { id, times } = campaign!.runs[0]!.shrunk!;
   expect(realpathSync(join(store.path, id!))).toBe(realpathSync(join(store.path, 'latest')));
   expect(readFileSync(junit, 'utf8')).toContain(`${id} --times ${times}`);
-}, 400_000);
+});

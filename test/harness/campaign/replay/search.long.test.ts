@@ -10,6 +10,7 @@ import { deriveDoubts } from '../../../../harness/store/run-doubts.ts';
 import { randomFrom } from '../../../../harness/support/random.ts';
 import type { Action } from '../../../../nemesis/actions/action.ts';
 import { VirtualTime } from '../../../nemesis/virtual-time.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { simulate } from '../../environments/simulation.ts';
 
 const nemesis = 'random-walk,partition,kill,link,slow-disk';
@@ -125,7 +126,7 @@ test.each(seeds)('a schedule that fails only by rare chance is not the result (s
   expect(kindsIn(best!.subject)).toEqual(['pause']);
 });
 
-test('a failure of every third replay usually shrinks within five minutes of replays', async () => {
+test('a failure of every third replay usually shrinks within five minutes of replays', nightly, async () => {
   const results = await Promise.all(seeds.map((seed) => search(atRates(seed, 1 / 3, 0), 300_000)));
   const sizes = results.map(({ best }) => best!.subject.actions.length);
   expect(sizes.filter((size) => size <= 4).length, String(sizes)).toBeGreaterThanOrEqual(7);

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { nightly } from '../../../support/nightly.ts';
 import '../../../../harness/api/vitest.ts';
 import { defineSystem, simulate } from '../../../../harness/api/index.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
@@ -59,7 +60,7 @@ describe('faultline simulate with a system from the config', () => {
     expect(JSON.parse(stdout)).toMatchObject([{ violations: 1, digest: shrunk.digest }]);
   });
 
-  test('replays a seed of a swarm', async () => {
+  test('replays a seed of a swarm', nightly, async () => {
     const { stdout } = await faultline('replay', '2', '--swarm', '--system', 'correct', '--times', '2', ...common);
     expect(stdout).toMatch(/the same history each time\ndigest {2}[0-9a-f]{16}\n/);
   });
@@ -68,7 +69,7 @@ describe('faultline simulate with a system from the config', () => {
 describe('simulate()', () => {
   const options = { workload: 'register', timeLimit: '3s', rate: 100, store: store.path };
 
-  test('gives an inline system the digest that the named one has in threads', async () => {
+  test('gives an inline system the digest that the named one has in threads', nightly, async () => {
     const named = await simulate({ ...options, system: 'correct', config, seeds: '1..3', jobs: 2 });
     const inline = await simulate({ ...options, system: systemNamed(defineSystem, 'correct'), seeds: 3 });
     expect(inline).toPass();

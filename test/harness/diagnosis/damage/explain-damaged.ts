@@ -31,6 +31,7 @@ import { defined } from '../../../../harness/support/defined.ts';
 import { randomFrom } from '../../../../harness/support/random.ts';
 import { workloadNamed } from '../../../../harness/workloads/catalogue.ts';
 import { sweep } from '../../../checkers/sweep.ts';
+import { nightlyOr } from '../../../support/nightly.ts';
 import { findingsBy } from '../../store/sample-run.ts';
 import { damaged } from './damage.ts';
 
@@ -39,6 +40,8 @@ export interface CorrectRun extends Pick<RunOutcome, 'record'>, Partial<Pick<Run
 }
 
 const seeds = Array.from({ length: sweep(25) }, (_, at) => at + 1);
+/** Further seeds run only until one gives a violation. */
+const minSeeds = sweep(nightlyOr(25, 10));
 
 /** The messages of the guards, which would otherwise hide an error from this test. */
 const caughtError = /checker crashed|explanation failed|could not be shown/;
@@ -60,6 +63,7 @@ export async function explainDamaged(correct: CorrectRun): Promise<void> {
   const errors = new Map<string, string>();
   let violations = 0;
   for (const seed of seeds) {
+    if (seed > minSeeds && violations > 0) break;
     const changed = damaged(events, (label) => randomFrom(seed, `${record.workload} ${label}`));
     const text = changed.map((event) => `${JSON.stringify(event)}\n`).join('');
     try {

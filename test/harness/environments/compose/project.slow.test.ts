@@ -23,6 +23,7 @@ import { baseImage } from '../../../../harness/environments/engine/base-image.ts
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { choose, parseNemesis } from '../../../../nemesis/parse-nemesis.ts';
+import { nightlyFor } from '../../../support/nightly.ts';
 import { freePort } from '../../../support/queue-server.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
@@ -133,7 +134,7 @@ function request(running: RunningCluster, name: string, what: string): Promise<u
 }
 
 const composes = standalone.length > 0 ? standalone : [''];
-const withEachCompose = test.each(composes);
+const withEachCompose = nightlyFor(...composes.slice(0, -1)).each(composes);
 /** `.ci/prepare` appends the newest to the PATH. */
 const withLastCompose = test.each(composes.slice(-1));
 

@@ -1,4 +1,5 @@
 /** A user's image without any operating system, through `start` and through Compose. */
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import type Docker from 'dockerode';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { start, temporaryStore } from '../../../support/command-line.ts';
+import { nightly, nightlyFor, nightlyIf } from '../../../support/nightly.ts';
 import { relayAt } from '../engine/engine-relay.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
@@ -42,16 +44,21 @@ async function run(flags: string, changes: { start?: object; [field: string]: un
 }
 
 describe.each(['docker', 'compose'])('in the environment %s', (environment) => {
+  const inOneEnvironment = nightlyIf(environment === 'compose');
   const runHere: typeof run = (flags, changes) => run(`--environment ${environment} ${flags}`, changes);
 
-  test('the correct store passes under clock skew and power loss, as the user of its image', async () => {
-    const { code, output } = await runHere('--nemesis clock,power:n1 --time-limit 12s');
-    expect(code, output).toBe(0);
-    expect(read('runs/latest/n1.log')).toMatch(/^(uid 65532, greeting hello, arguments \[:4000\]\n){2}/);
-    if (environment === 'compose') expect(read('runs/latest/n2.log')).toContain('[:4001 $HOME]');
-  });
+  test(
+    'the correct store passes under clock skew and power loss, as the user of its image',
+    inOneEnvironment,
+    async () => {
+      const { code, output } = await runHere('--nemesis clock,power:n1 --time-limit 12s');
+      expect(code, output).toBe(0);
+      expect(read('runs/latest/n1.log')).toMatch(/^(uid 65532, greeting hello, arguments \[:4000\]\n){2}/);
+      if (environment === 'compose') expect(read('runs/latest/n2.log')).toContain('[:4001 $HOME]');
+    },
+  );
 
-  test.each([
+  (environment === 'compose' ? nightlyFor('wall-clock') : test).each([
     ['wall-clock', 'clock:rewind'],
     ['no-sync', 'power:n1'],
   ])('the bug %s is caught by %s', async (bug, nemesis) => {
@@ -63,7 +70,7 @@ describe.each(['docker', 'compose'])('in the environment %s', (environment) => {
     expect(JSON.parse(read('runs/latest/violation.json')).starts[0].words).toEqual(['/store', ':4000']);
   });
 
-  test('a power loss of another directory is no pass', async () => {
+  test('a power loss of another directory is no pass', inOneEnvironment, async () => {
     const directory = '/dev/shm/other';
     const changes = { start: { directory }, compose: { ...parse(read('store.yaml')).compose, directory } };
     const { code, output } = await runHere('--option bug=no-sync --nemesis power:n1 --time-limit 4s', changes);
@@ -71,18 +78,22 @@ describe.each(['docker', 'compose'])('in the environment %s', (environment) => {
     expect(output).toMatch(/n1 writes .*store.*outside the data directory.*\.directory/);
   });
 
-  test('a partition is proven through a proxied engine, without a route to the containers', async () => {
-    vi.stubEnv('DOCKER_HOST', await relayAt(join(cwd, `${environment}.sock`)));
-    vi.stubEnv('NODE_OPTIONS', `--require=${join(cwd, 'no-route.cjs')}`);
-    const { code, output } = await runHere('--nemesis partition --time-limit 8s');
-    expect(code, output).toBe(0);
-  });
+  test(
+    'a partition is proven through a proxied engine, without a route to the containers',
+    inOneEnvironment,
+    async () => {
+      vi.stubEnv('DOCKER_HOST', await relayAt(join(cwd, `${environment}.sock`)));
+      vi.stubEnv('NODE_OPTIONS', `--require=${join(cwd, 'no-route.cjs')}`);
+      const { code, output } = await runHere('--nemesis partition --time-limit 8s');
+      expect(code, output).toBe(0);
+    },
+  );
 });
 
 test.each([
   ['slow-shutdown', false],
   ['late-crash', true],
-])('in Compose, the exit of %s long after a full disk is a crash: %s', async (bug, isCrash) => {
+])('in Compose, the exit of %s long after a full disk is a crash: %s', nightly, async (bug, isCrash) => {
   const services = { n1: { build: '.', environment: { BUG: bug } } };
   writeFileSync(join(cwd, 'single.yaml'), stringify({ services }));
   const changes = { compose: { file: 'single.yaml', port: 4000 }, progress: { within: '15s' } };

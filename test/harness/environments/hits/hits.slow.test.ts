@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vit
 import type { RunSummary } from '../../../../harness/store/run-summary.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
 import { inBackground } from '../../../support/in-background.ts';
+import { nightly, nightlyFor } from '../../../support/nightly.ts';
 import { canTrace } from '../../tracer/traced.ts';
 import { engineFor } from '../engine/need-engine.ts';
 import { hasNamespaces } from '../namespaces/agents.ts';
@@ -66,7 +67,7 @@ describe.runIf(canTrace)('proxies under the tracer', () => {
     expect(failedWrites(await expectPass('proxies', nemesis, `route=${route}`))).toBeGreaterThan(0);
   });
 
-  test.each([
+  nightlyFor('udp-connected', 'udp-idle', 'link:delay').each([
     ['partition', 'udp-connected', /n2 connects a UDP socket to port \d+ of n1/],
     ['partition', 'udp-idle', /no datagram between it and another node was intercepted/],
     ['partition', 'unix', /n2 connects to the Unix socket/],
@@ -93,17 +94,21 @@ describe.runIf(process.platform === 'linux')('proxies without the tracer', () =>
   beforeAll(() => void vi.stubEnv('FAULTLINE_TRACER', 'off').stubEnv('FAULTLINE_NAMESPACES', 'off'));
   afterAll(() => void vi.unstubAllEnvs());
 
-  test('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
-    const summary = await run('proxies', 'partition', 'route=advertised');
-    expectMissed(summary, /n2 connects directly to port \d+ of n1/);
-    expect(summary.why).toMatch(/fault 'partition' is unproven: .* --environment docker/);
-    expect((await faultline('check', summary.dir)).code).toBe(2);
-    const replay = await faultline('replay', summary.dir, '--environment', 'local', '--store', store.path);
-    expect(replay.stdout).toMatch(/replayed\sfault\sis\sunproven/);
-    expect(replay.code).toBe(2);
-  });
+  test(
+    'a partition of nodes that advertise their addresses is undecided, also when checked or replayed',
+    nightly,
+    async () => {
+      const summary = await run('proxies', 'partition', 'route=advertised');
+      expectMissed(summary, /n2 connects directly to port \d+ of n1/);
+      expect(summary.why).toMatch(/fault 'partition' is unproven: .* --environment docker/);
+      expect((await faultline('check', summary.dir)).code).toBe(2);
+      const replay = await faultline('replay', summary.dir, '--environment', 'local', '--store', store.path);
+      expect(replay.stdout).toMatch(/replayed\sfault\sis\sunproven/);
+      expect(replay.code).toBe(2);
+    },
+  );
 
-  test.each([
+  nightlyFor('client-port-short', 'udp', 'none', 'second-port').each([
     ['partition', 'client-port-short', /bypass(es)? the link proxies/],
     ['partition', 'fallback', /connects directly/],
     ['partition', 'udp', /n1 listens on UDP port/],
@@ -124,7 +129,7 @@ describe.runIf(process.platform === 'linux')('proxies without the tracer', () =>
 });
 
 describe.runIf(hasNamespaces)('namespaces', () => {
-  test.each([
+  nightlyFor('udp-connected').each([
     ['partition', 'second-port'],
     ['partition:one-way', 'udp-connected'],
     ['link:loss', 'udp'],
@@ -132,7 +137,7 @@ describe.runIf(hasNamespaces)('namespaces', () => {
     expect(failedWrites(await expectPass('namespaces', nemesis, `route=${route}`))).toBeGreaterThan(0);
   });
 
-  test.each([
+  nightlyFor('link:duplicate', 'unix').each([
     ['partition', 'none', /n1 and n2 sent nothing/],
     ['partition', 'unix', /n2 connects to the Unix socket/],
     ['link:duplicate', 'given', /sent no datagram/],
@@ -170,7 +175,7 @@ describe.runIf(process.platform === 'linux')('local processes', () => {
 describe('containers', () => {
   beforeEach(async (context) => void (await engineFor(context)));
 
-  test.each([
+  nightlyFor('storage=memory', 'route=none').each([
     ['power,disk:full', 'storage=elsewhere', 1, /n1 writes \/tmp\/registers, outside/],
     ['power,disk:full', 'storage=memory', 1, /wrote no file in the data directory|no write of n1 met the full disk/],
     ['partition', 'route=none', 2, /never exchanged data/],
@@ -183,7 +188,7 @@ describe('containers', () => {
     expect(failedWrites(await expectPass('docker', 'partition:one-way', 'route=udp'))).toBeGreaterThan(0);
   });
 
-  test('disk faults hit a node that is traced for its clock', async () => {
+  test('disk faults hit a node that is traced for its clock', nightly, async () => {
     await expectPass('docker', 'clock:drift,slow-disk,stuck-disk,disk:full', 'storage=directory', 1);
   });
 });

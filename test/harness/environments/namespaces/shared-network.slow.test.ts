@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { hasNamespaces } from './agents.ts';
 
 const system = join(import.meta.dirname, 'tickets.yaml');
@@ -30,13 +31,13 @@ describe.runIf(hasNamespaces)('a system whose lock needs one shared network', ()
     expect((await summaryOfRun(...flags(`--rate 100 ${more}`))).verdict).toBe('violation');
   });
 
-  test('gets proxies for its campaign', async () => {
+  test('gets proxies for its campaign', nightly, async () => {
     const { stderr, code } = await faultline('campaign', ...flags('--for 1s'));
     expect(stderr).toContain('network: proxies, because short runs without faults failed in namespaces');
     expect(code, stderr).not.toBe(1);
   });
 
-  test('gets the remedy from the check, which then passes', async () => {
+  test('gets the remedy from the check, which then passes', nightly, async () => {
     expect((await faultline('system', 'check', system)).stdout).toContain('pass --network proxies');
     const { stdout, code } = await faultline('system', 'check', system, '--network', 'proxies');
     expect(code, stdout).toBe(0);

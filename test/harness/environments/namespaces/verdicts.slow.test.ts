@@ -12,6 +12,7 @@ import {
   summaryOfRun,
   temporaryStore,
 } from '../../../support/command-line.ts';
+import { nightly, nightlyFor } from '../../../support/nightly.ts';
 import { hasNamespaces } from './agents.ts';
 
 const store = temporaryStore();
@@ -27,25 +28,32 @@ const partition = '--nemesis partition:n3=7s --time-limit 10s';
 const networkOf = (dir: string) => JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')).network;
 
 describe.runIf(hasNamespaces).concurrent('a failure detector that relies on TCP', () => {
-  test.each(['keepalive', 'connect'])('with %s, passes by default, and is undecided on proxies', async (detector) => {
-    const [chosen, proxied] = await Promise.all([
-      summaryOfRun(...flags(`${partition} --option detector=${detector}`)),
-      summaryOfRun(...flags(`${partition} --option detector=${detector} --network proxies`)),
-    ]);
-    expect([chosen.verdict, networkOf(chosen.dir)], chosen.why).toEqual(['pass', 'namespaces']);
-    expect(proxied.verdict, proxied.why).toBe('undecided');
-    expect(proxied.why).toMatch(/n1 (uses TCP keepalive|tests n3 by connecting to it).*--network namespaces/);
-  });
+  nightlyFor('connect').each(['keepalive', 'connect'])(
+    'with %s, passes by default, and is undecided on proxies',
+    async (detector) => {
+      const [chosen, proxied] = await Promise.all([
+        summaryOfRun(...flags(`${partition} --option detector=${detector}`)),
+        summaryOfRun(...flags(`${partition} --option detector=${detector} --network proxies`)),
+      ]);
+      expect([chosen.verdict, networkOf(chosen.dir)], chosen.why).toEqual(['pass', 'namespaces']);
+      expect(proxied.verdict, proxied.why).toBe('undecided');
+      expect(proxied.why).toMatch(/n1 (uses TCP keepalive|tests n3 by connecting to it).*--network namespaces/);
+    },
+  );
 
-  test.each(['namespaces', 'proxies'])('without one, the outage is a violation on %s', async (network) => {
-    const { verdict, why } = await summaryOfRun(...flags(`${partition} --option detector=none --network ${network}`));
-    expect([verdict, why]).toEqual(['violation', expect.stringMatching(/no write succeeded/)]);
-  });
+  nightlyFor('proxies').each(['namespaces', 'proxies'])(
+    'without one, the outage is a violation on %s',
+    async (network) => {
+      const { verdict, why } = await summaryOfRun(...flags(`${partition} --option detector=none --network ${network}`));
+      expect([verdict, why]).toEqual(['violation', expect.stringMatching(/no write succeeded/)]);
+    },
+  );
 });
 
 describe.runIf(hasNamespaces)('the choice of a network', () => {
   test.each(['namespaces', 'proxies'])(
     'a scenario that needs proxies says so only without them: %s',
+    nightly,
     async (network) => {
       const { notes = [] } = await summaryOfRun(
         ...['--system', 'raft-kv', '--store', store.path, '--network', network],
@@ -55,7 +63,7 @@ describe.runIf(hasNamespaces)('the choice of a network', () => {
     },
   );
 
-  test('a replay keeps its network, or says how to do without', async () => {
+  test('a replay keeps its network, or says how to do without', nightly, async () => {
     const { dir } = await summaryOfRun(...flags('--nemesis partition:n3=1s --time-limit 3s'));
     const replay = (...more: string[]) => start(['replay', dir, '--store', store.path, ...more]).ended;
     expect((await replay()).stderr).toContain('network  namespaces');

@@ -1,4 +1,5 @@
 /** Whatever a run's processes do to files, the project and the home stay as they were. */
+
 import {
   existsSync,
   lstatSync,
@@ -14,6 +15,7 @@ import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { userCache } from '../../../../harness/support/installation.ts';
 import { start } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { scratchDirectory } from './start-roles.ts';
 
 const server = `const values = new Map();
@@ -146,7 +148,7 @@ describe.skipIf(process.platform !== 'linux').each(['on', 'off'])('with namespac
     expect(existsSync(join(project, 'new'))).toBe(false);
   });
 
-  test('an admin command and the nodes share the view', async () => {
+  test('an admin command and the nodes share the view', nightly, async () => {
     const admin = {
       compact: { run: { command: ['sh', '-c', 'test -e started && rm -f file && echo x > cache/compacted'] } },
     };
@@ -156,7 +158,7 @@ describe.skipIf(process.platform !== 'linux').each(['on', 'off'])('with namespac
     expect(existsSync(join(project, 'file'))).toBe(true);
   });
 
-  test('a client program has the view too', async () => {
+  test('a client program has the view too', nightly, async () => {
     const client = `fs.writeFileSync('file', ''); fs.copyFileSync('started', 'cache/seen'); console.log('{"type":"ready"}')`;
     const clients = { command: [process.execPath, '-e', client], operations: ['read', 'write'] };
     const { project, run } = machineWith(() => 'touch started', {

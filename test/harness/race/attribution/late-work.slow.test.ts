@@ -2,6 +2,7 @@ import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { defineSystem, race } from '../../../../harness/api/index.ts';
 import { silenceTitle, unawaitedTitle } from '../../../../harness/race/jobs/work-log.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { canRun } from '../suite/installed.ts';
 import { evidence, pair } from '../suite/suite.ts';
 
@@ -25,20 +26,28 @@ async function resultsOf(paths: readonly string[], silence: string) {
 }
 
 const found = /^violation: check-then-act in bonuses/;
+const unawaited = new RegExp(`^pass.*${unawaitedTitle}: timer at late-app.mjs:`, 's');
 
 describe.runIf(canRun(evidence))('work after a response', () => {
   test('is awaited for as long as the hook reports it, although the silence is shorter', async () => {
-    const buggy = ['timer', 'call', 'child', 'callback'];
-    const results = await resultsOf(['timer?code=1', 'chained', 'guarded', 'tomorrow', 'contended', ...buggy], '150ms');
-    const [fixed, chained, guarded, tomorrow, contended, ...violations] = results;
+    const results = await resultsOf(['timer?code=1', 'guarded', 'timer'], '150ms');
+    const [fixed, guarded, buggy] = results;
+    expect(buggy).toMatch(found);
+    expect(fixed).toMatch(/^pass/);
+    expect(fixed).not.toContain(unawaitedTitle);
+    expect(guarded).toMatch(unawaited);
+    expect(results.join()).not.toContain(silenceTitle);
+  });
+
+  test('is awaited whatever it waits for', nightly, async () => {
+    const buggy = ['call', 'child', 'callback'];
+    const results = await resultsOf(['chained', 'tomorrow', 'contended', ...buggy], '150ms');
+    const [chained, tomorrow, contended, ...violations] = results;
     expect(violations).toEqual(buggy.map(() => expect.stringMatching(found)));
     expect(contended).toMatch(/^violation: .* in bonuses/);
     expect(chained).toMatch(/^pass/);
     expect(chained).not.toContain('restarted');
-    expect(fixed).toMatch(/^pass/);
-    expect(fixed).not.toContain(unawaitedTitle);
-    for (const result of [guarded, tomorrow])
-      expect(result).toMatch(new RegExp(`^pass.*${unawaitedTitle}: timer at late-app.mjs:`, 's'));
+    expect(tomorrow).toMatch(unawaited);
     expect(results.join()).not.toContain(silenceTitle);
   });
 

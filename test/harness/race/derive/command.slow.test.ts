@@ -6,6 +6,7 @@ import { shellCommand } from '../../../../harness/support/format.ts';
 import { identify } from '../../../../harness/support/process-table.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
 import { inBackground } from '../../../support/in-background.ts';
+import { nightly, nightlyFor } from '../../../support/nightly.ts';
 import { canRun } from '../suite/installed.ts';
 import { all, evidence, groups, post, sequentially, systemOf } from '../suite/suite.ts';
 
@@ -201,7 +202,7 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
       });
   });
 
-  test('--accept-all writes a file with which the next audit passes in three lines', async () => {
+  test('--accept-all writes a file with which the next audit passes in three lines', nightly, async () => {
     const file = join(store.path, 'accepted.yaml');
     const options = [
       '--system',
@@ -225,7 +226,14 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
     ]);
   });
 
-  test.each(Object.entries(cases))('%s', (_, run) => run());
+  nightlyFor(
+    'a refused request leads to the race for the last place',
+    'a table that another recorded request reads is no log, also in the saved entry',
+    'a recorded read judges an encrypted value, and is saved with the finding',
+    'handlers that differ only in their locks are both explored',
+    'a write that a worker sends only during the recording is named',
+    'requests that queue for the only connection of a pool can still lose an update',
+  ).each(Object.entries(cases))('%s', (_, run) => run());
 
   test('a lost update long after the response is found', async () => {
     expect(await withLateWrite()).toMatchObject({

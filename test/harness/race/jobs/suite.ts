@@ -11,6 +11,8 @@ export interface Group {
   readonly environment?: object;
   /** Starts the mock of an outside service. */
   readonly callsApi?: true;
+  /** It varies a mechanism that another group has. */
+  readonly isNightly?: true;
   readonly cases: Readonly<Record<string, readonly [expected: string, race: object]>>;
 }
 
@@ -41,31 +43,40 @@ export const groups: Readonly<Record<string, Group>> = {
       'before-commit': ['early job in invoices.is_mailed', race('invoice')],
       ...twoJobs,
       'two-jobs-with-lock': ['pass: job', twice('enqueue?job=tag&fixed=1')],
-      'fails-without-a-write': ['early job in job lookUp.failed', race('invoice?job=lookUp')],
-      'dropped-as-duplicate': ['mixed writes in products.price', twice('sell')],
-      'saved-by-retry': ['note: job mail fails in some orders', race('invoice?attempts=2')],
       'stale-write': ['stale write in products.price', race('price?price=20', 'price?price=30')],
-      overwrite: ['note: if it runs late, job entitle overwrites invoices.title', renamed('draft')],
       'delayed-twice': ['check-then-act in job tag', twice('sellOut?job=tag&delay=60000')],
-      'delayed-once': ['pass: ; not raced: job tag, which is delayed', twice('sellOut?job=tag&delay=60000&fixed=1')],
-      'unseen-effect': ['check-then-act in job silent', twice('sellOut?job=silent')],
-      'always-fails': ['undecided: a single request .* job broken, which always failed', race('enqueue?job=broken')],
-      'never-ends': ['undecided: the queue did not drain: job endless', race('enqueue?job=endless')],
       awaited: ['check-then-act in tags', twice('awaited')],
       webhook: ['early webhook in invoices.is_paid', race('pay')],
-      'rejected-webhook': ['pass: webhook POST /paid', race('pay?fixed=1')],
       'after-the-response': ['note: the data in tags.name depends on how late', race('quote?price=1', 'quote?price=2')],
       lease: ['note: the lock lock:. expires after 30 s', twice('locked')],
     },
   },
+  'bullmq, further cases': {
+    queue: 'bullmq',
+    callsApi: true,
+    isNightly: true,
+    cases: {
+      'fails-without-a-write': ['early job in job lookUp.failed', race('invoice?job=lookUp')],
+      'dropped-as-duplicate': ['mixed writes in products.price', twice('sell')],
+      'saved-by-retry': ['note: job mail fails in some orders', race('invoice?attempts=2')],
+      overwrite: ['note: if it runs late, job entitle overwrites invoices.title', renamed('draft')],
+      'delayed-once': ['pass: ; not raced: job tag, which is delayed', twice('sellOut?job=tag&delay=60000&fixed=1')],
+      'unseen-effect': ['check-then-act in job silent', twice('sellOut?job=silent')],
+      'always-fails': ['undecided: a single request .* job broken, which always failed', race('enqueue?job=broken')],
+      'never-ends': ['undecided: the queue did not drain: job endless', race('enqueue?job=endless')],
+      'rejected-webhook': ['pass: webhook POST /paid', race('pay?fixed=1')],
+    },
+  },
   embedded: {
     queue: 'bullmq',
+    isNightly: true,
     workers: 'embedded',
     environment: { PREFIX: 'bull:shop' },
     cases: withRequest,
   },
   'no worker': {
     queue: 'bullmq',
+    isNightly: true,
     workers: 0,
     cases: { 'before-commit': ['undecided: a single request .* jobs enqueued in', race('invoice')] },
   },
@@ -76,7 +87,7 @@ export const groups: Readonly<Record<string, Group>> = {
       'slow-job': ['check-then-act in tags', race('enqueue?job=slowTag', 'tag')],
     },
   },
-  'woken list': { queue: 'woken list', slots: 2, cases: perQueue },
+  'woken list': { queue: 'woken list', isNightly: true, slots: 2, cases: perQueue },
   table: {
     queue: 'table',
     cases: { ...jobsOfOneRequest, 'in-transaction': ['pass: job mail', race('invoice')] },
@@ -89,11 +100,13 @@ export const groups: Readonly<Record<string, Group>> = {
   declared: { queue: 'declared', declared: ['letters'], cases: withRequest },
   misspelt: {
     queue: 'declared',
+    isNightly: true,
     declared: ['leters'],
     cases: { 'two-jobs': ["undecided: 'queues' lists db/leters", twice('enqueue?job=tag')] },
   },
   'turned off': {
     queue: 'table',
+    isNightly: true,
     declared: false,
     cases: { 'two-jobs': ['pass: ; not raced: jobs of the role worker', twice('enqueue?job=tag')] },
   },
@@ -115,17 +128,20 @@ export const groups: Readonly<Record<string, Group>> = {
   },
   'kills without redelivery': {
     queue: 'list',
+    isNightly: true,
     nemesis: ['kill'],
     cases: { 'lost-job': ['lost job', race('enqueue?job=restock')] },
   },
   'kills with slow redelivery': {
     queue: 'graphile-worker',
+    isNightly: true,
     environment: { SCHEMA: 'my-jobs' },
     nemesis: ['kill'],
     cases: { idempotent: ['undecided: after a kill, the queue did not drain', idempotent[1]] },
   },
   'outbox with faults': {
     queue: 'outbox',
+    isNightly: true,
     nemesis: ['kill', 'lost-reply'],
     cases: { idempotent },
   },

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type RaceResult, race } from '../../../../harness/api/index.ts';
+import { nightlyIf } from '../../../support/nightly.ts';
 import { canRun } from '../suite/installed.ts';
 import { evidence } from '../suite/suite.ts';
 import { type Group, systemOf } from './suite.ts';
@@ -21,7 +22,7 @@ function answerOf({ verdict, why, notes, racedWork = [], notRaced }: RaceResult[
 
 export function testGroups(groups: Readonly<Record<string, Group>>, store: string): void {
   for (const [title, group] of Object.entries(groups))
-    describe.runIf(isInstalled(group.queue))(`jobs, ${title}:`, () => {
+    describe.runIf(isInstalled(group.queue))(`jobs, ${title}:`, nightlyIf(group.isNightly === true), () => {
       let result: RaceResult;
 
       beforeAll(async () => {

@@ -4,6 +4,7 @@ import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { detailLines } from '../../../../harness/report/race/text.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { canRun } from '../suite/installed.ts';
 import { groups } from '../suite/suite.ts';
 import { MarkedProject } from './marked-project.ts';
@@ -40,7 +41,7 @@ describe.runIf(canRun(groups['two-databases']!) && canRun(groups.django!))('a fi
     expect(noted![0]!.lines.find(({ tags }) => tags)!.tags).toEqual({ route: '/', token: '***' });
   });
 
-  test('of Django, psycopg and redis-py', async () => {
+  test('of Django, psycopg and redis-py', nightly, async () => {
     project.expectLines(await project.race(['/usr/bin/python3', 'django_app.py'], ['redis']), 'django_app.py');
   });
 });

@@ -84,7 +84,7 @@ const ineffectiveProxies = withOverrides(({ cluster }) => {
   return { cluster: { ...cluster, partitioning: deaf } };
 });
 
-test('a partition that has no effect is undecided and reported as such', async () => {
+test('a partition that has no effect is undecided and reported as such', { tags: ['nightly'] }, async () => {
   const { verdict, record } = await execute(planned('partition'), ineffectiveProxies);
   expect(verdict.findings.every((finding) => finding.verdict === 'pass')).toBe(true);
   expect(verdict.verdict).toBe('undecided');

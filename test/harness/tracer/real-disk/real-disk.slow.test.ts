@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { describe, expect, test } from 'vitest';
+import { nightlyIf } from '../../../support/nightly.ts';
 import { canTrace, scratchDirectory } from '../traced.ts';
 import type { Comparison } from './compare.ts';
 
@@ -16,10 +17,11 @@ async function compare(type: string, sequences: number, ...mode: string[]): Prom
 }
 
 describe.each(['ext4', 'xfs'])('the model of a power loss, beside %s', (type) => {
+  const options = nightlyIf(type === 'xfs');
   const skipReason = `this needs root, loop devices and mkfs.${type}`;
   const canRun = canMount && succeeds(`mkfs.${type}`, '-V');
 
-  test('can leave whatever the real disk holds', { timeout: 60_000 + count * 2000 }, async ({ skip }) => {
+  test('can leave whatever the real disk holds', { ...options, timeout: 60_000 + count * 2000 }, async ({ skip }) => {
     skip(!canRun, skipReason);
     const results = await compare(type, count);
     expect(results).toHaveLength(count);
@@ -27,7 +29,7 @@ describe.each(['ext4', 'xfs'])('the model of a power loss, beside %s', (type) =>
     expect(results.filter(({ hasLost }) => hasLost).length).toBeGreaterThan(count / 2);
   });
 
-  test('disagrees with each real loss if it takes everything for synced', async ({ skip }) => {
+  test('disagrees with each real loss if it takes everything for synced', options, async ({ skip }) => {
     skip(!canRun, skipReason);
     const losses = (await compare(type, 3, 'control')).filter(({ hasLost }) => hasLost);
     expect(losses).not.toEqual([]);

@@ -10,6 +10,7 @@ import { LocalClients } from '../../../../harness/processes/clients.ts';
 import { realTime } from '../../../../harness/support/real-time.ts';
 import { engineFor } from '../../../harness/environments/engine/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { needs } from '../../plug-in/need-program.ts';
 
 const store = temporaryStore();
@@ -70,15 +71,19 @@ test('a client process gets the saved secrets', async () => {
 const hasVault = spawnSync('sh', ['-c', 'command -v vault']).status === 0;
 if (!hasVault) console.warn('skipped: there is no vault on the PATH (conda-forge package vault)');
 
-test.runIf(hasVault)('the Vault example forms a cluster over TLS, and survives the kill of its leader', async () => {
-  const system = ['--system', join(import.meta.dirname, '../../../../examples/vault/vault.yaml'), '--nodes', '3'];
-  const { verdict, why } = await summaryOfRun(
-    ...system,
-    ...load,
-    '--nemesis',
-    'kill:leader=1s+8s',
-    '--time-limit',
-    '10s',
-  );
-  expect(verdict, why).toBe('pass');
-});
+test.runIf(hasVault)(
+  'the Vault example forms a cluster over TLS, and survives the kill of its leader',
+  nightly,
+  async () => {
+    const system = ['--system', join(import.meta.dirname, '../../../../examples/vault/vault.yaml'), '--nodes', '3'];
+    const { verdict, why } = await summaryOfRun(
+      ...system,
+      ...load,
+      '--nemesis',
+      'kill:leader=1s+8s',
+      '--time-limit',
+      '10s',
+    );
+    expect(verdict, why).toBe('pass');
+  },
+);

@@ -2,6 +2,7 @@ import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 
 const fixture = join(import.meta.dirname, '../../../harness/environments/roles');
 const file = join(fixture, 'counters.yaml');
@@ -16,7 +17,7 @@ function check(source: string) {
 }
 
 // environments/roles.isolated.slow.test.ts runs the correct behaviour.
-test('with lost replies, a retry is a violation', async () => {
+test('with lost replies, a retry is a violation', nightly, async () => {
   const { verdict } = await summaryOfRun(
     ...['--system', file, '--option', 'behaviour=retry', '--workload', 'counter'],
     ...['--nemesis', 'lost-reply:db', '--rate', '100', '--time-limit', '8s', '--store', store.path],

@@ -9,6 +9,7 @@ import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 
 import { race } from '../../../../../harness/api/index.ts';
 import type { RaceVerdict } from '../../../../../harness/store/race-record.ts';
 import { temporaryStore } from '../../../../support/command-line.ts';
+import { nightly, nightlyFor } from '../../../../support/nightly.ts';
 import { canRun } from '../../suite/installed.ts';
 import { groups } from '../../suite/suite.ts';
 import { suite, writeSystem } from './system.ts';
@@ -43,34 +44,37 @@ async function takenPort() {
 }
 
 describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(canRun))("a team's own tests", () => {
-  test.each(['postgres', 'mysql'])('in a transaction on %s lead to an entry with a few rows', async (service) => {
-    const { found, dir, system, explanation } = await audit(suite('in a transaction'), {
-      service,
-      roles: { cache: { service: 'redis' } },
-      environment: { REDIS_URL: '{{urls.cache}}' },
-    });
-    expect(found, explanation).toMatchObject([
-      {
-        why: 'lost update in cards.balance',
-        tests: [expect.stringMatching(/suites\.mjs > in a transaction$/)],
-        entry: {
-          blockOutside: true,
-          rows: { db: { cards: expect.arrayContaining([{ id: '700', balance: '7', likes: '0' }]) } },
+  nightlyFor('mysql').each(['postgres', 'mysql'])(
+    'in a transaction on %s lead to an entry with a few rows',
+    async (service) => {
+      const { found, dir, system, explanation } = await audit(suite('in a transaction'), {
+        service,
+        roles: { cache: { service: 'redis' } },
+        environment: { REDIS_URL: '{{urls.cache}}' },
+      });
+      expect(found, explanation).toMatchObject([
+        {
+          why: 'lost update in cards.balance',
+          tests: [expect.stringMatching(/suites\.mjs > in a transaction$/)],
+          entry: {
+            blockOutside: true,
+            rows: { db: { cards: expect.arrayContaining([{ id: '700', balance: '7', likes: '0' }]) } },
+          },
         },
-      },
-    ]);
-    expect(explanation).not.toContain('exit code');
-    expect(Object(found[0]!.entry).rows.db.cards.length).toBeLessThan(4);
-    for (const name of ['races.yaml', 'races.json', 'report.html'])
-      expect(readFileSync(join(dir, name), 'utf8')).not.toContain('minted-0123');
+      ]);
+      expect(explanation).not.toContain('exit code');
+      expect(Object(found[0]!.entry).rows.db.cards.length).toBeLessThan(4);
+      for (const name of ['races.yaml', 'races.json', 'report.html'])
+        expect(readFileSync(join(dir, name), 'utf8')).not.toContain('minted-0123');
 
-    const secretsFile = found[0]!.secretsFile!;
-    expect(statSync(secretsFile).mode & 0o077).toBe(0);
-    for (const [name, value] of Object.entries(parseEnv(readFileSync(secretsFile, 'utf8')))) vi.stubEnv(name, value);
-    const copy = `${system}.saved.yaml`;
-    for (const path of [system, join(dir, 'races.yaml')]) appendFileSync(copy, readFileSync(path));
-    expect((await race({ system: copy, store: store.path })).races).toMatchObject([{ why: found[0]!.why }]);
-  });
+      const secretsFile = found[0]!.secretsFile!;
+      expect(statSync(secretsFile).mode & 0o077).toBe(0);
+      for (const [name, value] of Object.entries(parseEnv(readFileSync(secretsFile, 'utf8')))) vi.stubEnv(name, value);
+      const copy = `${system}.saved.yaml`;
+      for (const path of [system, join(dir, 'races.yaml')]) appendFileSync(copy, readFileSync(path));
+      expect((await race({ system: copy, store: store.path })).races).toMatchObject([{ why: found[0]!.why }]);
+    },
+  );
 
   test('pass their variables to the application as secrets, except those that would break it', async () => {
     const site = 'hidden-site-value';
@@ -108,17 +112,17 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     );
   });
 
-  test('that alone create the tables are no pass, and the result names that cause', async () => {
+  test('that alone create the tables are no pass, and the result names that cause', nightly, async () => {
     const { summary } = await audit(suite('with one user and newer code'), { environment: { NO_SCHEMA: 'yes' } });
     expect(summary).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('database has no tables') });
   });
 
-  test('may recreate tables, log in to memory, and use only one of their users', async () => {
+  test('may recreate tables, log in to memory, and use only one of their users', nightly, async () => {
     const { titles, explanation } = await audit(suite('with sessions and users'));
     expect(titles, explanation).toEqual(['lost update in cards.balance', 'lost update in cards.likes']);
   });
 
-  test('with an accepted finding still fail for another bug with its title and route', async () => {
+  test('with an accepted finding still fail for another bug with its title and route', nightly, async () => {
     const title = 'lost update in cards.balance';
     const { fingerprint } = (await audit(suite('with one branch'))).found[0]!.findings[0]!;
     const file = join(store.path, 'accepted.yaml');
@@ -139,7 +143,7 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(write.mock.calls.join('')).toContain('{"password":"***"}');
   });
 
-  test.each(['with a fixed port', 'that need a free port'])(
+  nightlyFor('that need a free port').each(['with a fixed port', 'that need a free port'])(
     "%s do not reach the developer's server there",
     async (name) => {
       const { onConnection, options } = await takenPort();
@@ -150,7 +154,7 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     },
   );
 
-  test('may listen on the fixed port, and create their second user after the first request', async () => {
+  test('may listen on the fixed port, and create their second user after the first request', nightly, async () => {
     const { onConnection, options } = await takenPort();
     const { titles, explanation } = await audit(suite('with a later user'), options);
     expect(onConnection).not.toHaveBeenCalled();
@@ -158,7 +162,7 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(explanation).not.toMatch(/no second user|differ from those/);
   });
 
-  test('do not get the statements of a late migration', async () => {
+  test('do not get the statements of a late migration', nightly, async () => {
     const { found, explanation } = await audit(suite('with a later user'), { environment: { LATE_SCHEMA: 'yes' } });
     expect(found, explanation).toMatchObject([{ why: 'lost update in cards.likes' }]);
     expect(found[0]!.findings[0]!.lines.filter(({ text }) => text.startsWith('create'))).toEqual([]);
@@ -179,13 +183,13 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     ]);
   });
 
-  test('may end before a late write, also if the application has no hook', async () => {
+  test('may end before a late write, also if the application has no hook', nightly, async () => {
     vi.stubEnv('FAULTLINE_SOURCE_LINES', 'off');
     const { titles, explanation } = await audit(suite('that end before a late write', '400'));
     expect(titles, explanation).toEqual(['lost update in cards.balance']);
   });
 
-  test('get notes for a stale build and a single user', async () => {
+  test('get notes for a stale build and a single user', nightly, async () => {
     const notes = (await audit(suite('with one user and newer code'))).summary.notes.join();
     expect(notes).toContain('the writes or locks of POST /rebuilt/:id differ from those in the tests');
     expect(notes).toContain('no second user for POST /rebuilt/:id');
@@ -205,7 +209,7 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     ]);
   });
 
-  test('reach a server that the system declares', async () => {
+  test('reach a server that the system declares', nightly, async () => {
     const { address, onConnection, environment } = await paymentServer();
     const { summary } = await audit(suite('with mocks'), { environment, roles: { payments: { address } } });
     expect(onConnection).toHaveBeenCalled();
@@ -232,7 +236,7 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect((await server).signal).toBe('SIGTERM');
   });
 
-  test.each([
+  nightlyFor('with a mailed code', 'with two users', 'with a session in memory').each([
     ['with a factory', 'lost update in cards.balance'],
     ['with a mailed code', 'check-then-act in a response'],
     ['with two users', 'lost update in cards.likes'],
