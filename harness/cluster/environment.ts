@@ -187,8 +187,10 @@ export interface RunningCluster {
   starts?(): readonly NodeStart[] | undefined;
   /** Remarks on what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
-  /** What the harness did to a node that no real machine would, and so could explain a violation. Read after `stop`. */
-  distortion?(): string | undefined;
+  /** What the tracer saw a node do, and cannot model. It calls for a control experiment. Read after `stop`. */
+  inaccuracy?(): string | undefined;
+  /** What a node needed and was denied, such as a path that the system does not allow. Read after `stop`. */
+  obstruction?(): string | undefined;
   /** Describes a node that relies on timeouts of TCP, which do not expire in this environment's cuts. Read after `stop`. */
   hiddenTimeouts?(): string | undefined;
   /** What the run has changed in its private view of the files. Also after `stop`. */

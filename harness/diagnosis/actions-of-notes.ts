@@ -4,8 +4,7 @@ import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { perNode } from '../../nemesis/faults/kind.ts';
 import { allLinks, split } from '../../nemesis/faults/partition-shapes.ts';
 import { type MinorityFault, progressTestFault } from '../../nemesis/minority.ts';
-import type { Injection, NoteValue } from '../schedule/notes.ts';
-import { replayedEvidence } from '../schedule/replayed-faults.ts';
+import { type Injection, isPlayed, type NoteValue } from '../schedule/notes.ts';
 import { nsPerMs } from '../support/time.ts';
 
 type Fields = { readonly [name: string]: Json };
@@ -29,8 +28,7 @@ interface Span {
   readonly endNs: number;
 }
 
-const isReplayed = ({ startNotes }: Injection): boolean =>
-  (startNotes[0]?.value as NoteValue | undefined)?.evidence?.what === replayedEvidence;
+const isReplayed = ({ startNotes }: Injection): boolean => isPlayed(startNotes[0]);
 
 function actionsOfInjection(injection: Injection, nodes: readonly string[]): readonly UntimedAction[] {
   const { fault, startNotes } = injection;

@@ -64,7 +64,7 @@ function diagnoseFailure({ failure, finding }: FoundFailure, history: History, f
   const testFaults = all.filter(({ isProgressTest }) => isProgressTest);
   const ofProgress = proof === undefined ? progressSentence(kind, testFaults, facts) : undefined;
   const episodes =
-    ofProgress === undefined ? nearbyFaults(proof ?? endOfRun(finding, facts), all, facts.nodes.length) : testFaults;
+    ofProgress === undefined ? nearbyFaults(proof ?? endOfRun(facts), all, facts.nodes.length) : testFaults;
   const story = storyOf({ failure, episodes, all }, history, facts);
   const when = proof ? sentenceOf(proof, all, story, facts) : 'The failure was detected at the end of the run.';
   const anchorNs = proof?.toNs ?? story.faults[0]?.fromNs ?? facts.endNs;
@@ -95,12 +95,7 @@ function diagnoseFailure({ failure, finding }: FoundFailure, history: History, f
   };
 }
 
-/** A failure without a time concerns the nodes that its message names, or else all. */
-function endOfRun({ why }: Finding, { nodes, endNs }: RunFacts): Proof {
-  const words = new Set(why.split(/[^\w-]+/));
-  const named = nodes.filter((node) => words.has(node));
-  return { fromNs: endNs, toNs: endNs, nodes: named.length > 0 ? named : nodes };
-}
+const endOfRun = ({ nodes, endNs }: RunFacts): Proof => ({ fromNs: endNs, toNs: endNs, nodes });
 
 function associationOf({ proof, affected }: Failure, episodes: readonly FaultEpisode[]): Association | undefined {
   if (proof === undefined || proof.nodes.length === 0 || affected.length === 0) return undefined;

@@ -31,8 +31,7 @@ export function suspectStory(
   if (diagnosis !== undefined)
     return { story: shortened(diagnosis.story), ...(diagnosis.proof && { proof: diagnosis.proof }) };
 
-  const words = new Set(suspect.what.split(/[^\w-]+/));
-  const named = facts.nodes.filter((node) => words.has(node));
+  const { nodes: named = [] } = suspect;
   const all = faultEpisodesOf(facts).filter(hasEffect);
   const firstFaultNs = Math.min(...all.map(({ firstNs }) => firstNs));
   const stopNs = suspect.kind === 'no-recovery' ? endOfService(history, named, firstFaultNs - slackNs) : undefined;

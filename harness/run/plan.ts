@@ -350,16 +350,10 @@ function optionsOf(
   side: 0 | -1,
 ): Record<string, string> {
   const options: Record<string, string> = {};
+  const names = system.bugs.map(({ name }) => name);
   for (const bug of bugs) {
-    const planted =
-      system.bugs.find(({ name }) => name === bug) ??
-      fail(
-        unknownName(
-          'bug',
-          bug,
-          system.bugs.map(({ name }) => name),
-        ),
-      );
+    const planted = system.bugs.find(({ name }) => name === bug);
+    if (planted === undefined) throw unknownName('bug', bug, names);
     Object.assign(options, planted.options);
   }
   for (const [name, given] of Object.entries(request.options)) {
@@ -369,8 +363,9 @@ function optionsOf(
         `--option ${name}: ${quotedOption(name, given)} must be one value, or two different ones as OLD..NEW`,
       );
     const value = defined(values.at(side), 'an option has a value');
-    const declared =
-      system.options[name] ?? fail(unknownName(`option of system '${system.name}'`, name, Object.keys(system.options)));
+    const declared = system.options[name];
+    if (declared === undefined)
+      throw unknownName(`option of system '${system.name}'`, name, Object.keys(system.options));
     checkOptionValue(name, value, declared);
     options[name] = value;
   }
@@ -380,10 +375,6 @@ function optionsOf(
 function wholeNumber(value: number, what: string, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
   throw new UsageError(`${what}: ${value} must be a whole number from ${min} to ${max}`);
-}
-
-function fail(error: UsageError): never {
-  throw error;
 }
 
 /** The command that repeats this run. */

@@ -119,7 +119,7 @@ async function explainUnready(wait: WaitOptions, statuses: Statuses, within: str
     .join('; ');
 }
 
-const withoutStatus = (statuses: Statuses): string[] =>
+export const withoutStatus = (statuses: Statuses): string[] =>
   [...statuses].filter(([, status]) => status === undefined).map(([node]) => node);
 
 function unresponsiveNodes(statuses: Statuses): string | undefined {

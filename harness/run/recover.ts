@@ -7,6 +7,7 @@ import { nsPerMs } from '../support/time.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { minAttempts } from './availability/outages.ts';
 import type { WaitOptions } from './readiness.ts';
+import { withoutStatus } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import type { StartedSystem } from './started-system.ts';
 import { lostTimeIn } from './verdict/host-load.ts';
@@ -50,7 +51,8 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
     const stopped = observer.statusLog.stoppedIn(statuses, state.nowNs);
     const since = stopped.map(({ node, atNs }) => `; ${node} has the same index as at ${seconds(atNs)}`).join('');
     const what = `after the faults ended, ${overdue}${since}`;
-    observer.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped });
+    const nodes = [...withoutStatus(statuses), ...stopped.map(({ node }) => node)];
+    observer.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped, nodes });
   }
   const [crash] = started.running.crashes();
   state.hasCrashed = crash !== undefined;

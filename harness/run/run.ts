@@ -121,7 +121,7 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
     state.tested = running.tested?.() ?? [];
     const starts = running.starts?.();
     for (const start of starts ?? []) redactor.start(start);
-    if (violationRecorder !== undefined) violationRecorder.starts = starts;
+    if (violationRecorder !== undefined) violationRecorder.givenStarts = starts;
     const script = crashScriptOf(state, started);
     const selection =
       (schedule ?? script) === undefined

@@ -1,31 +1,25 @@
-import type { System } from '../../system-under-test/contract/system.ts';
-import { mockRoles } from '../../system-under-test/contract/topology.ts';
 import type { Notify } from '../cluster/descriptor.ts';
 import { nodeProgram, otherPrograms } from '../config/programs/commands.ts';
 import { differingPrograms, fingerprintOf, type StartedProgram } from '../config/programs/fingerprint.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { outsideSimulation } from '../simulator/runtime/current.ts';
 import type { Tested } from '../store/run-record.ts';
+import { type ObservedCommand, observingCommands } from './observed-commands.ts';
 import type { RunPlan } from './plan.ts';
 
-/** Fingerprints the programs of one run, each before it is first started. No start function is called an extra time. */
+/** Fingerprints the programs of one run, each before it is first started. */
 export class TestedPrograms {
   /** The run must use this plan, whose systems report their commands. */
   readonly plan: RunPlan;
   readonly #notify: Notify;
   readonly #started: { readonly commands: readonly StartedProgram[]; readonly programs: readonly Tested[] }[] = [];
+  readonly #seen = new Set<string>();
   readonly #changed: Tested[] = [];
   readonly warnings: string[] = [];
 
   private constructor(plan: RunPlan, notify: Notify) {
-    const { system, upgraded } = plan;
-    const isInContainer = environmentNamed(plan.environment).nodes === 'containers';
     this.#notify = notify;
-    this.plan = {
-      ...plan,
-      system: this.#observed(system, isInContainer),
-      ...(upgraded && { upgraded: { ...upgraded, system: this.#observed(upgraded.system, isInContainer) } }),
-    };
+    this.plan = observingCommands(plan, (observed) => outsideSimulation(() => this.#onCommand(observed)));
   }
 
   static async of(plan: RunPlan, notify: Notify): Promise<TestedPrograms> {
@@ -55,24 +49,14 @@ export class TestedPrograms {
       this.#warn(`${[...names].join(', ')} changed during the run, so the verdict may be about either version`);
   }
 
-  #observed(system: System, isInContainer: boolean): System {
-    const { processes } = system;
+  #onCommand({ command, launch, system, processes, isUpgraded }: ObservedCommand): void {
+    const key = `${launch.id} ${isUpgraded}`;
     // The version of faultline identifies a reference system, and the environment identifies an image.
-    if (processes === undefined || (system.simulation ?? processes.image) !== undefined) return system;
-    // A mock is part of faultline, so it is skipped too.
-    const seen = new Set(mockRoles(system.topology).flatMap(({ nodes }) => nodes));
-    const command: typeof processes.command = (launch) => {
-      const pending = processes.command(launch);
-      if (seen.has(launch.id)) return pending;
-      seen.add(launch.id);
-      // The caller gets the original promise, because another one would reorder the events of a simulation.
-      Promise.resolve(pending).then(
-        (given) => outsideSimulation(() => this.#add([nodeProgram(given, processes, launch, isInContainer)])),
-        () => undefined,
-      );
-      return pending;
-    };
-    return { ...system, processes: { ...processes, command } };
+    if (this.#seen.has(key) || (system.simulation ?? processes.image) !== undefined) return;
+    this.#seen.add(key);
+    this.#add([
+      nodeProgram(command, processes, launch, environmentNamed(this.plan.environment).nodes === 'containers'),
+    ]);
   }
 
   #warn(message: string): void {

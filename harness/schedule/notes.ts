@@ -17,6 +17,12 @@ export interface NoteValue {
   };
 }
 
+/** What a replay records in place of a measurement, for each action that it played. Stored in histories. */
+export const playedEvidence = { what: 'played, not measured' } as const;
+
+export const isPlayed = (note: Note | undefined): boolean =>
+  note !== undefined && noteOf(note)?.noted.evidence?.what === playedEvidence.what;
+
 export type Note = Pick<HistoryEvent, 'f' | 'time' | 'value'> & Partial<Pick<HistoryEvent, 'process'>>;
 
 /** One injection of a fault, reconstructed from its notes. */

@@ -11,8 +11,8 @@ import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { Completed, Generator, Next } from '../workloads/generator/generator.ts';
 import type { Adapt } from '../workloads/workload.ts';
+import { playedEvidence } from './notes.ts';
 import { ReplayHits } from './replay-hits.ts';
-import { replayedEvidence } from './replayed-faults.ts';
 import type { RoleTracker } from './role-tracker.ts';
 import type { Schedule, ScheduledOperation } from './schedule.ts';
 
@@ -104,7 +104,7 @@ export async function playActions(
     stage.note(`${action.kind}-${end}`, {
       target: Object.fromEntries(target) as Json,
       ...(firing && end === 'start' && { trigger: notedTrigger(firing) }),
-      evidence: { what: isPossible(action, cluster) ? replayedEvidence : 'not possible here' },
+      evidence: isPossible(action, cluster) ? playedEvidence : { what: 'not possible here' },
     });
   };
   const played = new AbortController();

@@ -4,10 +4,7 @@ import { kindsOf } from '../../nemesis/faults/catalogue.ts';
 import { isOwnFault } from '../../nemesis/parse-nemesis.ts';
 import { hasQuorum, type Loss } from '../../nemesis/quorum.ts';
 import type { FaultWindow } from './fault-windows.ts';
-import { type NoteValue, noteOf } from './notes.ts';
-
-/** The evidence that a replay records for each action. Misses are stored as incidents. Stored in histories. */
-export const replayedEvidence = 'played, not measured';
+import { isPlayed, type NoteValue, noteOf } from './notes.ts';
 
 interface ReplayedAction {
   readonly kind: string;
@@ -35,7 +32,7 @@ export function replayedFault(
   let sinceNs = 0;
   for (const event of notes) {
     const note = noteOf(event);
-    if (note?.noted.evidence?.what !== replayedEvidence) continue;
+    if (note === undefined || !isPlayed(event)) continue;
     if (open !== undefined && event.time > sinceNs && hasQuorum(nodes, sumOf(active)))
       open = { ...open, servable: true };
     sinceNs = event.time;

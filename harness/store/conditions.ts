@@ -64,6 +64,8 @@ export const coverageCheckSchema = z.object({
   doubt: doubtKindSchema.exactOptional(),
   /** When the outage began that leaves it unmet. */
   atNs: z.number().exactOptional(),
+  /** The nodes that leave it unmet, if only some do. */
+  nodes: z.array(z.string()).exactOptional(),
   /** Requests that timed out explain it. */
   timedOut: z.literal(true).exactOptional(),
 });

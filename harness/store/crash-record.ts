@@ -52,7 +52,15 @@ export const crashRecordSchema = z.object({
   /** The real names of the files of those points, by which a search recognizes random ones. */
   fileNames: z.array(z.string()).exactOptional(),
   /** A node that did not work again after the crash. `error` is from its log. */
-  failure: z.object({ node: z.string(), why: z.string(), error: z.string().exactOptional() }).exactOptional(),
+  failure: z
+    .object({
+      node: z.string(),
+      why: z.string(),
+      error: z.string().exactOptional(),
+      /** After a timeout: `why` without the details that vary between runs. */
+      symptom: z.string().exactOptional(),
+    })
+    .exactOptional(),
 });
 
 export type ObservedPoint = z.infer<typeof observedPoint>;

@@ -10,6 +10,7 @@ export const doubtSchema = z.object({
   subject: z.string().exactOptional(),
   what: z.string(),
   atNs: z.number().exactOptional(),
+  nodes: z.array(z.string()).exactOptional(),
   story: z.array(z.string()).exactOptional(),
   boundSeconds: z.number().exactOptional(),
 }) satisfies z.ZodType<Doubt>;

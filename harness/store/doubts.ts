@@ -62,19 +62,26 @@ export interface Doubt {
   what: string;
   /** When it began, if that may be before the end of the load. */
   atNs?: number;
+  /** The nodes that it concerns, if only some. */
+  nodes?: string[];
   /** Of a run's first suspect: the faults that led up to it, line by line. */
   story?: string[];
   /** Of such a suspect that lasts: a `progress.within` in seconds that would have made it a violation. */
   boundSeconds?: number;
 }
 
-export function doubt(kind: DoubtKind, what: string, { subject, atNs }: Pick<Doubt, 'subject' | 'atNs'> = {}): Doubt {
+export function doubt(
+  kind: DoubtKind,
+  what: string,
+  { subject, atNs, nodes }: Pick<Doubt, 'subject' | 'atNs' | 'nodes'> = {},
+): Doubt {
   return {
     class: doubtRules[kind].class,
     kind,
     ...(subject !== undefined && { subject }),
     what,
     ...(atNs !== undefined && { atNs }),
+    ...(nodes && { nodes }),
   };
 }
 

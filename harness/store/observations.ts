@@ -185,8 +185,11 @@ const incident = z.discriminatedUnion('kind', [
       'unserved-load',
       // Weak replicas stayed apart.
       'unconverged',
-      // See `RunningCluster.distortion` and `blamesInstrument`.
+      // See `blamesInstrument`.
       'distortion',
+      // See the methods of `RunningCluster` with these names.
+      'inaccuracy',
+      'obstruction',
       // See `RunningCluster.hiddenTimeouts`.
       'hidden-timeouts',
       // A node stayed unready after a full disk, until the harness restarted it.
@@ -209,8 +212,14 @@ const incident = z.discriminatedUnion('kind', [
   /** Only in a replay. `subject` is the kind of action that did not hit the system. */
   z.object({ kind: z.literal('missed-fault'), what, subject: z.string().optional() }),
   z.object({ kind: z.literal('stopped-early'), what, cause: z.enum(['unused service', 'failing request']).optional() }),
-  /** The nodes had not recovered at the end of the interval. `stopped` are the replicas that stayed behind. */
-  z.object({ kind: z.literal('slow-recovery'), what, ...interval, stopped: list(z.object(nodeAt)) }),
+  /** The nodes had not recovered at the end of the interval. `stopped` are the replicas that stayed behind; `nodes` also has the silent ones. */
+  z.object({
+    kind: z.literal('slow-recovery'),
+    what,
+    ...interval,
+    stopped: list(z.object(nodeAt)),
+    nodes: z.array(z.string()).optional(),
+  }),
 ]);
 
 /** See `testProgress`. */

@@ -7,14 +7,14 @@ import { clockRules, inspectedCalls } from './clock-calls.ts';
 import type { CallFilter, Rule } from './protocol.ts';
 import type { Interceptor, Tracer } from './tracer.ts';
 
-export const describeDistortion = (node: string, distortion: string): string =>
-  `the tracer cannot model the clocks of ${node}: ${distortion}`;
+export const describeInaccuracy = (node: string, inaccuracy: string): string =>
+  `the tracer cannot model the clocks of ${node}: ${inaccuracy}`;
 
 export class TracedClock implements Interceptor {
   readonly rules: readonly Rule[];
   readonly unreportedCalls: readonly CallFilter[];
   /** Why a wait of the program may have ended early on its own clock, which no real machine allows. */
-  distortion: string | undefined;
+  inaccuracy: string | undefined;
   readonly #slowestRate: number | undefined;
   readonly #time: Time;
   #tracer: Tracer | undefined;
@@ -63,9 +63,9 @@ export class TracedClock implements Interceptor {
     await this.jump(0);
     this.#checkRealTime();
     if (rate < 1 && this.#slowestRate === undefined)
-      this.distortion ??= 'its sleeps can end early on a slow clock, unless the faults include clock:drift';
+      this.inaccuracy ??= 'its sleeps can end early on a slow clock, unless the faults include clock:drift';
     if (rate < (this.#slowestRate ?? 0) && (await this.#tracer?.readClocks())?.result)
-      this.distortion ??= `its timers and socket timeouts can expire early at a clock rate below ${this.#slowestRate}`;
+      this.inaccuracy ??= `its timers and socket timeouts can expire early at a clock rate below ${this.#slowestRate}`;
   }
 
   async reset(): Promise<void> {
@@ -102,8 +102,8 @@ export class TracedClock implements Interceptor {
   #checkRealTime(): void {
     const source = this.#realTimeSource;
     if (source === undefined) return;
-    if (this.#speed > 1) this.distortion ??= `it uses ${source}, which stays on real time`;
-    if (this.#rate < 1) this.distortion ??= `its ${source} timeouts can expire early on a slow clock`;
+    if (this.#speed > 1) this.inaccuracy ??= `it uses ${source}, which stays on real time`;
+    if (this.#rate < 1) this.inaccuracy ??= `its ${source} timeouts can expire early on a slow clock`;
   }
 
   async #state(): Promise<Record<'version' | 'wallNs' | 'wallRead' | 'monotonicNs' | 'monotonicRead', number>> {

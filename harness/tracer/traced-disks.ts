@@ -186,7 +186,7 @@ export class TracedDisks {
     return [...new Set([...this.#disks.values()].flatMap(({ refused }) => [...refused]))];
   }
 
-  get distortion(): string | undefined {
+  get inaccuracy(): string | undefined {
     for (const [node, { cache }] of this.#disks)
       if (cache.retriedMapping !== undefined)
         return `${node} synced ${cache.retriedMapping} again after a failure, and the tracer cannot see whether it had rewritten the same bytes in its mapping`;

@@ -84,8 +84,7 @@ function crashRunOf({ request, test }: SearchJob, summary: RunSummary | undefine
     ...(isMissed && { isMissed }),
     ...(summary?.diagnosis?.crashTrace && { followsCrash: true }),
     ...(summary?.diagnosis?.followsRecovery && { followsRecovery: true }),
-    // The details of a timeout vary.
-    ...(failure && { error: failure.error || failure.why.replace(/(?::| (?:within|for) \d).*/s, '') }),
+    ...(failure && { error: failure.error || (failure.symptom ?? failure.why) }),
     ...(crashes.some(({ weakerThanExt4 }) => weakerThanExt4) && { weakerThanExt4: true }),
   };
 }

@@ -4,6 +4,7 @@ import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
 import { plan, type RunRequest } from '../../run/plan.ts';
+import { actionSubject } from '../../run/verdict/action-coverage.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { type Doubt, doubt } from '../../store/doubts.ts';
 import { unknownName } from '../../support/errors.ts';
@@ -42,9 +43,10 @@ export function doubtsOfProof(
   const skipped = (record.skippedFaults ?? []).map(({ name, reason }) =>
     doubt('missed-fault', `fault '${name}' was skipped: ${reason}`),
   );
-  const needed = ordersIn(schedule).map((order) => `admin action ${order}`);
-  const isOtherAction = ({ subject = '' }: Doubt): boolean =>
-    subject.startsWith('admin action ') && !needed.includes(subject);
+  const needed = ordersIn(schedule);
+  const others = Object.keys(plan(schedule.request).system.admin ?? {}).filter((order) => !needed.includes(order));
+  const isOtherAction = ({ subject }: Doubt): boolean =>
+    others.some((order) => subject === actionSubject('admin', order));
   // Unlike the run that failed, this one has each of its faults.
   const open = beyond({ ...failed, absentFaults: [] }, own).filter((one) => !isOtherAction(one));
   return [...open, ...skipped];

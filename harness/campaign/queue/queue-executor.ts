@@ -139,7 +139,13 @@ class QueueExecutor implements Executor {
       return (await result) as RunResult;
     } catch (error) {
       const why = messageOf(error);
-      return { startedAt, wallMs: 0, result: signal.aborted ? { kind: 'interrupted' } : { kind: 'error', why } };
+      const origin = error instanceof NoResult && ({ isWorkerFailure: true } as const);
+      return {
+        startedAt,
+        wallMs: 0,
+        ...origin,
+        result: signal.aborted ? { kind: 'interrupted' } : { kind: 'error', why },
+      };
     }
   }
 
@@ -312,7 +318,7 @@ class QueueExecutor implements Executor {
     if (outcome.kind === 'failure') {
       const error = fail(outcome.worker, outcome.why);
       if (outcome.run === undefined || unit.kind === 'seed') throw error;
-      return unpackRun(outcome.run, this.#options.store);
+      return { ...(await unpackRun(outcome.run, this.#options.store)), isWorkerFailure: true };
     }
     if (outcome.kind === 'run' && unit.kind !== 'seed') return unpackRun(outcome.run, this.#options.store);
     if (outcome.kind === 'seed' && unit.kind === 'seed' && outcome.result.report.seed === unit.request.seed)

@@ -9,8 +9,7 @@ export function watchingDisk(inner: Executor, store: string, onDiskError: (why: 
       const done = await inner.run(unit, signal);
       const why = errorOf(done);
       // The disk of a worker is a machine failure, and other workers continue.
-      const isOfWorker = inner.machineFailures.some((failure) => why?.includes(failure.why));
-      if (why !== undefined && ((namesDiskError(why) && !isOfWorker) || hasNoSpace(store))) onDiskError(why);
+      if (why !== undefined && ((namesDiskError(why) && !done.isWorkerFailure) || hasNoSpace(store))) onDiskError(why);
       return done;
     },
   });

@@ -61,6 +61,8 @@ export interface RunResult {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly wallMs: number;
+  /** It ended in a `MachineFailure`, so its error is about a worker. */
+  readonly isWorkerFailure?: true;
   readonly result:
     | { readonly kind: 'summary'; readonly summary: RunSummary }
     | { readonly kind: 'races'; readonly record: RaceRecord; readonly dir?: string }

@@ -25,6 +25,8 @@ export interface CheckedFile {
   readonly history: History | undefined;
   readonly parseMs: number;
   readonly checkMs: number;
+  /** Whether the check has used up its time limit. */
+  readonly isOutOfTime?: boolean;
 }
 
 export interface FileRequest {
@@ -52,7 +54,7 @@ export async function checkFile(
   const common = { file, parseMs: parsedMs - startMs };
   if (!reading.done) {
     const verdict = undecided(reading.why);
-    return { ...common, verdict, results: [], history: undefined, checkMs: 0 };
+    return { ...common, verdict, results: [], history: undefined, checkMs: 0, isOutOfTime: budget.msLeft === 0 };
   }
   const history = properties.reduce(prepared, reading.result);
   const ofRun = properties.find((property) => property.kind === 'run');
@@ -72,7 +74,15 @@ export async function checkFile(
   }
   const verdict = results.map((propertyResult) => propertyResult.verdict).reduce(graver, pass as Verdict);
   const concluded = ofRun && (await import('./findings.ts')).concludeRun(ofRun, results, history);
-  return { ...common, verdict, results, ...concluded, history, checkMs: monotonicMs() - parsedMs };
+  return {
+    ...common,
+    verdict,
+    results,
+    ...concluded,
+    history,
+    checkMs: monotonicMs() - parsedMs,
+    isOutOfTime: budget.msLeft === 0,
+  };
 }
 
 /** These checks need no final reads, but without one, the last writes are not tested. */

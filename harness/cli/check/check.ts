@@ -186,9 +186,9 @@ const print = (checked: CheckedFile, args: Args, diagnosis?: Diagnosis): void =>
   process.stdout.write(formatCheckedFile(checked, options));
 };
 
-function printHints({ file, verdict, history }: CheckedFile, reading: ReadSettings): void {
+function printHints({ file, verdict, history, isOutOfTime }: CheckedFile, reading: ReadSettings): void {
   if (verdict.kind !== 'undecided') return;
-  if (verdict.why.includes('out of time')) logToStderr(`${file}: hint: to allow more time, raise --time-limit`);
+  if (isOutOfTime) logToStderr(`${file}: hint: to allow more time, raise --time-limit`);
   if (history === undefined) return;
   for (const hint of hintsFor(history, reading)) logToStderr(`${file}: hint: ${hint}`);
 }

@@ -333,8 +333,8 @@ class ComposeCluster implements RunningCluster {
     return this.#traced.tracers.beginLoad();
   }
 
-  distortion(): string | undefined {
-    return this.#traced.tracers.distortion;
+  inaccuracy(): string | undefined {
+    return this.#traced.tracers.inaccuracy;
   }
 
   optionalTracer(): OptionalTracer | undefined {

@@ -372,8 +372,8 @@ export class DockerCluster implements RunningCluster {
     return oomError ?? this.#hosts.failure ?? this.#tracers.failure;
   }
 
-  distortion(): string | undefined {
-    return this.#tracers.distortion;
+  inaccuracy(): string | undefined {
+    return this.#tracers.inaccuracy;
   }
 
   optionalTracer(): ContainerTracers['optional'] {

@@ -36,7 +36,7 @@ export type TracerAction =
 /** All evidence in one message, so that the harness still has it after the container has exited. */
 export interface TracerReport {
   readonly failure?: string | undefined;
-  readonly distortion?: string | undefined;
+  readonly inaccuracy?: string | undefined;
   readonly wasClockRead?: boolean | undefined;
   readonly disk?: DiskReport | undefined;
 }

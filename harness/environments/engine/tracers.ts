@@ -33,7 +33,7 @@ export interface ContainerTracersOptions {
 export class ContainerTracers {
   /** Describes the first failure of a tracer. */
   failure: string | undefined;
-  distortion: string | undefined;
+  inaccuracy: string | undefined;
   readonly #options: ContainerTracersOptions;
   /** By node: the run's time at which the container's began. Constant, so that delayed replies do not distort a rate. */
   readonly #originsMs = new Map<NodeName, number>();
@@ -77,7 +77,7 @@ export class ContainerTracers {
   record(node: NodeName, report: TracerReport): void {
     this.#reports.set(node, report);
     this.failure ??= report.failure;
-    this.distortion ??= report.distortion;
+    this.inaccuracy ??= report.inaccuracy;
   }
 
   /** The whole container has restarted, with a tracer that knows nothing of the earlier ones. */

@@ -307,12 +307,16 @@ export class LocalCluster implements RunningCluster {
     ];
   }
 
-  distortion(): string | undefined {
-    const { traced, hosts, outside, guard, view, exits } = this.#parts;
+  inaccuracy(): string | undefined {
+    return this.#parts.traced?.inaccuracy;
+  }
+
+  obstruction(): string | undefined {
+    const { hosts, outside, guard, view, exits } = this.#parts;
     const [beforeCrash] = exits.crashes.flatMap(
       ({ node, logTail }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? view.limitIn(logTail) ?? [],
     );
-    return traced?.distortion ?? hosts?.sighting('unpublished') ?? guard.distortion ?? beforeCrash;
+    return hosts?.sighting('unpublished') ?? guard.obstruction ?? beforeCrash;
   }
 
   hiddenTimeouts(): string | undefined {

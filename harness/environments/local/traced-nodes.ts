@@ -144,8 +144,8 @@ export class TracedNodes {
     return this.disks?.failure;
   }
 
-  get distortion(): string | undefined {
-    return this.clocks.distortion ?? this.disks?.distortion;
+  get inaccuracy(): string | undefined {
+    return this.clocks.inaccuracy ?? this.disks?.inaccuracy;
   }
 
   get notes(): string[] {

@@ -1,4 +1,5 @@
 /** The control experiment for each instrument. None of them drops the guard or the private view of the files. */
+import { clockKind } from '../../../nemesis/faults/clock.ts';
 import type { UsedNetwork } from '../../cluster/network-choice.ts';
 import { needsGuard } from '../../config/guarded-systems.ts';
 import { whyNotDirect } from '../../config/networks.ts';
@@ -6,8 +7,10 @@ import type { Network } from '../../config/request.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { guardObstacle } from '../../environments/local/guard/node-guard.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
 import { withSpeed } from '../../schedule/with-speed.ts';
-import { failuresIn } from '../../store/diagnosis.ts';
+import { type Diagnosis, failuresIn } from '../../store/diagnosis.ts';
+import { incidentIn, type Observations } from '../../store/observations.ts';
 import { setting } from '../../support/settings.ts';
 import type { RunPlan, RunRequest } from '../plan.ts';
 import { type ControlOutcome, type Experiment, looksWrong, rounds } from './experiment.ts';
@@ -24,6 +27,7 @@ export interface InstrumentedRun extends ControlOutcome {
   readonly plan: RunPlan;
   readonly network: UsedNetwork | undefined;
   readonly tracedCalls: TracedCalls;
+  readonly observations: Pick<Observations, 'incidents'>;
 }
 
 /** Undefined if the run has no finding that this instrument could have caused. */
@@ -35,46 +39,37 @@ export async function experimentOn(instrument: Instrument, run: InstrumentedRun)
   return await { network: onNetwork, tracer: onTracer, speed: onSpeed }[instrument](run);
 }
 
-const onNetwork = async (run: InstrumentedRun): Promise<Experiment | undefined> =>
-  run.network?.name === 'proxies' ? onProxies(run) : await onNamespaces(run);
-
-/** Some programs need one shared network, as for a lock on a port. */
-async function onNamespaces(run: InstrumentedRun): Promise<Experiment | undefined> {
-  const { system } = run.plan;
+/** Some programs need one shared network, as for a lock on a port, and some do not work behind proxies. */
+async function onNetwork(run: InstrumentedRun): Promise<Experiment | undefined> {
+  const { system, nodes } = run.plan;
+  const canBeDirect = whyNotDirect(system) === undefined;
+  const compared = (used: Network, otherIn: (round: number) => Network, blame: string): Experiment => ({
+    ...withoutFaults(`the ${used}`, run),
+    runsOf: (round) => ({
+      with: { request: shortRequest(run, round, used) },
+      without: { request: shortRequest(run, round, otherIn(round)) },
+    }),
+    blame,
+  });
+  if (run.network?.name === 'proxies') {
+    const blame = `the system does not work behind proxies, so use ${setting('network', 'direct')}: without faults, ${rounds} short runs failed with proxies and ${rounds} passed without`;
+    return nodes.length > 1 && canBeDirect ? compared('proxies', () => 'direct', blame) : undefined;
+  }
   if (!run.network?.mayNeedSharing) return undefined;
   // Without the tracer, only the namespaces keep the nodes from the machine's servers.
   if (needsGuard(system) && (await guardObstacle()) !== undefined) return undefined;
+  const blame = `the system needs one shared network, so use ${setting('network', 'proxies')}: without faults, ${rounds} short runs failed in namespaces and ${rounds} passed on the machine's network`;
   // The delay of proxies could hide a race, so one round does without them.
-  const sharedIn = (round: number): Network => (round === 2 && !whyNotDirect(system) ? 'direct' : 'proxies');
-  return {
-    ...withoutFaults('the namespaces', run),
-    runsOf: (round) => ({
-      with: { request: shortRequest(run, round, 'namespaces') },
-      without: { request: shortRequest(run, round, sharedIn(round)) },
-    }),
-    blame: `the system needs one shared network, so use ${setting('network', 'proxies')}: without faults, ${rounds} short runs failed in namespaces and ${rounds} passed on the machine's network`,
-  };
+  return compared('namespaces', (round) => (round === 2 && canBeDirect ? 'direct' : 'proxies'), blame);
 }
 
-function onProxies(run: InstrumentedRun): Experiment | undefined {
-  const { system, nodes } = run.plan;
-  if (nodes.length < 2 || whyNotDirect(system) !== undefined) return undefined;
-  return {
-    ...withoutFaults('the proxies', run),
-    runsOf: (round) => ({
-      with: { request: shortRequest(run, round, 'proxies') },
-      without: { request: shortRequest(run, round, 'direct') },
-    }),
-    blame: `the system does not work behind proxies, so use ${setting('network', 'direct')}: without faults, ${rounds} short runs failed with proxies and ${rounds} passed without`,
-  };
-}
-
-/** Faults on clocks and disks need the tracer, so a finding that may need its faults has no control. */
+/** Faults on clocks and disks need the tracer, so a finding that may need its faults has no control without it. */
 function onTracer(run: InstrumentedRun): Experiment | undefined {
   const { plan, tracedCalls, network } = run;
+  if (followsFault(run)) return onInaccuracy(run);
   const isTraced =
     environmentNamed(plan.environment).nodes === 'processes' && (tracedCalls.clock || tracedCalls.storage);
-  if (!isTraced || followsFault(run)) return undefined;
+  if (!isTraced) return undefined;
   return {
     ...withoutFaults('the tracer', run),
     runsOf(round) {
@@ -88,26 +83,44 @@ function onTracer(run: InstrumentedRun): Experiment | undefined {
 /** Short, because a real bug that recurs pays for it once at normal speed. */
 const leadMs = 20_000;
 
-/**
- * A node may measure a lease on a clock that stays real, while its elections are fast. That shows only under faults, so
- * these runs are replays.
- */
+/** The tracer has seen a node react to a slow clock or a failed sync in a way that it cannot model. */
+function onInaccuracy({
+  plan,
+  record,
+  verdict: { diagnosis },
+  schedule,
+  observations,
+}: InstrumentedRun): Experiment | undefined {
+  const what = incidentIn(observations, 'inaccuracy')?.what;
+  if (what === undefined || diagnosis === undefined || schedule === undefined) return undefined;
+  const part = partAtNormalSpeed({ plan, record, schedule, diagnosis }, leadMs);
+  const actions = part.actions.filter(({ kind }) => kind !== 'fail-disk' && !clockKind.actions.includes(kind));
+  return {
+    ...replays('the tracer', diagnosis, part, { ...part, actions }),
+    blame: `${what}: ${rounds} replays failed with the faults on clocks and disks and ${rounds} passed without`,
+  };
+}
+
+/** A node may measure a lease on a clock that stays real, while its elections are fast. That shows only under faults. */
 function onSpeed({ plan, record, verdict: { diagnosis }, schedule }: InstrumentedRun): Experiment | undefined {
   const { speed } = record;
   if (speed === undefined || diagnosis === undefined || schedule === undefined) return undefined;
   const normal = partAtNormalSpeed({ plan, record, schedule, diagnosis }, leadMs);
-  const fast = withSpeed(normal, speed);
   return {
-    announcement: 'replaying the violation, in case fast clocks caused it',
-    runsOf: () => ({
-      with: { request: fast.request, schedule: fast },
-      without: { request: normal.request, schedule: normal },
-    }),
-    first: 'with',
-    showsFinding: ({ verdict }) => failuresIn(verdict.diagnosis).some(({ kind }) => kind === diagnosis.kind),
+    ...replays('fast clocks', diagnosis, withSpeed(normal, speed), normal),
     blame: `the system does not work on fast clocks, so use ${setting('speed', '1')}: ${rounds} replays failed at speed ${speed} and ${rounds} passed at normal speed`,
   };
 }
+
+const replays = (name: string, found: Diagnosis, given: Schedule, without: Schedule): Omit<Experiment, 'blame'> => ({
+  announcement: `replaying the violation, in case ${name} caused it`,
+  runsOf: () => ({
+    with: { request: given.request, schedule: given },
+    without: { request: without.request, schedule: without },
+  }),
+  first: 'with',
+  showsFinding: ({ verdict }) => failuresIn(verdict.diagnosis).some(({ kind }) => kind === found.kind),
+});
 
 function followsFault({ record, verdict, schedule }: ControlOutcome): boolean {
   const seenMs = seenAtMs(record, verdict.diagnosis);

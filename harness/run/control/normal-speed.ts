@@ -59,10 +59,9 @@ export function confirmationOf(unchecked: UncheckedRun, outcome: RunOutcome): Co
   const isUnconfirmed = verdict.verdict === 'undecided' && verdict.findings.some(({ excuse }) => excuse === 'timing');
   if (!isUnconfirmed || schedule === undefined) return undefined;
   const guarantees = { ...unchecked.observations.guarantees, timeDependent: undefined };
-  const incidents = unchecked.observations.incidents.filter(({ kind }) => kind !== 'distortion');
   const { why, diagnosis } = outcomeOf({
     ...unchecked,
-    observations: { ...unchecked.observations, guarantees, incidents },
+    observations: { ...unchecked.observations, guarantees },
   }).verdict;
 
   const { speed = 1 } = record;

@@ -150,7 +150,7 @@ export class CrashStage {
     });
     if (missing === undefined || interrupt?.aborted) return true;
     const silent = [node, ...statuses.keys()].find((one) => statuses.get(one) === undefined);
-    await this.#fail(silent ?? node, missing);
+    await this.#fail(silent ?? node, `${silent ?? 'the cluster'} did not become ready`, missing);
     return false;
   }
 
@@ -175,8 +175,9 @@ export class CrashStage {
     };
     // An application may refuse a request for good reasons.
     const broken = this.plan.workload.object === 'request' ? [] : unserved.filter(isBroken);
+    const symptom = `no ${broken.join(' or ')} succeeded`;
     if (broken.length > 0 || this.running.crashes().length > 0)
-      await this.#fail(node, `no ${broken.join(' or ')} succeeded for ${Math.round(this.#limitMs / 1000)} s`);
+      await this.#fail(node, symptom, `${symptom} for ${Math.round(this.#limitMs / 1000)} s`);
   }
 
   get #limitMs(): number {
@@ -187,14 +188,14 @@ export class CrashStage {
     );
   }
 
-  async #fail(suspect: string, symptom: string): Promise<void> {
+  async #fail(suspect: string, symptom: string, details: string): Promise<void> {
     const [exit] = this.running.crashes();
     if (exit === undefined && this.state.interrupted !== undefined) return;
     const node = exit?.node ?? suspect;
-    const why = exit === undefined ? symptom : `${node} terminated with ${exit.how}`;
+    const why = exit === undefined ? details : `${node} terminated with ${exit.how}`;
     const doubt = exit === undefined ? await this.#doubtAboutTimeout(node) : undefined;
     if (doubt === undefined && this.record.crashes.length > 0 && this.running.infrastructureError() === undefined)
-      this.record.failure = { node, why, ...(exit && { error: this.control.errorOf(node) }) };
+      this.record.failure = { node, why, ...(exit ? { error: this.control.errorOf(node) } : { symptom }) };
     this.state.observer.report('stopped-early', doubt === undefined ? why : `${why}, but ${doubt}`);
   }
 

@@ -26,11 +26,12 @@ export function observeExits(state: RunState, running: RunningCluster | undefine
  * supervisor that is starting, which is no failure of that process.
  */
 function withoutInterrupted({ crashPoint, observer }: RunState, crashes: readonly Crash[]): Crash[] {
-  if (crashPoint?.failure !== undefined && namesInterruptSignal(crashPoint.failure.why)) delete crashPoint.failure;
+  const killed = crashes.filter(({ how }) => namesInterruptSignal(how));
+  if (killed.some(({ node }) => node === crashPoint?.failure?.node)) delete crashPoint?.failure;
   observer.incidents = observer.incidents.filter(
     ({ kind, what }) => kind !== 'infrastructure-error' || !namesInterruptSignal(what),
   );
-  return crashes.filter(({ how }) => !namesInterruptSignal(how));
+  return crashes.filter((crash) => !killed.includes(crash));
 }
 
 /** A server that exits before it ever served is more likely misconfigured than buggy. */

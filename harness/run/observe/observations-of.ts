@@ -63,7 +63,8 @@ function collectReports(state: RunState, running: RunningCluster | undefined): v
   const { speed, clientsReadClock } = state.options.plan.system;
   const sendsRealTime = speed !== undefined && clientsReadClock === 'yes';
   const ofClients = sendsRealTime ? 'the system file uses $millis() or $now(), which stay on real time' : undefined;
-  observer.report('distortion', running?.distortion?.() ?? ofClients);
+  observer.report('inaccuracy', running?.inaccuracy?.() ?? ofClients);
+  observer.report('obstruction', running?.obstruction?.());
   observer.report('hidden-timeouts', running?.hiddenTimeouts?.());
   const hasFaults = nemesis === undefined || nemesis.faults.length > 0 || state.options.schedule !== undefined;
   observer.report('unrecognised-responses', clients?.misread.describe(Object.values(clients.counts), hasFaults));
@@ -90,7 +91,7 @@ const changedServers = ({ options, tested }: RunState): string[] =>
     .filter(({ name, digest }) => options.schedule?.servers?.some((one) => one.name === name && one.digest !== digest))
     .map(({ name }) => `${name} is another build than in the recorded run, so this replay may differ`);
 
-function guaranteesOf({ options, progressBound }: RunState): Guarantees {
+function guaranteesOf({ options, progressBound, observer }: RunState): Guarantees {
   const { system, workload, nodes, crash } = options.plan;
   const memoryMs = idMemoryMs(options.plan);
   // A replay repeats operations, and the load of a crash point ends at that point.
@@ -109,7 +110,7 @@ function guaranteesOf({ options, progressBound }: RunState): Guarantees {
             rememberedMs: Number.isFinite(memoryMs) ? memoryMs : undefined,
             isAssumed: system.requestIds === undefined || undefined,
           },
-    timeDependent: timeDependentFindings(options.plan),
+    timeDependent: timeDependentFindings(options.plan, observer.has('inaccuracy')),
     needs: requirementOf(system, nodes),
     progress: progressBound,
     logErrors: system.logErrors,

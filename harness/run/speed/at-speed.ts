@@ -40,11 +40,19 @@ export function atSpeed(system: System, speed = 1): System {
   };
 }
 
-/** A history depends on time if its checks have leases or deadlines, if the system is safe only without delays, or if its clients may send the real time. */
-export function timeDependentFindings({ system, workload, options }: RunPlan): Guarantees['timeDependent'] {
+/**
+ * A history depends on time if its checks have leases or deadlines, if the system is safe only without delays, or if its
+ * nodes or clients may use the real time.
+ */
+export function timeDependentFindings(
+  { system, workload, options }: RunPlan,
+  usedRealTime: boolean,
+): Guarantees['timeDependent'] {
   if (system.speed === undefined) return undefined;
   const hasDeadlines =
     workload.leaseMs !== undefined || workload.object === 'feed' || workload.operations.includes('dequeue');
   const assumesTiming = exclusionOf({ kind: 'fast-clocks' }, { system, workload, options }) !== undefined;
-  return hasDeadlines || assumesTiming || system.clientsReadClock !== undefined ? 'nodes and history' : 'nodes';
+  return hasDeadlines || assumesTiming || usedRealTime || system.clientsReadClock !== undefined
+    ? 'nodes and history'
+    : 'nodes';
 }

@@ -15,6 +15,7 @@ import { plan as planOf, type RunPlan } from '../plan.ts';
 import type { RunState } from '../run-state.ts';
 import type { StartedSystem } from '../started-system.ts';
 import { publish, runOnce, type StoredRun } from '../stored-run.ts';
+import { ofInstruments } from '../verdict/instruments.ts';
 import type { Waits } from '../waits.ts';
 import { measure } from './measure.ts';
 
@@ -106,7 +107,7 @@ async function tryOnce(plan: RunPlan, options: TrialOptions): Promise<Trial> {
   if (loadEndMs !== undefined) result.afterLoadMs = monotonicMs() - loadEndMs;
   const [crash] = observations.crashes;
   const suspect = verdict.doubts.find(isSuspect);
-  const incident = incidentIn(observations, 'infrastructure-error', 'failed-start', 'not-ready', 'distortion');
+  const incident = incidentIn(observations, 'infrastructure-error', 'failed-start', 'not-ready', ...ofInstruments);
   const problem = crash
     ? `${crash.node} terminated with ${crash.how}`
     : (incident?.what ?? result.problem ?? (verdict.suspect === undefined ? suspect?.what : undefined));

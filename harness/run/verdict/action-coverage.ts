@@ -10,6 +10,8 @@ import { setting } from '../../support/settings.ts';
 /** The field of each fault's target that names the action. */
 const actionFields = { admin: 'order', membership: 'change' };
 
+export const actionSubject = (fault: string, action: string): string => `${fault} action ${action}`;
+
 export function actionCoverage(notes: readonly Note[]): CoverageCheck[] {
   const all = injectionsOf(notes);
   return Object.entries(actionFields).flatMap(([fault, field]) => {
@@ -18,7 +20,7 @@ export function actionCoverage(notes: readonly Note[]): CoverageCheck[] {
     return [...required].flatMap((action) => {
       const attempts = own.filter(({ target }) => fieldsIn(target)[field] === action);
       if (attempts.some(({ provenNs }) => provenNs !== undefined)) return [];
-      const about = condition('fault-action', `${fault} action ${action}`);
+      const about = condition('fault-action', actionSubject(fault, action));
       const failure = attempts.map(evidenceOf).findLast((evidence) => evidence !== undefined);
       const what = `${fault} action '${action}' is unproven: ${failure?.what ?? `it never ran; raise ${setting('time-limit')}`}`;
       // Unlike `admin`, `membership` is part of `all`, where the only attempt at a change may find no majority.

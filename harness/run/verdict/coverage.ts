@@ -5,7 +5,7 @@ import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
 import { cellOf, endTimesOf } from '../../diagnosis/history-columns.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
-import { injectionsOf, noteOf } from '../../schedule/notes.ts';
+import { injectionsOf } from '../../schedule/notes.ts';
 import type { Availability } from '../../store/availability.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import { condition } from '../../store/conditions.ts';
@@ -14,6 +14,7 @@ import { counted } from '../../support/format.ts';
 import { asTransaction } from '../../workloads/aborts.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { describeOutage, isNotablyLong, openOutageIn } from '../availability/outages.ts';
+import type { Interval } from '../availability/periods.ts';
 import { actionCoverage } from './action-coverage.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
 import type { FailedFinal } from './final-operations.ts';
@@ -43,6 +44,8 @@ export interface CoverageInput extends FaultClaims {
   /** Why the cluster never became ready or never recovered; undefined when it did. */
   readonly notReady: string | undefined;
   readonly notRecovered: string | undefined;
+  /** The nodes that were silent or stayed behind. */
+  readonly unrecovered?: string[] | undefined;
   /** Set if the system's definition could not interpret a response. */
   readonly unrecognisedResponses?: string | undefined;
   /** The host delayed the recovery by enough to explain `notRecovered`. */
@@ -77,7 +80,7 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   for (const fault of input.faults) {
     if (fault.injections === 0 && missed.some((one) => one.fault === fault.name)) continue;
     const windows = input.windows.filter((window) => window.fault === fault.name);
-    const effect = missedSystem(fault, input) ?? tookEffect(fault, input.history);
+    const effect = missedSystem(fault, input) ?? tookEffect(fault);
     checks.push(effect);
     if (effect.cause === 'missed' || input.minCounts?.duringFault === 0) continue;
     // Operations have succeeded during each of its faults alone.
@@ -92,12 +95,13 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   return [...checks, recovered(input)];
 }
 
-function recovered({ notRecovered, failedFinal, isRecoveryDelayed }: CoverageInput): CoverageCheck {
+function recovered({ notRecovered, failedFinal, isRecoveryDelayed, unrecovered }: CoverageInput): CoverageCheck {
   const about = condition('recovered');
   if (notRecovered === undefined) return { ...about, ok: true, what: 'after healing, every node served again' };
   return {
     ...about,
     ...failedFinal,
+    ...(unrecovered?.length && { nodes: unrecovered }),
     ...(isRecoveryDelayed && { doubt: 'overload' }),
     ok: false,
     what: failedFinal ? `${notRecovered}; ${failedFinal.what}` : notRecovered,
@@ -171,15 +175,6 @@ function oversized(history: History): CoverageCheck[] {
   return [{ ...condition('response-size'), ok: false, doubt: 'misread', what }];
 }
 
-/** The reason recorded for the fault's first unmeasurable injection, in parentheses. */
-function whyUnmeasured(fault: string, { named }: History): string {
-  const note = named
-    .map(noteOf)
-    .find((note) => note?.name === fault && note.begins && note.noted.evidence?.unmeasurable);
-  const what = note?.noted.evidence?.what;
-  return what === undefined ? '' : ` (${what})`;
-}
-
 function missedSystem(
   { name, proven, evidence = [] }: ClaimedFault,
   { isVirtualTime }: CoverageInput,
@@ -207,7 +202,7 @@ function hintIfNeverInjected(fault: string): string {
   return ' (it starts after each other fault has run alone; a slow system needs a longer time limit or a lower rate)';
 }
 
-function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
+function tookEffect(fault: ClaimedFault): CoverageCheck {
   const { name, injections, proven, unmeasurable = 0 } = fault;
   if (fault.played && injections > 0)
     return {
@@ -217,11 +212,12 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
     };
   // Single measurements fail on a busy machine, so most of them must show the fault, not all.
   const measured = injections - unmeasurable;
+  const reason = fault.evidence?.find((one) => one.unmeasurable)?.what;
   const what =
     injections === 0
       ? `fault '${name}' was never injected${hintIfNeverInjected(name)}`
       : measured === 0
-        ? `fault '${name}' is unproven: none of its ${injections} injections could be measured${whyUnmeasured(name, history)}`
+        ? `fault '${name}' is unproven: none of its ${injections} injections could be measured${reason === undefined ? '' : ` (${reason})`}`
         : `fault '${name}' took effect in ${proven} of ${measured} measured injections`;
   if (proven === 0 && measured > 0) return { ...condition('fault-effect', name), ok: false, what, cause: 'no effect' };
   return { ...condition('fault-effect', name), ok: proven > 0 && proven * 2 >= measured, what };
@@ -284,8 +280,6 @@ export function exercised(
       `and afterwards ${description} succeeded (at least ${minOkDuringFault} of each needed)`,
   };
 }
-
-type Interval = Pick<FaultWindow, 'fromNs' | 'toNs'>;
 
 function successes(
   history: History,

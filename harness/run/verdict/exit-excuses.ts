@@ -61,7 +61,7 @@ export function exitChecks(exits: readonly JudgedExit[]): CoverageCheck[] {
   const exit = exits.find(({ outcome }) => outcome === 'doubtful');
   if (exit === undefined) return [];
   const what = `${exit.note}; see ${files.nodeLog(exit.node)}, and ${declaration}`;
-  return [{ ...condition('nodes', 'exits'), ok: false, doubt: 'unexplained-exit', what }];
+  return [{ ...condition('nodes', 'exits'), ok: false, doubt: 'unexplained-exit', what, nodes: [exit.node] }];
 }
 
 /** Whether a child's crash during the load is a violation, whatever the rest of the run shows. */

@@ -1,7 +1,6 @@
 import type { Checker } from '../../../checkers/checker.ts';
 import { type History, OK } from '../../../checkers/history/history.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
-import { undecided } from '../../../checkers/verdict.ts';
 import { brief } from '../../../system-under-test/contract/json.ts';
 import { cellOf } from '../../diagnosis/history-columns.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
@@ -12,13 +11,14 @@ import type { Workload } from '../../workloads/workload.ts';
 import { errorText } from './frequent-errors.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { timeoutFlag } from './timeouts.ts';
+import { doubtfulWitness } from './witnesses.ts';
 
 export const finalChecker = 'final operations';
 
 /** The node that the workload chose for a final operation, by the index of its invocation. */
 export type FinalTargets = ReadonlyMap<number, string>;
 
-export type FailedFinal = Pick<CoverageCheck, 'what' | 'timedOut'>;
+export type FailedFinal = Pick<CoverageCheck, 'what' | 'timedOut' | 'nodes'>;
 
 /**
  * Describes the final operations that failed and did not succeed on a retry. Undefined if there are none.
@@ -56,6 +56,7 @@ export function failedFinalOperations(
   return {
     what: `the final ${subject} did not succeed${others}: ${errorText(error)}`,
     ...timeoutFlag(errorText(error)),
+    ...(target !== undefined && { nodes: [target] }),
   };
 }
 
@@ -70,13 +71,4 @@ export function failedFinalIn({ history, workload, observations }: RecordedRun):
 export const finalCheckers = (failure: string | undefined, { isOwn }: Workload): Checker[] =>
   failure === undefined
     ? []
-    : [
-        {
-          name: finalChecker,
-          check: () => ({
-            checker: finalChecker,
-            verdict: undecided(failure),
-            details: { cause: 'final operation', ...(isOwn && { isOwnWorkload: true }) },
-          }),
-        },
-      ];
+    : [doubtfulWitness(finalChecker, failure, { cause: 'final operation', ...(isOwn && { isOwnWorkload: true }) })];

@@ -7,9 +7,12 @@ import { isWitness } from './finding-kinds.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { replicasChecker } from './witnesses.ts';
 
+export const ofInstruments = ['inaccuracy', 'obstruction', 'distortion'] as const;
+
 export function unlessFromInstrument({ run, observations }: RecordedRun, findings: readonly Finding[]): Finding[] {
-  const distortion = incidentIn(observations, 'distortion')?.what;
-  if (distortion !== undefined) return excusing(distortion, findings, run.speed === undefined ? 'other' : 'timing');
+  // An obstruction can have no control run, since that would have to drop the guard.
+  const cause = incidentIn(observations, 'obstruction', 'distortion')?.what;
+  if (cause !== undefined) return excusing(cause, findings);
   // To a node, fast clocks look like a slow machine, which can cause an outage, a lost lease or a watchdog's exit.
   const { timeDependent } = observations.guarantees;
   const dependsOnTime = ({ checker }: Finding): boolean =>
@@ -19,13 +22,16 @@ export function unlessFromInstrument({ run, observations }: RecordedRun, finding
   );
 }
 
-export function instrumentNotes({ run, observations }: RecordedRun, { doubts, findings }: VerdictRecord): string[] {
-  const distortions = observations.incidents.flatMap(({ kind, what }) => (kind === 'distortion' ? what : []));
-  // An excused finding quotes its cause, but no other suspect does.
-  if (run.speed === undefined)
-    return doubts.some(isSuspect) && !findings.some(({ excuse }) => excuse) ? distortions : [];
+export function instrumentNotes(
+  { run, observations }: RecordedRun,
+  { verdict, doubts, findings }: VerdictRecord,
+): string[] {
+  const seen = ofInstruments.flatMap((kind) => incidentIn(observations, kind)?.what ?? []);
+  const looksWrong = verdict === 'violation' || doubts.some(isSuspect);
+  // An excused finding quotes its cause.
+  if (run.speed === undefined) return looksWrong && !findings.some(({ excuse }) => excuse) ? seen : [];
   return [
     `the nodes' clocks ran ${run.speed} times as fast; times, leases and bounds are shown in real time, except inside logs and requests`,
-    ...distortions,
+    ...seen,
   ];
 }

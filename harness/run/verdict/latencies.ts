@@ -1,11 +1,9 @@
 import { type History, OK } from '../../../checkers/history/history.ts';
 import { cellOf } from '../../diagnosis/history-columns.ts';
-import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import type { Latencies, Latency } from '../../store/run-record.ts';
 import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';
-
-type Interval = Pick<FaultWindow, 'fromNs' | 'toNs'>;
+import type { Interval } from '../availability/periods.ts';
 
 /**
  * Latencies of the successful load operations by operation name, split by whether they overlapped a fault. `disturbed`
@@ -13,7 +11,6 @@ type Interval = Pick<FaultWindow, 'fromNs' | 'toNs'>;
  * nearest-rank method.
  */
 export function latenciesOf(history: History, disturbed: readonly Interval[]): Record<string, Latencies> {
-  const intervals = merged(disturbed);
   const byKind = new Map<number, { readonly with: number[]; readonly without: number[] }>();
   for (let op = 0; op < history.length; op++) {
     const phase = history.phase(op);
@@ -23,7 +20,8 @@ export function latenciesOf(history: History, disturbed: readonly Interval[]): R
     const kind = cellOf(history.f, op);
     const took = byKind.get(kind) ?? { with: [], without: [] };
     byKind.set(kind, took);
-    took[overlaps(intervals, fromNs, toNs) ? 'with' : 'without'].push(toNs - fromNs);
+    const isDisturbed = disturbed.some((one) => one.toNs >= fromNs && one.fromNs <= toNs);
+    took[isDisturbed ? 'with' : 'without'].push(toNs - fromNs);
   }
   return Object.fromEntries(
     [...byKind].map(([kind, took]) => [
@@ -41,20 +39,4 @@ function latencyOf(tookNs: readonly number[]): Latency {
   const rank = (percent: number): number =>
     defined(sorted[Math.ceil((sorted.length * percent) / 100) - 1], 'a latency has a sample') / nsPerMs;
   return { count: sorted.length, medianMs: rank(50), p99Ms: rank(99), maxMs: rank(100) };
-}
-
-/** Sorts and merges the intervals, so that an overlap test needs only the first one that ends late enough. */
-function merged(intervals: readonly Interval[]): Interval[] {
-  const disjoint: Interval[] = [];
-  for (const interval of [...intervals].sort((a, b) => a.fromNs - b.fromNs)) {
-    const last = disjoint.at(-1);
-    if (last === undefined || interval.fromNs > last.toNs) disjoint.push(interval);
-    else disjoint[disjoint.length - 1] = { fromNs: last.fromNs, toNs: Math.max(last.toNs, interval.toNs) };
-  }
-  return disjoint;
-}
-
-function overlaps(disjoint: readonly Interval[], fromNs: number, toNs: number): boolean {
-  const first = disjoint.find((interval) => interval.toNs >= fromNs);
-  return first !== undefined && first.fromNs <= toNs;
 }

@@ -7,12 +7,12 @@
  */
 import type { Checker } from '../../../checkers/checker.ts';
 import type { History } from '../../../checkers/history/history.ts';
-import { pass, undecided } from '../../../checkers/verdict.ts';
+import { pass } from '../../../checkers/verdict.ts';
 import type { StatusSample } from '../../store/observations.ts';
 import { seconds } from '../../support/format.ts';
 import { inGroup } from './replicas.ts';
 import { firstWriteNs, isKnownWrite, mayWrite } from './service.ts';
-import { leadersChecker, witness } from './witnesses.ts';
+import { doubtfulWitness, leadersChecker, witness } from './witnesses.ts';
 
 /** The samples in which one node led one term. */
 interface Claim {
@@ -89,9 +89,7 @@ export function leaderCheckers(samples: readonly StatusSample[], history: Histor
   ];
 }
 
-const suspect = (why: string): Checker[] => [
-  { name: leadersChecker, check: () => ({ checker: leadersChecker, verdict: undecided(why) }) },
-];
+const suspect = (why: string): Checker[] => [doubtfulWitness(leadersChecker, why)];
 
 /** A leader may commit this long before a sample shows its term. */
 const samplingNs = 1500e6;

@@ -71,7 +71,7 @@ export function panicChecks(run: RecordedRun, exits: readonly JudgedExit[]): Cov
   const unmet = { ...condition('nodes', 'logs'), ok: false };
   if (panic !== undefined) {
     const what = `${describe(panic)}; if that is a bug, list it in 'logErrors', and if it is normal, add 'logErrors: []'`;
-    return [{ ...unmet, doubt: 'logged-panic', what }];
+    return [{ ...unmet, doubt: 'logged-panic', what, nodes: [panic.node] }];
   }
   const gap = describeGap(logs.nodes, 'panics');
   return gap === undefined ? [] : [{ ...unmet, what: `${gap}; lower the log level, or add 'logErrors: []'` }];

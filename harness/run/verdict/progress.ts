@@ -21,7 +21,7 @@ import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';
 import { failingRequests } from './failing-requests.ts';
 import { stuckLock } from './leases.ts';
-import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
+import { hasActionIn, phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceIn } from './replicas.ts';
 import { overloadDuring, type Suspicion } from './suspicion.ts';
 import { makesProgress } from './witnesses.ts';
@@ -46,16 +46,11 @@ export function checkProgress(
   windows: readonly FaultWindow[],
 ): ProgressResult {
   const { observations } = recordedRun;
-  const {
-    availability,
-    missed = [],
-    notes = [],
-    lastPeriod,
-    failing = [],
-  } = measure(recordedRun, facts, windows) ?? {};
+  const measurement: Partial<Measurement> = measure(recordedRun, facts, windows) ?? {};
+  const { availability, missed = [], notes = [], lastPeriod, failing = [] } = measurement;
   const suspicions = [
     ...unexpiredLease(recordedRun, facts),
-    ...missed.map((outage) => suspicionOf(outage, recordedRun, facts)),
+    ...missed.map((outage) => suspicionOf(outage, recordedRun)),
     ...afterFaults(recordedRun),
     ...boundAfterLoad(recordedRun, lastPeriod),
   ];
@@ -88,36 +83,26 @@ export function checkProgress(
     },
   ];
   if (cause === 'busy')
-    checks.push({
-      ...condition('rate'),
-      ok: true,
-      what: 'the machine was overloaded during an outage',
-      cause: 'overload',
-    });
-  if (cause === 'busy') checks.push(...failing.filter((check) => check.cause !== 'busy'));
+    checks.push(
+      { ...condition('rate'), ok: true, what: 'the machine was overloaded during an outage', cause: 'overload' },
+      ...failing.filter((check) => check.cause !== 'busy'),
+    );
   const isRecoveryDelayed =
     slowRecovery(recordedRun)?.doubt?.cause === 'busy' && !incidentIn(observations, 'stayed-down', 'final-timeout');
   return { availability, checkers: [], checks, isRecoveryDelayed, notes: [] };
 }
 
 /** On a real network, the node's connections would have failed during the cut. */
-function hiddenTimeoutsDuring(
-  { fromNs, toNs }: Interval,
-  observations: Observations,
-  { schedule, beganNs }: RunFacts,
-): string | undefined {
-  const what = incidentIn(observations, 'hidden-timeouts')?.what;
-  const nsOf = (ms: number): number => beganNs + ms * nsPerMs;
-  const hasCut = schedule?.actions.some(
-    (one) => one.kind === 'cut' && nsOf(one.atMs) < toNs && nsOf(one.untilMs) > fromNs,
-  );
-  if (what === undefined || !hasCut) return undefined;
+function hiddenTimeoutsDuring(outage: Interval, run: RecordedRun): string | undefined {
+  const what = incidentIn(run.observations, 'hidden-timeouts')?.what;
+  if (what === undefined || !hasActionIn(run, outage, 'cut')) return undefined;
   return `${what}, which a partition of proxies does not make fail; test it with ${setting('network', 'namespaces')}`;
 }
 
-function suspicionOf(outage: MissedBound, { history, observations }: RecordedRun, facts: RunFacts): Suspicion {
+function suspicionOf(outage: MissedBound, run: RecordedRun): Suspicion {
+  const { history, observations } = run;
   const { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs, proof } = outage;
-  const doubt = hiddenTimeoutsDuring(outage, observations, facts) ?? outage.doubt;
+  const doubt = hiddenTimeoutsDuring(outage, run) ?? outage.doubt;
   const cited = new Set([...proof.slice(0, 1), ...proof.slice(-1)]);
   const failure: ProgressFailure = {
     problem: 'no progress',

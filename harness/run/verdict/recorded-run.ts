@@ -1,5 +1,5 @@
 import type { History } from '../../../checkers/history/history.ts';
-import type { ActionKind } from '../../../nemesis/actions/action.ts';
+import type { Action, ActionKind } from '../../../nemesis/actions/action.ts';
 import type { FaultSchedule } from '../../schedule/schedule.ts';
 import { incidentIn, type Observations } from '../../store/observations.ts';
 import type { RunRecord } from '../../store/run-record.ts';
@@ -22,13 +22,20 @@ export function phaseOf({ phases }: RunRecord, name: string): Interval | undefin
   return phase && { fromNs: phase.startNs, toNs: phase.endNs ?? phase.startNs };
 }
 
-/** When actions of these kinds were active on the node. */
-export function actionsOn({ run, schedule }: RecordedRun, node: string, kinds: readonly ActionKind[]): Interval[] {
+/** The actions of the faults, in the time of the history. */
+export function timedActions({ run, schedule }: RecordedRun): (Action & Interval)[] {
   const beganNs = phaseOf(run, 'load')?.fromNs ?? 0;
-  return (schedule?.actions ?? [])
-    .filter((action) => kinds.includes(action.kind) && 'node' in action && action.node === node)
-    .map(({ atMs, untilMs }) => ({ fromNs: beganNs + atMs * nsPerMs, toNs: beganNs + untilMs * nsPerMs }));
+  const nsOf = (ms: number): number => beganNs + ms * nsPerMs;
+  return (schedule?.actions ?? []).map((one) => ({ ...one, fromNs: nsOf(one.atMs), toNs: nsOf(one.untilMs) }));
 }
+
+/** When actions of these kinds were active on the node. */
+export const actionsOn = (run: RecordedRun, node: string, kinds: readonly ActionKind[]): Interval[] =>
+  timedActions(run).filter((action) => kinds.includes(action.kind) && 'node' in action && action.node === node);
+
+/** Whether an action of this kind, or else of any, was active during the interval. */
+export const hasActionIn = (run: RecordedRun, { fromNs, toNs }: Interval, kind?: ActionKind): boolean =>
+  timedActions(run).some((one) => one.kind === (kind ?? one.kind) && one.fromNs < toNs && one.toNs > fromNs);
 
 /** How much later than it was written a line may arrive, through a container engine on a busy host. */
 export const logDelayNs = ({ isVirtualTime }: Observations): number => (isVirtualTime ? 0 : nsPerSecond);

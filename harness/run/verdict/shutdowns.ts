@@ -1,21 +1,20 @@
 /** Finds the exits that followed a SIGTERM of the harness. The environments report those as expected. */
 import type { ExitUnderFault } from '../../store/observations.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { phaseOf, type RecordedRun } from './recorded-run.ts';
+import { type RecordedRun, timedActions } from './recorded-run.ts';
 
 /** Shells report a signal as 128 plus its number. SIGKILL ends the grace period. */
 const usualExit = /^(SIGTERM|SIGKILL|exit code (0|143|137))$/;
 
-export function failedShutdowns({ run, schedule, observations }: RecordedRun): ExitUnderFault[] {
-  const beganNs = phaseOf(run, 'load')?.fromNs ?? 0;
-  const signals = (schedule?.actions ?? []).flatMap((action) => {
-    if (action.kind === 'upgrade') return [action.atMs, action.untilMs].map((atMs) => ({ node: action.node, atMs }));
-    return action.kind === 'kill' && action.graceMs !== undefined ? action : [];
+export function failedShutdowns(run: RecordedRun): ExitUnderFault[] {
+  const { observations } = run;
+  const events = timedActions(run).flatMap((action) => {
+    if (action.kind !== 'upgrade' && (action.kind !== 'kill' || action.graceMs === undefined)) return [];
+    const signalsNs = action.kind === 'upgrade' ? [action.fromNs, action.toNs] : [action.fromNs];
+    return signalsNs.flatMap(
+      (ns) => observations.processes.find((one) => one.node === action.node && one.atNs >= ns) ?? [],
+    );
   });
-  const events = signals.flatMap(
-    ({ node, atMs }) =>
-      observations.processes.find((one) => one.node === node && one.atNs >= beganNs + atMs * nsPerMs) ?? [],
-  );
   const unexpected = [
     ...observations.crashes,
     ...observations.exitsUnderFaults.filter(({ child }) => child === undefined),

@@ -29,17 +29,8 @@ export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly F
   // These keys then have a doubt of their own. The replicas of a cluster that has not recovered had no chance to converge.
   const isUnrecovered =
     whyNotRecovered(observations) !== undefined || (mayNeedOperator(observations) && lacksFinalReads(history));
-  if (hasWaited || isUnrecovered)
-    return findings.flatMap((finding) => (proven.has(finding) ? (proven.get(finding) ?? []) : finding));
-  return [
-    ...findings.flatMap(
-      (finding) => proven.get(finding) ?? (proven.has(finding) ? excusing(cause, [finding]) : finding),
-    ),
-    ...excusing(
-      cause,
-      disputed.filter((finding) => proven.get(finding) !== undefined),
-    ),
-  ];
+  const unproven = hasWaited || isUnrecovered ? [] : excusing(cause, disputed);
+  return [...findings.flatMap((finding) => (proven.has(finding) ? (proven.get(finding) ?? []) : finding)), ...unproven];
 }
 
 const lacksFinalReads = (history: History): boolean =>

@@ -8,9 +8,9 @@ import { incidentIn } from '../../store/observations.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { weakReadNotes } from '../../workloads/weak-reads.ts';
 import { assertionCheckers } from './assertions.ts';
-import { unlessCapped } from './capped-leases.ts';
+import { unlessAssumed } from './assumptions.ts';
 import { claimsOf } from './claimed-faults.ts';
-import { conclude, excusing, lostHistory } from './conclude.ts';
+import { conclude, lostHistory } from './conclude.ts';
 import { coverageChecks, mayFailIn, vulnerablePartOf } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn, memoryChecks } from './crashes.ts';
 import { mayNeedOperator, withDeclarations } from './declared.ts';
@@ -30,12 +30,11 @@ import { judgeRepeats } from './repeated-requests.ts';
 import { comparisonChecks, divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { resizeCoverage } from './resize-coverage.ts';
-import { unlessSeparate } from './separate-copies.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { unlessUnconverged } from './unconverged.ts';
 import { walkCoverage, walkNotes } from './walk-coverage.ts';
-import { mayHaveCrashed, stayedUp, wellFormed } from './witnesses.ts';
+import { crashChecker, doubtfulWitness, stayedUp, wellFormed } from './witnesses.ts';
 
 /** The checks of observations do no search. */
 const noLimits = { timeMs: Number.POSITIVE_INFINITY, memoryBytes: Number.POSITIVE_INFINITY, now: () => 0 };
@@ -47,7 +46,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const findingsOf = (checkers: readonly Checker[]): Finding[] => judge(checkers, history, noLimits).map(findingRecord);
   const loop = incidentIn(observations, 'unconfirmed-loop');
   // The node was killed in the middle of a callback, which could explain any other violation.
-  if (loop !== undefined) return conclude(findingsOf([mayHaveCrashed(loop.what)]), []);
+  if (loop !== undefined) return conclude(findingsOf([doubtfulWitness(crashChecker, loop.what)]), []);
 
   const facts = factsOf(history, recordedRun);
   const claims = claimsOf(run, history.named, facts.endNs);
@@ -79,6 +78,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       isRecoveryDelayed: progress.isRecoveryDelayed ?? false,
       notReady: incidentIn(observations, 'not-ready')?.what,
       notRecovered,
+      unrecovered: incidentIn(observations, 'slow-recovery')?.nodes,
       failedFinal: notRecovered === failedFinal?.what ? undefined : failedFinal,
       unrecognisedResponses: incidentIn(observations, 'unrecognised-responses')?.what,
       earlyEnd,
@@ -97,7 +97,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
 
   const isFinalExplained = (notRecovered ?? progress.failure) !== undefined;
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
-  const repeats = judgeRepeats(recordedRun, unlessSeparate(recordedRun, unlessCapped(recordedRun, ofWorkload)));
+  const repeats = judgeRepeats(recordedRun, unlessAssumed(recordedRun, ofWorkload));
   if (earlyEnd === undefined) measured.push(...repeats.checks);
   // A checker cannot decide without the final state, which such a system need not serve.
   const { unread = [], checked = [] } = Object.groupBy(unlessUnconverged(recordedRun, repeats.findings), (finding) =>
@@ -108,7 +108,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const findings = [
     // This comes first, because it usually explains why a checker could not decide.
     ...findingsOf(finalCheckers(whyFinalFailed, workload)),
-    ...excusing(incidentIn(observations, 'old-data')?.what, checked),
+    ...checked,
     ...findingsOf(repeats.checkers),
     ...findingsOf(nodeCheckers(recordedRun, exits, progress.checkers)),
   ];

@@ -31,6 +31,12 @@ export const witness = (
       : { checker: name, verdict: violation(why, operations), details },
 });
 
+/** An observation that looks wrong, but proves nothing. */
+export const doubtfulWitness = (name: string, why: string, details?: Finding['details']): Checker => ({
+  name,
+  check: () => ({ checker: name, verdict: undecided(why), ...(details && { details }) }),
+});
+
 export function makesProgress(failure: ProgressFailure | undefined): Checker {
   const { why, operations, ...details } = failure ?? {};
   return witness(progressChecker, why, details, operations);
@@ -54,11 +60,6 @@ export function stayedUp(all: readonly (Crash & Pick<ExitUnderFault, 'child'>)[]
     first && `${first.node} crashed at ${seconds(first.atNs)} with ${first.how}${where}: ${first.lastWords}${more}`;
   return witness(crashChecker, why, { crashes });
 }
-
-export const mayHaveCrashed = (why: string): Checker => ({
-  name: crashChecker,
-  check: () => ({ checker: crashChecker, verdict: undecided(why) }),
-});
 
 const maxListedOperations = 100;
 

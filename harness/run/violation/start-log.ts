@@ -1,15 +1,13 @@
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
-import type { Command, NodeProcesses } from '../../../system-under-test/contract/nodes.ts';
-import type { System } from '../../../system-under-test/contract/system.ts';
-import { mockRoles } from '../../../system-under-test/contract/topology.ts';
 import { digestOfFile } from '../../config/programs/files.ts';
 import { namedFiles } from '../../config/programs/named-files.ts';
 import type { NodeStart, ViolationRecord } from '../../store/violation-record.ts';
+import { type ObservedCommand, observingCommands } from '../observed-commands.ts';
 import type { RunPlan } from '../plan.ts';
 import { Redactor } from '../redactor.ts';
 
-/** The commands that start the nodes of one run. They are not redacted. No start function is called an extra time. */
+/** The commands that start the nodes of one run. They are not redacted. */
 export class StartLog {
   /** The run must use this plan, whose systems report their commands. */
   readonly plan: RunPlan;
@@ -19,12 +17,7 @@ export class StartLog {
 
   constructor(plan: RunPlan) {
     this.redactor = new Redactor(plan.system, plan.options, plan.nodes);
-    const { system, upgraded } = plan;
-    this.plan = {
-      ...plan,
-      system: this.#observed(system, undefined),
-      ...(upgraded && { upgraded: { ...upgraded, system: this.#observed(upgraded.system, 'after its upgrade') } }),
-    };
+    this.plan = observingCommands(plan, (observed) => this.#add(observed));
   }
 
   get starts(): NodeStart[] {
@@ -50,25 +43,8 @@ export class StartLog {
     return binaries;
   }
 
-  #observed(system: System, version: string | undefined): System {
-    const { processes } = system;
-    if (processes === undefined) return system;
-    const mocks = mockRoles(system.topology).flatMap(({ nodes }) => nodes);
-    const command: NodeProcesses['command'] = (launch) => {
-      const pending = processes.command(launch);
-      const occasion = version ?? (launch.generation > 1 ? 'after it lost its data' : undefined);
-      // The caller gets the original promise, because another one would reorder the events of a simulation.
-      if (!mocks.includes(launch.id))
-        Promise.resolve(pending).then(
-          (given) => this.#add(launch.id, occasion, given),
-          () => undefined,
-        );
-      return pending;
-    };
-    return { ...system, processes: { ...processes, command } };
-  }
-
-  #add(node: string, occasion: string | undefined, command: Command): void {
+  #add({ command, launch: { id: node, generation }, isUpgraded }: ObservedCommand): void {
+    const occasion = isUpgraded ? 'after its upgrade' : generation > 1 ? 'after it lost its data' : undefined;
     const key = `${node} ${occasion}`;
     if (this.#starts.has(key)) return;
     const { program = 'node', arguments: given, environment = {}, files = {} } = command;

@@ -7,7 +7,6 @@ import { citedInIssue } from '../../report/issue/requests.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { type NodeStart, type PowerLoss, writeRequests, writeViolationRecord } from '../../store/violation-record.ts';
 import type { RunPlan } from '../plan.ts';
-import type { Redactor } from '../redactor.ts';
 import { definitionsOf } from './definitions.ts';
 import { ExchangeLog } from './exchange-log.ts';
 import { dataLimitBytes, HeldData } from './held-data.ts';
@@ -17,30 +16,20 @@ const maxSetUpRequests = 10;
 const maxRequestsLength = 4 * 2 ** 20;
 
 /** Collects what a bug report needs during a run, and stores it only if the run ends in a violation. */
-export class ViolationRecorder implements Disposable {
-  readonly #startLog: StartLog;
+export class ViolationRecorder extends StartLog implements Disposable {
   readonly exchanges = new ExchangeLog();
   readonly setUp: Exchange[] = [];
   readonly powerLosses: PowerLoss[] = [];
   readonly data: HeldData;
   /** Replaces the recorded commands, in an environment that does not start the nodes from them. */
-  starts: readonly NodeStart[] | undefined;
+  givenStarts: readonly NodeStart[] | undefined;
 
   /** @throws UsageError */
   constructor(plan: RunPlan, store: string) {
-    this.#startLog = new StartLog(plan);
+    super(plan);
     // A node may log a credential of the system file before any request has shown it to the redactor.
     definitionsOf(plan.request.system, this.redactor);
     this.data = new HeldData(store, dataLimitBytes());
-  }
-
-  /** The run must use this plan. */
-  get plan(): RunPlan {
-    return this.#startLog.plan;
-  }
-
-  get redactor(): Redactor {
-    return this.#startLog.redactor;
   }
 
   /** `system` is the one that the clients used, which knows the secrets that were saved during the run. */
@@ -48,7 +37,7 @@ export class ViolationRecorder implements Disposable {
     const secrets = this.redactor;
     const cited = diagnosis === undefined ? [] : citedInIssue(diagnosis).shown;
     const sent = cited.map((operation) => ({ operation, exchanges: this.exchanges.of(operation) }));
-    const starts = this.starts ?? this.#startLog.starts;
+    const starts = this.givenStarts ?? this.starts;
     const hide = ({ operation, exchanges }: (typeof sent)[number]) => ({
       operation,
       exchanges: exchanges.map((one) => secrets.exchange(one)),
@@ -73,7 +62,7 @@ export class ViolationRecorder implements Disposable {
       platform: `${type()} ${release()} ${arch()}`,
       isBuiltIn: system.simulation !== undefined,
       versions: npmPackage === undefined ? [] : [`npm package ${secrets.text(npmPackage)}`],
-      binaries: isOnThisMachine ? await this.#startLog.binaries().catch(() => []) : [],
+      binaries: isOnThisMachine ? await this.binaries().catch(() => []) : [],
       ...redacted(),
       startNotes: this.#startNotes(system),
       usesHttp: !isEmpty,

@@ -28,6 +28,7 @@ function outcome(
     plan: { ...planned, system: { ...planned.system, isGuarded: false } },
     network: { name: network, mayNeedSharing: network === 'namespaces' },
     tracedCalls: callsOfFaults({ plan: planned }),
+    observations: { incidents: [] },
     record: { operations: { load: { read: { ok } } }, phases: [], speed: planned.request.speed },
     verdict: {
       verdict: isDecided ? result : 'undecided',
@@ -81,6 +82,20 @@ test('the tracer is compared on the same network, for a finding that preceded th
   expect(requests.map(({ network, nemesis }) => `${network} ${nemesis}`)).toEqual(Array(6).fill('namespaces none'));
   expect(await experimentOn('tracer', finding({ nemesis: 'power', faultsAtMs: [1000] }))).toBeUndefined();
   expect(await experimentOn('tracer', violation)).toBeUndefined();
+});
+
+test('what the tracer cannot model is blamed only after replays with and without its faults', async () => {
+  const run = finding({ nemesis: 'kill,clock', faultsAtMs: [1000] });
+  const actions = [{ kind: 'bend-clocks', node: 'n1', rate: 0.5, atMs: 500, untilMs: 1500 }, ...run.schedule!.actions];
+  const incidents = [{ kind: 'inaccuracy', what: 'a timer was early' }];
+  const seen = { ...run, schedule: { ...run.schedule, actions }, observations: { incidents } } as InstrumentedRun;
+  const { blame, runs } = await compare('tracer', seen, thrice(violation, pass));
+  expect(blame).toContain('a timer was early');
+  expect(runs.map(({ schedule }) => schedule?.actions.map(({ kind }) => kind).join())).toEqual(
+    thrice('bend-clocks,kill', 'kill'),
+  );
+  for (const results of [[pass], [violation, violation]])
+    expect((await compare('tracer', seen, results)).blame).toBeUndefined();
 });
 
 test('fast clocks are compared by replays of the faults around the violation', async () => {

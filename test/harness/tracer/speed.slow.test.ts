@@ -54,7 +54,7 @@ describe.runIf(canTrace)('fast clocks', () => {
     await execa('cc', ['-o', 'sources', source('sources.c')], { cwd });
     const clock = new TracedClock(realTime(), undefined, { speed: 50, originMs: Date.now() - 60_000 });
     const { ask } = await startTraced(['./sources'], cwd, clock);
-    expect([await ask(''), clock.distortion]).toEqual(['done', undefined]);
+    expect([await ask(''), clock.inaccuracy]).toEqual(['done', undefined]);
   });
 
   test.each([1, 10])('at speed %d, a file has the time of the clock at its change, also under skew', async (speed) => {
@@ -83,10 +83,10 @@ describe.runIf(canTrace)('fast clocks', () => {
     const clock = fastClock(10);
     const { ask } = await startTraced(python, scratchDirectory(), clock);
     await ask('result = len(open("/proc/loadavg").read())');
-    expect(clock.distortion).toBeUndefined();
+    expect(clock.inaccuracy).toBeUndefined();
     await ask('result = len(open("/proc/uptime").read())');
     await clock.read();
-    expect(clock.distortion).toContain('/proc/uptime');
+    expect(clock.inaccuracy).toContain('/proc/uptime');
   });
 
   test('share one time line, also after a restart and a healed fault', async () => {

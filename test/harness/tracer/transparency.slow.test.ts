@@ -122,7 +122,7 @@ describe.runIf(canTrace)('a duration under drift', () => {
     const { allWaits, clock, kill } = await startDrifting(0.5);
     await clock.setRate(0.5);
     expect(await allWaits()).toEqual(timeoutResults);
-    expect(clock.distortion).toBeUndefined();
+    expect(clock.inaccuracy).toBeUndefined();
     await kill();
   });
 
@@ -165,16 +165,16 @@ describe.runIf(canTrace)('a duration under drift', () => {
   test('what cannot be modeled is detected', async () => {
     const timers = await startDrifting(0.9);
     await timers.clock.setRate(0.5);
-    expect(timers.clock.distortion).toBeUndefined();
+    expect(timers.clock.inaccuracy).toBeUndefined();
     await timers.ask('signal.alarm(1000)');
     await timers.clock.setRate(0.25);
-    expect(timers.clock.distortion).toContain('timers');
+    expect(timers.clock.inaccuracy).toContain('timers');
 
     const ring = await startDrifting(0.9);
     await ring.ask('call(SYS.io_uring_enter, -1, 0, 1, 9, longs(), 24)');
-    expect(ring.clock.distortion).toBeUndefined();
+    expect(ring.clock.inaccuracy).toBeUndefined();
     await ring.clock.setRate(0.95);
-    expect(ring.clock.distortion).toContain('io_uring');
+    expect(ring.clock.inaccuracy).toContain('io_uring');
   });
 });
 

@@ -3,7 +3,7 @@ import { defined } from '../../../support/defined.ts';
 import type { UserIds } from '../../../support/os-user.ts';
 import { realTime } from '../../../support/real-time.ts';
 import { architectureObstacle } from '../../../tracer/system-calls.ts';
-import { describeDistortion, TracedClock } from '../../../tracer/traced-clock.ts';
+import { describeInaccuracy, TracedClock } from '../../../tracer/traced-clock.ts';
 import { type DiskUser, TracedDisks } from '../../../tracer/traced-disks.ts';
 import { type Interceptor, Tracer } from '../../../tracer/tracer.ts';
 import { hostObstacle } from '../../../tracer/trial.ts';
@@ -110,10 +110,10 @@ export class TracedNode {
   }
 
   async #report(): Promise<TracerReport> {
-    const ofClock = this.#clock?.distortion;
+    const ofClock = this.#clock?.inaccuracy;
     return {
       failure: this.#problem === undefined ? this.#disks?.failure : `tracing ${this.#node} failed: ${this.#problem}`,
-      distortion: ofClock === undefined ? this.#disks?.distortion : describeDistortion(this.#node, ofClock),
+      inaccuracy: ofClock === undefined ? this.#disks?.inaccuracy : describeInaccuracy(this.#node, ofClock),
       wasClockRead: await this.#clock?.wasRead(),
       disk: this.#disks && (await diskReport(this.#disks, this.#node)),
     };

@@ -36,7 +36,7 @@ const maxNotes = 3;
 
 export class NodeGuard {
   /** Describes a write that was refused only once the load had begun, and so may explain a violation. */
-  distortion: string | undefined;
+  obstruction: string | undefined;
   /** Whether the system's own programs run under the tracer, even if no fault or screen needs it. */
   mayTrace = false;
   readonly #options: NodeGuardOptions;
@@ -107,7 +107,7 @@ export class NodeGuard {
         if (this.#refused.has(directory)) return;
         const what = `${node ?? 'a command'} was kept from changing ${path}, of which a run without namespaces has no copy; if the run may change it, add allowWrites: ['${remedy}'] to the system`;
         this.#refused.set(directory, { node, what });
-        if (this.#hasLoad) this.distortion ??= what;
+        if (this.#hasLoad) this.obstruction ??= what;
       },
     });
   }

@@ -3,7 +3,7 @@ import type { Clocks, Cluster, HitObserver, NodeName } from '../../../../nemesis
 import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { observeClockReads } from '../../../cluster/misses.ts';
 import type { Time } from '../../../support/time.ts';
-import { describeDistortion, TracedClock } from '../../../tracer/traced-clock.ts';
+import { describeInaccuracy, TracedClock } from '../../../tracer/traced-clock.ts';
 import { traceableNodes } from '../tracer-choice.ts';
 
 /** The hooks take precedence. */
@@ -54,9 +54,9 @@ export class TracedClocks {
     return this.#clocks.size === 0 ? {} : { clock: observeClockReads((node) => this.of(node)?.wasRead()) };
   }
 
-  get distortion(): string | undefined {
-    for (const [node, { distortion }] of this.#clocks)
-      if (distortion !== undefined) return describeDistortion(node, distortion);
+  get inaccuracy(): string | undefined {
+    for (const [node, { inaccuracy }] of this.#clocks)
+      if (inaccuracy !== undefined) return describeInaccuracy(node, inaccuracy);
     return undefined;
   }
 

@@ -7,11 +7,11 @@ import { describeDiskErrorOfRun } from '../../../../harness/support/disk-errors.
 const full = 'store: no space left on the disk';
 
 test.each([
-  [full, [], true],
-  ['n1 exited: write failed: No space left on device', [], false],
-  [`no result: ${full}`, [{ unit: 'seed 1', worker: 'w1', why: full, isFinal: true }], false],
-])('the error "%s" with the machine failures %j stops the command: %s', async (why, machineFailures, stops) => {
-  const inner = { machineFailures, run: async () => ({ result: { kind: 'error', why } }) } as unknown as Executor;
+  [full, false, true],
+  ['n1 exited: write failed: No space left on device', false, false],
+  [`no result: ${full}`, true, false],
+])('the error "%s" (of a worker: %s) stops the command: %s', async (why, isWorkerFailure, stops) => {
+  const inner = { run: async () => ({ isWorkerFailure, result: { kind: 'error', why } }) } as unknown as Executor;
   const reported: string[] = [];
   const executor = watchingDisk(inner, tmpdir(), (message) => reported.push(message));
   await executor.run({} as RunUnit, new AbortController().signal);

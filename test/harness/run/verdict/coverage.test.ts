@@ -167,11 +167,6 @@ describe('a run is vacuous', () => {
     });
   });
 
-  test('nemesis events replace the record that a killed harness did not write', () => {
-    expect(failing([...enough, ...killNotes], { faults: [] })).toEqual([]);
-    expect(failing([...enough, ...killNotes], { faults: [], nemesis: 'kill,pause' })).toContain('pause took hold');
-  });
-
   test('when most injections of the fault had no effect', () => {
     expect(failing([...enough, ...killNotes], { faults: [{ ...killed, proven: 0 }] })).toEqual(['kill took hold']);
     expect(failing([...enough, ...killNotes], { faults: [{ ...killed, injections: 2 }] })).toEqual([]);
@@ -233,7 +228,8 @@ describe('a failed check gives an accurate reason', () => {
     const evidence = { proven: false, unmeasurable: true, what: 'no reply to the probe' };
     const unmeasured = { ...note(1.1e9, 'kill-start'), value: { target: { nodes: ['n1'] }, evidence } };
     const events = [...operations(20, 1.2e9), note(1e9, 'kill-start'), unmeasured, note(2e9, 'kill-stop')];
-    const faults = [{ ...killed, proven: 0, unmeasurable: 1 }];
+    const recorded = { ...evidence, unmeasurable: true as const, atNs: 1e9, target: null, measured: '{}' };
+    const faults = [{ ...killed, proven: 0, unmeasurable: 1, evidence: [recorded] }];
     expect(said('operations during kill', events, { faults })).toBe(
       "20 operations succeeded during 'kill', but none counts, because no injection was proven",
     );

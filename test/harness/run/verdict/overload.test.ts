@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import { runSummary } from '../../../../harness/report/run-text.ts';
 import { HostMonitor, maxHostSamples } from '../../../../harness/run/observe/host-monitor.ts';
-import { type HostLoad, hostLoadIn, overloadCheck } from '../../../../harness/run/verdict/overload.ts';
+import { sumOfSamples } from '../../../../harness/run/verdict/host-load.ts';
+import { overloadIn } from '../../../../harness/run/verdict/overload.ts';
 import type { Time } from '../../../../harness/support/time.ts';
 import { each, list } from '../../../../harness/workloads/generator/combinators.ts';
 import type { Generator } from '../../../../harness/workloads/generator/generator.ts';
 import { sampleRun, sampleVerdict } from '../../store/sample-run.ts';
 
-const idle: HostLoad = {
+const idle = {
   durationMs: 10_000,
   meanDelayMs: 1,
   maxDelayMs: 8,
@@ -17,8 +18,34 @@ const idle: HostLoad = {
   hostCpuShare: 0.2,
   isSelfPaced: false,
 };
-const checkOf = (opsPerSecond: number, host: Partial<HostLoad>, rate = 1000) =>
-  overloadCheck({ host: { ...idle, ...host }, rate, opsPerSecond, concurrency: 10, hasFaults: false });
+type HostLoad = typeof idle & { readonly bindingQuota?: number };
+
+function checkOf(
+  opsPerSecond: number,
+  given: Partial<HostLoad>,
+  rate = 1000,
+  { hasFaults = false, lacksCoverage = false } = {},
+) {
+  const load = { ...idle, ...given };
+  const { durationMs, bindingQuota, isSelfPaced } = load;
+  const sample = {
+    ...sumOfSamples([]),
+    toNs: durationMs * 1e6,
+    ticks: 1,
+    delayMs: load.meanDelayMs,
+    maxDelayMs: load.maxDelayMs,
+    stalledMs: load.stalledMs,
+    loopBusyMs: load.loopBusyShare * durationMs,
+    harnessCpuMs: load.harnessCpuShare * durationMs,
+    hostBusyMs: load.hostCpuShare * durationMs,
+    hostIdleMs: (1 - load.hostCpuShare) * durationMs,
+    throttledMs: bindingQuota === undefined ? 0 : durationMs / 2,
+  };
+  const phases = [{ name: 'load', startNs: 0, endNs: sample.toNs }];
+  const run = { rate, opsPerSecond, concurrency: 10, faults: hasFaults ? [{ name: 'kill' }] : [], phases };
+  const host = { isSelfPaced, quotaCores: bindingQuota, samples: [sample] };
+  return overloadIn({ run, observations: { host } } as never, lacksCoverage);
+}
 const saturated = { loopBusyShare: 0.98, harnessCpuShare: 0.9 };
 
 test.each<[string, number, Partial<HostLoad>, number?]>([
@@ -50,7 +77,7 @@ test.each<[RegExp, number, Partial<HostLoad>]>([
 
 test('faults on a busy machine are not taken for an overload', () => {
   const host = { ...idle, hostCpuShare: 1, loopBusyShare: 0.6, meanDelayMs: 5 };
-  expect(overloadCheck({ host, rate: 1000, opsPerSecond: 200, concurrency: 10, hasFaults: true })).toBeUndefined();
+  expect(checkOf(200, host, 1000, { hasFaults: true })).toBeUndefined();
 });
 
 test.each(['violation', 'undecided'] as const)('it is shown next to the verdict %s', (kind) => {
@@ -59,7 +86,7 @@ test.each(['violation', 'undecided'] as const)('it is shown next to the verdict 
 });
 
 /** Measures three steps of a generator, during which the timer fires with these delays. */
-function measure(inner: Generator, delaysMs: readonly number[] = []): HostLoad {
+function measure(inner: Generator, delaysMs: readonly number[] = []) {
   let nowMs = 0;
   let fire = (_lateMs: number): void => undefined;
   const time: Time = {
@@ -89,7 +116,7 @@ function measure(inner: Generator, delaysMs: readonly number[] = []): HostLoad {
   for (const lateMs of delaysMs) fire(lateMs);
   monitor.stop();
   expect(monitor.observations.samples.length).toBeLessThanOrEqual(maxHostSamples);
-  return hostLoadIn(monitor.observations, { fromNs: 0, toNs: nowMs * 1e6 });
+  return { ...sumOfSamples(monitor.observations.samples), isSelfPaced: monitor.observations.isSelfPaced };
 }
 
 test('only long delays count as stalls', () => {
@@ -98,21 +125,23 @@ test('only long delays count as stalls', () => {
       each(() => ({ f: 'read' })),
       [0, 50, 350],
     ),
-  ).toEqual({
-    durationMs: 460,
-    meanDelayMs: 400 / 3,
+  ).toMatchObject({
+    toNs: 460e6,
+    ticks: 3,
+    delayMs: 400,
     maxDelayMs: 350,
     stalledMs: 350,
-    loopBusyShare: 0.5,
-    harnessCpuShare: 0.25,
-    hostCpuShare: 0.75,
+    loopBusyMs: 230,
+    harnessCpuMs: 115,
+    hostBusyMs: 3 * 460,
+    hostIdleMs: 460,
     isSelfPaced: false,
   });
 });
 
 test('the samples of many hours are merged without loss', () => {
   const load = measure(list([]), Array(40_000).fill(480));
-  expect(load).toMatchObject({ durationMs: 40_000 * 500, stalledMs: 40_000 * 480, hostCpuShare: 0.75 });
+  expect(load).toMatchObject({ toNs: 40_000 * 500e6, stalledMs: 40_000 * 480, hostIdleMs: 40_000 * 500 });
 });
 
 test('a workload is self-paced if it has no operation when one is due', () => {
@@ -124,6 +153,5 @@ test.each([
   [1, false, undefined],
   [0.7, true, undefined],
 ])('with a CPU share of %d and missing evidence (%s), the overload is: %s', (hostCpuShare, lacksCoverage, what) => {
-  const load = { rate: 1000, opsPerSecond: 990, concurrency: 10, hasFaults: true, lacksCoverage };
-  expect(overloadCheck({ ...load, host: { ...idle, hostCpuShare } })?.what).toBe(what);
+  expect(checkOf(990, { hostCpuShare }, 1000, { hasFaults: true, lacksCoverage })?.what).toBe(what);
 });
