@@ -41,5 +41,6 @@ export default defineWorkload({
         : { f: 'statement', key: random() < 0.5 ? 'payer' : 'payee' },
     );
   },
+  unchecked: 'durability was not checked, because the accounts are not read after the faults',
   checkers: () => [isolated],
 });

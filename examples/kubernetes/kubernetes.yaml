@@ -201,3 +201,4 @@ operations:
           }
       - { when: body.type = "BOOKMARK", progress: body.object.metadata.resourceVersion }
       - { when: body.type = "ERROR" and body.object.code = 410, cancelled: body.object.message }
+      - { when: body.type = "ERROR", ignore: true } # the stream ends after this

@@ -175,6 +175,7 @@ export class Client {
     const f = operation === 'open-session' ? 'session' : operation.f;
     if (outcome.kind === 'info' && outcome.brokenContract) this.protocolErrors.push({ f, error: outcome.error });
     if (outcome.kind !== 'ok' && outcome.misread) onMisread?.(f, outcome.error, outcome.misread);
+    if (outcome.kind === 'ok' && outcome.unread) onMisread?.('watch', outcome.unread, 'unreadable');
     return outcome;
   }
 }

@@ -40,8 +40,9 @@ export type Outcome = {
   readonly wasRedirected?: boolean;
   readonly exchanges?: readonly Exchange[];
   readonly misread?: Misreading;
-} & (
-  | ({ readonly kind: 'ok'; readonly look?: ResponseShape } & Seen)
+} & /** `unread`: see `Watcher.takeUnread`. */
+(
+  | ({ readonly kind: 'ok'; readonly look?: ResponseShape; readonly unread?: string } & Seen)
   /** `sessionOver`: every later operation of this session will fail too. */
   | { readonly kind: 'fail'; readonly error: string; readonly sessionOver?: true; readonly origin?: Origin }
   | { readonly kind: 'info'; readonly error: string; readonly brokenContract?: true; readonly origin?: Origin }
@@ -90,7 +91,8 @@ export class DirectPerformer implements Performer {
         operation.f === 'subscribe'
           ? this.#watcher.subscribe(operation, { node, nodes, transport, time, timeoutMs })
           : this.#watcher.take(operation);
-      return { kind: 'ok', ...seen, servedBy: this.#watcher.node ?? node };
+      const unread = this.#watcher.takeUnread();
+      return { kind: 'ok', ...seen, ...(unread && { unread }), servedBy: this.#watcher.node ?? node };
     }
     const exchanges: Exchange[] | undefined = records ? [] : undefined;
     const context = new RequestContext({ node, nodes, transport, time, timeoutMs, session, exchanges });

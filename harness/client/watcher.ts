@@ -1,5 +1,5 @@
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
-import type { Operation, Perform, Seen } from '../../system-under-test/contract/operation.ts';
+import type { ErrorDetails, Operation, Perform, Seen } from '../../system-under-test/contract/operation.ts';
 import { parseWatchMessage, type Subscribe, type WatcherMessage } from '../../system-under-test/contract/watch.ts';
 import { type ContextOptions, RequestContext } from './request-context.ts';
 
@@ -31,6 +31,7 @@ export class Watcher {
   #current: Subscription | undefined;
   /** Where a subscription that resumes would start. */
   #last: number | null = null;
+  #unread: string | undefined;
 
   /** `stream` is the system's `feed-watch`. */
   constructor(stream: Perform, keepsAllFields = false) {
@@ -65,7 +66,11 @@ export class Watcher {
       .then(() => (subscription.isOver ? undefined : this.#stream(operation, context)))
       .then(
         () => this.#add(subscription, { ended: 'closed' }),
-        (error: unknown) => this.#add(subscription, { ended: error instanceof Error ? error.message : String(error) }),
+        (error: unknown) => {
+          const ended = error instanceof Error ? error.message : String(error);
+          if ((error as ErrorDetails | undefined)?.misread && !subscription.isOver) this.#unread ??= ended;
+          this.#add(subscription, { ended });
+        },
       );
     return { result: { after } };
   }
@@ -81,6 +86,13 @@ export class Watcher {
     if (subscription.isOver && messages.length === 0) return { result: [{ ended: 'not subscribed' }] };
     for (const message of messages) this.#last = positionAfter(message, this.#last);
     return { result: messages };
+  }
+
+  /** Describes a message since the last call that the system's definition could not interpret. */
+  takeUnread(): string | undefined {
+    const unread = this.#unread;
+    this.#unread = undefined;
+    return unread;
   }
 
   close(): void {

@@ -185,6 +185,8 @@ export interface RunningCluster {
   tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** How the nodes were started, if not by the system's commands. Not redacted. */
   starts?(): readonly NodeStart[] | undefined;
+  /** Describes an `afterStart` that has not succeeded yet. */
+  unfinishedStart?(): string | undefined;
   /** Remarks on what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
   /** What the tracer saw a node do, and cannot model. It calls for a control experiment. Read after `stop`. */
@@ -203,7 +205,7 @@ export interface RunningCluster {
   statements?(): readonly RecordedStatement[];
   /** Present if the environment searches the nodes' output itself, as it is written. Read after `stop`. */
   logSearch?(): LogSearch;
-  /** Describes a request that a mock did not record as a call. Read after `stop`. */
+  /** Describes a request that a mock did not record as a call. */
   unrecordedCall?(): string | undefined;
   /** What the assertions inside the nodes reported. Complete after `stop`. */
   assertions?(): AssertionReport;

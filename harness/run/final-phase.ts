@@ -128,13 +128,11 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
 }
 
 function reportUnread({ options, observer, keys, invariants }: RunState): void {
-  const { finalIsLoad, isOwn } = options.plan.workload;
+  const { finalIsLoad } = options.plan.workload;
   const { unread } = keys;
   // The state of an application is read by its invariants, and a lock has none that lasts.
   if (unread === undefined || invariants !== undefined || finalIsLoad) return;
-  // The author of a workload decides what it reads back.
-  if (isOwn) observer.note([unread]);
-  else observer.report('unread-keys', unread);
+  observer.report('unread-keys', unread);
 }
 
 /** After a fault, the system may still have been recovering. A bound judges the stall by itself. */

@@ -3,7 +3,7 @@
 import type { RunningCluster } from '../cluster/environment.ts';
 import { readyTimeoutMs } from '../environments/catalogue.ts';
 import { seconds } from '../support/format.ts';
-import { nsPerMs } from '../support/time.ts';
+import { nsPerMs, sleep } from '../support/time.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { minAttempts } from './availability/outages.ts';
 import type { WaitOptions } from './readiness.ts';
@@ -11,6 +11,7 @@ import { withoutStatus } from './readiness.ts';
 import type { RunState } from './run-state.ts';
 import type { StartedSystem } from './started-system.ts';
 import { lostTimeIn } from './verdict/host-load.ts';
+import { uncomparedReplicas } from './verdict/replicas.ts';
 
 export async function recover(state: RunState, started: StartedSystem): Promise<void> {
   state.phase('recover');
@@ -57,8 +58,34 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const [crash] = started.running.crashes();
   state.hasCrashed = crash !== undefined;
   if (stopsAtCrash && crash !== undefined) observer.report('stopped-early', `${crash.node} crashed`);
+  if (observer.recoveredNs === undefined || state.hasCrashed) return;
+  await untilStartsFinish(state, started.running);
+  await untilCompared(state, started, fromNs);
 }
 
+/** A node may serve although its `afterStart` keeps failing. */
+async function untilStartsFinish(state: RunState, running: RunningCluster): Promise<void> {
+  const { environment, plan, signal } = state.options;
+  const endNs = state.nowNs + readyTimeoutMs(plan.system, plan.environment) * nsPerMs;
+  while (running.unfinishedStart?.() !== undefined && state.nowNs < endNs && !state.endsEarly)
+    await sleep(environment.time, pollMs, signal);
+  const what = state.endsEarly ? undefined : running.unfinishedStart?.();
+  state.observer.report('unfinished-start', what && `${what} (if that response is normal, accept it with 'succeeds')`);
+}
+
+/** Replicas that apply entries of their own, such as heartbeats, are not always at the same index. */
+async function untilCompared(state: RunState, started: StartedSystem, sinceNs: number): Promise<void> {
+  const { observer, options } = state;
+  const endNs = state.nowNs + maxComparisonMs * nsPerMs;
+  const isDue = (): boolean => uncomparedReplicas(observer.statusLog.samples, sinceNs).length > 0;
+  while (observer.hasLoadSamples && isDue() && state.nowNs < endNs && !state.endsEarly) {
+    await sleep(options.environment.time, pollMs, options.signal);
+    await started.untilRestarted({ limitMs: 0, onRequest: state.observeStatus });
+  }
+}
+
+const pollMs = 25;
+const maxComparisonMs = 3000;
 const usualRecoveryMs = 1000;
 /** For a run that has already waited in vain during its load. */
 const minLimitMs = 3000;

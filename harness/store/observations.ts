@@ -194,6 +194,8 @@ const incident = z.discriminatedUnion('kind', [
       'hidden-timeouts',
       // A node stayed unready after a full disk, until the harness restarted it.
       'needs-restart',
+      // See `RunningCluster.unfinishedStart`.
+      'unfinished-start',
       // See `RunningCluster.unreachedServer`.
       'outside-server',
       // The nodes have assertions whose output was not read.

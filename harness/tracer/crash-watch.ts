@@ -8,6 +8,9 @@ export interface ChildCrash {
   readonly signal: string;
 }
 
+/** A master may restart a crashing worker without any delay. */
+export const maxChildCrashes = 10_000;
+
 const signalName = (number: number): string =>
   Object.entries(constants.signals).find(([, value]) => value === number)?.[0] ?? `signal ${number}`;
 

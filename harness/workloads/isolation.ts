@@ -49,11 +49,11 @@ export function atIsolation(workload: Workload, name: string | undefined): Workl
 /** Without real-time order, a final read that finds nothing could be ordered before all writes, so a loss would pass. */
 function checkedBy(workload: Workload, level: Isolation, checkers: Workload['checkers']): Workload {
   if (forbids(level, 'G1c-realtime')) return { ...workload, checkers };
-  // Maelstrom accepts nodes that do not replicate at these levels, and a user's workload chooses what must hold.
-  const onlyNotes = workload.maelstrom !== undefined || workload.isOwn === true;
+  // Maelstrom accepts nodes that do not replicate at these levels, and a user's workload can declare that too.
+  const onlyNotes = workload.maelstrom !== undefined || (workload.isOwn === true && workload.unchecked !== undefined);
   return {
     ...workload,
-    ...(!onlyNotes && { settleMs: convergenceMs }),
+    ...(!onlyNotes && { settleMs: Math.max(convergenceMs, workload.settleMs ?? 0) }),
     checkers: () => [...checkers(), lostKeys({ onlyNotes })],
   };
 }

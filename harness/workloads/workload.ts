@@ -74,7 +74,7 @@ export interface Workload {
   readonly assumptions?: (system: Pick<System, 'operations' | 'application'>) => Assumptions;
   /** What the load exists to bring about. `configured` may select among them. @internal */
   readonly situations?: readonly Situation[];
-  /** What its options leave unchecked. A pass has this as a note. @internal */
+  /** States what it leaves unchecked. A pass has this as a note, and then need not read every key back. */
   readonly unchecked?: string;
   /** Its clients send each number as a string of up to this many bytes. @internal */
   readonly valueBytes?: number;

@@ -45,13 +45,12 @@ export function compileStatusReader(field: Field, given: StatusTemplate, compile
 export function statusOfResult(node: string, reported: Status): NodeStatus | undefined {
   if (typeof reported !== 'object') return reported === true ? { id: node } : undefined;
   const { leads, term } = reported as { readonly leads?: boolean; readonly term?: number };
-  if ('digest' in reported && !('applied' in reported)) warnOnce('status.digest needs status.applied, and is ignored');
   const isLeaderless = 'applied' in reported && !('leads' in reported);
   return {
     id: node,
     ...(!isLeaderless && { role: leads ? 'leader' : 'follower' }),
     ...(term === undefined ? {} : termStatus(term, leads === true)),
     ...groupStatus(reported.group),
-    ...('applied' in reported && replicaStatus(reported)),
+    ...replicaStatus(reported),
   };
 }

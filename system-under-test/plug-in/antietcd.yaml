@@ -195,6 +195,8 @@ operations:
           }[$$.options.`snapshot-keys` = "all" or $not($$.body.result.created = true) or $substring(key, 0, $length($$.prefix)) = $$.prefix]]
       - when: body.result.created = true
         created: true
+      - when: $exists(body.error)
+        ignore: true
 answers:
   - when: status in [400, 404, 405]
     failed: body

@@ -76,6 +76,8 @@ export class AssertionTally {
   /** The nodes that each note applies to. */
   readonly #notes = new Map<string, Set<string>>();
   #loss: string | undefined;
+  /** The nodes whose SDK buffers its output. */
+  readonly #buffering = new Set<string>();
   #hasSdk = false;
   #failed = 0;
 
@@ -132,7 +134,7 @@ export class AssertionTally {
       if (record.type === 'unreadable') this.#ignore(node, ifUnreadable);
       else this.#hasSdk = true;
       if (record.type === 'assertion') this.#add(node, record, atNs);
-      if (record.type === 'sdk' && record.language === 'C++') this.note(node, bufferingAdvice);
+      if (record.type === 'sdk' && record.language === 'C++') this.#buffering.add(node);
     }
   }
 
@@ -160,6 +162,10 @@ export class AssertionTally {
   #ignore(node: string, problem: LineProblem): void {
     const problems = this.#ignored.get(node) ?? new Map<LineProblem, number>();
     this.#ignored.set(node, problems.set(problem, (problems.get(problem) ?? 0) + 1));
+    // Without a buffer, only the line that was being written at a kill is torn. A full buffer ends in the middle of one.
+    if (problem === 'torn' && this.#buffering.has(node)) this.noteLoss(node, bufferingAdvice);
+    if (problem === 'unreadable' || problem === 'long')
+      this.#loss ??= `assertions of ${node}: a line was ${lineProblems[problem]}`;
   }
 
   #locationOf({ file, line }: SdkAssertion): string {

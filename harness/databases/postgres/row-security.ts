@@ -33,6 +33,7 @@ const demotion = (user: string): string => `
 export class RowSecurity implements RowSecurityControl {
   readonly #server: Server;
   #isDemoted = false;
+  #hasPolicies = false;
 
   constructor(server: Server) {
     this.#server = server;
@@ -49,6 +50,7 @@ export class RowSecurity implements RowSecurityControl {
       );
     // The seeds of a simulation share this object, and each starts with a superuser.
     if (isSuperuser) this.#isDemoted = false;
+    this.#hasPolicies = table !== null;
     if (table === null) return undefined;
     if (isSuperuser && target.admin) {
       await withConnection(this.#open({ ...target, ...target.admin }), (admin) => admin.execute(demotion(target.user)));
@@ -58,17 +60,15 @@ export class RowSecurity implements RowSecurityControl {
     if (this.#isDemoted) return `${fact}, so the application's user was a superuser only during the start`;
     return isSuperuser
       ? `${fact}, which the application bypassed, because its user is a superuser`
-      : `${fact}, which may hide rows from invariants, because their user is no superuser`;
+      : `${fact}, so an invariant that reads it fails, unless its user has BYPASSRLS`;
   }
 
-  /** A view has the policies of its owner, so it fails instead of hiding rows. */
+  /** A query to which policies still apply, as in a view or on an existing server, fails instead of missing rows. */
   async exempt(connection: Connection): Promise<Connection> {
-    if (!this.#isDemoted) return connection;
-    const admin = defined(connection.target.admin, 'row security is applied with an admin account').user.replaceAll(
-      '"',
-      '""',
-    );
-    await connection.execute(`SET ROLE "${admin}"; SET row_security = off`);
+    if (this.#isDemoted) {
+      const { user } = defined(connection.target.admin, 'row security is applied with an admin account');
+      await connection.execute(`SET ROLE "${user.replaceAll('"', '""')}"; SET row_security = off`);
+    } else if (this.#hasPolicies) await connection.execute('SET row_security = off');
     return connection;
   }
 

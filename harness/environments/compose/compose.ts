@@ -228,6 +228,10 @@ class ComposeCluster implements RunningCluster {
     return connectToContainer(role, endpoint, this.#nodes.get(role.nodes[0]!).inspection.Config);
   }
 
+  unfinishedStart(): string | undefined {
+    return this.#control.steps.unfinished;
+  }
+
   notes(): readonly string[] {
     return [
       ...this.#notes,

@@ -72,13 +72,17 @@ export class StartStepRunner implements StepRunner {
     return pending && (pending.failure ?? new Error('it did not return'));
   }
 
+  /** Describes an `afterStart` that has not succeeded yet. */
+  get unfinished(): string | undefined {
+    const [node] = this.#pending.keys();
+    return node && `afterStart never succeeded after the last start of ${node}: ${this.failureOf(node)?.message}`;
+  }
+
   /** Otherwise a wrong or skipped step would look like a node that does not recover. */
   get notes(): string[] {
     const { system } = this.#context;
     const hasBootstrap = [system, ...(system.topology?.roles ?? [])].some(({ bootstrap }) => bootstrap !== undefined);
-    const unfinished = [...this.#pending.keys()].map(
-      (node) => `afterStart never succeeded after the last start of ${node}: ${this.failureOf(node)!.message}`,
-    );
+    const unfinished = this.unfinished === undefined ? [] : [this.unfinished];
     if (!hasBootstrap || this.#hasRunBootstrap) return unfinished;
     return ['bootstrap was not run, so the cluster was tested as it was found', ...unfinished];
   }

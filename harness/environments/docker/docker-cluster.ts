@@ -98,6 +98,7 @@ export class DockerCluster implements RunningCluster {
         if (exit.tracerReport !== undefined) this.#tracers.record(node, exit.tracerReport);
         this.#exits.record(node, exit);
       },
+      onChildCrash: (node, exit) => this.#exits.recordChild(node, exit),
     });
     const { hostOf, containerOf, stateOf, isListening } = this.#hosts;
     this.#addresses = new NodeAddresses(plan, isListening);
@@ -321,6 +322,10 @@ export class DockerCluster implements RunningCluster {
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);
+  }
+
+  unfinishedStart(): string | undefined {
+    return this.#control.steps.unfinished;
   }
 
   notes(): readonly string[] {

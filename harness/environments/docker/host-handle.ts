@@ -2,10 +2,11 @@ import type Docker from 'dockerode';
 import { limitedLogStream } from '../../cluster/log-limit.ts';
 import { ContainerRpc } from '../engine/container-rpc.ts';
 import { entranceThrough } from '../engine/tunnel.ts';
-import type { Host, HostMessage, HostNodeState, NodeExit } from './host.ts';
+import type { ChildExit, Host, HostMessage, HostNodeState, NodeExit } from './host.ts';
 
 export interface HostEvents {
   ended(end: NodeExit): void;
+  childCrashed(exit: ChildExit): void;
   /** The node has started to listen, or has stopped. */
   listeningChanged(): void;
 }
@@ -29,6 +30,7 @@ export class HostHandle extends ContainerRpc<Host, HostMessage> {
       handle.#nodeState = { state: message.state, isListening: message.isListening };
       if (hasChanged) events.listeningChanged();
       if (message.kind === 'ended') events.ended(message);
+      else if (message.kind === 'child-crashed') events.childCrashed(message);
       else if ('connection' in message) handle.tunnel.receive(message);
     });
     return handle;

@@ -215,6 +215,13 @@ export interface NodeExit {
   readonly tracerReport?: TracerReport | undefined;
 }
 
+/** See `ChildCrash`. */
+export interface ChildExit extends Pick<NodeExit, 'how' | 'faults' | 'logTail'> {
+  readonly child: string;
+}
+
+export type NodeEvent = ({ readonly kind: 'ended' } & NodeExit) | ({ readonly kind: 'child-crashed' } & ChildExit);
+
 /** Included in every message from the host. */
 export interface HostNodeState {
   readonly state: ProcessState;
@@ -223,4 +230,4 @@ export interface HostNodeState {
 }
 
 /** A message from the host: an RPC response or an event. */
-export type HostMessage = HostNodeState & (RpcResponse | TunnelMessage | ({ readonly kind: 'ended' } & NodeExit));
+export type HostMessage = HostNodeState & (RpcResponse | TunnelMessage | NodeEvent);

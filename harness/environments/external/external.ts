@@ -141,6 +141,10 @@ class ExternalCluster implements RunningCluster {
     return [];
   }
 
+  unfinishedStart(): string | undefined {
+    return this.#control.steps.unfinished;
+  }
+
   notes(): readonly string[] {
     const { notes } = this.#control.steps;
     if (!this.#hasCutLinks) return notes;

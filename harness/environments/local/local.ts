@@ -9,7 +9,7 @@
 import type { Cluster, Link, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
-import { readJournal } from '../../../system-under-test/define/mock/journal.ts';
+import { type JournalEntry, readJournal } from '../../../system-under-test/define/mock/journal.ts';
 import { mockNotes, unrecordedCall } from '../../../system-under-test/define/mock/notes.ts';
 import type { Address } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
@@ -94,8 +94,8 @@ export class LocalCluster implements RunningCluster {
   readonly #tracer: TracerChoice;
   readonly #parts: Parts;
   readonly #stopping = new AbortController();
-  #mockNotes: readonly string[] = [];
-  #unrecordedCall: string | undefined;
+  /** Those of the mocks, once their files are deleted. */
+  #lastJournals: readonly (readonly [string, JournalEntry[]])[] | undefined;
   #cluster: Cluster | undefined;
   #isStarting = true;
   #starting: Promise<void> | undefined;
@@ -221,11 +221,7 @@ export class LocalCluster implements RunningCluster {
     await view.close();
     await services.dropDatabases();
     supervisor.removeRegistryEntry();
-    for (const { name, nodes: own } of mockRoles(this.#plan.system.topology)) {
-      const entries = readJournal(data.of(defined(own[0], 'a mock has one node')));
-      this.#mockNotes = [...this.#mockNotes, ...mockNotes(name, entries)];
-      this.#unrecordedCall ??= unrecordedCall(name, entries);
-    }
+    this.#lastJournals = this.#journals;
     for (const node of this.#plan.nodes) this.#plan.holdData?.(node, data.of(node));
     data.removeUnlessKept();
   }
@@ -285,11 +281,23 @@ export class LocalCluster implements RunningCluster {
   }
 
   unrecordedCall(): string | undefined {
-    return this.#unrecordedCall;
+    return this.#journals.map((journal) => unrecordedCall(...journal)).find(Boolean);
+  }
+
+  get #journals(): readonly (readonly [role: string, entries: JournalEntry[]])[] {
+    const entriesOf = ([node]: readonly string[]) =>
+      readJournal(this.#parts.data.of(defined(node, 'a mock has one node')));
+    return (
+      this.#lastJournals ?? mockRoles(this.#plan.system.topology).map(({ name, nodes }) => [name, entriesOf(nodes)])
+    );
   }
 
   assertions(): AssertionReport {
     return this.#parts.assertions.report;
+  }
+
+  unfinishedStart(): string | undefined {
+    return this.#parts.control.steps.unfinished;
   }
 
   notes(): readonly string[] {
@@ -297,7 +305,7 @@ export class LocalCluster implements RunningCluster {
     return [
       ...exits.notes,
       ...control.steps.notes,
-      ...this.#mockNotes,
+      ...(this.#lastJournals ?? []).flatMap((journal) => mockNotes(...journal)),
       ...hits.notes,
       ...this.#refusals,
       ...services.notes,

@@ -210,6 +210,10 @@ export class ProgramCluster implements RunningCluster {
     return this.#mocks.map((mock) => mock.unrecordedCall()).find(Boolean);
   }
 
+  unfinishedStart(): string | undefined {
+    return this.#control.steps.unfinished;
+  }
+
   notes(): readonly string[] {
     return [...this.#runtime.notes, ...this.#control.steps.notes, ...this.#mocks.flatMap((mock) => mock.notes())];
   }

@@ -219,6 +219,10 @@ class SshCluster implements RunningCluster {
     return this.#clients.client(worker);
   }
 
+  unfinishedStart(): string | undefined {
+    return this.#control.steps.unfinished;
+  }
+
   notes(): readonly string[] {
     return this.#control.steps.notes;
   }

@@ -172,6 +172,17 @@ export class Testbed {
     return [...(failure === undefined ? [] : [failure]), ...started.notes, ...ignored];
   }
 
+  /** Describes calls or assertions of the application that no outcome has. */
+  get unseen(): string | undefined {
+    const running = this.processes.started?.running;
+    const call = running?.unrecordedCall?.();
+    if (call !== undefined) return `${call}; add or correct the route`;
+    const loss = this.#plan.system.allowDoubts?.includes('unread-assertions')
+      ? undefined
+      : running?.assertions?.().loss;
+    return loss && `${loss}; if races need not check them, add allowDoubts: [unread-assertions] to the system`;
+  }
+
   get topology(): Topology {
     return defined(this.#plan.system.topology, 'a system with races has a topology');
   }

@@ -103,6 +103,9 @@ export class RaceAttempt {
         throw new Undecided(`a request in 'reads' succeeded after no serial order: ${failing}`);
       this.oracle.opaque.requireNoSuspect();
       this.oracle.requireNoGuessedLog();
+      this.oracle.requireNoRepeatedCall();
+      const { unseen } = testbed;
+      if (unseen !== undefined) throw new Undecided(unseen);
       await this.#runner.leftJobs.requireNoWorker(async (order) => (await this.#runner.execute(order)).execution);
     } catch (error) {
       if (!(error instanceof Found)) throw error;

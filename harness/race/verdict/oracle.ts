@@ -58,6 +58,7 @@ export class Oracle {
   /** The places that differ in tables which are only guessed to be logs. */
   readonly #guessedLogs = new Set<string>();
   readonly #unreadLogs = new Set<string>();
+  #repeatedCall: string | undefined;
 
   constructor(parts: OracleParts) {
     this.#parts = parts;
@@ -83,6 +84,12 @@ export class Oracle {
     throw new Undecided(
       `an outcome differs from a serial one in ${places}, which no known request reads; if that is only a log, add 'ignore: [${places}]' to the race, or use faultline race --ignore with a recording`,
     );
+  }
+
+  /** A second mail may be acceptable, and a second payment is not. @throws Undecided */
+  requireNoRepeatedCall(): void {
+    if (this.#repeatedCall !== undefined && !this.#parts.race.lenient)
+      throw new Undecided(`${this.#repeatedCall}; if the repetition is acceptable, add 'lenient: true' to the race`);
   }
 
   /** Repeats the order once, for the source lines of its warnings. */
@@ -213,6 +220,7 @@ export class Oracle {
     if (rest === undefined) return executed;
     const note = `after a fault, ${nameOfLane(lane, race)} repeats the outside call ${formatList(rest.routes)}; only an idempotency key makes that harmless`;
     this.notes.set(note, note);
+    this.#repeatedCall ??= note;
     return { ...executed, outcome: rest.outcome };
   }
 

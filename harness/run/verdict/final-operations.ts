@@ -3,7 +3,7 @@ import { type History, OK } from '../../../checkers/history/history.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import { brief } from '../../../system-under-test/contract/json.ts';
 import { cellOf } from '../../diagnosis/history-columns.ts';
-import type { CoverageCheck } from '../../store/conditions.ts';
+import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn, nodeByOperation } from '../../store/observations.ts';
 import { counted } from '../../support/format.ts';
 import { finalRequirement } from '../../workloads/final-reads.ts';
@@ -64,7 +64,15 @@ export function failedFinalOperations(
 export function failedFinalIn({ history, workload, observations }: RecordedRun): FailedFinal | undefined {
   const unread = incidentIn(observations, 'unread-keys');
   const failed = failedFinalOperations(history, workload, nodeByOperation(observations.finalTargets));
-  return failed ?? (unread && { what: unread.what });
+  return failed ?? (unread && !workload.isOwn ? { what: unread.what } : undefined);
+}
+
+/** A user's workload may not even have tried to read them. */
+export function unreadKeyChecks({ workload, observations }: RecordedRun): CoverageCheck[] {
+  const unread = incidentIn(observations, 'unread-keys');
+  if (unread === undefined || !workload.isOwn || workload.unchecked !== undefined) return [];
+  const what = `${unread.what} (remedy: read them in the workload's 'final', or state why not in its 'unchecked')`;
+  return [{ ...condition('nodes', 'final reads'), ok: false, doubt: 'untested-check', what }];
 }
 
 /** A finding instead of a coverage check, because other seeds cannot make up for a state that was never read. */

@@ -14,6 +14,8 @@ function conditionOf(incident: Incident): Omit<CoverageCheck, 'ok' | 'what'> | u
   switch (incident.kind) {
     case 'needs-restart':
       return { ...condition('recovered'), name: 'recovered by itself', doubt: 'needs-restart' };
+    case 'unfinished-start':
+      return { ...condition('recovered'), name: 'afterStart succeeded' };
     case 'final-stall':
       return { ...condition('recovered'), name: 'final operations without a stall', doubt: 'outage' };
     case 'unconverged':

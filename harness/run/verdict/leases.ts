@@ -3,6 +3,7 @@
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { requestField, resultOf } from '../../../checkers/properties/locks/lock-operations.ts';
 import { cellOf, endTimesOf } from '../../diagnosis/history-columns.ts';
+import type { RunFacts } from '../../diagnosis/run-facts.ts';
 import { seconds } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { type Grant, grantsIn } from '../../workloads/grants.ts';
@@ -23,12 +24,16 @@ export interface StuckLock extends Interval {
  * Finds a lock that was refused for more than `withinMs` after its lease. A restart or a new leader may start all leases
  * again, so that must happen within one of the `calm` intervals.
  */
-export function stuckLock(history: History, calm: readonly Interval[], withinMs: number): StuckLock | undefined {
+export function stuckLock(
+  history: History,
+  calm: readonly Interval[],
+  withinMs: number,
+  grants = grantsIn(history),
+): StuckLock | undefined {
   const { invokedNs } = history;
   const endedNs = endTimesOf(history);
   const endOf = (op: number): number => cellOf(endedNs, op);
   const isRefused = (op: number): boolean => history.outcome[op] === OK && resultOf(history, op) === false;
-  const grants = grantsIn(history);
   for (const ofLock of Map.groupBy(grants, ({ acquire }) => history.key[acquire]).values()) {
     // A waiting or indeterminate acquire may have started a lease at any time until it ended.
     let lastStartNs = 0;
@@ -55,6 +60,38 @@ export function stuckLock(history: History, calm: readonly Interval[], withinMs:
     }
   }
   return undefined;
+}
+
+/** For a sweep of expired leases, and for a minimum lease that is a little longer than the requested one. */
+const minSlackMs = 3000;
+/** For a lock-delay, as in Chubby and Nomad. */
+const slackPerLease = 2;
+
+/** For a system without a bound. It omits what may last longer by design: sessions, and leases of a wrong clock. */
+export function overlongLease(
+  history: History,
+  calm: readonly Interval[],
+  leaseMs: number,
+  { schedule, beganNs }: RunFacts,
+): StuckLock | undefined {
+  const skews = (schedule?.actions ?? []).filter(({ kind }) => kind === 'step-clock' || kind === 'bend-clocks');
+  const grants = grantsIn(history).filter(({ acquire }) => isContestedLock(history.operation(acquire).key));
+  const isSkewed = ({ acquire, renewals }: Grant): boolean => {
+    const fromMs = (history.operation(acquire).invokedNs - beganNs) / nsPerMs;
+    const toMs = (history.operation(renewals.at(-1) ?? acquire).completedNs - beganNs) / nsPerMs;
+    return skews.some(({ atMs, untilMs }) => atMs < toMs && untilMs > fromMs);
+  };
+  // After a fault, leases may start again only once the system serves.
+  const served = calm.map(({ fromNs, toNs }) => {
+    const first = history.invokedNs.findIndex((ns, op) => ns >= fromNs && history.outcome[op] === OK);
+    return { fromNs: first < 0 ? toNs : cellOf(history.completedNs, first), toNs };
+  });
+  return stuckLock(
+    history,
+    served,
+    Math.max(minSlackMs, slackPerLease * leaseMs),
+    grants.filter((grant) => !isSkewed(grant)),
+  );
 }
 
 function describe(history: History, { acquire, renewals, leaseNs }: Grant, fromNs: number, refusal: number): StuckLock {

@@ -20,7 +20,7 @@ import { boundAfterLoad } from './bound-after-load.ts';
 import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';
 import { failingRequests } from './failing-requests.ts';
-import { stuckLock } from './leases.ts';
+import { overlongLease, stuckLock } from './leases.ts';
 import { hasActionIn, phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceIn } from './replicas.ts';
 import { overloadDuring, type Suspicion } from './suspicion.ts';
@@ -114,12 +114,11 @@ function suspicionOf(outage: MissedBound, run: RecordedRun): Suspicion {
   return { failure, doubt: overload ?? (doubt === undefined ? undefined : { cause: 'unproven', what: doubt }) };
 }
 
-/** Without a bound, a lock is suspect only if the final operations gave up on it. */
+/** Without a bound, a lock that outlasts its lease is only suspect. */
 function unexpiredLease({ history, run, observations }: RecordedRun, facts: RunFacts): Suspicion[] {
   const { guarantees, recoveredNs } = observations;
   const bound = guarantees.progress?.isDeclared ? guarantees.progress : undefined;
   if (guarantees.leaseMs === undefined || recoveredNs === undefined) return [];
-  if (bound === undefined && incidentIn(observations, 'final-timeout') === undefined) return [];
   const input = periodInputOf(observations, facts);
   const { leaders } = input;
   const calm = ['load', 'final']
@@ -130,7 +129,11 @@ function unexpiredLease({ history, run, observations }: RecordedRun, facts: RunF
       fromNs: Math.max(fromNs, leaders.findLast(({ atNs }) => atNs < toNs)?.atNs ?? 0),
       toNs,
     }));
-  const stuck = stuckLock(history, bound === undefined ? calm.slice(-1) : calm, bound?.withinMs ?? 0);
+  const hasGivenUp = incidentIn(observations, 'final-timeout') !== undefined;
+  const stuck =
+    bound === undefined && !hasGivenUp
+      ? overlongLease(history, calm, guarantees.leaseMs, facts)
+      : stuckLock(history, bound === undefined ? calm.slice(-1) : calm, bound?.withinMs ?? 0);
   if (stuck === undefined) return [];
   const failure: ProgressFailure = {
     problem: 'no progress',
@@ -138,8 +141,8 @@ function unexpiredLease({ history, run, observations }: RecordedRun, facts: RunF
     lock: stuck.lock,
     operations: stuck.operations,
   };
-  if (bound === undefined)
-    return [{ failure, doubt: { cause: 'no bound', what: 'the system declares no progress bound' } }];
+  const what = "the system declares no progress bound (if it grants longer leases, declare 'leases.min')";
+  if (bound === undefined) return [{ failure, doubt: { cause: 'no bound', what } }];
   return [{ failure, doubt: overloadDuring(stuck, run.nodes, observations) }];
 }
 

@@ -1,8 +1,9 @@
 /** Replicas that have applied the same entries must have the same state, whenever each was sampled. */
 import type { Checker } from '../../../checkers/checker.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
-import type { Observations, StatusSample } from '../../store/observations.ts';
+import type { StatusSample } from '../../store/observations.ts';
 import { seconds } from '../../support/format.ts';
+import { phaseOf, type RecordedRun } from './recorded-run.ts';
 import { replicasChecker, witness } from './witnesses.ts';
 
 const withDigest = (samples: readonly StatusSample[]): StatusSample[] =>
@@ -49,23 +50,23 @@ export const divergenceNotes = (samples: readonly StatusSample[]): string[] =>
         "this assumes that 'status' reports the digest of exactly the applied index, and that no applied entry is undone",
       ];
 
-/** Unmet for a group whose replicas report digests during the load, but never at the same index. */
-export function comparisonChecks({ statuses, hasLoadSamples }: Observations): CoverageCheck[] {
-  const groups = hasLoadSamples ? [...Map.groupBy(withDigest(statuses), ({ group }) => group).values()] : [];
-  const [sample] =
-    groups.find((all) => all.some(({ node }) => node !== all[0]?.node) && comparableIn(all).length === 0) ?? [];
-  if (sample === undefined) return [];
-  const what = `${inGroup(sample)}no digest was compared, because no two nodes reported the same index`;
-  return [{ ...condition('nodes', 'digests'), ok: false, doubt: 'untested-check', what }];
+/** The nodes that have reported digests since `sinceNs` beside other replicas, but only at indexes of their own. */
+export function uncomparedReplicas(samples: readonly StatusSample[], sinceNs: number): string[] {
+  const compared = new Set(comparableIn(samples).flat());
+  const recent = withDigest(samples).filter(({ toNs }) => toNs >= sinceNs);
+  const nodes = [...Map.groupBy(recent, ({ group }) => group).values()]
+    .map((ofGroup) => [...Map.groupBy(ofGroup, ({ node }) => node)])
+    .filter((replicas) => replicas.length > 1)
+    .flatMap((replicas) => replicas.filter(([, own]) => !own.some((sample) => compared.has(sample))));
+  return [...new Set(nodes.map(([node]) => node))];
 }
 
-/** Names the nodes whose last digest could not be compared, because no other node reported the same index. */
-export function uncomparedReplicas(samples: readonly StatusSample[]): string[] {
-  const compared = new Set(comparableIn(samples).flat());
-  const last = new Map(withDigest(samples).map((sample) => [`${sample.node} ${sample.group}`, sample]));
-  const alone = [...Map.groupBy(last.values(), ({ group }) => group).values()]
-    .filter((replicas) => replicas.length > 1)
-    .flatMap((replicas) => replicas.filter((sample) => !compared.has(sample)));
-  const nodes = [...new Set(alone.map(({ node }) => node))].join(', ');
-  return nodes ? [`the digest of ${nodes} was not compared, because no other node had applied the same index`] : [];
+/** Only a comparison after the faults shows that none of them has changed a replica. */
+export function comparisonChecks({ run, observations }: RecordedRun): CoverageCheck[] {
+  const { statuses, hasLoadSamples, recoveredNs } = observations;
+  const recovery = recoveredNs === undefined ? undefined : phaseOf(run, 'recover');
+  const nodes = hasLoadSamples ? uncomparedReplicas(statuses, recovery?.fromNs ?? 0) : [];
+  if (nodes.length === 0) return [];
+  const what = `the digest of ${nodes.join(', ')} was not compared${recovery ? ' after the load' : ''}, because no other node reported the same index`;
+  return [{ ...condition('nodes', 'digests'), ok: false, doubt: 'untested-check', what }];
 }

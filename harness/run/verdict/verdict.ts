@@ -16,7 +16,7 @@ import { crashesIn, infrastructureErrorIn, memoryChecks } from './crashes.ts';
 import { mayNeedOperator, withDeclarations } from './declared.ts';
 import { exitChecks, type JudgedExit, judgeExits } from './exit-excuses.ts';
 import { figuresOf, withinLimits } from './figures.ts';
-import { failedFinalIn, finalCheckers } from './final-operations.ts';
+import { failedFinalIn, finalCheckers, unreadKeyChecks } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { incidentChecks } from './incident-checks.ts';
 import { instrumentNotes, unlessFromInstrument } from './instruments.ts';
@@ -27,7 +27,7 @@ import { checkProgress } from './progress.ts';
 import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { judgeRepeats } from './repeated-requests.ts';
-import { comparisonChecks, divergenceNotes, replicaCheckers, uncomparedReplicas } from './replicas.ts';
+import { comparisonChecks, divergenceNotes, replicaCheckers } from './replicas.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { resizeCoverage } from './resize-coverage.ts';
 import { situationChecks, situationNotes } from './situations.ts';
@@ -87,7 +87,8 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...exitChecks(exits),
     ...panicChecks(recordedRun, exits),
     ...memoryChecks(observations),
-    ...comparisonChecks(observations),
+    ...comparisonChecks(recordedRun),
+    ...unreadKeyChecks(recordedRun),
     ...(workload.object === 'request' ? requestCoverage(history, operations, isOverloaded(recordedRun)) : []),
     ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
     ...(earlyEnd === undefined ? resizeCoverage(history.named) : []),
@@ -170,7 +171,7 @@ function notesOf({ run, observations, workload }: RecordedRun, { verdict }: Verd
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),
-    ...(verdict === 'pass' ? [...uncomparedReplicas(statuses), ...weakReadNotes(workload, run.reads)] : []),
+    ...(verdict === 'pass' ? weakReadNotes(workload, run.reads) : []),
     ...(verdict === 'pass' && workload.unchecked !== undefined ? [workload.unchecked] : []),
   ];
 }

@@ -47,7 +47,8 @@ export const httpWatch =
       throw new OperationError(`HTTP ${response.status} instead of a stream: ${excerpt(variables.body)}`);
     for await (const message of response.messages) {
       const rule = await apply(watch.messages, { ...message });
-      if (rule === undefined) throw new OperationError(`${watch.place}: no rule matches ${describe(message)}`);
+      if (rule === undefined)
+        throw new OperationError(`${watch.place}: no rule matches ${describe(message)}`, { misread: 'unreadable' });
       if (rule.outcome === 'cancelled') break;
     }
     return {};
@@ -70,6 +71,6 @@ async function at<Value>(place: string, work: () => Promise<Value>): Promise<Val
   try {
     return await work();
   } catch (error) {
-    throw new OperationError(`${place}: ${(error as Error).message}`, { cause: error });
+    throw new OperationError(`${place}: ${(error as Error).message}`, { cause: error, misread: 'unreadable' });
   }
 }

@@ -24,7 +24,13 @@ const passing: Checker = { name: 'fine', check: () => ({ checker: 'fine', verdic
 const read = { f: 'read', key: 'x' };
 
 function runOf(changes: Partial<WorkloadDefinition>): Promise<SimulatedRun> {
-  const base = { name: 'own', operations: ['read'], load: () => each(() => read), checkers: () => [passing] };
+  const base = {
+    name: 'own',
+    operations: ['read'],
+    load: () => each(() => read),
+    final: () => list([read]),
+    checkers: () => [passing],
+  };
   registerUserWorkloads([parseWorkload({ ...base, ...changes }, 'it')]);
   return simulate(request);
 }
@@ -42,6 +48,12 @@ function checkedAgain({ record, history, verdict }: SimulatedRun, findings = ver
 
 const summaryOf = ({ record, verdict }: SimulatedRun): string =>
   runSummary({ run: record, verdict }).replaceAll(/\s+/g, ' ');
+
+test('keys that are not read back make the run thin, unless the workload declares that', async () => {
+  const final = () => list([]);
+  expect((await runOf({ final })).verdict.doubts).toMatchObject([{ kind: 'untested-check' }]);
+  expect((await runOf({ final, unchecked: 'no durability' })).verdict).toMatchObject({ verdict: 'pass' });
+});
 
 describe('a final operation that fails', () => {
   const final = () => list([read, { f: 'raed', key: 'x' }]);
@@ -107,5 +119,5 @@ test("a checker's message is the headline, and hides no other checker's", async 
   const run = await runOf({ checkers: () => [finds('one owner', message), finds('paid', 'row 7 is unpaid')] });
   expect(run.verdict.diagnosis?.headline).toBe(message);
   expect(summaryOf(run)).toContain(`violation: ${message}`);
-  expect(summaryOf(run)).toMatch(/also paid: row 7 is unpaid note no final operation .* note one owner: a remark/);
+  expect(summaryOf(run)).toMatch(/also paid: row 7 is unpaid note one owner: a remark/);
 });

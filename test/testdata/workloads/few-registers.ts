@@ -1,4 +1,5 @@
 import { linearizable } from '../../../checkers/index.ts';
+import { finalReads } from '../../../harness/workloads/final-reads.ts';
 import { each } from '../../../harness/workloads/generator/combinators.ts';
 import type { WorkloadDefinition } from '../../../harness/workloads/workload-file.ts';
 
@@ -16,5 +17,6 @@ export default {
       return { f: dice < 0.9 ? 'write' : 'swap', key, value: ++written };
     });
   },
+  final: (nodes, keys) => finalReads(nodes, keys),
   checkers: () => [linearizable('register')],
 } satisfies WorkloadDefinition;

@@ -1,9 +1,11 @@
 /** Assembles a host from `parts/`, inside its container. */
 import { mkdirSync } from 'node:fs';
 import { loadReferenceSystem } from '../../../../system-under-test/load-one.ts';
+import { tailOf } from '../../../cluster/node-log.ts';
 import type { NodeProcess } from '../../../processes/node-process.ts';
 import { cpuTimes } from '../../../support/cpu-times.ts';
 import { processesOutsideGroup } from '../../../support/process-scan.ts';
+import { crashWatch } from '../../../tracer/crash-watch.ts';
 import { helperGid } from '../../engine/inside/helper-group.ts';
 import { stateDirectory } from '../../engine/inside/toolbox-paths.ts';
 import { TracedNode, tracerObstacle } from '../../engine/inside/traced-node.ts';
@@ -14,7 +16,7 @@ import {
   hostLogPath,
   type NodeAssignment,
   type NodeCalls,
-  type NodeExit,
+  type NodeEvent,
   type SetupCalls,
 } from '../host.ts';
 import { type DiskCallControl, DiskTracer } from './disk-tracer.ts';
@@ -30,7 +32,7 @@ import { HostLinks } from './parts/links.ts';
 import { HostProcess } from './parts/processes.ts';
 import { TracedSyncs } from './traced-syncs.ts';
 
-type HostEvent = TunnelMessage | ({ readonly kind: 'ended' } & NodeExit);
+type HostEvent = TunnelMessage | NodeEvent;
 
 export class ContainerHost {
   /** What the harness can call. `configure` adds the calls of the parts. */
@@ -62,7 +64,12 @@ export class ContainerHost {
     const fakedClock = usesFakedClock(role) ? new FakedClock() : undefined;
     // In a user's image, the tracer models the whole disk.
     const syncs = role.tracing && image === undefined ? [new TracedSyncs(privileges.loopDisk)] : [];
-    const traced = role.tracing && new TracedNode(role.tracing, (): NodeProcess => node, syncs);
+    const crashes = crashWatch(({ name, signal }) => {
+      const faults = node.faultsOfDescendants;
+      if (faults !== undefined)
+        this.#send({ kind: 'child-crashed', child: name, how: signal, faults, logTail: tailOf(node.log.text) });
+    });
+    const traced = role.tracing && new TracedNode(role.tracing, (): NodeProcess => node, [...syncs, crashes]);
     const diskTracer: DiskCallControl =
       syncs[0] ?? new DiskTracer(() => processesOutsideGroup(helperGid, '').map(({ pid }) => pid));
     const links = new HostLinks(role);

@@ -5,7 +5,8 @@ import type { Crash } from '../../../cluster/environment.ts';
 import { needsRestart } from '../../../processes/disk-fault-timer.ts';
 import { type ExitFault, type ExitUnderFault, mayExhaustMemory } from '../../../store/observations.ts';
 import type { Time } from '../../../support/time.ts';
-import type { NodeExit } from '../host.ts';
+import { maxChildCrashes } from '../../../tracer/crash-watch.ts';
+import type { ChildExit, NodeExit } from '../host.ts';
 import { memoryOf } from './hosts.ts';
 
 export interface NodeExitsOptions {
@@ -42,6 +43,14 @@ export class NodeExits {
     else this.#underFaults.push({ ...crash, faults });
     // A start that fails is reported by its own exit.
     if (needsRestart(faults)) restart(node).catch(() => undefined);
+  }
+
+  /** The node may keep running, so the run continues. */
+  recordChild(node: NodeName, { child, how, faults, logTail }: ChildExit): void {
+    const { system, time, isStopping, faultsAtExit } = this.#options;
+    if (isStopping() || this.#underFaults.length >= maxChildCrashes) return;
+    const crash = { node, atNs: time.nowNs(), how, logTail: system.redact?.(logTail) ?? logTail };
+    this.#underFaults.push({ ...crash, child, faults: [...faults, ...faultsAtExit(node)] });
   }
 
   get crashes(): Crash[] {

@@ -16,6 +16,7 @@ import { toolboxCommand } from '../../engine/inside/toolbox-paths.ts';
 import { isAttachedTo } from '../../engine/own-network.ts';
 import { removeContainer } from '../../engine/remove-resources.ts';
 import { type ContainerSpec, createHost, createNetwork } from '../containers.ts';
+import type { ChildExit } from '../host.ts';
 import { dataDirectoryOf, type Host, hostLogPath, type NodeExit, type Privileges } from '../host.ts';
 import { HostHandle } from '../host-handle.ts';
 import type { Images } from '../images.ts';
@@ -42,6 +43,7 @@ export interface HostsOptions {
   readonly notify: Notify;
   readonly clusterId: string;
   onNodeExit(node: NodeName, exit: NodeExit): void;
+  onChildCrash(node: NodeName, exit: ChildExit): void;
 }
 
 export class Hosts {
@@ -164,7 +166,7 @@ export class Hosts {
   }
 
   async #startContainer(node: NodeName, settings: HostSettings, privileges: Privileges): Promise<HostHandle> {
-    const { plan, engine, images, clusterId, onNodeExit } = this.#options;
+    const { plan, engine, images, clusterId, onNodeExit, onChildCrash } = this.#options;
     const memoryBytes = memoryOf(plan.system);
     const container = await createHost(engine, {
       ...settings,
@@ -175,8 +177,9 @@ export class Hosts {
       privileges,
     });
     const ended = (exit: NodeExit): void => onNodeExit(node, exit);
+    const childCrashed = (exit: ChildExit): void => onChildCrash(node, exit);
     const listeningChanged = (): void => this.#announce(node);
-    return HostHandle.start(container, this.logPathOf(node), { ended, listeningChanged }).catch(
+    return HostHandle.start(container, this.logPathOf(node), { ended, childCrashed, listeningChanged }).catch(
       async (error: unknown) => {
         await removeContainer(container).catch(() => undefined);
         throw error;

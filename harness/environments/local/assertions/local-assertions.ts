@@ -125,7 +125,7 @@ export class LocalAssertions {
       rmSync(output.path, { force: true });
       output.isPipe = false;
     } else if (channel.wasSilent?.()) {
-      this.#tally.note(node, `a process opened the output but wrote nothing; ${bufferingAdvice}`);
+      this.#tally.noteLoss(node, `a process opened the output but wrote nothing; ${bufferingAdvice}`);
     }
   }
 

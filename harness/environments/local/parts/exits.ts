@@ -5,7 +5,7 @@ import { needsRestart } from '../../../processes/disk-fault-timer.ts';
 import type { ExitFault, ExitUnderFault } from '../../../store/observations.ts';
 import { freeBytesAt } from '../../../support/free-space.ts';
 import type { Time } from '../../../support/time.ts';
-import type { ChildCrash } from '../../../tracer/crash-watch.ts';
+import { type ChildCrash, maxChildCrashes } from '../../../tracer/crash-watch.ts';
 import type { LocalNodes } from './nodes.ts';
 
 export interface NodeExitsOptions {
@@ -18,9 +18,6 @@ export interface NodeExitsOptions {
   /** Called once for each exit. Returns the faults other than those of the disk. */
   faultsAtExit(node: NodeName): readonly ExitFault[];
 }
-
-/** A master may restart a crashing worker without any delay. */
-const maxChildCrashes = 10_000;
 
 /** Records the exits that the harness did not cause. */
 export class NodeExits {

@@ -116,7 +116,7 @@ export const groups: Readonly<Record<string, Group>> = {
     callsApi: true,
     cases: {
       repeated,
-      'repeated-call': ['note: after a fault, job notify repeats', race('enqueue?job=notify&attempts=3')],
+      'repeated-call': ['undecided: after a fault, job notify repeats', race('enqueue?job=notify&attempts=3')],
       'same-key': ['pass: job notify', race('enqueue?job=notify&attempts=3&key=same')],
       'new-key': ['duplicate effect in notice', race('enqueue?job=notify&attempts=3&key=random')],
     },
