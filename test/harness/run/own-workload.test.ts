@@ -84,7 +84,7 @@ describe('a final operation that fails', () => {
 
 describe('operations of the load that fail', () => {
   test('are reported with their error, and the advice is not to run longer', async () => {
-    const run = await runOf({ load: () => each(() => ({ f: 'read' })) });
+    const run = await runOf({ load: () => each(() => ({ f: 'read' })), final: () => list([]) });
     expect(run.verdict.why).toMatch(/^0 read operations succeeded .* errors like: the operation has no key$/);
     expect(summaryOf(run)).toMatch(/most frequent errors [\d,]+ read unknown the operation has no key/);
     expect(undecidedReasonsOf(run).advice).toEqual([expect.stringContaining('ended with an error')]);
