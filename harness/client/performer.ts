@@ -40,8 +40,7 @@ export type Outcome = {
   readonly wasRedirected?: boolean;
   readonly exchanges?: readonly Exchange[];
   readonly misread?: Misreading;
-} & /** `unread`: see `Watcher.takeUnread`. */
-(
+} /** `unread`: see `Watcher.takeUnread`. */ & (
   | ({ readonly kind: 'ok'; readonly look?: ResponseShape; readonly unread?: string } & Seen)
   /** `sessionOver`: every later operation of this session will fail too. */
   | { readonly kind: 'fail'; readonly error: string; readonly sessionOver?: true; readonly origin?: Origin }

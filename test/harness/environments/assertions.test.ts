@@ -136,6 +136,17 @@ describe('collecting', () => {
     expect(readdirSync(folder)).toEqual(['server']);
   });
 
+  test.each([
+    ['a line that a kill tore', '{"torn', false],
+    ['a malformed line', 'garbage\n', true],
+    ['a torn buffer', '{"antithesis_sdk":{"language":{"name":"C++"}}}\n{"torn', true],
+  ])('whether %s may hide an assertion', async (_, text, isLost) => {
+    const { start, end, loss } = collector();
+    appendFileSync(await start('./server'), text);
+    end();
+    expect(loss() !== undefined).toBe(isLost);
+  });
+
   test('each process of a Go program gets a regular file', async () => {
     const { start, end } = collector();
     const path = await start('./server');

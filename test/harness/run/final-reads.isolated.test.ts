@@ -143,3 +143,18 @@ test('watch finds that a feed silently dropped its old changes', nightly, async 
   const { verdict } = await simulate({ system, workload: 'watch', nodes: 1, options: { 'slow-readers': 'off' } });
   expect(verdict.diagnosis?.kind, verdict.why).toBe('lost event');
 });
+
+test('a single watch message that matches no rule keeps the run from passing', async () => {
+  const copy = temporaryStore();
+  onTestFinished(copy.remove);
+  cpSync('examples/change-feed', copy.path, { recursive: true });
+  const file = join(copy.path, 'server.mjs');
+  const notice = "if (position === 5) response.write('event: notice\\ndata: 1\\n\\n');";
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replace(/if \(key\.startsWith\(prefix\)\).*/, (line) => line + notice),
+  );
+  const system = join(copy.path, 'change-feed.yaml');
+  const { verdict } = await simulate({ system, workload: 'watch', nodes: 1, timeLimit: '2s' });
+  expect(verdict.doubts).toMatchObject([{ kind: 'misread', what: expect.stringContaining("the event 'notice'") }]);
+});

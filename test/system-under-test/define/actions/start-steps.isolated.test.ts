@@ -51,6 +51,15 @@ test('a node that is unsealed only once does not pass', async () => {
   expect(verdict.doubts?.[0]).toMatchObject({ class: 'suspect', kind: 'no-recovery' });
 });
 
+test('a step that keeps failing is suspect even if the node serves', async () => {
+  const once = [
+    { path: '/kv/once', succeeds: '$not(body = 1)' },
+    { method: 'PUT', path: '/kv/once', text: '1' },
+  ];
+  const { verdict } = await run({ afterStart: [unseal, ...once] });
+  expect(verdict.doubts).toMatchObject([{ class: 'suspect', what: expect.stringContaining('afterStart never') }]);
+});
+
 test('a step that fails after a restart is named', async () => {
   const { verdict } = await run({ bootstrap: undefined, afterStart: [init, unseal] });
   expect(verdict.verdict).toBe('undecided');
