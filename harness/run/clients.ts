@@ -5,7 +5,6 @@ import type { Exchange } from '../client/exchange.ts';
 import { MisreadResponses } from '../client/misread-responses.ts';
 import { DirectPerformer } from '../client/performer.ts';
 import { type RequestIdSource, requestIdsOf } from '../client/request-ids.ts';
-import { isTimeout } from '../client/request-timeout.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import { watcherOf } from '../client/watcher.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
@@ -14,18 +13,19 @@ import { defined } from '../support/defined.ts';
 import { randomFrom } from '../support/random.ts';
 import { aborted, sleep, type Time } from '../support/time.ts';
 import { abortOperation } from '../workloads/aborts.ts';
+import { isRead } from '../workloads/effects.ts';
 import type { ClientOperation, Generator } from '../workloads/generator/generator.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
 import { isAnswered } from '../workloads/requests.ts';
+import { isFailure } from './availability/failures.ts';
+import { expectationOf, ServiceLog } from './availability/service-log.ts';
 import { IdleGate } from './idle-gate.ts';
-import { IntermittentErrors } from './intermittent-errors.ts';
 import { drive } from './load.ts';
 import type { RunPlan } from './plan.ts';
 import { asRecorded, committedAbort, withIntendedFailure } from './recorded-result.ts';
 import type { Recorder } from './recorder.ts';
 import type { Redactor } from './redactor.ts';
 import { idMemoryMs, RepeatedRequests } from './repeated-requests.ts';
-import { StalledOperations } from './stalled-operations.ts';
 import type { NodeAttempts } from './stayed-down.ts';
 import { ResponseShapes } from './unusual-responses.ts';
 import type { ExchangeLog } from './violation/exchange-log.ts';
@@ -97,8 +97,8 @@ export class Clients {
   readonly misread = new MisreadResponses();
   /** Can hold back the requests of an application. */
   readonly gate = new IdleGate();
-  readonly stalls = new StalledOperations();
-  readonly intermittentErrors = new IntermittentErrors();
+  readonly serviceLog: ServiceLog;
+  readonly #writes = { invoked: 0, completed: 0 };
   /** For each node that has served its own clients: when the last successful operation started. */
   readonly lastServedNs = new Map<string, number>();
   readonly understood = new ResponseShapes();
@@ -128,6 +128,14 @@ export class Clients {
     this.nodes = clientNodes(options.plan.system.topology, options.plan.nodes);
     this.#processes = Array.from({ length: options.plan.concurrency }, (_, worker) => worker);
     const { plan, time, signal } = options;
+    this.serviceLog = new ServiceLog(
+      expectationOf({
+        isOneServer: plan.system.health.servedBy !== undefined,
+        needsLeader: plan.system.health.progress?.needs === 'leader',
+        hasWatchers: plan.workload.object === 'feed',
+        allowDoubts: plan.system.allowDoubts,
+      }),
+    );
     this.#outsiders = options.running.cluster.membership?.outsiders;
     this.#newRequestId = requestIdsOf(plan.system, `${plan.seed} ${JSON.stringify(plan.reference)}`);
     const memoryMs = idMemoryMs(plan);
@@ -175,13 +183,13 @@ export class Clients {
     await Promise.race([ended, aborted(signal).then(() => sleep(time, interruptGraceMs))]);
   }
 
-  /** Like `work`, for reads that are not recorded. Few run at once, since there may be thousands. */
-  probe(generator: Generator, stop: AbortSignal): Promise<void> {
+  /** Like `work`, for operations that are not recorded. Few run at once, since there may be thousands. */
+  probe(generator: Generator, stop: AbortSignal, maxBusy = maxConcurrentProbes): Promise<void> {
     const { plan, time, signal } = this.#options;
     const working = drive({
       generator,
       workers: plan.concurrency,
-      maxBusy: maxConcurrentProbes,
+      maxBusy,
       time,
       random: randomFrom(plan.seed, 'probe'),
       perform: (worker, process, operation) =>
@@ -229,7 +237,11 @@ export class Clients {
     increment(watched.active, operation.f);
     const exchanges: Exchange[] | undefined = exchangeLog || !this.#learned.has(operation.f) ? [] : undefined;
     const invokedNs = this.#options.time.nowNs();
+    const writes = Number(!isRead(recorded.f, recorded.value));
+    const completedBefore = this.#writes.completed;
+    this.#writes.invoked += writes;
     const given = await client.perform(directed, exchanges);
+    this.#writes.completed += writes;
     const mustFail = operation.f === abortOperation && recorded.f === 'txn';
     const result = asRecorded(workload, operation.f, given);
     const shown = mustFail ? withIntendedFailure(given) : result;
@@ -244,14 +256,15 @@ export class Clients {
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
     if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
-    const { health, allowDoubts } = this.#options.plan.system;
-    const isPinned = watcher === undefined && health.servedBy === undefined;
-    const mustServe = isPinned && health.progress?.needs !== 'leader' && !allowDoubts?.includes('outage');
-    const nowNs = this.#options.time.nowNs();
-    this.stalls.record(operation.f, mustServe ? directed.node : undefined, result.type === 'ok', nowNs);
-    // A definite failure may be a conflict, and a timeout may be the machine's.
-    const isError = result.type === 'info' && !isTimeout(String(result.error));
-    if (mustServe && (isError || result.type === 'ok')) this.intermittentErrors.record(directed.node, isError, nowNs);
+    const { f } = recorded;
+    const mayConflict = f === 'txn' || this.#writes.invoked - completedBefore > writes;
+    const failed =
+      shown.type !== 'ok' &&
+      isFailure({ f, isDefinite: shown.type === 'fail', error: shown.error, mayConflict }, workload);
+    const outcome = shown.type === 'ok' ? 'served' : failed ? 'failed' : 'refused';
+    this.serviceLog.explainUntil(recorder.lastNoteNs);
+    if (!mustFail) this.serviceLog.record({ f, node: shown.redirectedBy ?? shown.node, invokedNs, outcome });
+    const isPinned = watcher === undefined && this.#options.plan.system.health.servedBy === undefined;
     if (isPinned && result.type === 'ok')
       this.lastServedNs.set(directed.node, Math.max(invokedNs, this.lastServedNs.get(directed.node) ?? 0));
     if (phase === 'final') this.#countFinal(result);
@@ -283,7 +296,17 @@ export class Clients {
   /** The kinds of operation that have succeeded in the load, but whose latest one did not. */
   get failingKinds(): string[] {
     const served = this.#options.plan.workload.operations.filter((f) => this.hasServed(f));
-    return this.stalls.of(served).map(({ f }) => f);
+    return served.filter((f) =>
+      this.serviceLog.services.some((one) => one.f === f && one.node === undefined && one.unserved > 0),
+    );
+  }
+
+  /** Since when something has failed that may be expected to work. Infinite if nothing fails. */
+  get failingSinceNs(): number {
+    const failing = this.serviceLog.services.filter(
+      (one) => one.unserved > 0 && (one.node === undefined || one.hasSucceeded),
+    );
+    return Math.min(...failing.map(({ unservedSinceNs }) => unservedSinceNs));
   }
 
   /** A replay may be too short for that, so it relies on its original. */

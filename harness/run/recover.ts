@@ -20,7 +20,7 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const { environment, plan } = state.options;
   if (progressBound !== undefined) recoveryTimeout?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
   else if (unserved === undefined) recoveryTimeout?.begin();
-  recoveryTimeout?.backdate(Math.max(state.recorder.lastNoteNs, state.activeClients.stalls.failingSinceNs) / nsPerMs);
+  recoveryTimeout?.backdate(Math.max(state.recorder.lastNoteNs, state.activeClients.failingSinceNs) / nsPerMs);
   // The load has ended because its own wait was in vain.
   const waitedMs = unserved === undefined ? 0 : (extensibleTimeout?.waitedMs ?? 0);
   const wait = { stopsAtCrash, waitedMs, onRequest: state.observeStatus };

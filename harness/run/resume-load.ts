@@ -1,44 +1,51 @@
 /**
- * Statuses and final reads cannot show that a system writes again. So the load is resumed after the recovery if it ended
- * in a stall, with errors that kept returning after the last fault, or before anything had succeeded after a fault.
+ * Statuses and final reads cannot show that a system writes again. So the load is resumed after the recovery until the
+ * system serves steadily. This only gathers evidence: `verdict/resumed-load.ts` judges it.
  */
 import { nsPerMs, sleep } from '../support/time.ts';
 import { stagger, until } from '../workloads/generator/combinators.ts';
-import { minAttempts } from './availability/outages.ts';
+import { minFailures, unexplainedNs } from './availability/outages.ts';
+import { describeServices, type Service, toDoubt, toWait } from './availability/service-log.ts';
 import { idleTimeoutOf } from './final-phase.ts';
 import { forLaterPhase } from './load-with-faults.ts';
 import { kindsLackingAfterFaults, makeUpMsOf } from './missing-evidence.ts';
 import type { RunState } from './run-state.ts';
-import type { Streak } from './stalled-operations.ts';
 import { minOkOverall } from './verdict/coverage.ts';
 
 const pollMs = 50;
 
-export async function resumeStalledLoad(state: RunState): Promise<void> {
+/** Resolves to false if it gave up. */
+export async function resumeLoad(state: RunState): Promise<boolean> {
   const { plan, environment, signal } = state.options;
   const { workload } = plan;
   // A user's generator may repeat its values in a second load.
-  if (workload.isOwn || plan.rate === 0) return;
+  if (workload.isOwn || plan.rate === 0) return true;
   const { activeClients: clients, timeoutAfterLoad: recoveryTimeout, nowNs: startNs } = state;
-  const lacking = kindsLackingAfterFaults(state);
-  const streaks = new Set([...clients.stalls.stalled, ...clients.stalls.of([...(state.unserved ?? []), ...lacking])]);
-  const stalled = [...streaks].filter(({ f }) => workload.operations.includes(f));
-  const { intermittentErrors } = clients;
+  const { serviceLog } = clients;
   const { lastNoteNs } = state.recorder;
-  const relapsing = Number.isFinite(lastNoteNs) ? intermittentErrors.relapsingSince(lastNoteNs) : [];
-  if (stalled.length + lacking.length + relapsing.length === 0) return;
+  serviceLog.explainUntil(lastNoteNs);
+  const services = serviceLog.services.filter(({ f }) => workload.operations.includes(f));
+  const lacking = kindsLackingAfterFaults(state);
+  const awaited = [...(state.unserved ?? []), ...lacking];
+  // The final operations test an outage of all kinds.
+  let stalled = services.filter(
+    ({ f, node, isOut, unserved, successesBefore }) =>
+      (isOut && serviceLog.successes - successesBefore >= minFailures) ||
+      (node === undefined && unserved > 0 && awaited.includes(f)),
+  );
+  const hadFault = Number.isFinite(lastNoteNs);
+  const relapsing = hadFault ? services.filter((one) => one.keepsRelapsing(toWait)) : [];
+  // The load may have ended too soon after the last fault to show a relapse.
+  const calmNs = Math.max(0, (state.phases.at(-1)?.startNs ?? startNs) - lastNoteNs);
+  const minEndNs = hadFault && serviceLog.hasRelapsedOften ? startNs + unexplainedNs - calmNs : startNs;
+  if (stalled.length + lacking.length + relapsing.length === 0 && minEndNs <= startNs) return true;
 
-  const atStart = new Map(stalled.map((streak) => [streak, { ...streak }]));
-  const isUnbroken = (streak: Readonly<Streak>): boolean =>
-    streak.failures > 0 && streak.successesBefore === atStart.get(streak)?.successesBefore;
   const limitMs = idleTimeoutOf(state);
-  const mayRecover =
-    relapsing.length > 0 || stalled.some((streak) => isRegression(streak) && clients.hasServed(streak.f));
+  const mayRecover = stalled.length === 0 || stalled.some(({ f }) => clients.hasServed(f));
   const leftMs = (): number =>
     Math.max(limitMs - (state.nowNs - startNs) / nsPerMs, mayRecover ? (recoveryTimeout?.leftMs ?? 0) : 0);
-  const ofNodes = relapsing.map((node) => `requests at ${node}`);
-  const kinds = new Set([...stalled.map(({ f }) => f), ...lacking, ...ofNodes]);
-  using _ = state.waitFor(`${[...kinds].join(' and ')} to succeed again`, leftMs);
+  const names = describeServices([...stalled, ...relapsing, ...lacking.map((f) => ({ f, node: undefined }))]);
+  using _ = state.waitFor(`${names || 'requests'} to succeed again`, leftMs);
 
   const paced = stagger(plan.rate, forLaterPhase(workload, workload.load('r', clients.nodes)));
   const generator = state.throttle?.limit(paced) ?? paced;
@@ -46,43 +53,20 @@ export async function resumeStalledLoad(state: RunState): Promise<void> {
   const served = new AbortController();
   const unserved = clients.watch(minOkOverall);
   const load = clients.work('resumed load', timed, served.signal);
-  let waiting = stalled;
-  let unsteady = relapsing;
+  const isStillOut = (one: Service): boolean => one.unserved > 0 && one.unservedSinceNs < startNs;
+  const isUnsteady = (): boolean =>
+    stalled.length > 0 || services.some((one) => one.isOut || one.keepsRelapsing(toWait));
   async function watch(): Promise<void> {
-    while (waiting.length + unsteady.length > 0 && leftMs() > 0 && !signal.aborted) {
+    const makeUpEndNs = startNs + makeUpMsOf(state) * nsPerMs;
+    const lacksEvidence = (): boolean =>
+      state.nowNs < minEndNs || (lacking.some((f) => unserved().has(f)) && state.nowNs < makeUpEndNs);
+    while (!signal.aborted && (isUnsteady() ? leftMs() > 0 : lacksEvidence())) {
       await sleep(environment.time, pollMs, signal);
-      if (!waiting.every(isUnbroken)) recoveryTimeout?.recovered();
-      waiting = waiting.filter(isUnbroken);
-      unsteady = unsteady.filter((node) => !intermittentErrors.worksAgain(node));
+      if (!stalled.every(isStillOut)) recoveryTimeout?.recovered();
+      stalled = stalled.filter(isStillOut);
     }
-    const endNs = waiting.length > 0 ? 0 : state.nowNs + makeUpMsOf(state) * nsPerMs;
-    while (lacking.some((f) => unserved().has(f)) && state.nowNs < endNs && !signal.aborted)
-      await sleep(environment.time, pollMs, signal);
     served.abort();
   }
   await Promise.all([load, watch()]);
-
-  const failing = waiting
-    .filter(isRegression)
-    .filter((streak) => streak.failures >= (atStart.get(streak)?.failures ?? 0) + minAttempts);
-  const erring = unsteady.filter((node) => intermittentErrors.failsOftenSince(node, startNs)).sort();
-  if (failing.length + erring.length === 0 || signal.aborted) return;
-  const what = failing.length > 0 ? describe(failing) : `many requests at ${erring.join(', ')}`;
-  const seconds = Math.round((recoveryTimeout?.waitedMs ?? limitMs) / 1000);
-  state.observer.report(
-    'stalled-operation',
-    `after the faults ended, ${what} kept failing for ${seconds} s, although the nodes were ready`,
-  );
-}
-
-/** A node that has never served an operation has nothing to recover. The verdict judges it as an outage. */
-const isRegression = ({ node, hasSucceeded }: Readonly<Streak>): boolean => node === undefined || hasSucceeded;
-
-/** `add at n1, n2 and read`. */
-function describe(streaks: readonly Readonly<Streak>[]): string {
-  const names = [...Map.groupBy(streaks, ({ f }) => f)].map(([f, own]) => {
-    const nodes = own.map(({ node }) => node);
-    return nodes.includes(undefined) ? f : `${f} at ${nodes.sort().join(', ')}`;
-  });
-  return names.sort().join(' and ');
+  return !services.some((one) => one.isOut || one.keepsRelapsing(toDoubt));
 }

@@ -36,6 +36,7 @@ import { type Exits, observeExits } from './observe/exits.ts';
 import { HostMonitor } from './observe/host-monitor.ts';
 import { observationsOf } from './observe/observations-of.ts';
 import { findOldData } from './observe/old-data.ts';
+import { writeOldKeys } from './old-keys.ts';
 import { separateFromHost } from './on-virtual-time.ts';
 import { disrupted, type ProgressTestResult } from './progress-test.ts';
 import { leaderIn, serverIn } from './readiness.ts';
@@ -43,7 +44,7 @@ import { recordOf } from './record-run.ts';
 import { recover, watchCpuWaits } from './recover.ts';
 import { RecoveryTimeout } from './recovery-timeout.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
-import { resumeStalledLoad } from './resume-load.ts';
+import { resumeLoad } from './resume-load.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
 import { separateCopies } from './separate-copies.ts';
@@ -222,7 +223,8 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
   if (!state.endsEarly) await recover(state, started);
   const isWhole = running.crashes().length + (running.lostToDamage?.().length ?? 0) === 0;
   const hasRecovered = !state.endsEarly && observer.recoveredNs !== undefined && isWhole;
-  if (hasRecovered && (progressTest ?? script ?? state.invariants) === undefined) await resumeStalledLoad(state);
+  const isSteady =
+    hasRecovered && (progressTest ?? script ?? state.invariants) === undefined && (await resumeLoad(state));
   if (progressTest !== undefined) {
     const { before: _, ...test } = progressTest;
     observer.minorityTest = test;
@@ -233,6 +235,7 @@ async function exercise(state: RunState, started: StartedSystem, ready: ReadyClu
     await finalOperations(state, clients, running.lostToDamage?.() ?? []);
   if (topology !== undefined && !state.endsEarly)
     observer.report('stayed-down', stayedDown(topology, health, state.statuses, clients.finalAttempts));
+  if (isSteady && !state.endsEarly && (schedule?.final ?? true)) await writeOldKeys(state);
   if (!state.endsEarly) await checkInvariantsAfterLoad(state);
   await clients.close();
   await inspectStart(state, running);

@@ -9,6 +9,8 @@ export class UsedKeys {
   readonly all: Value[] = [];
   /** When a final operation last read a key of the load back, unless it had been read once for each node. */
   progressNs = 0;
+  /** For each key that takes any number in any state: its first acknowledged write. */
+  readonly firstWrites = new Map<Value, { readonly f: string; readonly key: Value; readonly time: number }>();
   readonly #nodeCount: number;
   /** How many final operations have succeeded on each key. */
   readonly #reads = new Map<Value, number>();
@@ -21,7 +23,7 @@ export class UsedKeys {
   }
 
   record(event: HistoryEvent): void {
-    const { type, phase, time } = event;
+    const { type, phase, time, f, value } = event;
     if (type !== 'invoke' && type !== 'ok') return;
     const keys = keysOf(event);
     if (phase === 'final') {
@@ -30,6 +32,8 @@ export class UsedKeys {
     }
     for (const key of keys) {
       const id = idOf(key);
+      const isPlainWrite = (f === 'write' || f === 'add') && typeof value === 'number';
+      if (type === 'ok' && isPlainWrite && !this.firstWrites.has(id)) this.firstWrites.set(id, { f, key, time });
       if (type === 'ok') this.#acknowledged.add(id);
       else if (!this.#reads.has(id)) {
         this.#reads.set(id, 0);

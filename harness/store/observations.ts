@@ -179,7 +179,7 @@ const incident = z.discriminatedUnion('kind', [
       'final-stall',
       // No final operation succeeded on some keys.
       'unread-keys',
-      // A kind of operation kept failing in a load that was resumed after the recovery.
+      // Writes to keys from before the faults kept failing. In older runs, any operation of the resumed load.
       'stalled-operation',
       // The run gave up waiting for service after a fault, and ended its load.
       'unserved-load',

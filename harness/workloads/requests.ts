@@ -1,12 +1,8 @@
 /** The load of an ordinary application: the `requests` of its system file. */
 
 import { invariants } from '../../checkers/properties/applications/invariants.ts';
-import {
-  type Application,
-  type DeclaredRequest,
-  isHttpError,
-  type RequestChoice,
-} from '../../system-under-test/contract/application.ts';
+import type { Application, DeclaredRequest, RequestChoice } from '../../system-under-test/contract/application.ts';
+import { httpStatusIn } from '../../system-under-test/contract/client-errors.ts';
 import { defined } from '../support/defined.ts';
 import { integer, type Random } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
@@ -45,7 +41,7 @@ export const withRequestsOf = (workload: Workload, { requests }: Application): W
 
 /** The application accepted or refused the request. */
 export const isAnswered = ({ type, error }: { readonly type: string; readonly error?: unknown }): boolean =>
-  type === 'ok' || (type === 'fail' && isHttpError(error));
+  type === 'ok' || (type === 'fail' && httpStatusIn(error) !== undefined);
 
 /** Two requests rarely meet by chance, so this share of them starts together with another one on the same data. */
 const pairChance = 0.25;

@@ -51,9 +51,6 @@ export type RequestChoice = {
   readonly retry?: number;
 };
 
-/** Whether an error says that the application answered. With a definite failure, that is a refusal. */
-export const isHttpError = (error: unknown): boolean => typeof error === 'string' && /(^|: )HTTP \d{3}\b/.test(error);
-
 export interface Invariant {
   readonly name: string;
   /** Its location in the user's file. */

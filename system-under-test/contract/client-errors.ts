@@ -30,6 +30,14 @@ export const isDefinite = (code: ErrorCode): boolean => definiteCodes.has(code);
 export const isNotSent = (error: string): boolean =>
   clientErrors.definite.notSent.some((code) => error === code || error.startsWith(`${code}:`));
 
+/** The error of an operation whose HTTP response is no success. `httpStatusIn` reads it back from a history. */
+export const httpError = (status: number, detail: string): string => `HTTP ${status}: ${detail}`;
+
+export function httpStatusIn(error: unknown): number | undefined {
+  const match = typeof error === 'string' ? /(?:^|: )HTTP (\d{3})\b/.exec(error) : null;
+  return match === null ? undefined : Number(match[1]);
+}
+
 /** The `error` field of a node's response. */
 export const errorOf = (code: ErrorCode, text: string) => ({ code, definite: isDefinite(code), text });
 

@@ -1,7 +1,7 @@
 /** Finds the times in which clients tried and nothing succeeded. */
 
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
-import { isHttpError } from '../../../system-under-test/contract/application.ts';
+import { httpStatusIn } from '../../../system-under-test/contract/client-errors.ts';
 import { cellOf, endTimesOf, operationName } from '../../diagnosis/history-columns.ts';
 import { firstWhere } from '../../diagnosis/operation-index.ts';
 import type { Outage } from '../../store/availability.ts';
@@ -101,7 +101,9 @@ export class Attempts {
   isServed(op: number): boolean {
     const { history } = this;
     const outcome = history.outcome[op];
-    return outcome === OK || (this.#countsRefusals && outcome === FAILED && isHttpError(history.error(op)));
+    return (
+      outcome === OK || (this.#countsRefusals && outcome === FAILED && httpStatusIn(history.error(op)) !== undefined)
+    );
   }
 
   /** The node that the client chose. The history names another one after a redirect. */

@@ -1,5 +1,6 @@
 /** Tells the requests that a system failed from those that it was right to refuse. */
 import { FAILED } from '../../../checkers/history/history.ts';
+import { httpStatusIn } from '../../../system-under-test/contract/client-errors.ts';
 import { isTimeout } from '../../client/request-timeout.ts';
 import { firstWhere } from '../../diagnosis/operation-index.ts';
 import { nsPerMs } from '../../support/time.ts';
@@ -13,6 +14,38 @@ const unconditional = new Set('read get write put delete add enqueue produce gen
 /** A transaction's locks may outlast its response, and a snapshot may lag behind it. */
 const conflictMarginNs = 100 * nsPerMs;
 
+/** A request that was not served. */
+interface Unserved {
+  readonly f: string;
+  readonly isDefinite: boolean;
+  readonly error: string;
+  /** Another client wrote meanwhile. */
+  readonly mayConflict: boolean;
+}
+
+/** Whether the system failed the request, as opposed to refusing it for a reason that its state may justify. */
+export function isFailure(request: Unserved, workload: Workload): boolean {
+  const { f, isDefinite, mayConflict } = request;
+  if (mayBeIntended(request, workload) || mayWaitForLock(request, workload)) return false;
+  return !isDefinite || isServerError(request) || (unconditional.has(f) && !mayConflict);
+}
+
+/** Whether the request may fail however long the system works. A user's data may run out, for example. */
+const mayBeIntended = ({ isDefinite, error }: Unserved, { isOwn }: Workload): boolean =>
+  (isDefinite && isOwn === true) || error === abortedOnPurpose || error.includes('too-large');
+
+/** A lock need not be fair, so the clients of one node may never get it. */
+const mayWaitForLock = (request: Unserved, { object }: Workload): boolean =>
+  (request.f === 'acquire' && isTimeout(request.error)) ||
+  (request.isDefinite && object === 'lease' && !isServerError(request));
+
+/** Many servers report the conflict of a transaction with status 500. */
+function isServerError({ f, error }: Unserved): boolean {
+  const status = httpStatusIn(error) ?? 0;
+  return f === 'txn' ? status === 503 : status >= 500;
+}
+
+/** The same for the operations of a history. */
 export class Failures {
   readonly #attempts: Attempts;
   readonly #workload: Workload;
@@ -31,45 +64,36 @@ export class Failures {
     for (const op of this.#winners) this.#allEndedNs.push(Math.max(this.#allEndedNs.at(-1) ?? 0, attempts.endedNs(op)));
   }
 
-  /** Whether the request may fail however long the system works. A user's data may run out, for example. */
+  /** Whether it was served or failed, as opposed to refused. */
+  counts(op: number): boolean {
+    return this.#attempts.isServed(op) || isFailure(this.#requestOf(op), this.#workload);
+  }
+
   mayBeIntended(op: number): boolean {
-    const { history } = this.#attempts;
-    if (this.#attempts.isServed(op)) return false;
-    const error = String(history.error(op));
-    if (history.outcome[op] === FAILED && this.#workload.isOwn) return true;
-    return error === abortedOnPurpose || error.includes('too-large');
+    return !this.#attempts.isServed(op) && mayBeIntended(this.#requestOf(op), this.#workload);
+  }
+
+  mayWaitForLock(op: number): boolean {
+    return !this.#attempts.isServed(op) && mayWaitForLock(this.#requestOf(op), this.#workload);
   }
 
   isTimeout(op: number): boolean {
     return isTimeout(String(this.#attempts.history.error(op)));
   }
 
-  /** Status 503 blames the server, and not the state that the request met. */
-  isUnavailable(op: number): boolean {
-    return /(^|: )HTTP 503\b/.test(String(this.#attempts.history.error(op)));
+  #requestOf(op: number): Unserved {
+    const { history } = this.#attempts;
+    return {
+      f: this.#attempts.nameOf(op),
+      isDefinite: history.outcome[op] === FAILED,
+      error: String(history.error(op)),
+      mayConflict: this.#mayConflict(op),
+    };
   }
 
-  /** Whether the system's state may have kept it from executing the request. */
-  mayBeRefusal(op: number): boolean {
+  /** The key is ignored, since a lock may cover many. */
+  #mayConflict(op: number): boolean {
     const attempts = this.#attempts;
-    if (attempts.isServed(op)) return false;
-    return (
-      this.mayWaitForLock(op) || (attempts.history.outcome[op] === FAILED && !unconditional.has(attempts.nameOf(op)))
-    );
-  }
-
-  /** A lock need not be fair, so the clients of one node may never get it. */
-  mayWaitForLock(op: number): boolean {
-    const attempts = this.#attempts;
-    if (attempts.isServed(op)) return false;
-    if (attempts.nameOf(op) === 'acquire' && this.isTimeout(op)) return true;
-    return attempts.history.outcome[op] === FAILED && this.#workload.object === 'lease';
-  }
-
-  /** Whether the system aborted the request while another one wrote. The key is ignored, since a lock may cover many. */
-  mayBeConflict(op: number): boolean {
-    const attempts = this.#attempts;
-    if (attempts.history.outcome[op] !== FAILED) return false;
     const { fromNs, toNs } = attempts.intervalOf(op);
     const begun = firstWhere(this.#winners.length, (at) => attempts.invokedNs(this.#winners[at] ?? 0) > toNs);
     const marginNs = attempts.nameOf(op) === 'txn' ? conflictMarginNs : 0;

@@ -6,6 +6,9 @@ import { lengthOf } from './periods.ts';
 
 /** Fewer attempts do not show that the system was unable to serve. */
 export const minAttempts = 3;
+/** Requests keep failing if this many do, and this share of them. */
+export const minFailures = 10;
+export const minFailingShare = 1 / 20;
 /** The actions of one fault may lie this far apart. */
 const minOutageNs = 200 * nsPerMs;
 /** A spontaneous election or a pause for garbage collection is shorter. */

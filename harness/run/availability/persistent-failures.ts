@@ -5,12 +5,11 @@ import { firstWhere } from '../../diagnosis/operation-index.ts';
 import { count } from '../../support/format.ts';
 import type { Attempts } from './attempts.ts';
 import type { Failures } from './failures.ts';
-import { minAttempts, unexplainedNs } from './outages.ts';
+import { minAttempts, minFailingShare, minFailures, unexplainedNs } from './outages.ts';
 import { type Interval, lengthOf, type Period } from './periods.ts';
 
-const minFailures = 10;
-const minFailingShare = 1 / 5;
-const minErrorShare = 1 / 20;
+/** A recovery explains some failures on keys that it has served again, as when an election follows it. */
+const minShareInRecovery = 1 / 5;
 /** A few outages are not a share of failures, however many requests they hit. */
 const minBursts = 5;
 const maxChance = 1e-6;
@@ -88,17 +87,16 @@ export class OperationKind {
     return (
       this.#neverServingNode() ??
       firstOf(this.#judged.hasBound ? this.#due.keys() : this.#calm, (period) => this.#afterGrace(period)) ??
-      this.#betweenFaults()
+      this.#betweenFaults() ??
+      this.#errorsAtStart()
     );
   }
 
-  /** Before the first fault, even a small share of failures is unexplained. Only an overload explains timeouts. */
-  errorsAtStart(isOverloaded: boolean): Found {
-    const { failures } = this.#judged;
-    const counts = (op: number): boolean => this.#counts(op) || failures.isUnavailable(op);
-    const tried = this.#start === undefined ? [] : this.#sinceFirstSuccess(this.#start, counts);
-    const failed = tried.filter((op) => !this.#isServed(op) && !(isOverloaded && failures.isTimeout(op)));
-    const isFrequent = failed.length >= minErrorShare * tried.length && this.#lasts(failed, unexplainedNs);
+  /** Before the first fault, the failures need not go on throughout. */
+  #errorsAtStart(): Found {
+    const tried = this.#start === undefined ? [] : this.#sinceFirstSuccess(this.#start);
+    const failed = tried.filter((op) => !this.#isServed(op));
+    const isFrequent = this.#hasShare(tried) && this.#lasts(failed, unexplainedNs);
     return isFrequent ? { where: '', failed, tried: tried.length } : undefined;
   }
 
@@ -131,8 +129,8 @@ export class OperationKind {
     return (
       this.#outage('', due) ??
       firstOf(Map.groupBy(counted, this.#nodeOf), (node) => this.#outage(...node)) ??
-      this.#failingShare(counted.filter(isLate)) ??
-      this.#failingKeys(counted, [])
+      this.#failingKeys(counted, []) ??
+      this.#failingShare(counted.filter(isLate))
     );
   }
 
@@ -141,7 +139,7 @@ export class OperationKind {
     const healed = this.#calm.filter((period) => period !== this.#start);
     const sinceSuccess = this.#calm.flatMap((period) => this.#sinceFirstSuccess(period));
     const atStart = this.#start === undefined ? [] : this.#sinceFirstSuccess(this.#start);
-    const failedAtStart = this.#hasFailingShare(atStart) && this.#burstsIn(atStart).length > minAttempts;
+    const failedAtStart = this.#hasShare(atStart) && this.#burstsIn(atStart).length > minAttempts;
     const afterSuccess = healed.flatMap((period) => this.#afterSuccessOnKey(period)).sort((a, b) => a - b);
     const written = new Set(this.#served.map(this.#keyOf));
     const neverWritten = this.#calm
@@ -149,16 +147,16 @@ export class OperationKind {
       .filter((op) => !written.has(this.#keyOf(op)));
     return (
       (failedAtStart ? this.#failingShare(sinceSuccess) : undefined) ??
-      this.#failingShare(afterSuccess, 0) ??
+      this.#failingShare(afterSuccess, 0, minShareInRecovery) ??
       this.#failingKeys(neverWritten, [])
     );
   }
 
-  #sinceFirstSuccess(period: Period, counts = this.#counts): Operations {
+  #sinceFirstSuccess(period: Period): Operations {
     const serving = new Set<string>();
     return (this.#due.get(period) ?? []).filter((op) => {
       if (this.#isServed(op)) serving.add(this.#nodeOf(op));
-      return serving.has(this.#nodeOf(op)) && counts(op);
+      return serving.has(this.#nodeOf(op)) && this.#counts(op);
     });
   }
 
@@ -207,11 +205,11 @@ export class OperationKind {
   }
 
   /** Judges all nodes together, and then each. The failures must go on throughout: in each third of the attempts. */
-  #failingShare(operations: Operations, bursts = minBursts): Found {
+  #failingShare(operations: Operations, bursts = minBursts, share = minFailingShare): Found {
     return firstOf([['', operations] as const, ...Map.groupBy(operations, this.#nodeOf)], ([where, own]) => {
       const failed = own.filter((op) => !this.#isServed(op));
       const thirds = [0, 1, 2].map((at) => own.slice((at * own.length) / 3, ((at + 1) * own.length) / 3));
-      const goesOn = thirds.every(this.#hasFailingShare) && this.#burstsIn(own).length > bursts;
+      const goesOn = thirds.every((third) => this.#hasShare(third, share)) && this.#burstsIn(own).length > bursts;
       return goesOn && this.#lasts(failed, unexplainedNs) ? { where, failed, tried: own.length } : undefined;
     });
   }
@@ -229,11 +227,11 @@ export class OperationKind {
     return failed.length >= minFailures && lengthOf(spanOf(failed, this.#attempts)) > limitNs;
   }
 
-  readonly #hasFailingShare = (operations: Operations): boolean =>
-    operations.filter((op) => !this.#isServed(op)).length >= minFailingShare * operations.length;
+  #hasShare(operations: Operations, share = minFailingShare): boolean {
+    return operations.filter((op) => !this.#isServed(op)).length >= share * operations.length;
+  }
 
-  readonly #counts = (op: number): boolean =>
-    !this.#judged.failures.mayBeRefusal(op) && !this.#judged.failures.mayBeConflict(op);
+  readonly #counts = (op: number): boolean => this.#judged.failures.counts(op);
 
   readonly #isServed = (op: number): boolean => this.#attempts.isServed(op);
 

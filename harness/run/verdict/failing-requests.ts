@@ -12,7 +12,7 @@ import { type Judged, OperationKind, spanOf } from '../availability/persistent-f
 import { errorText } from './frequent-errors.ts';
 import { lostTimeIn } from './host-load.ts';
 import { isOverloaded } from './overload.ts';
-import { type RecordedRun, whyNotRecovered } from './recorded-run.ts';
+import type { RecordedRun } from './recorded-run.ts';
 import { starvedShare } from './suspicion.ts';
 import { timeoutFlag } from './timeouts.ts';
 
@@ -21,17 +21,20 @@ const explainedNs = 60 * nsPerSecond;
 /** A shorter fault may have ended before the failover. The default campaign kills the leader for 30 s. */
 const noFailoverNs = 20 * nsPerSecond;
 
+/** For a larger share of failures, the nodes must have lost enough time. */
+const maxShareOfOverload = 1 / 5;
+
 /** `periods` are those of the load. The caller judges the outages of all writes or reads against a bound. */
 export function failingRequests(
   recorded: RecordedRun,
   attempts: Attempts,
   periods: readonly Period[],
+  isRecovered: boolean,
 ): CoverageCheck[] {
   const { run, observations, workload } = recorded;
   const { progress, leaseMs = workload.leaseMs ?? 0 } = observations.guarantees;
   // Crash points, applications and Maelstrom nodes have their own conditions.
   if (run.minCounts !== undefined) return [];
-  const isRecovered = whyNotRecovered(observations) === undefined;
   const boundNs = progress?.isDeclared ? progress.withinMs * nsPerMs : undefined;
   const judged: Judged = {
     attempts,
@@ -96,11 +99,7 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
     // Another condition covers a kind that never succeeded.
     const isMixed = own.some((op) => attempts.isServed(op)) && !own.every((op) => attempts.isServed(op));
     if (!listed.includes(f) || !isMixed) return [];
-    const kind = new OperationKind(own, judged);
-    const errorsAtStart = kind.errorsAtStart(isOverloaded(recorded));
-    // A busy machine can cause an election, and so a few errors.
-    const found =
-      kind.persistentFailure ?? (errorsAtStart && !hasElectionIn(errorsAtStart.failed) ? errorsAtStart : undefined);
+    const found = new OperationKind(own, judged).persistentFailure;
     if (found === undefined) return [];
     const { where, failed, tried, isOutage } = found;
     const span = spanOf(failed, attempts);
@@ -120,6 +119,8 @@ function byKind(recorded: RecordedRun, judged: Judged): CoverageCheck[] {
     // An overload causes outages, timeouts and elections. Other errors are the system's own.
     if (!hasElectionIn(failed) && !failed.some((op) => judged.failures.isTimeout(op)))
       return { ...check, atNs: span.fromNs };
+    if (failed.length < maxShareOfOverload * tried && isOverloaded(recorded))
+      return { ...check, what: `${what}, but the machine was overloaded`, cause: 'busy', atNs: span.fromNs };
     return unlessOverloaded(check, span, (starvedShare * lengthOf(span) * failed.length) / tried, recorded);
   });
 }

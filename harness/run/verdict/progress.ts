@@ -23,6 +23,7 @@ import { failingRequests } from './failing-requests.ts';
 import { overlongLease, stuckLock } from './leases.ts';
 import { hasActionIn, phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { divergenceIn } from './replicas.ts';
+import { type StillFailing, stillFailingIn } from './resumed-load.ts';
 import { overloadDuring, type Suspicion } from './suspicion.ts';
 import { makesProgress } from './witnesses.ts';
 
@@ -34,6 +35,8 @@ export interface ProgressResult {
   readonly checkers: readonly Checker[];
   /** Unmet if requests kept failing or the bound was missed, but that proves no violation. */
   readonly checks: readonly CoverageCheck[];
+  /** What kept failing until the end of the resumed load. */
+  readonly stillFailing?: StillFailing | undefined;
   /** The host took enough time from the nodes to explain their slow recovery. */
   readonly isRecoveryDelayed?: boolean;
   /** What the failure assumes, or without one, what a pass did not test. */
@@ -47,7 +50,7 @@ export function checkProgress(
 ): ProgressResult {
   const { observations } = recordedRun;
   const measurement: Partial<Measurement> = measure(recordedRun, facts, windows) ?? {};
-  const { availability, missed = [], notes = [], lastPeriod, failing = [] } = measurement;
+  const { availability, missed = [], notes = [], lastPeriod, failing = [], stillFailing } = measurement;
   const suspicions = [
     ...unexpiredLease(recordedRun, facts),
     ...missed.map((outage) => suspicionOf(outage, recordedRun)),
@@ -58,6 +61,7 @@ export function checkProgress(
   if (failure !== undefined)
     return {
       availability,
+      stillFailing,
       failure,
       checkers: [makesProgress(failure)],
       checks: [],
@@ -70,6 +74,7 @@ export function checkProgress(
       availability,
       checkers: observations.guarantees.progress ? [makesProgress(undefined)] : [],
       checks: failing,
+      stillFailing,
       notes,
     };
   const { cause, what } = first.doubt;
@@ -89,7 +94,7 @@ export function checkProgress(
     );
   const isRecoveryDelayed =
     slowRecovery(recordedRun)?.doubt?.cause === 'busy' && !incidentIn(observations, 'stayed-down', 'final-timeout');
-  return { availability, checkers: [], checks, isRecoveryDelayed, notes: [] };
+  return { availability, checkers: [], checks, stillFailing, isRecoveryDelayed, notes: [] };
 }
 
 /** On a real network, the node's connections would have failed during the cut. */
@@ -221,6 +226,7 @@ interface Measurement {
   readonly availability: Availability;
   readonly missed?: readonly MissedBound[];
   readonly failing?: readonly CoverageCheck[];
+  readonly stillFailing?: StillFailing | undefined;
   readonly lastPeriod?: Period | undefined;
   readonly notes?: readonly string[];
 }
@@ -238,6 +244,8 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
   const redirectedBy = nodeByOperation(observations.redirectedBy);
   const attempts = new Attempts(history, workload, periods, run.servedBy !== undefined, redirectedBy);
   const hasFaults = periods.some(({ faults }) => faults.length > 0);
+  const stillFailing = stillFailingIn(recordedRun, attempts);
+  const isRecovered = (whyNotRecovered(observations) ?? stillFailing) === undefined;
   const availability = {
     nodes: guarantees.needs.serving.length,
     ...(bound && { withinMs: bound.withinMs }),
@@ -246,7 +254,7 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
     ...(recover &&
       hasFaults &&
       recoveredNs !== undefined &&
-      whyNotRecovered(observations) === undefined && { recoveryMs: toMs(recoveredNs - recover.fromNs) }),
+      isRecovered && { recoveryMs: toMs(recoveredNs - recover.fromNs) }),
     ...(lateRecoveryMs !== undefined && { lateRecoveryMs }),
     ...(convergenceMs !== undefined && { convergenceMs }),
     ...(leaders.length > 0 && { leaderChanges: leaderChangesIn(leaders).length }),
@@ -254,8 +262,8 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
   // After a failed healing or a failure of the environment, the state of the nodes is unknown.
   const isBroken = (infrastructureErrorIn(observations) ?? incidentIn(observations, 'heal-failed')) !== undefined;
   if (isBroken) return { availability };
-  const failing = failingRequests(recordedRun, attempts, periods);
-  if (bound === undefined) return { availability, failing };
+  const failing = failingRequests(recordedRun, attempts, periods, isRecovered);
+  if (bound === undefined) return { availability, failing, stillFailing };
   const rules = {
     ...bound,
     requestTimeoutMs: requestTimeoutOf(recordedRun),
@@ -268,6 +276,7 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
   return {
     availability,
     failing,
+    stillFailing,
     lastPeriod: periods.at(-1),
     missed: [
       ...missedBounds(attempts, periods, rules),

@@ -2,7 +2,7 @@
 
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { evaluationsOf } from '../../../checkers/properties/applications/invariants/evaluations.ts';
-import { isHttpError } from '../../../system-under-test/contract/application.ts';
+import { httpStatusIn } from '../../../system-under-test/contract/client-errors.ts';
 import { cellOf, endTimesOf } from '../../diagnosis/history-columns.ts';
 import { injectionsOf } from '../../schedule/notes.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
@@ -34,7 +34,7 @@ export function requestCoverage(history: History, names: readonly string[], isOv
 }
 
 const isRefused = (history: History, op: number): boolean =>
-  history.outcome[op] === FAILED && isHttpError(history.error(op));
+  history.outcome[op] === FAILED && httpStatusIn(history.error(op)) !== undefined;
 
 function unanswered(history: History, final: readonly number[]): CoverageCheck[] {
   const operations = final.map((op) => history.operation(op));

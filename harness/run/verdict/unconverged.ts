@@ -13,7 +13,11 @@ import { type RecordedRun, whyNotRecovered } from './recorded-run.ts';
 const cause = `the replicas still differed after ${convergenceMs / 1000} s or were not all read, and no 'progress.within' says how soon they must converge`;
 
 /** Excuses the violations that rely on a final read that another node does not confirm. */
-export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly Finding[]): readonly Finding[] {
+export function unlessUnconverged(
+  recordedRun: RecordedRun,
+  findings: readonly Finding[],
+  isStillFailing = false,
+): readonly Finding[] {
   const { history, run, observations, workload } = recordedRun;
   if (!hasWeakChecks(workload, run.reads) || observations.guarantees.progress !== undefined) return findings;
   const keys = disputedKeys(history);
@@ -28,7 +32,9 @@ export function unlessUnconverged(recordedRun: RecordedRun, findings: readonly F
   const proven = new Map(disputed.map((finding) => [finding, proofOf(finding)]));
   // These keys then have a doubt of their own. The replicas of a cluster that has not recovered had no chance to converge.
   const isUnrecovered =
-    whyNotRecovered(observations) !== undefined || (mayNeedOperator(observations) && lacksFinalReads(history));
+    isStillFailing ||
+    whyNotRecovered(observations) !== undefined ||
+    (mayNeedOperator(observations) && lacksFinalReads(history));
   const unproven = hasWaited || isUnrecovered ? [] : excusing(cause, disputed);
   return [...findings.flatMap((finding) => (proven.has(finding) ? (proven.get(finding) ?? []) : finding)), ...unproven];
 }

@@ -52,13 +52,14 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const claims = claimsOf(run, history.named, facts.endNs);
   const exits = judgeExits(recordedRun);
   const progress = checkProgress(recordedRun, facts, claims.windows);
-  const { availability } = progress;
+  const { availability, stillFailing } = progress;
   const errors = frequentErrors(history);
   const timeoutMs = requestTimeoutOf(recordedRun);
   const earlyEnd = earlyEndOf(recordedRun);
   const failedFinal = earlyEnd ? undefined : failedFinalIn(recordedRun);
   const isOperatorDue = mayNeedOperator(observations);
-  const notRecovered = whyNotRecovered(observations) ?? (isOperatorDue ? failedFinal?.what : undefined);
+  const notRecovered =
+    whyNotRecovered(observations) ?? stillFailing?.what ?? (isOperatorDue ? failedFinal?.what : undefined);
 
   const measured = [
     ...progress.checks,
@@ -75,7 +76,8 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       minCounts: run.minCounts,
       isVirtualTime: observations.isVirtualTime,
       isReplay: observations.isReplay,
-      isRecoveryDelayed: progress.isRecoveryDelayed ?? false,
+      isRecoveryDelayed:
+        progress.isRecoveryDelayed === true || (stillFailing?.isBusy === true && notRecovered === stillFailing.what),
       notReady: incidentIn(observations, 'not-ready')?.what,
       notRecovered,
       unrecovered: incidentIn(observations, 'slow-recovery')?.nodes,
@@ -100,8 +102,9 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const whyFinalFailed = failedFinal && !isFinalExplained ? namingTimeout(failedFinal, timeoutMs) : undefined;
   const repeats = judgeRepeats(recordedRun, unlessAssumed(recordedRun, ofWorkload));
   if (earlyEnd === undefined) measured.push(...repeats.checks);
+  const converged = unlessUnconverged(recordedRun, repeats.findings, stillFailing !== undefined);
   // A checker cannot decide without the final state, which such a system need not serve.
-  const { unread = [], checked = [] } = Object.groupBy(unlessUnconverged(recordedRun, repeats.findings), (finding) =>
+  const { unread = [], checked = [] } = Object.groupBy(converged, (finding) =>
     isOperatorDue && failedFinal !== undefined && isUnchecked(finding) ? 'unread' : 'checked',
   );
   measured.push(...unread.map(({ why: what }) => ({ ...condition('recovered'), ok: false, what })));

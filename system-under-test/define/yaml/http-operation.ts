@@ -1,3 +1,4 @@
+import { httpError } from '../../contract/client-errors.ts';
 import type { HttpRequest, HttpResponse } from '../../contract/http.ts';
 import { brief, type Json } from '../../contract/json.ts';
 import { isNestedTooDeeply, maxNesting } from '../../contract/nesting.ts';
@@ -96,7 +97,7 @@ export class HttpOperation {
         }
         case 'failed':
         case 'unknown': {
-          const text = exchange.unfollowed?.message ?? `HTTP ${response.status}: ${excerpt(reading.value)}`;
+          const text = exchange.unfollowed?.message ?? httpError(response.status, excerpt(reading.value));
           const didNotHappen = reading.outcome === 'failed' && hadNoEffect;
           const isUnlisted = reading.outcome === 'unknown' && !reading.hasCondition;
           const misread = isUnlisted ? ifSuccessful(response) : undefined;

@@ -2,7 +2,7 @@
  * Builds the evidence of a run from a script. A line is `TIME SUBJECT WORDS`, where TIME is a second or a range, such
  * as `2..12`. Words with `=` are fields.
  *
- *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings; also situations=true, lease= and allow=
+ *     run bound=2 timeout=1.5 workload=lock nodes=3 quota=0.5     the settings; also situations=true, lease=, needs= and allow=
  *                                        end= is the end of the load, and recovered= the time at which all statuses were back
  *                                        speed= is that of the clocks, and ready= the time at which the cluster was ready
  *                                        old=true omits what earlier releases did not record about exits
@@ -148,6 +148,7 @@ export function evidenceOf(script: string): RecordedRun {
     lease,
     old,
     allow,
+    needs = 'majority',
     end,
     recovered,
     speed,
@@ -168,7 +169,7 @@ export function evidenceOf(script: string): RecordedRun {
       allowDoubts: allow && [allow],
       timeDependent: speed && 'nodes',
       leaseMs: lease && 1000 * lease,
-      needs: { serving: nodes, required: [], quorum: 'majority' },
+      needs: { serving: nodes, required: [], quorum: needs },
       progress: bound && { withinMs: 1000 * bound, isDeclared: true, hasShortTimeout: timeout < 1.5 || undefined },
     },
     incidents: incident.map(
