@@ -4,7 +4,7 @@
  */
 import { nsPerMs, sleep } from '../support/time.ts';
 import { stagger, until } from '../workloads/generator/combinators.ts';
-import { minFailures, unexplainedNs } from './availability/outages.ts';
+import { minFailures } from './availability/outages.ts';
 import { describeServices, type Service, toDoubt, toWait } from './availability/service-log.ts';
 import { idleTimeoutOf } from './final-phase.ts';
 import { forLaterPhase } from './load-with-faults.ts';
@@ -13,6 +13,8 @@ import type { RunState } from './run-state.ts';
 import { minOkOverall } from './verdict/coverage.ts';
 
 const pollMs = 50;
+/** A twentieth of these are ten failures. */
+const minResponses = 200;
 
 /** Resolves to false if it gave up. */
 export async function resumeLoad(state: RunState): Promise<boolean> {
@@ -36,9 +38,9 @@ export async function resumeLoad(state: RunState): Promise<boolean> {
   const hadFault = Number.isFinite(lastNoteNs);
   const relapsing = hadFault ? services.filter((one) => one.keepsRelapsing(toWait)) : [];
   // The load may have ended too soon after the last fault to show a relapse.
-  const calmNs = Math.max(0, (state.phases.at(-1)?.startNs ?? startNs) - lastNoteNs);
-  const minEndNs = hadFault && serviceLog.hasRelapsedOften ? startNs + unexplainedNs - calmNs : startNs;
-  if (stalled.length + lacking.length + relapsing.length === 0 && minEndNs <= startNs) return true;
+  const isWary = hadFault && serviceLog.hasRelapsedOften;
+  const isTooSoon = (): boolean => isWary && serviceLog.responsesSinceFault < minResponses;
+  if (stalled.length + lacking.length + relapsing.length === 0 && !isTooSoon()) return true;
 
   const limitMs = idleTimeoutOf(state);
   const mayRecover = stalled.length === 0 || stalled.some(({ f }) => clients.hasServed(f));
@@ -59,7 +61,8 @@ export async function resumeLoad(state: RunState): Promise<boolean> {
   async function watch(): Promise<void> {
     const makeUpEndNs = startNs + makeUpMsOf(state) * nsPerMs;
     const lacksEvidence = (): boolean =>
-      state.nowNs < minEndNs || (lacking.some((f) => unserved().has(f)) && state.nowNs < makeUpEndNs);
+      (isTooSoon() && state.nowNs < startNs + limitMs * nsPerMs) ||
+      (lacking.some((f) => unserved().has(f)) && state.nowNs < makeUpEndNs);
     while (!signal.aborted && (isUnsteady() ? leftMs() > 0 : lacksEvidence())) {
       await sleep(environment.time, pollMs, signal);
       if (!stalled.every(isStillOut)) recoveryTimeout?.recovered();

@@ -95,6 +95,7 @@ export class ServiceLog {
   readonly expectation: Expectation;
   readonly #services = new Map<string, Service>();
   successes = 0;
+  responsesSinceFault = 0;
   #sinceNs = Number.NEGATIVE_INFINITY;
 
   constructor(expectation: Expectation) {
@@ -117,6 +118,7 @@ export class ServiceLog {
   explainUntil(ns: number): void {
     if (ns <= this.#sinceNs) return;
     this.#sinceNs = ns;
+    this.responsesSinceFault = 0;
     for (const service of this.#services.values()) service.forgetRecent();
   }
 
@@ -135,6 +137,7 @@ export class ServiceLog {
       service.hasSucceeded ||= isServed(response);
     }
     if (isServed(response)) this.successes++;
+    if (invokedNs >= this.#sinceNs) this.responsesSinceFault++;
   }
 
   #serviceOf(f: string, node: string | undefined): Service {

@@ -47,7 +47,7 @@ const leaderOnly = { status: { request: { path: '/status' }, leads: 'body', only
 test.each([
   ['errors for 3 s', 'if (Date.now() < startMs + 3000 && ++count % 10 === 0) return fail();', /^no violation/, {}],
   ['errors on a tenth', 'if (++count % 10 === 0) return fail();', /at n1 kept failing/, {}],
-  ['timeouts on a tenth', 'if (++count % 10 === 0) return;', /at n1 kept failing/, {}],
+  ['timeouts on a tenth', 'if (++count % 10 === 0) return;', /at n1 kept failing/, { requestTimeout: '300ms' }],
   ['failed comparisons', 'if (expected && count++ % 2) return fail(502);', /cas at n1 kept failing/, {}],
   ['errors of the only server', 'if (++count % 10 === 0) return fail();', /kept failing/, leaderOnly],
   ['read-only old keys', 'if (value && oldKeys.has(key)) return fail();', /write of the earlier key "r\d" at n1/, {}],
