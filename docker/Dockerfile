@@ -7,7 +7,7 @@ ARG BASE=node:24-bookworm-slim
 FROM ${BASE} AS tracer
 RUN ! uname -m | grep -qE 'x86_64|aarch64' || command -v cc \
   || { apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev; } || true
-COPY harness/tracer/native /native
+COPY harness/environments/tracer/native /native
 # Set by faultline. An image that is built by hand needs no tracer. It is static, because it also runs in users' images.
 ARG TRACER_FLAGS=
 RUN mkdir /built && if [ -n "${TRACER_FLAGS}" ] && uname -m | grep -qE 'x86_64|aarch64' && command -v cc; \

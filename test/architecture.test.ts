@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { servers } from '../harness/databases/catalogue.ts';
 import { environments } from '../harness/environments/catalogue.ts';
-import { diagram, layers } from './layers.ts';
+import { servers } from '../harness/environments/services/catalogue.ts';
+import { layers } from './layers.ts';
 
 /** Checks the import layers, and that only listed files use real time, randomness and I/O. */
 const root = join(import.meta.dirname, '..');
@@ -28,17 +28,17 @@ const withoutExeca = [
   'harness/environments/docker/inside/loop-disk.ts',
   'harness/environments/docker/inside/parts/processes.ts',
   'harness/environments/docker/inside/written-files.ts',
-  'harness/network/chains.ts',
-  'harness/network/hosts/namespace.ts',
+  'harness/environments/network/chains.ts',
+  'harness/environments/network/hosts/namespace.ts',
   'harness/package/node/select.js',
-  'harness/simulator/runtime/builtins/refused-apis.ts',
-  'harness/simulator/runtime/threads/fork.ts',
+  'harness/extensions/simulation/simulator/runtime/builtins/refused-apis.ts',
+  'harness/extensions/simulation/simulator/runtime/threads/fork.ts',
   'harness/support/available-memory.ts',
   'harness/support/process-table.ts',
   'harness/support/version.ts',
-  'harness/tracer/disk/tracer-commands.ts',
-  'harness/tracer/tracer.ts',
-  'harness/tracer/trial.ts',
+  'harness/environments/tracer/disk/tracer-commands.ts',
+  'harness/environments/tracer/tracer.ts',
+  'harness/environments/tracer/can-trace.ts',
   'system-under-test/plug-in/gateway/gateway.mjs',
 ];
 
@@ -102,7 +102,7 @@ const banned: readonly { readonly what: string; readonly pattern: RegExp }[] = [
 const files = folders.flatMap((folder) => sources(folder));
 
 const databaseNames = Object.keys(servers).join('|');
-const inDatabase = new RegExp(`^harness/databases/(${databaseNames})/`);
+const inDatabase = new RegExp(`^harness/environments/services/(${databaseNames})/`);
 
 describe('the architecture', () => {
   test('every directory has source files', () => {
@@ -125,24 +125,24 @@ describe('the architecture', () => {
   });
 
   test("the shared code of the databases reaches a database's directory only through the catalogue", () => {
-    const shared = files.filter((file) => file.startsWith('harness/databases/') && !inDatabase.test(file));
+    const shared = files.filter((file) => file.startsWith('harness/environments/services/') && !inDatabase.test(file));
     const importers = shared.filter((file) => resolved(file, imports(read(file))).some((to) => inDatabase.test(to)));
-    expect(importers).toEqual(['harness/databases/catalogue.ts']);
+    expect(importers).toEqual(['harness/environments/services/catalogue.ts']);
   });
 
   test('in the shared code of the databases, only the SQL reader compares the name of one', () => {
     const comparison = new RegExp(`(?:[!=]==|case) '(${databaseNames})'|servers\\.(${databaseNames})`);
-    const naming = files.filter((file) => file.startsWith('harness/databases/') && comparison.test(read(file)));
-    expect(naming.filter((file) => !inDatabase.test(file) && !file.startsWith('harness/databases/sql/'))).toEqual([]);
+    const naming = files.filter(
+      (file) => file.startsWith('harness/environments/services/') && comparison.test(read(file)),
+    );
+    expect(
+      naming.filter((file) => !inDatabase.test(file) && !file.startsWith('harness/environments/services/sql/')),
+    ).toEqual([]);
   });
 
   test('every entry has a layer, and every layer exists', () => {
     for (const [folder, row] of Object.entries(layers).filter(([folder, row]) => folder !== '.' && row !== '*'))
       expect(readdirSync(join(root, folder)).sort(), folder).toEqual(row.split(/[ |]/).sort());
-  });
-
-  test('ARCHITECTURE.md shows the layers', () => {
-    expect(read('ARCHITECTURE.md')).toContain(diagram());
   });
 
   test('only the listed files import each other in a cycle, even for types or lazily', () => {

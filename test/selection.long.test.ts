@@ -41,17 +41,17 @@ test.each([
   ['harness/run/run.ts', 'harness/environments/docker/raft-kv.slow'],
   ['harness/run/deleted.ts', 'docs/tutorial.slow'],
   ['nemesis/faults/link.ts', 'harness/environments/hits/hits.slow'],
-  ['harness/race/hooks/python.py', 'harness/package/linters.slow'],
+  ['harness/extensions/web-apps/race/hooks/python.py', 'harness/package/linters.slow'],
   // By imports, also those of the CLI that the test starts.
   ['checkers/models/register.ts', 'harness/workloads/mutants.isolated'],
-  ['harness/simulator/core/link-set.ts', 'harness/campaign/designs/designs.long'],
-  ['harness/store/observations.ts', 'harness/tracer/servers.slow'],
+  ['harness/extensions/simulation/simulator/core/link-set.ts', 'harness/campaign/designs/designs.long'],
+  ['harness/store/observations.ts', 'harness/environments/tracer/servers.slow'],
   // By a path in the test, or in a file that it names.
   ['docs/guide/clients-in-any-language.md', 'harness/config/client-program.slow'],
   ['docs/guide/roles.md', 'harness/config/docs.isolated'],
-  ['examples/gift-cards/server.js', 'harness/race/derive/command.slow'],
+  ['examples/gift-cards/server.js', 'harness/extensions/web-apps/race/derive/command.slow'],
   ['test/testdata/image-store/main.go', 'harness/environments/docker/images.slow'],
-  ['test/harness/race/suite/sql.mjs', 'harness/race/suite.slow'],
+  ['test/harness/extensions/web-apps/race/suite/sql.mjs', 'harness/extensions/web-apps/race/suite.slow'],
   // The changed test itself, also if its part runs only at night.
   ['test/harness/package/peers.slow.test.ts', 'harness/package/peers.slow'],
 ])('a change to %s runs %s', (path, name) => {
@@ -63,7 +63,7 @@ test.each(['docs/guide/ci.md', 'checkers/models/register.ts', 'harness/run/run.t
   'a change to %s leaves out the races, and says so',
   (path) => {
     const selection = selectionFor([path]);
-    expect(selection.files).not.toContain('test/harness/race/suite.slow.test.ts');
+    expect(selection.files).not.toContain('test/harness/extensions/web-apps/race/suite.slow.test.ts');
     expect(describeSelection(selection)).toMatch(/^left out:$.*^ {2}applications, \d+ of \d+ files: no changed file/ms);
   },
 );

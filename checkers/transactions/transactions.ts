@@ -28,7 +28,7 @@ import { type TransactionModel, transactionModels } from './model.ts';
 import { omitAmbiguousKeys, omitReadsAfterUnknownWrites, skipLookalikeKeys } from './omissions.ts';
 import { INITIAL } from './registers/accesses.ts';
 import { rwRegister } from './registers/registers.ts';
-import { searchRegisters } from './registers/search.ts';
+import { searchRegisters } from './registers/version-order-search.ts';
 
 /** The verdict, and all anomalies. */
 export interface TransactionResult {

@@ -1,7 +1,8 @@
 /** The `faultline` entry point, imported by scripts and config files. */
-import type { RaceOptions, RaceResult } from './race.ts';
+
+import type { SimulateOptions, SimulateResult } from '../extensions/simulation/api/simulate.ts';
+import type { RaceOptions, RaceResult } from '../extensions/web-apps/race-api.ts';
 import type { RunOptions, RunResult } from './run.ts';
-import type { SimulateOptions, SimulateResult } from './simulate.ts';
 
 export type { Cluster } from '../../nemesis/cluster.ts';
 export type { ComposeProject, SshHost, SshHosts } from '../../system-under-test/contract/existing-cluster.ts';
@@ -58,7 +59,7 @@ export { type ClientProgramOptions, clientProgram } from '../config/client-progr
 export { type CampaignConfig, type Config, defineConfig, defineWorkload } from '../config/config.ts';
 export { defineFault } from '../config/define-fault.ts';
 export type { DefinedFault, FaultContext, FaultDefinition, FaultNode } from '../config/fault-definition.ts';
-export { checkObject, type ObjectChecked, type ObjectOptions, waits } from '../in-process/index.ts';
+export * from '../extensions/api.ts';
 export { builtInWorkload } from '../workloads/built-in-workload.ts';
 export { finalReads } from '../workloads/final-reads.ts';
 /**
@@ -122,7 +123,7 @@ export const run = async (options: RunOptions): Promise<RunResult> => (await imp
  * });
  */
 export const simulate = async (options: SimulateOptions): Promise<SimulateResult> =>
-  (await import('./simulate.ts')).simulate(options, loadApi);
+  (await import('../extensions/simulation/api/simulate.ts')).simulate(options, loadApi);
 
 /**
  * Explores the `races` of an application, like `faultline race`: forces the orders of their statements, and compares each
@@ -140,5 +141,5 @@ export const simulate = async (options: SimulateOptions): Promise<SimulateResult
  * });
  */
 export const race = async (options: RaceOptions): Promise<RaceResult> =>
-  (await import('./race.ts')).race(options, loadApi);
+  (await import('../extensions/web-apps/race-api.ts')).race(options, loadApi);
 export type { RaceOptions, RaceResult, RunOptions, RunResult, SimulateOptions, SimulateResult };

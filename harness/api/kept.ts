@@ -1,18 +1,18 @@
 import { resolve } from 'node:path';
-import { readAcceptance } from '../campaign/kept/accepted.ts';
-import { keptFiles, readKept } from '../campaign/kept/kept-file.ts';
-import { keptLines } from '../campaign/kept/output.ts';
-import type { KeptResult } from '../campaign/kept/result.ts';
-import { testAll } from '../campaign/kept/test-all.ts';
 import { activateConfig } from '../config/in-use.ts';
 import type { LoadApi } from '../config/load.ts';
+import { readAcceptance } from '../findings/kept/accepted.ts';
+import { keptFiles, readKept } from '../findings/kept/kept-file.ts';
+import { keptLines } from '../findings/kept/output.ts';
+import type { KeptResult } from '../findings/kept/result.ts';
+import { testAll } from '../findings/kept/test-all.ts';
 import { plan } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
 import { requireWritable } from '../support/host.ts';
 import { painter } from '../support/terminal.ts';
 import type { KeptOptions } from './kept-options.ts';
 
-export { keptFiles, nameOfKept } from '../campaign/kept/kept-file.ts';
+export { keptFiles, nameOfKept } from '../findings/kept/kept-file.ts';
 
 /** Tests one kept finding, like `faultline test`. @throws Error if a file cannot be read */
 export async function testKept(

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import type { IsolationName } from '../../checkers/transactions/isolation.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
-import { patchNodeFor } from '../campaign/simulate/prepare.ts';
 import { activateConfig, registerSystem } from '../config/in-use.ts';
 import type { LoadApi } from '../config/load.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
+import { patchNodeFor } from '../extensions/simulation/seeds/prepare.ts';
 import { runSummary } from '../report/run-text.ts';
 import { defaultEnvironmentFor, defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
 import { runAndStore, shrinkCommand } from '../run/stored-run.ts';

@@ -5,7 +5,8 @@ import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/loca
 import { defaultSystem } from '../config/default-system.ts';
 import { networks } from '../config/request.ts';
 import { systemNamed } from '../config/systems.ts';
-import { planRaces, raceDefaults } from '../race/plan.ts';
+import { jobOf, type RaceJob } from '../extensions/web-apps/jobs/jobs.ts';
+import { planRaces, raceDefaults } from '../extensions/web-apps/race/plan.ts';
 import {
   defaultEnvironmentFor,
   defaults,
@@ -21,7 +22,6 @@ import { readTextFile } from '../support/text-file.ts';
 import { type WorkloadSettings, workloadsFor } from '../workloads/catalogue.ts';
 import { allowsFault } from '../workloads/exclusions.ts';
 import { contextOf, type RunSetup } from './drawn-run.ts';
-import { jobOf, type RaceJob } from './races/jobs.ts';
 
 const oneOrMore = z
   .union([z.string(), z.array(z.string()).min(1)])

@@ -1,4 +1,6 @@
 import { join, relative } from 'node:path';
+import { resultOfSearch } from '../extensions/crash-points/search/result.ts';
+import { describeKept, labelOfKept } from '../findings/kept/output.ts';
 import { availabilityTable } from '../report/data/availability.ts';
 import { pageDocument } from '../report/html.ts';
 import { type Overview, overviewOf } from '../report/overview/overview.ts';
@@ -8,10 +10,8 @@ import { shippedBundle } from '../report/shipped-bundle.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
 import { coverageOf } from './coverage.ts';
-import { resultOfSearch } from './crash/result.ts';
 import { gapsOf } from './gaps.ts';
 import { judgeCampaign } from './judge.ts';
-import { describeKept, labelOfKept } from './kept/output.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';

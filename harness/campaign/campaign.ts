@@ -1,8 +1,8 @@
 import { outlivesRun } from '../environments/catalogue.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
+import { type JobPlan, whyOneCopy } from '../extensions/web-apps/jobs/jobs.ts';
+import type { Triage } from '../findings/kept/triage.ts';
 import type { FirstAttempt, RunSummary } from '../store/run-summary.ts';
-import type { Triage } from './kept/triage.ts';
-import { type JobPlan, whyOneCopy } from './races/jobs.ts';
 import { type Executor, hasViolation, keyOf, type RaceUnit, type RunResult, type RunUnit } from './work/unit.ts';
 
 export interface CampaignOptions {

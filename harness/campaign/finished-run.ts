@@ -1,9 +1,10 @@
 import { join, relative, resolve, sep } from 'node:path';
 import { withoutSecrets } from '../config/secret-options.ts';
+import { commandOfJob } from '../extensions/web-apps/jobs/jobs.ts';
+import { detailLines } from '../extensions/web-apps/report/text.ts';
 import { notesOf } from '../report/data/warnings.ts';
 import type { OtherKind } from '../report/overview/overview.ts';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
-import { detailLines } from '../report/race/text.ts';
 import { invariantDetails } from '../report/story-text.ts';
 import { situationNotes } from '../run/verdict/situations.ts';
 import type { OtherFailure } from '../store/diagnosis.ts';
@@ -15,7 +16,6 @@ import { defined } from '../support/defined.ts';
 import type { FinishedRun } from './campaign.ts';
 import { guaranteesIn } from './guarantees.ts';
 import { doubtsOfFinished, verdictOf } from './progress.ts';
-import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRun } from './record.ts';
 import { shortStory } from './short-story.ts';
 

@@ -1,5 +1,5 @@
+import { mergeSearches, searchOf } from '../extensions/crash-points/search/record.ts';
 import { defined } from '../support/defined.ts';
-import { mergeSearches, searchOf } from './crash/record.ts';
 import { type CampaignRecord, type CampaignRun, inPlanOrder, type Sharding, withPlannedByShard } from './record.ts';
 
 /**

@@ -1,12 +1,12 @@
 import { rm } from 'node:fs/promises';
+import type { SeedReport } from '../extensions/simulation/seeds/one-run.ts';
+import { type SeedsSummary, summarise } from '../extensions/simulation/seeds/summary.ts';
+import { isUndecided } from '../extensions/simulation/seeds/totals.ts';
 import type { RunRequest } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
 import { missingShards } from './gaps.ts';
 import { campaignDirectory } from './record.ts';
 import { readSeedsRecords, type SeedsRecord, writeSeedsRecord } from './seeds-record.ts';
-import type { SeedReport } from './simulate/one-run.ts';
-import { type SeedsSummary, summarise } from './simulate/summary.ts';
-import { isUndecided } from './simulate/totals.ts';
 
 export interface MergedSeeds {
   readonly record: SeedsRecord;

@@ -7,6 +7,7 @@ import { configArguments } from '../config/in-use.ts';
 import { withoutSecrets } from '../config/secret-options.ts';
 import { systemNamed } from '../config/systems.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
+import { commandOfJob, type JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults } from '../run/plan.ts';
 import { defined } from '../support/defined.ts';
@@ -23,11 +24,10 @@ import {
 } from './campaign-file.ts';
 import { configCampaign } from './config-campaign.ts';
 import { defaultMatrix } from './default-matrix.ts';
+import { defaultSearch, isSearchable, searchRuns } from './default-runs.ts';
 import type { Pace } from './pace/pace.ts';
-import { commandOfJob, type JobPlan } from './races/jobs.ts';
 import type { CampaignRecord } from './record.ts';
 import { excludedWorkloads, scopeOfSearch } from './scope.ts';
-import { defaultSearch, isSearchable, searchRuns } from './search.ts';
 import { itemsOfShard, parseShard } from './shard.ts';
 
 export interface CampaignRequest extends CampaignOverrides {

@@ -1,4 +1,5 @@
 import { listsPoints } from '../config/crash-point.ts';
+import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
 import type { RunPlan } from '../run/plan.ts';
 import { describeWait, type Wait } from '../run/waits.ts';
 import type { Doubt } from '../store/doubts.ts';
@@ -10,7 +11,6 @@ import { monotonicMs } from '../support/host.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { oneLine } from '../support/terminal.ts';
 import type { FinishedRun } from './campaign.ts';
-import type { JobPlan } from './races/jobs.ts';
 import { TimeLeft } from './time-left.ts';
 
 export interface Progress {

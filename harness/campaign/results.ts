@@ -1,20 +1,20 @@
 import { join, relative } from 'node:path';
 import { walkIn } from '../../nemesis/fault-list.ts';
+import { ciResultsOfSearch } from '../extensions/crash-points/search/output.ts';
+import { resultOfSearch } from '../extensions/crash-points/search/result.ts';
+import { commandOfJob } from '../extensions/web-apps/jobs/jobs.ts';
+import { resultsOfKept } from '../findings/kept/output.ts';
 import { isReplayable, nextCommand, type Overview, type RunDot } from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeAccepted, summarizeCell } from '../report/overview/summaries.ts';
 import { isSuspect } from '../store/doubts.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from './ci/results.ts';
-import { ciResultsOfSearch } from './crash/output.ts';
-import { resultOfSearch } from './crash/result.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { formatFailureGroup } from './format.ts';
 import { gapsOf, missingRuns } from './gaps.ts';
 import { endedAs, judgeCampaign } from './judge.ts';
-import { resultsOfKept } from './kept/output.ts';
 import type { PlannedRun } from './planning.ts';
-import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRecord, CampaignRun } from './record.ts';
 
 /**

@@ -11,10 +11,10 @@ import { knownWorkloads, requiredOperations, supportedWorkloads } from '../workl
 import { allowsFault, exclusionOf, type RunContext } from '../workloads/exclusions.ts';
 import type { CampaignOverrides } from './campaign-file.ts';
 import { setupOf } from './default-matrix.ts';
+import { searchedWorkloads, walkFaults } from './default-runs.ts';
 import { contextOf } from './drawn-run.ts';
 import { isBlind } from './pace/pace.ts';
 import type { CampaignScope } from './record.ts';
-import { searchedWorkloads, walkFaults } from './search.ts';
 
 const leaderFaults = faultKinds.filter(({ searchTimeLimit }) => searchTimeLimit).map(({ name }) => name);
 

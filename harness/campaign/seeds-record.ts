@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { withoutSecretOptions } from '../config/secret-options.ts';
+import type { SeedReport } from '../extensions/simulation/seeds/one-run.ts';
+import type { SeedsSummary } from '../extensions/simulation/seeds/summary.ts';
 import type { RunRequest } from '../run/plan.ts';
 import { compactTime } from '../store/names.ts';
 import { campaignDirectory, campaignIds } from './record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
 import type { Shard } from './shard.ts';
-import type { SeedReport } from './simulate/one-run.ts';
-import type { SeedsSummary } from './simulate/summary.ts';
 
 /**
  * The record of one shard of `simulate --seeds`, `store/campaigns/<id>/seeds.json`. The verdict depends on all seeds

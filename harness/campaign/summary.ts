@@ -1,6 +1,9 @@
 /** The terminal summary of a campaign. That of a pass fits 15 lines, and the page and `--details` have the rest. */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { searchSections } from '../extensions/crash-points/search/output.ts';
+import { resultOfSearch } from '../extensions/crash-points/search/result.ts';
+import { keptLines } from '../findings/kept/output.ts';
 import { summarizeAccepted } from '../report/overview/summaries.ts';
 import { wrapText } from '../report/wrap.ts';
 import { isSuspect } from '../store/doubts.ts';
@@ -11,13 +14,10 @@ import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '..
 import { nsPerSecond } from '../support/time.ts';
 import { labelled, listLines, noteLines, untestedLines } from './brief-lines.ts';
 import { tally } from './ci/results.ts';
-import { searchSections } from './crash/output.ts';
-import { resultOfSearch } from './crash/result.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { failureLines, matrixLines, repeatedLines, suspectLines, undecidedLines, width } from './format.ts';
 import { gapsOf } from './gaps.ts';
 import { endedAs, judgeCampaign } from './judge.ts';
-import { keptLines } from './kept/output.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import type { CampaignRecord } from './record.ts';

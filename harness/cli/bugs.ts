@@ -1,6 +1,6 @@
 import { systems } from '../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
-import { requestForBug } from '../campaign/scorecard/bug-request.ts';
+import { requestForBug } from '../extensions/simulation/scorecard/bug-request.ts';
 import { defaults } from '../run/plan.ts';
 import { unknownName } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';

@@ -1,15 +1,15 @@
 /** What kept findings add to `faultline campaign`: they run first, and the accepted ones fail no run. */
 import { resolve } from 'node:path';
 import type { FinishedRun } from '../campaign/campaign.ts';
-import { type AcceptedFinding, isKnownByMessage, readAcceptance } from '../campaign/kept/accepted.ts';
-import { type KeptFinding, keptFiles, readKept, requestOfKept } from '../campaign/kept/kept-file.ts';
-import { describeKept, labelOfKept } from '../campaign/kept/output.ts';
-import type { KeptResult } from '../campaign/kept/result.ts';
-import { testAll } from '../campaign/kept/test-all.ts';
-import { triage } from '../campaign/kept/triage.ts';
-import type { JobPlan } from '../campaign/races/jobs.ts';
 import type { Sharding } from '../campaign/record.ts';
-import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
+import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
+import { type AcceptedFinding, isKnownByMessage, readAcceptance } from '../findings/kept/accepted.ts';
+import { type KeptFinding, keptFiles, readKept, requestOfKept } from '../findings/kept/kept-file.ts';
+import { describeKept, labelOfKept } from '../findings/kept/output.ts';
+import type { KeptResult } from '../findings/kept/result.ts';
+import { testAll } from '../findings/kept/test-all.ts';
+import { triage } from '../findings/kept/triage.ts';
+import { LocalReplayer } from '../findings/replay/local-replayer.ts';
 import { writeReport } from '../report/write-report.ts';
 import { readVerdictRecord } from '../store/layout.ts';
 import { counted } from '../support/format.ts';

@@ -1,5 +1,5 @@
 import type { PlannedCampaign } from '../campaign/planning.ts';
-import { commandOfJob } from '../campaign/races/jobs.ts';
+import { commandOfJob } from '../extensions/web-apps/jobs/jobs.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { printable } from '../support/terminal.ts';
 import { logToStderr, warn } from './command.ts';

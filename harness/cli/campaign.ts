@@ -17,7 +17,6 @@ import {
   silentProgress,
   verdictOf,
 } from '../campaign/progress.ts';
-import type { JobPlan } from '../campaign/races/jobs.ts';
 import { writeCampaignRecord } from '../campaign/record.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
@@ -26,9 +25,10 @@ import { formatCampaign } from '../campaign/summary.ts';
 import { TimedRuns } from '../campaign/timed-runs.ts';
 import { byReason, describeUntested } from '../campaign/untested.ts';
 import type { OnWait } from '../campaign/work/child-run.ts';
-import { describeNetwork } from '../cluster/network-choice.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
+import { describeNetwork } from '../environments/cluster/network-choice.ts';
+import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
 import type { RunPlan } from '../run/plan.ts';
 import type { Wait } from '../run/waits.ts';
 import { isSuspect } from '../store/doubts.ts';

@@ -11,7 +11,11 @@ import { type Address, HttpTransport } from '../client/http-transport.ts';
 import { DirectPerformer } from '../client/performer.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { SystemReference } from '../config/systems.ts';
-import type { ClientProcessConfig, ClientProcessRequest, ClientProcessResponse } from '../processes/client-protocol.ts';
+import type {
+  ClientProcessConfig,
+  ClientProcessRequest,
+  ClientProcessResponse,
+} from '../environments/processes/client-protocol.ts';
 import { realTime } from '../support/real-time.ts';
 
 const { system, nodes, headers } = JSON.parse(process.argv[2]!) as ClientProcessConfig;

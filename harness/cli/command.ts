@@ -3,6 +3,29 @@ import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { printable } from '../support/terminal.ts';
 
+/** The headings of `faultline --help`. */
+export type GroupTitle =
+  | 'Test a system'
+  | 'Keep findings as tests'
+  | 'Inspect results'
+  | 'Plug in your system'
+  | 'Other tests'
+  | 'Manage machines and stores';
+
+/** What the help says about a command. */
+export interface CommandEntry {
+  readonly usage: string;
+  readonly summary: string;
+  /** Arguments of `faultline`, shown in the command's help. */
+  readonly examples: readonly string[];
+  /** Exit code 0 means "pass", so a closed pipe or a hangup must not produce it. */
+  readonly hasVerdict?: true;
+  /** Nothing in a config file affects the command. */
+  readonly ignoresConfig?: true;
+  /** Commands are imported on demand, which keeps `--help` fast. */
+  readonly load: () => Promise<Command>;
+}
+
 /** A CLI command. `run` resolves to the exit code. */
 export interface Command {
   /** The command may simulate a system even without `--environment simulated`. */

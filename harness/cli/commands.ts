@@ -1,25 +1,13 @@
-import type { Command } from './command.ts';
-
-export interface CommandEntry {
-  readonly usage: string;
-  readonly summary: string;
-  /** Arguments of `faultline`, shown in the command's help. */
-  readonly examples: readonly string[];
-  /** Exit code 0 means "pass", so a closed pipe or a hangup must not produce it. */
-  readonly hasVerdict?: true;
-  /** Nothing in a config file affects the command. */
-  readonly ignoresConfig?: true;
-  /** Commands are imported on demand, which keeps `--help` fast. */
-  readonly load: () => Promise<Command>;
-}
+import { extensions } from '../extensions/index.ts';
+import type { CommandEntry, GroupTitle } from './command.ts';
 
 interface CommandGroup {
-  readonly title: string;
+  readonly title: GroupTitle;
   readonly commands: readonly CommandEntry[];
 }
 
 /** In the order of `faultline --help`. */
-export const commandGroups: readonly CommandGroup[] = [
+const coreGroups: readonly CommandGroup[] = [
   {
     title: 'Test a system',
     commands: [
@@ -45,29 +33,6 @@ export const commandGroups: readonly CommandGroup[] = [
         ],
         hasVerdict: true,
         load: async () => (await import('./run.ts')).run,
-      },
-      {
-        usage: 'simulate',
-        summary: 'run a Node server or a reference system on virtual time, for many seeds, and shrink a failure',
-        examples: [
-          'simulate --system raft-kv --swarm --seeds 1..100',
-          'simulate --system raft-kv --swarm --for 8h',
-          'simulate --system raft-kv --bug stale-follower-read --seeds 1..20',
-          'simulate --system my-db.yaml --workload register --nemesis partition,power --seeds 1..100',
-        ],
-        hasVerdict: true,
-        load: async () => (await import('./simulate.ts')).simulate,
-      },
-      {
-        usage: 'crash',
-        summary: 'crash a server at every step at which it changes its files, and check what survives',
-        examples: [
-          'crash --system my-db.yaml --nodes 1',
-          'crash --system my-db.yaml --list',
-          "crash --system etcd --nemesis disk:error --at 'admin defragment'",
-        ],
-        hasVerdict: true,
-        load: async () => (await import('./crash.ts')).crash,
       },
       {
         usage: 'list [what] [name..]',
@@ -108,7 +73,7 @@ export const commandGroups: readonly CommandGroup[] = [
         usage: 'serve',
         summary: 'browse stored and running tests in a web browser',
         examples: ['serve'],
-        load: async () => (await import('./serve.ts')).serve,
+        load: async () => (await import('./serve/command.ts')).serve,
       },
       {
         usage: 'runs',
@@ -179,47 +144,11 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   {
     title: 'Other tests',
-    commands: [
-      {
-        usage: 'race [name..]',
-        summary: "find the races of a web application, by forcing the orders of its requests' statements",
-        examples: [
-          "race --system tickets.yaml --record 'npm test'",
-          'race --system tickets.yaml',
-          'race --system tickets.yaml same-seat --nemesis kill,lost-reply',
-        ],
-        hasVerdict: true,
-        load: async () => (await import('./race.ts')).race,
-      },
-      {
-        usage: 'maelstrom <action>',
-        summary: "test: run a Maelstrom node, with Maelstrom's flags and exit codes; serve: browse the results",
-        examples: [
-          'maelstrom test -w broadcast --bin ./node --node-count 5 --time-limit 20 --nemesis partition',
-          'maelstrom test -w echo --bin ./node -- --flag-of-the-node',
-          'maelstrom serve',
-        ],
-        hasVerdict: true,
-        load: async () => (await import('./maelstrom/maelstrom.ts')).maelstrom,
-      },
-      {
-        usage: 'scorecard',
-        summary: 'measure how often and how fast each planted bug is caught, and check that the correct build passes',
-        examples: ['scorecard --system paxos --seeds 20 --catches 3'],
-        hasVerdict: true,
-        load: async () => (await import('./scorecard.ts')).scorecard,
-      },
-    ],
+    commands: [],
   },
   {
     title: 'Manage machines and stores',
     commands: [
-      {
-        usage: 'worker',
-        summary: 'execute the seeds and runs that other machines submit with --queue',
-        examples: ['worker --queue redis://localhost:6379 --jobs 4'],
-        load: async () => (await import('./worker.ts')).worker,
-      },
       {
         usage: 'merge <stores..>',
         summary: 'merge the shards of a campaign that ran on several machines',
@@ -250,5 +179,14 @@ export const commandGroups: readonly CommandGroup[] = [
     ],
   },
 ];
+
+const ofExtensions = extensions.flatMap(({ commands = [] }) => commands);
+
+export const commandGroups: readonly CommandGroup[] = coreGroups
+  .map(({ title, commands }) => ({
+    title,
+    commands: [...commands, ...ofExtensions.filter(({ group }) => group === title)],
+  }))
+  .filter(({ commands }) => commands.length > 0);
 
 export const commands: readonly CommandEntry[] = commandGroups.flatMap((group) => group.commands);

@@ -1,10 +1,10 @@
 import { fdatasync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { promisify } from 'node:util';
-import type { DoctorCheck, EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments, requireField } from '../environments/catalogue.ts';
+import type { DoctorCheck, EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
 import { tryFaults } from '../run/try-faults.ts';
 import { availableMemory } from '../support/available-memory.ts';
 import { defined } from '../support/defined.ts';

@@ -71,7 +71,7 @@ export async function selectedExecutor(
   if (url === undefined) return watchingLocally(new LocalExecutor({ ...local, store }), watch, logToStderr);
   if (args.jobs !== undefined) warn('--jobs does not apply to the work on --queue: pass it to faultline worker');
   const jobTimeoutMs = timeout === undefined ? undefined : durationMs(timeout, '--job-timeout');
-  const { openQueue } = await import('../campaign/queue/queue-executor.ts');
+  const { openQueue } = await import('../extensions/fleets/queue-executor.ts');
   const queue = await openQueue({ url, submission, store, jobTimeoutMs, signal, notify: logToStderr });
   return watchingQueue(queue, watch, logToStderr);
 }

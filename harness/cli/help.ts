@@ -1,6 +1,7 @@
 import { wrapText } from '../report/wrap.ts';
 import { columns } from './columns.ts';
-import { type CommandEntry, commandGroups } from './commands.ts';
+import type { CommandEntry } from './command.ts';
+import { commandGroups } from './commands.ts';
 
 export const configOption = {
   type: 'string',

@@ -2,12 +2,12 @@
 
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
+import { unusedOptions } from '../extensions/maelstrom/cli/ignored-flags.ts';
 import type { RunPlan } from '../run/plan.ts';
 import { counted } from '../support/format.ts';
 import { concurrency } from '../support/units.ts';
 import { exclusionOf } from '../workloads/exclusions.ts';
 import { type Args, number, warn, warnIgnored } from './command.ts';
-import { unusedOptions } from './maelstrom/ignored-flags.ts';
 import { givenOptions } from './run-options.ts';
 
 export function warnIgnoredSettings(args: Args, plan: RunPlan): void {

@@ -2,10 +2,13 @@
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { basicFaultOf } from '../../nemesis/actions/basic-fault.ts';
-import { readAcceptance, soughtIn, unexplainedBy } from '../campaign/kept/accepted.ts';
-import { doubtsAfterAccepting, doubtsCausedBy } from '../campaign/kept/accepted-doubts.ts';
-import { faultsIn } from '../campaign/kept/fault-subsets.ts';
-import { extended, identityOf } from '../campaign/kept/keep.ts';
+import { formatList } from '../diagnosis/grammar.ts';
+import { formatStory } from '../diagnosis/story.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
+import { readAcceptance, soughtIn, unexplainedBy } from '../findings/kept/accepted.ts';
+import { doubtsAfterAccepting, doubtsCausedBy } from '../findings/kept/accepted-doubts.ts';
+import { faultsIn } from '../findings/kept/fault-subsets.ts';
+import { extended, identityOf } from '../findings/kept/keep.ts';
 import {
   type KeptContent,
   keptDirectory,
@@ -14,15 +17,12 @@ import {
   readKept,
   serialiseKept,
   writeIdentity,
-} from '../campaign/kept/kept-file.ts';
-import { type FailedRun, measureTest } from '../campaign/kept/measure-test.ts';
-import { portable } from '../campaign/kept/project-paths.ts';
-import { readRunRecords } from '../campaign/replay/baseline.ts';
-import { LocalReplayer } from '../campaign/replay/local-replayer.ts';
-import { failuresOf, recurrenceIn, recurs, type Symptom } from '../campaign/replay/same-violation.ts';
-import { formatList } from '../diagnosis/grammar.ts';
-import { formatStory } from '../diagnosis/story.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+} from '../findings/kept/kept-file.ts';
+import { type FailedRun, measureTest } from '../findings/kept/measure-test.ts';
+import { portable } from '../findings/kept/project-paths.ts';
+import { readRunRecords } from '../findings/replay/baseline.ts';
+import { LocalReplayer } from '../findings/replay/local-replayer.ts';
+import { failuresOf, recurrenceIn, recurs, type Symptom } from '../findings/replay/same-violation.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import type { OtherFailure } from '../store/diagnosis.ts';
 import { isSuspect, isSuspectKind } from '../store/doubts.ts';

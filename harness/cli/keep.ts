@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { isKnownByMessage } from '../campaign/kept/accepted.ts';
-import { keptFiles, nameOfKept, readKept } from '../campaign/kept/kept-file.ts';
 import { formatList } from '../diagnosis/grammar.ts';
+import { isKnownByMessage } from '../findings/kept/accepted.ts';
+import { keptFiles, nameOfKept, readKept } from '../findings/kept/kept-file.ts';
 import { wrapText } from '../report/wrap.ts';
 import { appendAccepted, defaultAcceptedFile, readAccepted } from '../store/accepted-file.ts';
 import { UsageError } from '../support/errors.ts';

@@ -1,14 +1,15 @@
 import { existsSync } from 'node:fs';
 import yargs, { type Argv } from 'yargs';
 import { configIn, defaultSystemFile } from '../config/find.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { adviseFor } from '../support/settings.ts';
 import { faultlineVersion } from '../support/version.ts';
+import type { CommandEntry } from './command.ts';
 import { type Args, logToStderr, reportFatal, text, warnIgnored } from './command.ts';
-import { type CommandEntry, commands } from './commands.ts';
+import { commands } from './commands.ts';
 import { Exit } from './exit.ts';
 import { commandUsage, configOption, mainUsage } from './help.ts';
 import { normaliseArguments } from './normalise-arguments.ts';
@@ -57,7 +58,7 @@ async function execute({ usage, hasVerdict, ignoresConfig, load }: CommandEntry,
   using _ = adviseFor({ command: usage.split(' ')[0]!, config, system, workload: text(settled, 'workload') });
   const hasSystem = usesConfig || system !== undefined || existsSync(defaultSystemFile);
   if ((environment === undefined ? simulates : isSimulated(environment)) && hasSystem)
-    await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);
+    await (await import('../extensions/simulation/seeds/prepare.ts')).patchNodeFor(system);
   // Imported only when needed, because it slows down the start.
   if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);
   return await run(settled);
@@ -112,7 +113,7 @@ function isMaelstromRun(): boolean {
 async function runMaelstrom(): Promise<number> {
   exit.exitCodeIsVerdict = given[1] === 'test';
   using _ = adviseFor({ command: 'maelstrom' });
-  return await (await import('./maelstrom/maelstrom.ts')).runMaelstrom(given.slice(1));
+  return await (await import('../extensions/maelstrom/cli/maelstrom.ts')).runMaelstrom(given.slice(1));
 }
 
 function versionLine(): string {

@@ -7,10 +7,16 @@ import { damagedRecords, findStores } from '../campaign/find-stores.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { mergeStores } from '../campaign/merge.ts';
 import { mergeSeeds } from '../campaign/merge-seeds.ts';
-import { mergeRaces } from '../campaign/races/merge-races.ts';
 import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
-import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { formatCampaign } from '../campaign/summary.ts';
+import { formatSeedsSummary } from '../extensions/simulation/seeds/summary.ts';
+import {
+  environmentNotes,
+  formatRace,
+  formatRaceTotals,
+  resultsOfRaces,
+} from '../extensions/web-apps/cli/race-output.ts';
+import { mergeRaces } from '../extensions/web-apps/jobs/merge-races.ts';
 import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { now, requireWritable } from '../support/host.ts';
@@ -19,7 +25,6 @@ import { printable, wantsColour } from '../support/terminal.ts';
 import { detailsOption, toleranceOption, toleratedShareIn } from './campaign-options.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, requiredText, texts } from './command.ts';
-import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces } from './race-output.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline merge STORE…`: merges the stores of several shards, as if one host had run everything. */

@@ -1,5 +1,5 @@
 import { isExclusive } from '../campaign/campaign.ts';
-import type { JobPlan } from '../campaign/races/jobs.ts';
+import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
 import { clustersThatFit } from '../support/host.ts';
 import { type Args, number, warn } from './command.ts';
 import { queueUrl } from './execution.ts';

@@ -2,12 +2,12 @@
 
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { baselineOf, type RunRecords, readRunRecords } from '../campaign/replay/baseline.ts';
-import { conditionsOf } from '../campaign/replay/conditions.ts';
-import { doubtsOfReplay, judgeReplays } from '../campaign/replay/judge-replays.ts';
-import { cleanReplaysNeeded, luckOf } from '../campaign/replay/luck.ts';
-import { recurs } from '../campaign/replay/same-violation.ts';
-import { weakerChecks } from '../campaign/replay/weaker-checks.ts';
+import { baselineOf, type RunRecords, readRunRecords } from '../findings/replay/baseline.ts';
+import { conditionsOf } from '../findings/replay/conditions.ts';
+import { doubtsOfReplay, judgeReplays } from '../findings/replay/judge-replays.ts';
+import { cleanReplaysNeeded, luckOf } from '../findings/replay/luck.ts';
+import { recurs } from '../findings/replay/same-violation.ts';
+import { weakerChecks } from '../findings/replay/weaker-checks.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { RunRequest } from '../run/plan.ts';
 import { doubt, isSuspect, mostSeriousFirst } from '../store/doubts.ts';

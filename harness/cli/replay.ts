@@ -2,20 +2,20 @@ import { realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { historyDigest, simulatedRun } from '../campaign/simulate/one-run.ts';
-import { atLeastOne } from '../campaign/simulate/seeds.ts';
-import { defaultRate } from '../campaign/simulate/sweep.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
+import { historyDigest, simulatedRun } from '../extensions/simulation/seeds/one-run.ts';
+import { atLeastOne } from '../extensions/simulation/seeds/seeds.ts';
+import { defaultRate } from '../extensions/simulation/seeds/sweep.ts';
 import { noteLines, outcomeLines } from '../report/run-text.ts';
 import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
-import type { Schedule } from '../schedule/schedule.ts';
-import { withoutProgressTest } from '../schedule/times.ts';
 import { isSuspect } from '../store/doubts.ts';
 import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { readReproduction } from '../store/reproduction.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
+import { withoutProgressTest } from '../store/schedule/times.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
@@ -85,7 +85,7 @@ export const replay: Command = {
     if (races !== undefined) {
       if (stored.length > 1 || times > 1)
         throw new UsageError('expected the directory of races alone, without --times: its orders are forced');
-      return (await import('./race.ts')).replayRaces(join(races.directory, files.races), args);
+      return (await import('../extensions/web-apps/cli/race.ts')).replayRaces(join(races.directory, files.races), args);
     }
     const json = flag(args, 'json');
     const schedules = await Promise.all(texts(args, 'what').map((given) => resolveSchedule(given, args)));

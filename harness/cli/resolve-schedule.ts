@@ -1,17 +1,18 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { withObservedLeaders } from '../campaign/simulate/observed-leaders.ts';
-import { simulatedRun } from '../campaign/simulate/one-run.ts';
 import { systemFileOf } from '../config/systems.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { seedRequests } from '../extensions/simulation/cli/simulate.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
+import { withObservedLeaders } from '../extensions/simulation/seeds/observed-leaders.ts';
+import { simulatedRun } from '../extensions/simulation/seeds/one-run.ts';
 import { requireKnownOperations } from '../run/known-operations.ts';
 import { plan } from '../run/plan.ts';
-import { endingWithRun } from '../schedule/early-stop.ts';
-import type { Schedule } from '../schedule/schedule.ts';
-import { withSpeed } from '../schedule/with-speed.ts';
 import { inStore } from '../store/latest.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
+import { endingWithRun } from '../store/schedule/early-stop.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
+import { withSpeed } from '../store/schedule/with-speed.ts';
 import { readSchedule } from '../store/schedule-file.ts';
 import { readViolationRecord } from '../store/violation-record.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
@@ -19,7 +20,6 @@ import { type Args, number, requiredText, text, warn } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
 import { withSystem } from './run-options.ts';
-import { seedRequests } from './simulate.ts';
 
 /**
  * Resolves an argument to a schedule: a schedule file, a run directory that contains one, or a seed, which is simulated

@@ -1,9 +1,9 @@
 import type { Argv } from 'yargs';
-import { requestForBug } from '../campaign/scorecard/bug-request.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { type Network, networks } from '../config/request.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
+import { requestForBug } from '../extensions/simulation/scorecard/bug-request.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaultEnvironmentFor, defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';

@@ -1,6 +1,6 @@
 /** The output of `faultline system check`, as text and as JSON. */
-import type { Finding } from '../system-check/check-system.ts';
-import type { Gap } from '../system-check/gaps.ts';
+import type { Finding } from '../run/system-check/check-system.ts';
+import type { Gap } from '../run/system-check/gaps.ts';
 
 export interface CheckedSystem {
   readonly name: string;

@@ -3,11 +3,11 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { tally } from '../campaign/ci/results.ts';
-import { readAcceptance } from '../campaign/kept/accepted.ts';
-import { keptDirectory, keptFiles, readKept } from '../campaign/kept/kept-file.ts';
-import { keptLines, resultsOfKept } from '../campaign/kept/output.ts';
-import { maxRecipeTest } from '../campaign/kept/replay-count.ts';
-import { testAll } from '../campaign/kept/test-all.ts';
+import { readAcceptance } from '../findings/kept/accepted.ts';
+import { keptDirectory, keptFiles, readKept } from '../findings/kept/kept-file.ts';
+import { keptLines, resultsOfKept } from '../findings/kept/output.ts';
+import { maxRecipeTest } from '../findings/kept/replay-count.ts';
+import { testAll } from '../findings/kept/test-all.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { counted } from '../support/format.ts';
 import { now, requireWritable } from '../support/host.ts';

@@ -4,7 +4,7 @@ import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import { perNode } from '../../nemesis/faults/kind.ts';
 import { allLinks, split } from '../../nemesis/faults/partition-shapes.ts';
 import { type MinorityFault, progressTestFault } from '../../nemesis/minority.ts';
-import { type Injection, isPlayed, type NoteValue } from '../schedule/notes.ts';
+import { type Injection, isPlayed, type NoteValue } from '../store/schedule/notes.ts';
 import { nsPerMs } from '../support/time.ts';
 
 type Fields = { readonly [name: string]: Json };

@@ -1,6 +1,6 @@
 import type { Action } from '../../nemesis/actions/action.ts';
 import { compilePattern } from '../../nemesis/fault-list.ts';
-import { noteOf } from '../schedule/notes.ts';
+import { noteOf } from '../store/schedule/notes.ts';
 import { excerptAround } from '../support/excerpt.ts';
 import { nsPerMs } from '../support/time.ts';
 import { actionKindOf, type FaultEpisode } from './fault-episodes.ts';

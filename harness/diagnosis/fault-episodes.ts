@@ -11,7 +11,7 @@ import { failedStart } from '../../nemesis/actions/kinds/processes.ts';
 import { kindsOf } from '../../nemesis/faults/catalogue.ts';
 import { smallestMajority } from '../../nemesis/faults/targets.ts';
 import { progressTestFault } from '../../nemesis/minority.ts';
-import { type Injection, injectionsOf } from '../schedule/notes.ts';
+import { type Injection, injectionsOf } from '../store/schedule/notes.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';

@@ -1,9 +1,9 @@
 import type { History } from '../../checkers/history/history.ts';
 import { faultEvents } from '../../checkers/history/named-events.ts';
-import { injectionsOf, type Note } from '../schedule/notes.ts';
-import type { FaultSchedule } from '../schedule/schedule.ts';
 import type { Observations, StatusSample } from '../store/observations.ts';
 import type { RunRecord } from '../store/run-record.ts';
+import { injectionsOf, type Note } from '../store/schedule/notes.ts';
+import type { FaultSchedule } from '../store/schedule/schedule.ts';
 import { defined } from '../support/defined.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
 import type { CrashedRun } from './crash-point.ts';

@@ -1,14 +1,14 @@
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
-import { defaultReadyTimeoutMs, type Environment } from '../cluster/environment.ts';
+import { simulated } from '../extensions/simulation/environment/descriptor.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { setting } from '../support/settings.ts';
 import { printable } from '../support/terminal.ts';
+import type { EnvironmentDescriptor } from './cluster/descriptor.ts';
+import { defaultReadyTimeoutMs, type Environment } from './cluster/environment.ts';
 import { compose } from './compose/descriptor.ts';
 import { docker } from './docker/descriptor.ts';
 import { external } from './external/descriptor.ts';
 import { local } from './local/descriptor.ts';
-import { simulated } from './simulated/descriptor.ts';
 import { ssh } from './ssh/descriptor.ts';
 
 export const environments: readonly EnvironmentDescriptor[] = [local, docker, compose, ssh, external, simulated];

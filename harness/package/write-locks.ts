@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { lockFileOf, locksDirectory, manifestOf } from '../processes/npm-locks.ts';
-import { runNpm } from '../processes/npm-settings.ts';
+import { lockFileOf, locksDirectory, manifestOf } from '../environments/processes/npm-locks.ts';
+import { runNpm } from '../environments/processes/npm-settings.ts';
 import { builtInNpmSpecs } from './npm-specs.ts';
 
 type Entry = Record<string, unknown>;

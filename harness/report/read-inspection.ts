@@ -2,7 +2,7 @@ import type { History } from '../../checkers/history/history.ts';
 import type { Affected } from '../diagnosis/failure.ts';
 import { firstFailureOf } from '../diagnosis/found-failures.ts';
 import { observedParts } from '../diagnosis/node-spans.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
 import type { Observations } from '../store/observations.ts';
 import type { StoredRequests } from '../store/violation-record.ts';
 import type { Inspection } from './data/inspection.ts';

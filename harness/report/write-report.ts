@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
+import { racePage } from '../extensions/web-apps/report/page.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
@@ -15,7 +16,6 @@ import { html } from './html.ts';
 import { citedOperations } from './messages/focus.ts';
 import { readMessages } from './messages/read-messages.ts';
 import { plainPage } from './plain-page.ts';
-import { racePage } from './race/page.ts';
 import { readRunFiles, reportOfHistory } from './run-files.ts';
 import { shippedBundle } from './shipped-bundle.ts';
 

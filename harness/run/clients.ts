@@ -7,7 +7,7 @@ import { DirectPerformer } from '../client/performer.ts';
 import { type RequestIdSource, requestIdsOf } from '../client/request-ids.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import { watcherOf } from '../client/watcher.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import type { OutcomeCounts } from '../store/run-record.ts';
 import { defined } from '../support/defined.ts';
 import { randomFrom } from '../support/random.ts';

@@ -2,7 +2,7 @@
 import type { Json } from '../../system-under-test/contract/json.ts';
 import type { Row } from '../../system-under-test/contract/role-state.ts';
 import type { ServiceKind } from '../../system-under-test/contract/service.ts';
-import { servers } from '../databases/catalogue.ts';
+import { servers } from '../environments/services/catalogue.ts';
 
 type Query = (statement: string) => Promise<Json>;
 

@@ -1,11 +1,11 @@
 /** Explains a cluster that did not start to serve, with the log of the node that is most likely at fault. */
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
-import { describeExitLog, describeWaitingLog, hasError } from '../cluster/node-log.ts';
-import { slowStartAdvice } from '../cluster/ready-within.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
-import { tcpListeners } from '../network/socket-table.ts';
-import { acceptsConnections } from '../processes/node-process.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
+import { describeExitLog, describeWaitingLog, hasError } from '../environments/cluster/node-log.ts';
+import { slowStartAdvice } from '../environments/cluster/ready-within.ts';
+import { tcpListeners } from '../environments/network/socket-table.ts';
+import { acceptsConnections } from '../environments/processes/node-process.ts';
 import type { WaitResult } from './readiness.ts';
 
 /** Continues `missing`. `environment` is the environment's name. */

@@ -4,9 +4,9 @@ import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesi
 import type { Loss } from '../../nemesis/quorum.ts';
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
 import { servingRole } from '../../system-under-test/contract/topology.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
-import { playActions } from '../schedule/playback.ts';
-import { withLeader } from '../schedule/swap-leader.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
+import { playActions } from '../store/schedule/playback.ts';
+import { withLeader } from '../store/schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { groupsIn, healthyNodes, type Impairment, requirementOf } from './availability/needs.ts';

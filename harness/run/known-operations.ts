@@ -1,5 +1,5 @@
 import { operationName } from '../../system-under-test/contract/operation.ts';
-import type { Schedule } from '../schedule/schedule.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { plan } from './plan.ts';
 

@@ -4,7 +4,7 @@ import assert from 'node:assert';
 import { readHistory } from '../../checkers/history/format.ts';
 import type { History } from '../../checkers/history/history.ts';
 import { walkName } from '../../nemesis/fault-list.ts';
-import { faultWindows } from '../schedule/fault-windows.ts';
+import { faultWindows } from '../store/schedule/fault-windows.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { recordOf } from './record-run.ts';
 import type { RunState } from './run-state.ts';

@@ -3,9 +3,9 @@ import { definitionOf } from '../../nemesis/actions/action.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { lingeringLeader } from '../../nemesis/scenarios/lingering-leader.ts';
-import type { NetworkRequest } from '../cluster/network-choice.ts';
 import { capabilitiesUsedBy } from '../config/fault-settings.ts';
-import type { Schedule } from '../schedule/schedule.ts';
+import type { NetworkRequest } from '../environments/cluster/network-choice.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
 import { setting } from '../support/settings.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 

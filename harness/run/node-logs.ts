@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { ActionKind } from '../../nemesis/actions/action.ts';
 import type { Logs } from '../../nemesis/trigger.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
-import { followFiles, watchedLogs } from '../cluster/log-watch.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
+import { followFiles, watchedLogs } from '../environments/cluster/log-watch.ts';
 import { files } from '../store/names.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 

@@ -1,4 +1,4 @@
-import { outsideSimulation } from '../simulator/runtime/current.ts';
+import { outsideSimulation } from '../extensions/simulation/simulator/runtime/current.ts';
 import type { Time } from '../support/time.ts';
 import type { RunOptions } from './run-state.ts';
 

@@ -9,7 +9,6 @@ import type { OptionDeclaration } from '../../system-under-test/contract/options
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes } from '../../system-under-test/contract/topology.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
-import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
 import { markPublic } from '../config/inherited-secrets.ts';
@@ -23,9 +22,12 @@ import {
   withoutSecrets,
 } from '../config/secret-options.ts';
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
-import { serviceProvider } from '../databases/services/provide.ts';
 import { environmentNamed, environments, outlivesRun, requireField } from '../environments/catalogue.ts';
-import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
+import { serviceProvider } from '../environments/services/services/provide.ts';
+import { crashPlanOf } from '../extensions/crash-points/run/crash-plan.ts';
+import { maelstromWorkload } from '../extensions/maelstrom/workloads/catalogue.ts';
+import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
 import { defined } from '../support/defined.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
@@ -34,11 +36,9 @@ import { workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
 import { checkExcludedFaults } from '../workloads/known-limits.ts';
-import { maelstromWorkload } from '../workloads/maelstrom/catalogue.ts';
 import { atReads, whyUnsuitable } from '../workloads/weak-reads.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { requirementOf, withProgressBound } from './availability/needs.ts';
-import { crashPlanOf } from './crash/crash-plan.ts';
 import { atSpeed, requireSpeed } from './speed/at-speed.ts';
 
 export type { RunPlan, RunRequest };

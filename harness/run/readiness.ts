@@ -1,7 +1,7 @@
 import type { Health, NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { statusTimeoutMs, whyNotReady } from '../client/why-not-ready.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { samplesOf } from './observe/status-log.ts';

@@ -17,8 +17,8 @@ import {
   type RecipeStep,
   tokenOf,
 } from '../../nemesis/walk/recipe-steps.ts';
-import type { Schedule } from '../schedule/schedule.ts';
-import { limitMs } from '../schedule/times.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
+import { limitMs } from '../store/schedule/times.ts';
 import { isValidRequest, plan, type RunRequest } from './plan.ts';
 
 export interface Recipe {

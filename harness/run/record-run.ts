@@ -1,8 +1,8 @@
 import { relative, resolve } from 'node:path';
 import type { FaultReport, NemesisReport } from '../../nemesis/nemesis.ts';
 import { servingRole, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
-import type { ChangedFile } from '../cluster/environment.ts';
 import { withoutSecrets } from '../config/secret-options.ts';
+import type { ChangedFile } from '../environments/cluster/environment.ts';
 import type { FaultRecord, Phase, RunRecord, ScheduleStep, SkippedFault } from '../store/run-record.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { nsPerMs, nsPerSecond } from '../support/time.ts';

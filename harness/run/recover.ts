@@ -1,7 +1,7 @@
 /** The phase in which a run waits for its nodes to recover from the faults. */
 
-import type { RunningCluster } from '../cluster/environment.ts';
 import { readyTimeoutMs } from '../environments/catalogue.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import { seconds } from '../support/format.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import type { Workload } from '../workloads/workload.ts';

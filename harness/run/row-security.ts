@@ -1,5 +1,5 @@
 import { serviceRoles, type Topology } from '../../system-under-test/contract/topology.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { firstNodeOf } from './state-readers.ts';
 

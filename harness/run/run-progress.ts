@@ -1,6 +1,6 @@
 import { isEvaluation } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
-import { noteOf } from '../schedule/notes.ts';
+import { noteOf } from '../store/schedule/notes.ts';
 import { counted } from '../support/format.ts';
 import { monotonicMs } from '../support/host.ts';
 import { StatusLine } from '../support/status-line.ts';

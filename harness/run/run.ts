@@ -1,8 +1,6 @@
 import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { watchWarnings } from '../../system-under-test/define/warn-once.ts';
-import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
-import { withAdvice } from '../cluster/failure-advice.ts';
 import {
   capabilitiesUsedBy,
   damagesFiles,
@@ -13,19 +11,21 @@ import {
 import { withConfig } from '../config/in-use.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
-import { ScheduleRecording } from '../schedule/recording.ts';
-import type { Schedule } from '../schedule/schedule.ts';
+import type { ClusterPlan, Crash, RunningCluster } from '../environments/cluster/environment.ts';
+import { withAdvice } from '../environments/cluster/failure-advice.ts';
+import { type CrashScript, CrashStage } from '../extensions/crash-points/run/crash-stage.ts';
+import { Observation } from '../extensions/crash-points/run/observation.ts';
+import { PointTest } from '../extensions/crash-points/run/point-test.ts';
 import { type HostObservations, incidentIn, type LogSearch, type Observations } from '../store/observations.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
+import { ScheduleRecording } from '../store/schedule/recording.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { count } from '../support/format.ts';
 import { nsPerMs } from '../support/time.ts';
 import { rejectNeedOfLeader } from './availability/needs.ts';
 import { checkRun } from './check-run.ts';
 import { Clients } from './clients.ts';
-import { type CrashScript, CrashStage } from './crash/crash-stage.ts';
-import { Observation } from './crash/observation.ts';
-import { PointTest } from './crash/point-test.ts';
 import { notListeningNote } from './failed-start.ts';
 import { finalOperations } from './final-phase.ts';
 import { healJournal } from './heal-journal.ts';

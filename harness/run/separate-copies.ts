@@ -1,5 +1,5 @@
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import { setting } from '../support/settings.ts';
 
 /** Describes nodes of a user's system that seem to be copies of a standalone server. Call it while they still run. */

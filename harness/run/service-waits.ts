@@ -4,7 +4,7 @@ import type { NemesisOptions } from '../../nemesis/nemesis.ts';
 import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { reportingNodes } from '../../system-under-test/contract/topology.ts';
 import { lagging } from '../../system-under-test/kit/client/consensus-health.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { currentMembers, queryStatuses, untilReady } from './readiness.ts';

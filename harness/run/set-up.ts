@@ -3,7 +3,7 @@ import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import type { Exchange } from '../client/exchange.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { explainTimeout, timeoutOfAtLeast } from '../client/request-timeout.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { sleep, type Time } from '../support/time.ts';
 

@@ -2,7 +2,7 @@ import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { firstSizeOf, resizeName } from '../../nemesis/faults/resize.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
-import type { Schedule } from '../schedule/schedule.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
 import type { RunPlan } from './plan.ts';
 
 /**

@@ -1,5 +1,5 @@
-import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
 import { readyTimeoutMs } from '../environments/catalogue.ts';
+import type { ClusterPlan, Environment, RunningCluster } from '../environments/cluster/environment.ts';
 import { explainFailedStart } from './failed-start.ts';
 import { untilReady, untilRecovered, type WaitOptions, type WaitResult } from './readiness.ts';
 import { applyRowSecurity } from './row-security.ts';

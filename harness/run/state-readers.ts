@@ -14,7 +14,7 @@ import {
 import { RequestContext } from '../client/request-context.ts';
 import { explainTimeout } from '../client/request-timeout.ts';
 import { sendOnce } from '../client/send-once.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
 import { defined } from '../support/defined.ts';
 import type { Time } from '../support/time.ts';
 import { DataChanges } from './data-changes.ts';

@@ -1,8 +1,8 @@
-import type { Notify } from '../cluster/descriptor.ts';
 import { nodeProgram, otherPrograms } from '../config/programs/commands.ts';
 import { differingPrograms, fingerprintOf, type StartedProgram } from '../config/programs/fingerprint.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
-import { outsideSimulation } from '../simulator/runtime/current.ts';
+import type { Notify } from '../environments/cluster/descriptor.ts';
+import { outsideSimulation } from '../extensions/simulation/simulator/runtime/current.ts';
 import type { Tested } from '../store/run-record.ts';
 import { type ObservedCommand, observingCommands } from './observed-commands.ts';
 import type { RunPlan } from './plan.ts';

@@ -3,7 +3,6 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { z } from 'zod';
 import { walkIn } from '../../nemesis/fault-list.ts';
 import { withoutSecretOptions } from '../config/secret-options.ts';
-import { type Schedule, serialiseSchedule } from '../schedule/schedule.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import { replaceLink } from './latest.ts';
 import { type Format, migrating } from './migrate.ts';
@@ -17,6 +16,7 @@ import {
   type VerdictRecord,
   verdictRecordSchema,
 } from './run-record.ts';
+import { type Schedule, serialiseSchedule } from './schedule/schedule.ts';
 
 export interface RunName {
   readonly system: string;

@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { FaultSchedule } from '../schedule/schedule.ts';
 import { files } from './names.ts';
+import type { FaultSchedule } from './schedule/schedule.ts';
 import { parseSchedule } from './schedule-file.ts';
 
 const operationsMarker = '  "operations": [';

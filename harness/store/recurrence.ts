@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { RunRequest } from '../config/request.ts';
 import { withKnownSecrets, withoutSecretOptions } from '../config/secret-options.ts';
-import { requestSchema } from '../schedule/schedule.ts';
 import { UsageError } from '../support/errors.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import { migrating, NewerFormatError } from './migrate.ts';
 import { files } from './names.ts';
 import { symptomsSchema } from './reproduction.ts';
+import { requestSchema } from './schedule/schedule.ts';
 
 const recurrenceSchema = z.strictObject({
   failed: z.int().nonnegative(),

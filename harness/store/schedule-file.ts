@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { isNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
 import { withKnownSecrets } from '../config/secret-options.ts';
-import { type Schedule, scheduleSchema } from '../schedule/schedule.ts';
 import { UsageError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { migrate } from './migrate.ts';
 import { files } from './names.ts';
+import { type Schedule, scheduleSchema } from './schedule/schedule.ts';
 
 /** @throws UsageError */
 export function readSchedule(file: string): Schedule {

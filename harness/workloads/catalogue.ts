@@ -1,12 +1,12 @@
 import { defaultMaelstromSettings } from '../../system-under-test/contract/maelstrom.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import { offersOperation, type System } from '../../system-under-test/contract/system.ts';
+import { maelstromWorkloads } from '../extensions/maelstrom/workloads/catalogue.ts';
 import { defined } from '../support/defined.ts';
 import { unknownName } from '../support/errors.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { workloads } from './built-in.ts';
 import { exclusionOf, type RunContext } from './exclusions.ts';
-import { maelstromWorkloads } from './maelstrom/catalogue.ts';
 import { requestsWorkload } from './requests.ts';
 import type { Workload } from './workload.ts';
 import { loadWorkloadFile } from './workload-file.ts';

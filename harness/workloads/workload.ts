@@ -4,8 +4,8 @@ import type { Anomaly } from '../../checkers/transactions/isolation.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
+import type { MaelstromProtocol } from '../extensions/maelstrom/workloads/rpc.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
-import type { MaelstromProtocol } from './maelstrom/rpc.ts';
 import type { Situation } from './situations/situation.ts';
 
 export interface Generators {

@@ -9,10 +9,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { type KeptFinding, readKept } from '../../harness/campaign/kept/kept-file.ts';
-import { triage } from '../../harness/campaign/kept/triage.ts';
 import { readCampaigns } from '../../harness/campaign/record.ts';
-import { LocalReplayer } from '../../harness/campaign/replay/local-replayer.ts';
+import { type KeptFinding, readKept } from '../../harness/findings/kept/kept-file.ts';
+import { triage } from '../../harness/findings/kept/triage.ts';
+import { LocalReplayer } from '../../harness/findings/replay/local-replayer.ts';
 import { readVerdictRecord } from '../../harness/store/layout.ts';
 
 const [seed = '1', ...bugs] = process.argv.slice(2);

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { formatSize, type ShrunkSeed } from '../../harness/campaign/simulate/shrink-seed.ts';
+import { formatSize, type ShrunkSeed } from '../../harness/extensions/simulation/seeds/shrink-seed.ts';
 import { root } from '../../harness/support/installation.ts';
 import { alternate, type Measurement, measure, medianOf, rounded } from './compare/measure.ts';
 import { print } from './print.ts';

@@ -1,7 +1,7 @@
 /** Which cases of the race suite `--record` decides correctly, if it sees their two requests only one after another. */
 import { race } from '../../harness/api/index.ts';
-import { canRun } from '../harness/race/suite/installed.ts';
-import { groups, sequentially, systemOf } from '../harness/race/suite/suite.ts';
+import { canRun } from '../harness/extensions/web-apps/race/suite/installed.ts';
+import { groups, sequentially, systemOf } from '../harness/extensions/web-apps/race/suite/suite.ts';
 import { temporaryStore } from '../support/command-line.ts';
 import { print } from './print.ts';
 

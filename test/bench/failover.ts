@@ -3,7 +3,7 @@
  * clients and faults, so the results do not depend on the host.
  */
 
-import { simulatedRun } from '../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../harness/extensions/simulation/seeds/one-run.ts';
 import { defaults } from '../../harness/run/plan.ts';
 import { median, print } from './print.ts';
 

@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import type * as Api from '../../harness/api/index.ts';
 import type { RaceVerdict } from '../../harness/store/race-record.ts';
 import { root } from '../../harness/support/installation.ts';
-import { type Group, race as raceOf, systemOf } from '../harness/race/jobs/suite.ts';
+import { type Group, race as raceOf, systemOf } from '../harness/extensions/web-apps/race/jobs/suite.ts';
 import { temporaryStore } from '../support/command-line.ts';
 import { rounded } from './compare/measure.ts';
 import { print } from './print.ts';

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { simulatedRun } from '../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../harness/extensions/simulation/seeds/one-run.ts';
+import { installPatches } from '../../harness/extensions/simulation/simulator/runtime/patches.ts';
+import { scratchParent } from '../../harness/extensions/simulation/simulator/runtime/sqlite/scratch.ts';
 import { defaults } from '../../harness/run/plan.ts';
-import { installPatches } from '../../harness/simulator/runtime/patches.ts';
-import { scratchParent } from '../../harness/simulator/runtime/sqlite/scratch.ts';
-import { writeSystem } from '../harness/simulator/lockstep/system.ts';
+import { writeSystem } from '../harness/extensions/simulation/simulator/lockstep/system.ts';
 import { print } from './print.ts';
 
 installPatches();

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { simulatedRun } from '../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../harness/extensions/simulation/seeds/one-run.ts';
 import { installMutants, mutantRequest, mutantsOf, servers } from '../harness/workloads/mutants.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'faultline-mutants-'));

@@ -6,12 +6,12 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
-import { connect } from '../../harness/campaign/queue/connection.ts';
-import type { Perform } from '../../harness/campaign/queue/performer.ts';
-import { openQueue } from '../../harness/campaign/queue/queue-executor.ts';
-import { QueueWorker } from '../../harness/campaign/queue/worker.ts';
-import { reportOf } from '../../harness/campaign/simulate/one-run.ts';
-import { swarmRequest } from '../../harness/campaign/simulate/swarm.ts';
+import { connect } from '../../harness/extensions/fleets/connection.ts';
+import type { Perform } from '../../harness/extensions/fleets/performer.ts';
+import { openQueue } from '../../harness/extensions/fleets/queue-executor.ts';
+import { QueueWorker } from '../../harness/extensions/fleets/worker.ts';
+import { reportOf } from '../../harness/extensions/simulation/seeds/one-run.ts';
+import { swarmRequest } from '../../harness/extensions/simulation/seeds/swarm.ts';
 import { type RunningCommand, start, temporaryStore } from '../support/command-line.ts';
 import { checkpointed, QueueServer, serverProgram, startWorker, until } from '../support/queue-server.ts';
 import { median, print } from './print.ts';

@@ -8,10 +8,10 @@ import { resolve } from 'node:path';
 import { race } from '../../harness/api/index.ts';
 import { registerSystem } from '../../harness/config/in-use.ts';
 import { createEnvironment } from '../../harness/environments/catalogue.ts';
-import { freePorts } from '../../harness/network/free-ports.ts';
+import { freePorts } from '../../harness/environments/network/free-ports.ts';
 import { clusterOf } from '../../harness/run/plan.ts';
 import type { RaceVerdict } from '../../harness/store/race-record.ts';
-import { definitionOf, groups, pair, post, systemOf } from '../harness/race/suite/suite.ts';
+import { definitionOf, groups, pair, post, systemOf } from '../harness/extensions/web-apps/race/suite/suite.ts';
 import { temporaryStore } from '../support/command-line.ts';
 import { print } from './print.ts';
 

@@ -1,7 +1,7 @@
 /** Simulation of an unchanged npm package beside a reference system, and the memory that many seeds leave behind. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { simulatedRun } from '../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../harness/extensions/simulation/seeds/one-run.ts';
 import { defaults, type RunRequest } from '../../harness/run/plan.ts';
 import { print } from './print.ts';
 

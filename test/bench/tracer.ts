@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { Pool } from 'undici';
+import { buildTracer } from '../../harness/environments/tracer/build.ts';
+import { TracedDisk } from '../../harness/environments/tracer/disk/traced-disk.ts';
+import { FileUses } from '../../harness/environments/tracer/file-uses.ts';
+import { TracedClock } from '../../harness/environments/tracer/traced-clock.ts';
+import { Tracer } from '../../harness/environments/tracer/tracer.ts';
 import { realTime } from '../../harness/support/real-time.ts';
-import { buildTracer } from '../../harness/tracer/build.ts';
-import { TracedDisk } from '../../harness/tracer/disk/traced-disk.ts';
-import { FileUses } from '../../harness/tracer/file-uses.ts';
-import { TracedClock } from '../../harness/tracer/traced-clock.ts';
-import { Tracer } from '../../harness/tracer/tracer.ts';
 import { freePorts, untilFound } from './local-nodes.ts';
 import { median, print } from './print.ts';
 

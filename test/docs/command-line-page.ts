@@ -1,6 +1,7 @@
 /** Generates docs/reference/command-line.md from the commands' declarations. */
 import type { Argv, Options } from 'yargs';
-import { type CommandEntry, commandGroups, commands } from '../../harness/cli/commands.ts';
+import type { CommandEntry } from '../../harness/cli/command.ts';
+import { commandGroups, commands } from '../../harness/cli/commands.ts';
 import { configOption } from '../../harness/cli/help.ts';
 import { exitCodes } from '../../harness/support/exit-codes.ts';
 import { code, generatedPage, prose, sentence, splitDescription, table } from './markdown.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { maxHeaderBytes } from '../../harness/client/http-transport.ts';
-import { logLimit } from '../../harness/cluster/log-limit.ts';
+import { logLimit } from '../../harness/environments/cluster/log-limit.ts';
 import { durationMs, sizeBytes } from '../../harness/support/units.ts';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
@@ -31,25 +31,43 @@ const inSource = (): Record<string, number> => ({
   '`repeat` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /repeat: .*\.max\((\w+)\)/),
   '`jobs` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /jobs: .*\.max\((\w+)\)/),
   shards: constant('harness/campaign/shard.ts', 'maxShards'),
-  'memory of a simulated node': constant('harness/simulator/runtime/memory-limit.ts', 'maxNodeBytes'),
-  'one callback of a simulated node': constant('harness/simulator/runtime/runtime.ts', 'defaultCallbackTimeoutMs'),
+  'memory of a simulated node': constant(
+    'harness/extensions/simulation/simulator/runtime/memory-limit.ts',
+    'maxNodeBytes',
+  ),
+  'one callback of a simulated node': constant(
+    'harness/extensions/simulation/simulator/runtime/runtime.ts',
+    'defaultCallbackTimeoutMs',
+  ),
   'time for `setUp`': constant('harness/run/set-up.ts', 'setUpLimitMs'),
   'time to make up for missing evidence': constant('harness/run/missing-evidence.ts', 'maxMakeUpMs'),
   'wait without an improvement': constant('harness/run/recovery-timeout.ts', 'usualQuietMs'),
   "block of a run's process": 1000 * constant('harness/campaign/work/run-watchdog.ts', 'maxSilentSeconds'),
   'time for a request of an application': evaluated('harness/workloads/requests.ts', /timeoutMs: (\w+)/),
   'time for an invariant': constant('harness/run/invariant-checks.ts', 'timeoutMs'),
-  "rows of an invariant's query": constant('harness/databases/drivers/rows.ts', 'maxRows'),
-  'requests in a recording': constant('harness/race/derive/record/recording.ts', 'maxRecordedRequests'),
-  'body in a recording': constant('harness/race/derive/record/recording.ts', 'maxRecordedBodyBytes'),
+  "rows of an invariant's query": constant('harness/environments/services/drivers/rows.ts', 'maxRows'),
+  'requests in a recording': constant(
+    'harness/extensions/web-apps/race/derive/record/recording.ts',
+    'maxRecordedRequests',
+  ),
+  'body in a recording': constant(
+    'harness/extensions/web-apps/race/derive/record/recording.ts',
+    'maxRecordedBodyBytes',
+  ),
   'nesting in a recording': constant('system-under-test/contract/nesting.ts', 'maxNesting'),
-  'carried values in a recorded request': constant('harness/race/derive/script/request-writer.ts', 'maxReferences'),
-  'partners of a recorded request': constant('harness/race/derive/choose/candidates.ts', 'maxPartners'),
+  'carried values in a recorded request': constant(
+    'harness/extensions/web-apps/race/derive/script/request-writer.ts',
+    'maxReferences',
+  ),
+  'partners of a recorded request': constant(
+    'harness/extensions/web-apps/race/derive/choose/candidates.ts',
+    'maxPartners',
+  ),
   'time to shut down after an uncaught error': constant('harness/cli/exit.ts', 'shutdownLimitMs'),
   'time to check a run': evaluated('harness/run/check-run.ts', /checkLimits = \{ timeMs: (\w+)/),
   'memory to check a run': evaluated('harness/run/check-run.ts', /checkLimits = .*memoryBytes: ([^}]+)/),
-  'attempts at a job': constant('harness/campaign/queue/protocol.ts', 'maxAttempts'),
-  'time to collect a result': 1000 * constant('harness/campaign/queue/protocol.ts', 'keepSeconds'),
+  'attempts at a job': constant('harness/extensions/fleets/protocol.ts', 'maxAttempts'),
+  'time to collect a result': 1000 * constant('harness/extensions/fleets/protocol.ts', 'keepSeconds'),
   'options or bugs of a job': constant('harness/campaign/work/admission.ts', 'maxItems'),
   'compressed evidence': evaluated('harness/campaign/work/evidence-files.ts', /maxEvidence.*compressed: ([^,]+)/),
   'uncompressed evidence': evaluated('harness/campaign/work/evidence-files.ts', /maxEvidence.*plain: ([^}]+)/),
@@ -60,7 +78,7 @@ const inSource = (): Record<string, number> => ({
   'HTTP response size': constant('harness/client/response-body.ts', 'maxResponseBytes'),
   'HTTP response nesting': constant('system-under-test/contract/nesting.ts', 'maxNesting'),
   'client program line': constant('harness/config/client-program.ts', 'maxLineBytes'),
-  'line from a Maelstrom node': constant('harness/environments/maelstrom/node-output.ts', 'maxLineLength'),
+  'line from a Maelstrom node': constant('harness/extensions/maelstrom/environment/node-output.ts', 'maxLineLength'),
   'unread input of a Maelstrom node': constant('harness/environments/local/maelstrom-nodes.ts', 'maxUnreadBytes'),
   'log size': logLimit.maxBytes,
   'log head': logLimit.headBytes,

@@ -1,10 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { canRun } from '../harness/race/suite/installed.ts';
-import { groups } from '../harness/race/suite/suite.ts';
+import { canTrace } from '../harness/environments/tracer/traced.ts';
+import { canRun } from '../harness/extensions/web-apps/race/suite/installed.ts';
+import { groups } from '../harness/extensions/web-apps/race/suite/suite.ts';
 import { noBrowser } from '../harness/report/browser.ts';
-import { canTrace } from '../harness/tracer/traced.ts';
 import { nightlyFor } from '../support/nightly.ts';
 import { root } from './commands.ts';
 import { recordedTextPath, type Scene, takePictures } from './pictures.ts';

@@ -8,7 +8,7 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { serve } from '../../harness/serve/server.ts';
+import { serve } from '../../harness/cli/serve/server.ts';
 import { openReport, startBrowser } from '../harness/report/browser.ts';
 import { start, temporaryStore } from '../support/command-line.ts';
 import { blocksOf, pages, root } from './commands.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listedFaults, recipesOf, stepsOf } from '../../harness/run/recipe.ts';
-import type { Schedule } from '../../harness/schedule/schedule.ts';
+import type { Schedule } from '../../harness/store/schedule/schedule.ts';
 import { parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { tokenOf } from '../../nemesis/walk/recipe-steps.ts';
 import { steps } from '../../nemesis/walk/steps.ts';

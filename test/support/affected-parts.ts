@@ -26,7 +26,7 @@ const faults = [
 ];
 
 const races = [
-  'checkers/races/',
+  'harness/extensions/web-apps/checker/',
   ...under('harness', 'api/race campaign/races/ cli/race databases/ race/ report/race/ store/race'),
   ...under('system-under-test', 'contract/race define/application/ define/mock/ define/services.ts'),
 ];
@@ -44,7 +44,7 @@ export const sourcesOfParts: Readonly<Record<string, readonly string[]>> = {
     ...faults,
     '.dockerignore',
     'docker/',
-    'harness/tracer/',
+    'harness/environments/tracer/',
     ...under('harness/environments', 'compose/ docker/ engine/'),
   ],
   tracer: [

@@ -1,5 +1,5 @@
-import { formatDivergence } from '../simulate/divergence.ts';
-import { isSuspectSeed, type SeedFailure, type SeedsSummary } from '../simulate/summary.ts';
+import { formatDivergence } from '../../extensions/simulation/seeds/divergence.ts';
+import { isSuspectSeed, type SeedFailure, type SeedsSummary } from '../../extensions/simulation/seeds/summary.ts';
 import type { CiProblem, CiResults } from './results.ts';
 
 export interface SimulatedSeeds {

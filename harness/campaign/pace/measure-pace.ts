@@ -1,7 +1,7 @@
 /** The trials with which a search measures its system, before its first run. */
 
 import { maxFailoverMs } from '../../../nemesis/faults/succession.ts';
-import { isSimulated } from '../../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
 import { mayFailOver } from '../../run/availability/needs.ts';
 import { defaults, plan, type RunRequest } from '../../run/plan.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
@@ -12,8 +12,8 @@ import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 import { type FinishedRun, finishedRun } from '../campaign.ts';
 import { type CampaignOverrides, plansOf } from '../campaign-file.ts';
 import { matrixOf, setupOf } from '../default-matrix.ts';
+import { searchedWorkloads } from '../default-runs.ts';
 import { contextOf, type RunSetup } from '../drawn-run.ts';
-import { searchedWorkloads } from '../search.ts';
 import type { Executor, RunUnit } from '../work/unit.ts';
 import { chooseSpeed } from './choose-speed.ts';
 import { networkOf, type Pace, trialNodes } from './pace.ts';

@@ -7,6 +7,8 @@ import { configInUse } from '../../config/in-use.ts';
 import { hiddenValue, withoutSecrets } from '../../config/secret-options.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
+import { codeOf, configCodes, outdated, usesConfig } from '../../extensions/fleets/fleet-code.ts';
+import { whyOneCopy } from '../../extensions/web-apps/jobs/jobs.ts';
 import { clusterOf, plan, type RunRequest } from '../../run/plan.ts';
 import { acceptedFinding } from '../../store/race-record.ts';
 import { defined } from '../../support/defined.ts';
@@ -14,9 +16,7 @@ import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
-import { whyOneCopy } from '../races/jobs.ts';
 import { builtInCode } from './code-version.ts';
-import { codeOf, configCodes, outdated, usesConfig } from './fleet-code.ts';
 import { type SealedUnit, withJobSecrets } from './job-secrets.ts';
 import type { UnitRequest, WorkUnit } from './unit.ts';
 

@@ -3,7 +3,7 @@
 import { addAbortListener } from 'node:events';
 import { configPath } from '../../config/in-use.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
-import { isSimulated } from '../../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
 import { argumentsOf } from '../../run/plan.ts';
 import type { Wait } from '../../run/waits.ts';
 import { exitCodes } from '../../support/exit-codes.ts';

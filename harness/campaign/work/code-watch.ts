@@ -2,12 +2,12 @@
 
 import { relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
-import type { Notify } from '../../cluster/descriptor.ts';
 import { digestOfFile } from '../../config/programs/files.ts';
 import { differingPrograms, type Fingerprint, fingerprintOf, type Program } from '../../config/programs/fingerprint.ts';
 import { isCode } from '../../config/programs/sources.ts';
 import { withKnownSecrets, withoutSecretOptions } from '../../config/secret-options.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
+import type { Notify } from '../../environments/cluster/descriptor.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { attempt, isWithin, statsOf } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';

@@ -1,5 +1,5 @@
 /** The code of one command, and whether the command may continue work that was done earlier. */
-import type { Notify } from '../../cluster/descriptor.ts';
+import type { Notify } from '../../environments/cluster/descriptor.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { builtInCode, codeVersion, declaredVersion, projectBehind } from './code-version.ts';

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
 import { configArguments } from '../../config/in-use.ts';
-import { createRaceDirectory, storeRaces } from '../../race/run-races.ts';
+import { createRaceDirectory, storeRaces } from '../../extensions/web-apps/race/run-races.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
 import { replayCommand } from '../../run/stored-run.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';

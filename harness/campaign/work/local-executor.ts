@@ -1,8 +1,8 @@
 import inspector from 'node:inspector';
 import { isInline } from '../../config/in-use.ts';
-import { raceInChildProcess, type Sessions } from '../races/sessions.ts';
-import type { SeedResult } from '../simulate/one-run.ts';
-import { Simulators } from '../simulate/simulators.ts';
+import type { SeedResult } from '../../extensions/simulation/seeds/one-run.ts';
+import { Simulators } from '../../extensions/simulation/seeds/simulators.ts';
+import { raceInChildProcess, type Sessions } from '../../extensions/web-apps/jobs/sessions.ts';
 import { type OnWait, RunPool } from './child-run.ts';
 import type { Executor, Leftovers, RaceUnit, RunResult, RunUnit, SeedUnit } from './unit.ts';
 

@@ -9,11 +9,11 @@ import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import { requestedSize } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { dependencyAddresses, managedNodes, onceNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
-import { assignPorts, portsPerNode } from '../../cluster/ports.ts';
 import { nodeProgram, otherPrograms } from '../../config/programs/commands.ts';
 import type { StartedProgram } from '../../config/programs/fingerprint.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
+import { assignPorts, portsPerNode } from '../../environments/cluster/ports.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { defined } from '../../support/defined.ts';
 

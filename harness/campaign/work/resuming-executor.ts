@@ -1,5 +1,5 @@
+import type { SeedResult } from '../../extensions/simulation/seeds/one-run.ts';
 import { isSuspect } from '../../store/doubts.ts';
-import type { SeedResult } from '../simulate/one-run.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { forwarding } from './forwarding.ts';
 import { type Executor, idOf, type RunResult, type SeedUnit } from './unit.ts';

@@ -2,15 +2,15 @@
 
 import { createHash } from 'node:crypto';
 import { withoutSecretOptions } from '../../config/secret-options.ts';
-import type { RecordingRequest } from '../../race/derive/record/source.ts';
-import type { RaceRequest } from '../../race/plan.ts';
-import type { Selection } from '../../race/session.ts';
+import type { SeedJob, SeedResult } from '../../extensions/simulation/seeds/one-run.ts';
+import type { RecordingRequest } from '../../extensions/web-apps/race/derive/record/source.ts';
+import type { RaceRequest } from '../../extensions/web-apps/race/plan.ts';
+import type { Selection } from '../../extensions/web-apps/race/session.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import type { RaceRecord } from '../../store/race-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import type { SeedJob, SeedResult } from '../simulate/one-run.ts';
 import type { Setup } from './planned-programs.ts';
 
 /** One simulated seed. Nothing of it is stored. */

@@ -1,8 +1,8 @@
-import type { Notify } from '../../cluster/descriptor.ts';
+import type { Notify } from '../../environments/cluster/descriptor.ts';
+import { forQueue } from '../../extensions/fleets/fleet-code.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { type CodeWatch, describeFiles } from './code-watch.ts';
-import { forQueue } from './fleet-code.ts';
 import { forwarding } from './forwarding.ts';
 import type { Executor, WorkUnit } from './unit.ts';
 

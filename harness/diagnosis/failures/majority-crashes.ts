@@ -2,7 +2,7 @@ import type { History } from '../../../checkers/history/history.ts';
 import { faultEvents } from '../../../checkers/history/named-events.ts';
 import { kindsOf } from '../../../nemesis/faults/catalogue.ts';
 import { hasQuorum, lossOf } from '../../../nemesis/quorum.ts';
-import { injectionsOf } from '../../schedule/notes.ts';
+import { injectionsOf } from '../../store/schedule/notes.ts';
 import { cellOf } from '../history-columns.ts';
 
 /** The times at which a fault killed so many nodes that the others were no majority. Only that can lose a replicated write. */

@@ -1,6 +1,6 @@
 /** Reaches containers through the engine, where this machine has no route to them: one helper on each of their networks. */
 import type { ContainerInspectInfo } from 'dockerode';
-import type { Notify } from '../../cluster/descriptor.ts';
+import type { Notify } from '../cluster/descriptor.ts';
 import { ensureImage } from '../engine/image.ts';
 import { entranceThrough, type TunnelEntrance } from '../engine/tunnel.ts';
 import type { Route } from './client-route.ts';

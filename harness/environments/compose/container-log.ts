@@ -4,7 +4,7 @@ import { type Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { limitedLogStream } from '../../cluster/log-limit.ts';
+import { limitedLogStream } from '../cluster/log-limit.ts';
 import { messagePrefix } from '../engine/serve.ts';
 
 const timestamp = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) /gm;

@@ -3,9 +3,9 @@ import type Docker from 'dockerode';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
 import type { ServiceKind } from '../../../system-under-test/contract/service.ts';
 import type { Endpoint, Role } from '../../../system-under-test/contract/topology.ts';
-import { servers } from '../../databases/catalogue.ts';
-import { Connection } from '../../databases/drivers/connection.ts';
 import { defined } from '../../support/defined.ts';
+import { servers } from '../services/catalogue.ts';
+import { Connection } from '../services/drivers/connection.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

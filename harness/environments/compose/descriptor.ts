@@ -1,6 +1,6 @@
-import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
 import { resolveCompose, withComposeRoles } from '../../config/compose-project.ts';
+import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { readyTimeoutMs } from './ready-timeout.ts';
 
 export const compose: EnvironmentDescriptor = {

@@ -5,9 +5,9 @@
 import { connect, isIP } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
 import type { NodeName } from '../../../nemesis/cluster.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
 import { type TunnelMessage, tunnelExit } from '../engine/tunnel.ts';
 import type { Attachment } from './inside/rules.ts';
 import { type HelperOptions, NetworkHelper } from './network-helper.ts';

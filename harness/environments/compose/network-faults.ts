@@ -11,12 +11,12 @@ import type {
   ProcessState,
 } from '../../../nemesis/cluster.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
-import { joinsSameNodes, noTraffic } from '../../cluster/misses.ts';
-import { unshapedDatagrams } from '../../network/direct-traffic.ts';
-import { type LinkContext, linkCapabilities, linkName } from '../../network/link-capabilities.ts';
-import { type ProxyControl, type ProxyRequest, usedLinksOf, usedSince } from '../../network/proxy-control.ts';
 import { defined } from '../../support/defined.ts';
+import { joinsSameNodes, noTraffic } from '../cluster/misses.ts';
 import { ensureImage } from '../engine/image.ts';
+import { unshapedDatagrams } from '../network/direct-traffic.ts';
+import { type LinkContext, linkCapabilities, linkName } from '../network/link-capabilities.ts';
+import { type ProxyControl, type ProxyRequest, usedLinksOf, usedSince } from '../network/proxy-control.ts';
 import type { Namespace } from './inside/namespace.ts';
 import type { Family } from './inside/rules.ts';
 import { type HelperOptions, NetworkHelper, removeLeftoverRules } from './network-helper.ts';

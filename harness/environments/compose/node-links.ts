@@ -1,8 +1,8 @@
 /** The harness's view of one node's namespace, and the probes between two of them. */
 import { isIP } from 'node:net';
 import type { NodeName } from '../../../nemesis/cluster.ts';
-import type { Links } from '../../network/link-capabilities.ts';
-import type { ProbeResult } from '../../network/link-probe.ts';
+import type { Links } from '../network/link-capabilities.ts';
+import type { ProbeResult } from '../network/link-probe.ts';
 import type { PeerAddress, ProbePorts } from './inside/namespace.ts';
 import type { Sockets } from './inside/sockets.ts';
 import type { NetworkHelper } from './network-helper.ts';

@@ -2,10 +2,10 @@
 
 import type Docker from 'dockerode';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
 import { resolveCompose } from '../../config/compose-project.ts';
 import { defined } from '../../support/defined.ts';
+import type { DoctorCheck } from '../cluster/descriptor.ts';
 import { engine as reachEngine } from '../engine/engine.ts';
 import { ensureImage } from '../engine/image.ts';
 import { labelsOf } from '../engine/labels.ts';

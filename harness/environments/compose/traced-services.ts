@@ -2,19 +2,19 @@
 
 import type Docker from 'dockerode';
 import type { NodeName } from '../../../nemesis/cluster.ts';
-import type { Notify } from '../../cluster/descriptor.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import type { SkipReason } from '../../cluster/tracing.ts';
 import type { Config } from '../../config/compose-config.ts';
 import { forService, type ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import { UsageError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
-import { architectureObstacle } from '../../tracer/system-calls.ts';
+import type { Notify } from '../cluster/descriptor.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import type { SkipReason } from '../cluster/tracing.ts';
 import { ensureImage } from '../engine/image.ts';
 import { stateDirectory } from '../engine/inside/toolbox-paths.ts';
 import { ensureToolbox } from '../engine/toolbox.ts';
 import { ContainerTracers } from '../engine/tracers.ts';
+import { architectureObstacle } from '../tracer/system-calls.ts';
 import type { NodeContainer } from './node-container.ts';
 import { containerOf } from './project.ts';
 import { ServiceTracer } from './service-tracer.ts';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { DataArchive } from '../../cluster/environment.ts';
+import type { DataArchive } from '../cluster/environment.ts';
 import { bytesIn, volumeArchive } from '../engine/data-archives.ts';
 import { stateDirectory } from '../engine/inside/toolbox-paths.ts';
 import { ignoreStatus } from './release.ts';

@@ -11,12 +11,12 @@ import type {
 } from '../../../nemesis/cluster.ts';
 import { largestMinority } from '../../../nemesis/faults/targets.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
-import { type ClusterPlan, defaultReadyTimeoutMs } from '../../cluster/environment.ts';
-import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
 import { hasOpaqueFiles } from '../../config/fault-settings.ts';
-import type { NodeFiles } from '../../processes/data-files/data-files.ts';
 import { setting } from '../../support/settings.ts';
 import { nowMs, sleep, type Time } from '../../support/time.ts';
+import { type ClusterPlan, defaultReadyTimeoutMs } from '../cluster/environment.ts';
+import { notInAll, type SkipReason } from '../cluster/tracing.ts';
+import type { NodeFiles } from '../processes/data-files/data-files.ts';
 
 const writeTimeoutMs = 2000;
 const writePollMs = 100;

@@ -11,7 +11,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { ActiveFault, Journal } from '../../../nemesis/journal.ts';
-import { identityOf } from '../../processes/live-registry.ts';
+import { identityOf } from '../processes/live-registry.ts';
 import { requirePrivate, stateFiles, writableDirectory } from './private-state.ts';
 
 const activeFault: z.ZodType<ActiveFault> = z.union([

@@ -3,9 +3,9 @@ import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import { type StartSteps, type StepContext, StepMistake } from '../../../system-under-test/contract/start-steps.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
-import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
-import type { StepRunner } from '../../cluster/start-order.ts';
 import { sleep } from '../../support/time.ts';
+import { defaultReadyTimeoutMs } from '../cluster/environment.ts';
+import type { StepRunner } from '../cluster/start-order.ts';
 import { type CommandContext, withConnections } from './leader-commands.ts';
 
 const retryDelayMs = 100;

@@ -3,8 +3,8 @@
 import type { HitObserver, NodeName, ProcessState, Restart, Upgrades } from '../../../nemesis/cluster.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
+import { defaultReadyTimeoutMs } from '../cluster/environment.ts';
 
 const pollIntervalMs = 50;
 const statusTimeoutMs = 1000;

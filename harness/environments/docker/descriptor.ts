@@ -1,4 +1,4 @@
-import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
+import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 
 const reachEngine = async () => (await import('../engine/engine.ts')).engine();
 

@@ -6,15 +6,15 @@
 
 import { mockRoles, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
 import { declaredOrEchoProbe } from '../../../system-under-test/define/roles.ts';
-import type { ClusterPlan, Environment } from '../../cluster/environment.ts';
-import { startOrStop } from '../../cluster/start-or-stop.ts';
-import { withCertificates } from '../../cluster/with-certificates.ts';
-import { assertPortsAvailable } from '../../network/free-ports.ts';
-import { withPackage } from '../../processes/npm-package.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
+import type { ClusterPlan, Environment } from '../cluster/environment.ts';
+import { startOrStop } from '../cluster/start-or-stop.ts';
+import { withCertificates } from '../cluster/with-certificates.ts';
 import { engine as reachEngine } from '../engine/image.ts';
 import { cleanDocker } from '../engine/remove-resources.ts';
+import { assertPortsAvailable } from '../network/free-ports.ts';
+import { withPackage } from '../processes/npm-package.ts';
 import { DockerCluster } from './docker-cluster.ts';
 import { engineCapabilities } from './engine-capabilities.ts';
 import { prepareImages } from './images.ts';

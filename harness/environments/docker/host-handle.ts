@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { limitedLogStream } from '../../cluster/log-limit.ts';
+import { limitedLogStream } from '../cluster/log-limit.ts';
 import { ContainerRpc } from '../engine/container-rpc.ts';
 import { entranceThrough } from '../engine/tunnel.ts';
 import type { ChildExit, Host, HostMessage, HostNodeState, NodeExit } from './host.ts';

@@ -9,16 +9,16 @@ import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { Reply } from '../../client/transport.ts';
-import type { Ports } from '../../cluster/ports.ts';
-import type { DirectTraffic } from '../../network/direct-traffic.ts';
-import type { ProbeRequest, ProbeResult } from '../../network/link-probe.ts';
-import type { ProxyReport, ProxyRequest } from '../../network/proxy-control.ts';
-import type { NodeFiles } from '../../processes/data-files/data-files.ts';
 import type { ExitFault } from '../../store/observations.ts';
+import type { Ports } from '../cluster/ports.ts';
 import { stateDirectory } from '../engine/inside/toolbox-paths.ts';
 import type { RpcResponse } from '../engine/serve.ts';
 import type { TracerCalls, TracerReport, TracerSettings } from '../engine/tracer-calls.ts';
 import type { TunnelMessage } from '../engine/tunnel.ts';
+import type { DirectTraffic } from '../network/direct-traffic.ts';
+import type { ProbeRequest, ProbeResult } from '../network/link-probe.ts';
+import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
+import type { NodeFiles } from '../processes/data-files/data-files.ts';
 
 /** Every node has its own host, so all use the same ports. */
 export const clientPort = 8000;

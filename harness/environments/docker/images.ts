@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import type { Notify } from '../../cluster/descriptor.ts';
+import type { Notify } from '../cluster/descriptor.ts';
 import { ensureImage } from '../engine/image.ts';
 import { ensureToolbox } from '../engine/toolbox.ts';
 import { type UserImage, userImageOf } from './user-image.ts';

@@ -7,9 +7,9 @@ import type Docker from 'dockerode';
 import { execa } from 'execa';
 import type { Command, NodeImage } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import type { Notify } from '../../cluster/descriptor.ts';
 import { tcpPorts } from '../../config/compose-services.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import type { Notify } from '../cluster/descriptor.ts';
 import { withOutput, withProgress } from '../engine/progress.ts';
 import { variablesIn } from '../engine/variables.ts';
 

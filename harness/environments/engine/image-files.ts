@@ -24,7 +24,7 @@ const sourceDirectories = ['checkers', 'harness', 'nemesis', 'system-under-test'
 
 /** The contents of the build context, by path. */
 export function imageFiles(): Map<string, Buffer> {
-  const directories = runningBundle === undefined ? sourceDirectories : ['harness/tracer/native'];
+  const directories = runningBundle === undefined ? sourceDirectories : ['harness/environments/tracer/native'];
   const paths = ['package.json', 'docker/Dockerfile', 'docker/toolbox.sh', ...directories.flatMap(filesUnder)];
   const files = new Map(paths.map((path) => [path, readFileSync(join(root, path))]));
   return runningBundle === undefined ? files : new Map([...files, ...chunksOfPrograms(runningBundle)]);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { EnvironmentError } from '../../support/errors.ts';
 import { commonFlags } from '../../support/native-build.ts';
-import { tracerFlags } from '../../tracer/build.ts';
+import { tracerFlags } from '../tracer/build.ts';
 import { baseImage, imageExists } from './base-image.ts';
 import { proxyBuildArguments } from './context.ts';
 import { hostProgram, imageFiles, networkHelperProgram, nodePrograms } from './image-files.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { identityOf } from '../../processes/live-registry.ts';
 import { isAlive, type ProcessIdentity } from '../../support/process-table.ts';
+import { identityOf } from '../processes/live-registry.ts';
 
 const run = 'faultline.run';
 const harness = 'faultline.harness';

@@ -2,20 +2,20 @@
 
 import type { ClockReading, Clocks, Cluster, HitCheck, HitObserver, NodeName } from '../../../nemesis/cluster.ts';
 import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { noDataWritten, observeClockReads } from '../../cluster/misses.ts';
+import { UsageError } from '../../support/errors.ts';
+import { givenSetting } from '../../support/settings.ts';
+import { nowMs, type Time } from '../../support/time.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { noDataWritten, observeClockReads } from '../cluster/misses.ts';
 import {
   notInAll,
   type OptionalTracer,
   type SkipReason,
   type TracerSuspicion,
   withoutFastClocks,
-} from '../../cluster/tracing.ts';
-import { UsageError } from '../../support/errors.ts';
-import { givenSetting } from '../../support/settings.ts';
-import { nowMs, type Time } from '../../support/time.ts';
-import { settingObstacle } from '../../tracer/build.ts';
-import { mergeDiskNotes } from '../../tracer/traced-disks.ts';
+} from '../cluster/tracing.ts';
+import { settingObstacle } from '../tracer/build.ts';
+import { mergeDiskNotes } from '../tracer/traced-disks.ts';
 import type { TracerAction, TracerCalls, TracerReport, TracerSettings } from './tracer-calls.ts';
 
 export interface ContainerTracersOptions {

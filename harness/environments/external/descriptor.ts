@@ -1,7 +1,7 @@
 import type { System } from '../../../system-under-test/contract/system.ts';
-import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { defined } from '../../support/defined.ts';
 import { setting } from '../../support/settings.ts';
+import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 
 const externalOf = ({ external }: System) =>
   defined(external, 'this environment runs only systems with external nodes');

@@ -24,16 +24,16 @@ import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import { RequestContext } from '../../client/request-context.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { ClusterPlan, Environment, RunningCluster } from '../../cluster/environment.ts';
-import { startOrStop } from '../../cluster/start-or-stop.ts';
-import { acceptsConnections } from '../../processes/node-process.ts';
-import { SupervisedClients } from '../../processes/supervised-clients.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import { sleep, type Time } from '../../support/time.ts';
+import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
+import { startOrStop } from '../cluster/start-or-stop.ts';
 import { NodeControl } from '../control/node-control.ts';
+import { acceptsConnections } from '../processes/node-process.ts';
+import { SupervisedClients } from '../processes/supervised-clients.ts';
 
 /** Timeouts for a hook to finish, and then for its effect to become visible. */
 const hookTimeoutMs = 30_000;

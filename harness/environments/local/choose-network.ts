@@ -1,13 +1,14 @@
 /** Chooses how local nodes reach each other. */
-import type { DoctorCheck } from '../../cluster/descriptor.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import type { UsedNetwork } from '../../cluster/network-choice.ts';
+
 import { needsGuard } from '../../config/guarded-systems.ts';
 import { hasStockPorts, whyNotDirect, whyNotNamespaces } from '../../config/networks.ts';
-import { maxHosts } from '../../network/hosts/layout.ts';
-import { findNamespaceTools, NamespaceTools } from '../../processes/namespace-tools.ts';
 import { UsageError } from '../../support/errors.ts';
 import { setting } from '../../support/settings.ts';
+import type { DoctorCheck } from '../cluster/descriptor.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import type { UsedNetwork } from '../cluster/network-choice.ts';
+import { maxHosts } from '../network/hosts/layout.ts';
+import { findNamespaceTools, NamespaceTools } from '../processes/namespace-tools.ts';
 import { guardObstacle } from './guard/node-guard.ts';
 
 export interface LocalNetwork extends UsedNetwork {

@@ -3,9 +3,9 @@
  * is alive, or a process that has merely reused a recorded pid.
  */
 
-import { type CleanedRun, cleanUpRun } from '../../processes/live-registry.ts';
-import { readLive } from '../../processes/read-live.ts';
 import { isAlive } from '../../support/process-table.ts';
+import { type CleanedRun, cleanUpRun } from '../processes/live-registry.ts';
+import { readLive } from '../processes/read-live.ts';
 
 export interface CleanResult {
   readonly ended: readonly (CleanedRun & { readonly cluster: string })[];

@@ -2,20 +2,20 @@
 import { join } from 'node:path';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
-import type { ArmedCrash, CrashControl, StepLogs } from '../../cluster/crash-control.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { exitMessageSince, logSize } from '../../cluster/node-log.ts';
 import { type CrashTarget, type Effect, holdMs } from '../../config/crash-point.ts';
 import { FileNames } from '../../config/file-names.ts';
 import { isLoss } from '../../config/losses.ts';
-import type { NodeProcess } from '../../processes/node-process.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { files } from '../../store/names.ts';
 import { defined } from '../../support/defined.ts';
 import { count } from '../../support/format.ts';
 import { sleep, type Time } from '../../support/time.ts';
-import { maxLoggedSteps, type PointGate } from '../../tracer/disk/point-gate.ts';
-import type { TracedDisks } from '../../tracer/traced-disks.ts';
+import type { ArmedCrash, CrashControl, StepLogs } from '../cluster/crash-control.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { exitMessageSince, logSize } from '../cluster/node-log.ts';
+import type { NodeProcess } from '../processes/node-process.ts';
+import { maxLoggedSteps, type PointGate } from '../tracer/disk/point-gate.ts';
+import type { TracedDisks } from '../tracer/traced-disks.ts';
 
 const tickMs = 20;
 /** A node that ignores an error needs time to act on its wrong assumption. */

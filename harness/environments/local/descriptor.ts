@@ -1,4 +1,4 @@
-import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
+import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 
 export const local: EnvironmentDescriptor = {
   name: 'local',
@@ -23,7 +23,7 @@ export const local: EnvironmentDescriptor = {
   async clean(store) {
     const [{ clean, formatCleanResult }, { liveDirectoryOf }] = await Promise.all([
       import('./clean.ts'),
-      import('../../processes/live-registry.ts'),
+      import('../processes/live-registry.ts'),
     ]);
     return { lines: formatCleanResult(clean(liveDirectoryOf(store))) };
   },

@@ -1,8 +1,8 @@
 /** Finds the routes between local nodes that avoid the link proxies. */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Link, NodeName } from '../../../nemesis/cluster.ts';
-import { isWildcard } from '../../network/socket-table.ts';
 import { textOf } from '../../support/process-scan.ts';
+import { isWildcard } from '../network/socket-table.ts';
 import { type NodeSockets, type OwnedSocket, readNamedUnixSockets, readNodeSockets } from './node-sockets.ts';
 
 export interface DirectRoute {

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { type PortListeners, whySocketsHidden } from '../../network/socket-owners.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { allPids, type ProcessScanner, type SessionLeader } from '../../support/process-scan.ts';
+import { type PortListeners, whySocketsHidden } from '../network/socket-owners.ts';
 
 /** A listening socket may be in the middle of being passed to another process. */
 const maxAttempts = 10;

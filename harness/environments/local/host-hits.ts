@@ -1,10 +1,10 @@
 /** Confirms that faults hit nodes in network namespaces. All their packets cross the links, but they share files. */
 import type { HitCheck, Link, LinkEffect, Miss, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
-import { describePairs, joinsSameNodes, noTraffic, survivingServer } from '../../cluster/misses.ts';
-import { allPortsOf, type Ports } from '../../cluster/ports.ts';
-import { usedSince } from '../../network/proxy-control.ts';
-import { socketsOf } from '../../network/socket-owners.ts';
-import { tcpListeners } from '../../network/socket-table.ts';
+import { describePairs, joinsSameNodes, noTraffic, survivingServer } from '../cluster/misses.ts';
+import { allPortsOf, type Ports } from '../cluster/ports.ts';
+import { usedSince } from '../network/proxy-control.ts';
+import { socketsOf } from '../network/socket-owners.ts';
+import { tcpListeners } from '../network/socket-table.ts';
 import type { HostLinks } from './parts/host-links.ts';
 
 export interface HostHitsOptions {

@@ -2,10 +2,10 @@
 import net from 'node:net';
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Upstream } from '../../../system-under-test/contract/topology.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { decodableRoutes } from '../../databases/proxy/protocols.ts';
-import { linkName } from '../../network/link-capabilities.ts';
-import { listenOnFreePort } from '../../network/switched-listener.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { linkName } from '../network/link-capabilities.ts';
+import { listenOnFreePort } from '../network/switched-listener.ts';
+import { decodableRoutes } from '../services/proxy/protocols.ts';
 
 export class InterceptedRoutes {
   readonly used = new Set<Link>();

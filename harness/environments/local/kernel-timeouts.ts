@@ -2,11 +2,12 @@
  * During a cut, the kernel of a proxy still accepts connections and answers keepalive probes. This finds the nodes whose
  * failure detectors depend on either.
  */
-import type { Links } from '../../network/link-capabilities.ts';
-import type { ProxyControl } from '../../network/proxy-control.ts';
-import { socketsOf } from '../../network/socket-owners.ts';
-import { readSocketTable } from '../../network/socket-table.ts';
+
 import type { SessionLeader } from '../../support/process-scan.ts';
+import type { Links } from '../network/link-capabilities.ts';
+import type { ProxyControl } from '../network/proxy-control.ts';
+import { socketsOf } from '../network/socket-owners.ts';
+import { readSocketTable } from '../network/socket-table.ts';
 
 /** A longer keepalive, such as Go's default of 15 s with nine probes, outlasts a partition. */
 const maxKeepaliveMs = 5000;

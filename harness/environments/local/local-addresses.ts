@@ -1,14 +1,14 @@
 /** The ports of local nodes, and the addresses at which they reach each other. */
 import type { Link, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { allPortsOf, assignPorts, type Ports, peerPortsOf, portsPerNode } from '../../cluster/ports.ts';
 import { hasStockPorts } from '../../config/networks.ts';
 import type { Network } from '../../config/request.ts';
-import { assertStockPortsAvailable, freePorts, freeSubnet } from '../../network/free-ports.ts';
-import { addressOfHost, type HostLayout } from '../../network/hosts/layout.ts';
-import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import { defined } from '../../support/defined.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { allPortsOf, assignPorts, type Ports, peerPortsOf, portsPerNode } from '../cluster/ports.ts';
+import { assertStockPortsAvailable, freePorts, freeSubnet } from '../network/free-ports.ts';
+import { addressOfHost, type HostLayout } from '../network/hosts/layout.ts';
+import type { SupervisorHandle } from '../processes/supervisor-handle.ts';
 import type { InterceptedRoutes } from './intercepted-routes.ts';
 
 export const host = '127.0.0.1';

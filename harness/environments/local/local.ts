@@ -14,7 +14,13 @@ import { mockNotes, unrecordedCall } from '../../../system-under-test/define/moc
 import type { Address } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { AssertionReport } from '../../cluster/assertions/tally.ts';
+import type { RecordedStatement } from '../../diagnosis/statements.ts';
+import type { ExitUnderFault } from '../../store/observations.ts';
+import { defined } from '../../support/defined.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { realTime } from '../../support/real-time.ts';
+import type { Time } from '../../support/time.ts';
+import type { AssertionReport } from '../cluster/assertions/tally.ts';
 import type {
   ChangedFile,
   ClusterPlan,
@@ -22,21 +28,15 @@ import type {
   Environment,
   RunningCluster,
   StatusListener,
-} from '../../cluster/environment.ts';
-import type { UsedNetwork } from '../../cluster/network-choice.ts';
-import type { NodeLog } from '../../cluster/node-log.ts';
-import { startOrStop } from '../../cluster/start-or-stop.ts';
-import type { SkipReason, TracerSuspicion } from '../../cluster/tracing.ts';
-import { withCertificates } from '../../cluster/with-certificates.ts';
-import type { RecordedStatement } from '../../diagnosis/statements.ts';
-import { assertPortsAvailable } from '../../network/free-ports.ts';
-import { withPackage } from '../../processes/npm-package.ts';
-import type { ExitUnderFault } from '../../store/observations.ts';
-import { defined } from '../../support/defined.ts';
-import { EnvironmentError } from '../../support/errors.ts';
-import { realTime } from '../../support/real-time.ts';
-import type { Time } from '../../support/time.ts';
+} from '../cluster/environment.ts';
+import type { UsedNetwork } from '../cluster/network-choice.ts';
+import type { NodeLog } from '../cluster/node-log.ts';
+import { startOrStop } from '../cluster/start-or-stop.ts';
+import type { SkipReason, TracerSuspicion } from '../cluster/tracing.ts';
+import { withCertificates } from '../cluster/with-certificates.ts';
 import { whyDamageSkipped } from '../control/damaged-nodes.ts';
+import { assertPortsAvailable } from '../network/free-ports.ts';
+import { withPackage } from '../processes/npm-package.ts';
 import { assemble, type Parts } from './assemble.ts';
 import { chooseNetwork, type LocalNetwork } from './choose-network.ts';
 import type { CrashPoints } from './crash-points.ts';

@@ -3,10 +3,10 @@ import { isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname } from 'node:path';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { socketsOf } from '../../network/socket-owners.ts';
-import { isLoopback, isWildcard, tcpListeners } from '../../network/socket-table.ts';
 import { realPath } from '../../support/paths.ts';
 import { allPids, textOf } from '../../support/process-scan.ts';
+import { socketsOf } from '../network/socket-owners.ts';
+import { isLoopback, isWildcard, tcpListeners } from '../network/socket-table.ts';
 import { databaseAtPort, databaseNamed, type KnownDatabase } from './known-databases.ts';
 
 export const addressOf = ({ host, port }: Endpoint): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;

@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import type { NodeName } from '../../../nemesis/cluster.ts';
-import { socketsOf } from '../../network/socket-owners.ts';
-import { readSocketTable, type SocketRow, tcpListeners } from '../../network/socket-table.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
+import { socketsOf } from '../network/socket-owners.ts';
+import { readSocketTable, type SocketRow, tcpListeners } from '../network/socket-table.ts';
 
 export interface OwnedSocket extends SocketRow {
   readonly node: NodeName | undefined;

@@ -1,5 +1,5 @@
-import { canIdentifySocketOwners, socketsOf } from '../../network/socket-owners.ts';
-import { readSocketTable } from '../../network/socket-table.ts';
+import { canIdentifySocketOwners, socketsOf } from '../network/socket-owners.ts';
+import { readSocketTable } from '../network/socket-table.ts';
 
 /** Whether a node has a UDP socket, or a TCP connection to another node. `pids` has the processes of each node. */
 export async function havePeerSockets(pids: readonly (readonly number[])[]): Promise<boolean> {

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
-import { type ClusterPlan, type Crash, defaultReadyTimeoutMs } from '../../cluster/environment.ts';
-import { describeExitLog, describeWaitingLog, type NodeLog, readLog } from '../../cluster/node-log.ts';
-import { slowStartAdvice } from '../../cluster/ready-within.ts';
-import type { Listener } from '../../network/socket-owners.ts';
 import { files } from '../../store/names.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
+import { type ClusterPlan, type Crash, defaultReadyTimeoutMs } from '../cluster/environment.ts';
+import { describeExitLog, describeWaitingLog, type NodeLog, readLog } from '../cluster/node-log.ts';
+import { slowStartAdvice } from '../cluster/ready-within.ts';
+import type { Listener } from '../network/socket-owners.ts';
 
 const pollMs = 100;
 /** Finding a node's listeners scans all processes. */

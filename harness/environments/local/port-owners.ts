@@ -2,9 +2,9 @@
 import { isIPv4 } from 'node:net';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { socketsOf } from '../../network/socket-owners.ts';
-import { isWildcard, readSocketTable, type SocketRow, tcpListeners } from '../../network/socket-table.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
+import { socketsOf } from '../network/socket-owners.ts';
+import { isWildcard, readSocketTable, type SocketRow, tcpListeners } from '../network/socket-table.ts';
 
 /** Reading the TCP table takes too long to do for each connection. The ports of UDP sockets change too often to cache. */
 const maxAgesMs = { tcp: 1000, udp: 0 };

@@ -1,7 +1,7 @@
 /** Local nodes share their files, so a file can carry data past a fault on their links. */
 import type { HitObserver, Link, Miss } from '../../../nemesis/cluster.ts';
 import { setting } from '../../support/settings.ts';
-import type { FileUses, SharedFile } from '../../tracer/file-uses.ts';
+import type { FileUses, SharedFile } from '../tracer/file-uses.ts';
 
 type LinkObserver = NonNullable<HitObserver['links']>;
 

@@ -1,14 +1,14 @@
 /** The uses of the tracer that are no faults: `Role.fixedPort`, the guard, and the crashes of child processes. */
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { withoutTracer } from '../../cluster/tracing.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { UserIds } from '../../support/os-user.ts';
 import { setting } from '../../support/settings.ts';
-import { buildTracer } from '../../tracer/build.ts';
-import { MovedPort } from '../../tracer/network/moved-port.ts';
-import { type Interceptor, type Screen, Tracer } from '../../tracer/tracer.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { withoutTracer } from '../cluster/tracing.ts';
+import { buildTracer } from '../tracer/build.ts';
+import { MovedPort } from '../tracer/network/moved-port.ts';
+import { type Interceptor, type Screen, Tracer } from '../tracer/tracer.ts';
 import type { LocalAddresses } from './local-addresses.ts';
 
 export class SocketTracers {

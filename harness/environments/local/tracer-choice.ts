@@ -4,15 +4,15 @@ import type { NodeName } from '../../../nemesis/cluster.ts';
 import { faultKinds } from '../../../nemesis/faults/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { mockRoles, type Role, serviceRoles } from '../../../system-under-test/contract/topology.ts';
-import type { DoctorCheck } from '../../cluster/descriptor.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { notInAll, type SkipReason, withoutFastClocks } from '../../cluster/tracing.ts';
 import type { Network } from '../../config/request.ts';
 import { linksNeedTracer, mayUseLinks } from '../../config/traced-calls.ts';
-import { imageOf } from '../../databases/services/server-command.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { givenSetting, setting } from '../../support/settings.ts';
-import { buildTracer, platformObstacle } from '../../tracer/build.ts';
+import type { DoctorCheck } from '../cluster/descriptor.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { notInAll, type SkipReason, withoutFastClocks } from '../cluster/tracing.ts';
+import { imageOf } from '../services/services/server-command.ts';
+import { buildTracer, platformObstacle } from '../tracer/build.ts';
 
 export interface TracerChoice {
   /** Absent if the nodes are not traced. */

@@ -1,7 +1,7 @@
 import type { System } from '../../../system-under-test/contract/system.ts';
-import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { runSync } from '../../config/compose-command.ts';
 import { defined } from '../../support/defined.ts';
+import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 
 const sshOf = ({ ssh }: System) => defined(ssh, 'this environment runs only systems with SSH hosts');
 

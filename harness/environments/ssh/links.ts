@@ -14,8 +14,8 @@ import {
   type Partitioning,
   retransmissionMs,
 } from '../../../nemesis/cluster.ts';
-import { noTraffic } from '../../cluster/misses.ts';
-import { linkName } from '../../network/link-capabilities.ts';
+import { noTraffic } from '../cluster/misses.ts';
+import { linkName } from '../network/link-capabilities.ts';
 import { type Host, obstacleOf } from './host.ts';
 
 /** What the rules need to know about a host. */

@@ -1,5 +1,5 @@
 import type { System } from '../../../system-under-test/contract/system.ts';
-import type { DoctorCheck } from '../../cluster/descriptor.ts';
+import type { DoctorCheck } from '../cluster/descriptor.ts';
 import { Host, obstacleOf } from './host.ts';
 import { HostLinks } from './links.ts';
 

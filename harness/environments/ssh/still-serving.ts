@@ -2,10 +2,10 @@
 import type { Miss } from '../../../nemesis/cluster.ts';
 import { RequestContext } from '../../client/request-context.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { acceptsConnections } from '../../processes/node-process.ts';
 import { defined } from '../../support/defined.ts';
 import type { Time } from '../../support/time.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { acceptsConnections } from '../processes/node-process.ts';
 import type { Host } from './host.ts';
 
 interface Context {

@@ -1,5 +1,5 @@
 import type { Value } from '../../../checkers/history/operation.ts';
-import { injectionsOf, type Note } from '../../schedule/notes.ts';
+import { injectionsOf, type Note } from '../../store/schedule/notes.ts';
 import { formatCompact } from './format.ts';
 
 /** An interval during which a fault may have been active. */

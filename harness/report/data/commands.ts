@@ -1,4 +1,4 @@
-import { isSimulated } from '../../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import type { Report } from './report.ts';
 

@@ -2,8 +2,8 @@ import type { History } from '../../../checkers/history/history.ts';
 import { hasRequests, requestLabel } from '../../diagnosis/describe-request.ts';
 import { nodeSpans } from '../../diagnosis/node-spans.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
-import { injectionsOf } from '../../schedule/notes.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
+import { injectionsOf } from '../../store/schedule/notes.ts';
 
 /** An interval on one track of a trace. */
 interface Slice {

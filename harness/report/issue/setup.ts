@@ -1,5 +1,5 @@
 /** What was tested, and how it was started. */
-import { isSimulated } from '../../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
 import { counted, shellCommand } from '../../support/format.ts';

@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { gapLine } from '../../cluster/log-errors.ts';
+import { gapLine } from '../../environments/cluster/log-errors.ts';
 import { files } from '../../store/names.ts';
 import type { LogSearch } from '../../store/observations.ts';
 import { printable } from '../../support/terminal.ts';

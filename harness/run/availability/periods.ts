@@ -2,9 +2,9 @@
 
 import { definitionOf } from '../../../nemesis/actions/action.ts';
 import { clientsEnd } from '../../../nemesis/cluster.ts';
-import type { Crash } from '../../cluster/environment.ts';
 import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
+import type { Crash } from '../../environments/cluster/environment.ts';
 import type { NodeSighting, ProcessEvent, StatusSample } from '../../store/observations.ts';
 import { defined } from '../../support/defined.ts';
 import { nsPerMs } from '../../support/time.ts';

@@ -3,8 +3,8 @@
  * so control runs alternate between having the instrument and not having it.
  */
 import type { TracedCalls } from '../../config/traced-calls.ts';
-import type { Schedule } from '../../schedule/schedule.ts';
 import { isSuspect } from '../../store/doubts.ts';
+import type { Schedule } from '../../store/schedule/schedule.ts';
 import type { RunRequest } from '../plan.ts';
 import type { RunOutcome } from '../run.ts';
 

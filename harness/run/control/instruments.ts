@@ -1,16 +1,16 @@
 /** The control experiment for each instrument. None of them drops the guard or the private view of the files. */
 import { clockKind } from '../../../nemesis/faults/clock.ts';
-import type { UsedNetwork } from '../../cluster/network-choice.ts';
 import { needsGuard } from '../../config/guarded-systems.ts';
 import { whyNotDirect } from '../../config/networks.ts';
 import type { Network } from '../../config/request.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
+import type { UsedNetwork } from '../../environments/cluster/network-choice.ts';
 import { guardObstacle } from '../../environments/local/guard/node-guard.ts';
-import type { Schedule } from '../../schedule/schedule.ts';
-import { withSpeed } from '../../schedule/with-speed.ts';
 import { type Diagnosis, failuresIn } from '../../store/diagnosis.ts';
 import { incidentIn, type Observations } from '../../store/observations.ts';
+import type { Schedule } from '../../store/schedule/schedule.ts';
+import { withSpeed } from '../../store/schedule/with-speed.ts';
 import { setting } from '../../support/settings.ts';
 import type { RunPlan, RunRequest } from '../plan.ts';
 import { type ControlOutcome, type Experiment, looksWrong, rounds } from './experiment.ts';

@@ -1,11 +1,11 @@
 /** The control runs for a finding that timing alone could cause. It counts only if one of them shows it at normal speed. */
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
-import { withActionLeaders } from '../../schedule/action-leaders.ts';
-import type { Schedule } from '../../schedule/schedule.ts';
-import { between, limitMs } from '../../schedule/times.ts';
-import { withSpeed } from '../../schedule/with-speed.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { RunRecord } from '../../store/run-record.ts';
+import { withActionLeaders } from '../../store/schedule/action-leaders.ts';
+import type { Schedule } from '../../store/schedule/schedule.ts';
+import { between, limitMs } from '../../store/schedule/times.ts';
+import { withSpeed } from '../../store/schedule/with-speed.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { isValidRequest, type RunPlan, type RunRequest } from '../plan.ts';
 import { recipesOf } from '../recipe.ts';

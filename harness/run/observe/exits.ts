@@ -1,5 +1,5 @@
-import type { Crash, RunningCluster } from '../../cluster/environment.ts';
-import { exitMessage } from '../../cluster/node-log.ts';
+import type { Crash, RunningCluster } from '../../environments/cluster/environment.ts';
+import { exitMessage } from '../../environments/cluster/node-log.ts';
 import type { Observations } from '../../store/observations.ts';
 import { namesInterruptSignal } from '../../support/interrupt.ts';
 import { unconfirmedLoop } from '../endless-loop.ts';

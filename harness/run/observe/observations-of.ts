@@ -1,5 +1,5 @@
-import { unreadAssertionsOf } from '../../cluster/assertions/sdk-use.ts';
-import type { RunningCluster } from '../../cluster/environment.ts';
+import { unreadAssertionsOf } from '../../environments/cluster/assertions/sdk-use.ts';
+import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
 import { networkNotes } from '../network.ts';

@@ -1,7 +1,7 @@
 /** Requests the nodes' statuses during the load. */
 
 import { reportingNodes } from '../../../system-under-test/contract/topology.ts';
-import type { RunningCluster } from '../../cluster/environment.ts';
+import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import { nsPerMs, sleep } from '../../support/time.ts';
 import { queryStatuses } from '../readiness.ts';
 import type { RunState } from '../run-state.ts';

@@ -4,7 +4,7 @@ import { repair } from '../../../nemesis/heal-all.ts';
 import { canDepose, measureFailover } from '../../../nemesis/walk/failover.ts';
 import { electingGroups } from '../../../nemesis/walk/focus.ts';
 import { Walker } from '../../../nemesis/walk/walker.ts';
-import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
+import { defaultReadyTimeoutMs } from '../../environments/cluster/environment.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { randomFrom } from '../../support/random.ts';
 import { nowMs, nsPerMs, sleep, type Time } from '../../support/time.ts';

@@ -1,9 +1,9 @@
 /** One working action proves `admin` or `membership`, and must not hide another of the user's that never works. */
 
 import { fieldsIn } from '../../../system-under-test/contract/json.ts';
-import { type Injection, injectionsOf, type Note, noteOf } from '../../schedule/notes.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import { condition } from '../../store/conditions.ts';
+import { type Injection, injectionsOf, type Note, noteOf } from '../../store/schedule/notes.ts';
 import { defined } from '../../support/defined.ts';
 import { setting } from '../../support/settings.ts';
 

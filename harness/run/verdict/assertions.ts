@@ -1,7 +1,7 @@
 /** Judges the assertions inside the nodes. Diagnosis reads the findings' `details`. */
 import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, violation } from '../../../checkers/verdict.ts';
-import { type AssertionResult, isSafety } from '../../cluster/assertions/tally.ts';
+import { type AssertionResult, isSafety } from '../../environments/cluster/assertions/tally.ts';
 import { counted, seconds } from '../../support/format.ts';
 
 export const assertionsChecker = 'assertions hold';

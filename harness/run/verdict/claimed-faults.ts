@@ -1,10 +1,10 @@
 import type { NamedEvent } from '../../../checkers/history/history.ts';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
-import { type FaultWindow, faultWindows } from '../../schedule/fault-windows.ts';
-import { isPlayed } from '../../schedule/notes.ts';
-import { replayedFault } from '../../schedule/replayed-faults.ts';
 import type { FaultRecord, SkippedFault } from '../../store/run-record.ts';
+import { type FaultWindow, faultWindows } from '../../store/schedule/fault-windows.ts';
+import { isPlayed } from '../../store/schedule/notes.ts';
+import { replayedFault } from '../../store/schedule/replayed-faults.ts';
 
 /** A requested fault, with how often it was injected and proven to take effect. */
 export interface ClaimedFault extends Pick<FaultRecord, 'name' | 'injections' | 'proven' | 'unmeasurable'> {

@@ -1,7 +1,7 @@
 /** Separates the crashes of a system from the exits that a limit of the host caused. */
 
-import type { Crash } from '../../cluster/environment.ts';
-import { exitMessage } from '../../cluster/node-log.ts';
+import type { Crash } from '../../environments/cluster/environment.ts';
+import { exitMessage } from '../../environments/cluster/node-log.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { type ExitUnderFault, incidentIn, mayExhaustMemory, type Observations } from '../../store/observations.ts';
 import { noSpace } from '../../support/disk-errors.ts';

@@ -1,6 +1,6 @@
 /** Decides, for every environment, whether a fault excuses an exit. See "Excuses" in docs/reference/progress-rules.md. */
-import { severityOf } from '../../cluster/log-lines.ts';
-import { exitMessage, hasCrashReport } from '../../cluster/node-log.ts';
+import { severityOf } from '../../environments/cluster/log-lines.ts';
+import { exitMessage, hasCrashReport } from '../../environments/cluster/node-log.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { files } from '../../store/names.ts';
 import type { ExitFault, ExitUnderFault } from '../../store/observations.ts';

@@ -3,10 +3,10 @@
 import type { Checker } from '../../../checkers/checker.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
-import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import type { Availability } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn, type NodeSighting, nodeByOperation, type Observations } from '../../store/observations.ts';
+import type { FaultWindow } from '../../store/schedule/fault-windows.ts';
 import { setting } from '../../support/settings.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { Attempts } from '../availability/attempts.ts';

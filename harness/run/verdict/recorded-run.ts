@@ -1,8 +1,8 @@
 import type { History } from '../../../checkers/history/history.ts';
 import type { Action, ActionKind } from '../../../nemesis/actions/action.ts';
-import type { FaultSchedule } from '../../schedule/schedule.ts';
 import { incidentIn, type Observations } from '../../store/observations.ts';
 import type { RunRecord } from '../../store/run-record.ts';
+import type { FaultSchedule } from '../../store/schedule/schedule.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { Interval } from '../availability/periods.ts';

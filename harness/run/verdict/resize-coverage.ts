@@ -1,8 +1,8 @@
 /** A run of `resize` passes only if every planned change took effect. */
 import { resizeName } from '../../../nemesis/faults/resize.ts';
 import { fieldsIn, isList, type Json } from '../../../system-under-test/contract/json.ts';
-import type { Note } from '../../schedule/notes.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
+import type { Note } from '../../store/schedule/notes.ts';
 import { setting } from '../../support/settings.ts';
 import { finalLogOf } from './walk-coverage.ts';
 

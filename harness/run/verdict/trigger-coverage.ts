@@ -1,9 +1,9 @@
 /** A fault whose log line never came has tested nothing, and its pattern may have a typo. */
 
 import { type MissedTrigger, missedTriggerNote } from '../../../nemesis/trigger.ts';
-import type { Note } from '../../schedule/notes.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
 import { condition } from '../../store/conditions.ts';
+import type { Note } from '../../store/schedule/notes.ts';
 import { defined } from '../../support/defined.ts';
 import { counted } from '../../support/format.ts';
 import { setting } from '../../support/settings.ts';

@@ -2,8 +2,8 @@
 import { walkName } from '../../../nemesis/fault-list.ts';
 import { withoutFailoverRemedy } from '../../../nemesis/faults/succession.ts';
 import { fieldsIn, isList, type Json } from '../../../system-under-test/contract/json.ts';
-import { type Note, noteOf } from '../../schedule/notes.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
+import { type Note, noteOf } from '../../store/schedule/notes.ts';
 import { setting } from '../../support/settings.ts';
 
 /** What a fault measured when it was healed. Empty without that fault, and in a replay. */

@@ -3,9 +3,9 @@
 import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import type { ProtocolError } from '../../client/client.ts';
-import type { Crash } from '../../cluster/environment.ts';
-import { exitMessage } from '../../cluster/node-log.ts';
 import { operationName } from '../../diagnosis/history-columns.ts';
+import type { Crash } from '../../environments/cluster/environment.ts';
+import { exitMessage } from '../../environments/cluster/node-log.ts';
 import type { ExitUnderFault } from '../../store/observations.ts';
 import { counted, seconds } from '../../support/format.ts';
 import type { ProgressFailure } from '../progress-test.ts';

@@ -4,8 +4,14 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync 
 import { cp, lstat, mkdir, readdir, rename } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ClusterPlan, DataArchive } from '../../cluster/environment.ts';
-import { identityOf, liveDirectoryOf, livePath, markData, writeLive } from '../../processes/live-registry.ts';
+import type { ClusterPlan, DataArchive } from '../../environments/cluster/environment.ts';
+import {
+  identityOf,
+  liveDirectoryOf,
+  livePath,
+  markData,
+  writeLive,
+} from '../../environments/processes/live-registry.ts';
 import { fileName, keptDataDirectory } from '../../store/names.ts';
 import type { KeptData } from '../../store/violation-record.ts';
 import { UsageError } from '../../support/errors.ts';

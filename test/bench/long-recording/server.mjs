@@ -1,6 +1,6 @@
 /** Correct handlers: five routes for each of the tables in its arguments. */
-import { openPool } from '../../harness/race/suite/database.mjs';
-import { check, serve } from '../../harness/race/suite/serve.mjs';
+import { openPool } from '../../harness/extensions/web-apps/race/suite/database.mjs';
+import { check, serve } from '../../harness/extensions/web-apps/race/suite/serve.mjs';
 
 const { query, transaction } = openPool(10);
 const handlers = {};

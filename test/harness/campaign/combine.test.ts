@@ -3,12 +3,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judgeCampaign } from '../../../harness/campaign/judge.ts';
-import { doubtsAfterAccepting, doubtsCausedBy } from '../../../harness/campaign/kept/accepted-doubts.ts';
-import { doubtsOfReplay, judgeReplays } from '../../../harness/campaign/replay/judge-replays.ts';
-import { patternOf } from '../../../harness/campaign/replay/same-violation.ts';
 import type { SeedsRecord } from '../../../harness/campaign/seeds-record.ts';
-import { addReport, judgeSeeds, noTotals, totalsSchema } from '../../../harness/campaign/simulate/totals.ts';
-import type { SoakRecord } from '../../../harness/campaign/soak/record.ts';
+import { addReport, judgeSeeds, noTotals, totalsSchema } from '../../../harness/extensions/simulation/seeds/totals.ts';
+import type { SoakRecord } from '../../../harness/extensions/simulation/soak/record.ts';
+import { doubtsAfterAccepting, doubtsCausedBy } from '../../../harness/findings/kept/accepted-doubts.ts';
+import { doubtsOfReplay, judgeReplays } from '../../../harness/findings/replay/judge-replays.ts';
+import { patternOf } from '../../../harness/findings/replay/same-violation.ts';
 import { type Doubt, type DoubtKind, doubt, doubtKinds, doubtRules } from '../../../harness/store/doubts.ts';
 import { migrate } from '../../../harness/store/migrate.ts';
 import { summarise } from '../../../harness/store/run-summary.ts';

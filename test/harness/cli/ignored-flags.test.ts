@@ -2,11 +2,11 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { warnIgnoredChecks } from '../../../harness/cli/check/ignored-flags.ts';
 import { propertyCheckOf } from '../../../harness/cli/check/property-check.ts';
 import { warnIgnoredSettings } from '../../../harness/cli/ignored-settings.ts';
-import { parseFlags, testFlags } from '../../../harness/cli/maelstrom/flags.ts';
-import { flagWarnings } from '../../../harness/cli/maelstrom/ignored-flags.ts';
-import { requestOf } from '../../../harness/cli/maelstrom/request.ts';
 import { replayRequest } from '../../../harness/cli/replay-settings.ts';
 import { runRequest } from '../../../harness/cli/run-options.ts';
+import { parseFlags, testFlags } from '../../../harness/extensions/maelstrom/cli/flags.ts';
+import { flagWarnings } from '../../../harness/extensions/maelstrom/cli/ignored-flags.ts';
+import { requestOf } from '../../../harness/extensions/maelstrom/cli/request.ts';
 import { plan } from '../../../harness/run/plan.ts';
 
 afterEach(() => void vi.restoreAllMocks());

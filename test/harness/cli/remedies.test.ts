@@ -101,7 +101,7 @@ describe('flags', () => {
   test.each([
     ['nemesis/faults/new.ts', 'name it in --nemesis', /scorecard.* lack --nemesis/],
     ['harness/run/new.ts', 'use --environment local', /: simulate lack --environment/],
-    ['harness/campaign/crash/new.ts', 'raise --patience', /: crash lack --patience/],
+    ['harness/extensions/crash-points/search/new.ts', 'raise --patience', /: crash lack --patience/],
     ['harness/run/new.ts', 'use faultline simulate --seed 1', /: simulate lack --seed/],
   ])('%s must not say "%s"', (file, text, problem) => {
     const found = messagesIn(file, `export const remedy = '${text}';`, flagPattern).flatMap(wrongFlags);

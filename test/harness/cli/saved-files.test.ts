@@ -4,7 +4,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { parseCampaign, readCampaignFile } from '../../../harness/campaign/campaign-file.ts';
 import { resolveSchedule } from '../../../harness/cli/resolve-schedule.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
-import { serialiseSchedule } from '../../../harness/schedule/schedule.ts';
+import { serialiseSchedule } from '../../../harness/store/schedule/schedule.ts';
 import { parseSchedule } from '../../../harness/store/schedule-file.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { simulate } from '../environments/simulation.ts';

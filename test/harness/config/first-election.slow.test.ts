@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { defineSystem, didNotHappen } from '../../../harness/api/index.ts';
 import { HttpTransport } from '../../../harness/client/http-transport.ts';
-import type { RunningCluster } from '../../../harness/cluster/environment.ts';
+import type { RunningCluster } from '../../../harness/environments/cluster/environment.ts';
+import { Trial } from '../../../harness/run/system-check/experiment.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
-import { Trial } from '../../../harness/system-check/trial.ts';
 import { systemIn } from '../../../system-under-test/define/system-in.ts';
 
 test('rejections during the first election are not reported as errors', async () => {

@@ -4,10 +4,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, expect, test } from 'vitest';
 import { type DefinedOperations, defineSystem, didNotHappen } from '../../../harness/api/index.ts';
 import { HttpTransport } from '../../../harness/client/http-transport.ts';
-import type { RunningCluster } from '../../../harness/cluster/environment.ts';
+import type { RunningCluster } from '../../../harness/environments/cluster/environment.ts';
+import { Trial } from '../../../harness/run/system-check/experiment.ts';
+import { checkLostResponses } from '../../../harness/run/system-check/lost-responses.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
-import { checkLostResponses } from '../../../harness/system-check/lost-responses.ts';
-import { Trial } from '../../../harness/system-check/trial.ts';
 import { systemIn } from '../../../system-under-test/define/system-in.ts';
 
 /** Counters and registers: `/key` reads, `/key?add=1` adds, `/key?set=1` writes. */

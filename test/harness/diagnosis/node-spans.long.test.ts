@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../../checkers/history/format.ts';
-import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { type NodeSpan, nodeSpans } from '../../../harness/diagnosis/node-spans.ts';
 import { factsOf } from '../../../harness/diagnosis/run-facts.ts';
+import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 
 const request = {
   system: 'raft-kv',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { requestForBug } from '../../../harness/campaign/scorecard/bug-request.ts';
-import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
+import { requestForBug } from '../../../harness/extensions/simulation/scorecard/bug-request.ts';
+import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 
 /** For each planted bug: a seed that triggers it, the kind of failure, and what its sentence or story must have. */

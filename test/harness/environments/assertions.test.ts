@@ -1,7 +1,7 @@
 import { appendFileSync, closeSync, ftruncateSync, openSync, readdirSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { AssertionTally, assertionLimits } from '../../../harness/cluster/assertions/tally.ts';
+import { AssertionTally, assertionLimits } from '../../../harness/environments/cluster/assertions/tally.ts';
 import { fileChannel } from '../../../harness/environments/local/assertions/channels.ts';
 import { startsGo } from '../../../harness/environments/local/assertions/go-program.ts';
 import { LocalAssertions } from '../../../harness/environments/local/assertions/local-assertions.ts';

@@ -8,7 +8,7 @@ import { NetworkFaults } from '../../../harness/environments/compose/network-fau
 import { removeLeftoverRules } from '../../../harness/environments/compose/network-helper.ts';
 import { ensureImage } from '../../../harness/environments/engine/image.ts';
 import { runFilter } from '../../../harness/environments/engine/labels.ts';
-import { connectionCapability } from '../../../harness/network/proxy-control.ts';
+import { connectionCapability } from '../../../harness/environments/network/proxy-control.ts';
 import type { Link } from '../../../nemesis/cluster.ts';
 import { engineFor } from './engine/need-engine.ts';
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../../harness/network/free-ports.ts';
+import { freePorts } from '../../../harness/environments/network/free-ports.ts';
 import { faultline } from '../../support/command-line.ts';
 import { nightly } from '../../support/nightly.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';

@@ -1,5 +1,5 @@
 import type { Outcome } from '../../../harness/client/performer.ts';
-import type { RunningCluster } from '../../../harness/cluster/environment.ts';
+import type { RunningCluster } from '../../../harness/environments/cluster/environment.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { NodeContext } from '../../../system-under-test/contract/operation.ts';

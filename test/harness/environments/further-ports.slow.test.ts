@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { dockerEnvironment } from '../../../harness/environments/docker/docker.ts';
 import { localEnvironment } from '../../../harness/environments/local/local.ts';
-import { canIdentifySocketOwners } from '../../../harness/network/socket-owners.ts';
+import { canIdentifySocketOwners } from '../../../harness/environments/network/socket-owners.ts';
 import { engineFor } from './engine/need-engine.ts';
 import { startServers, statusQueries } from './two-servers.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { RunningCluster } from '../../../harness/cluster/environment.ts';
+import type { RunningCluster } from '../../../harness/environments/cluster/environment.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { sleep } from '../../../harness/support/time.ts';
 import type { Cluster } from '../../../nemesis/cluster.ts';

@@ -6,14 +6,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { ClusterPlan } from '../../../harness/cluster/environment.ts';
+import type { ClusterPlan } from '../../../harness/environments/cluster/environment.ts';
 import { clean, formatCleanResult } from '../../../harness/environments/local/clean.ts';
 import { type LocalCluster, localEnvironment } from '../../../harness/environments/local/local.ts';
-import { freePorts } from '../../../harness/network/free-ports.ts';
-import { type Links, linkCapabilities } from '../../../harness/network/link-capabilities.ts';
-import { sendProbe } from '../../../harness/network/link-probe.ts';
-import { type LiveRun, liveDirectoryOf, markData, markerFile } from '../../../harness/processes/live-registry.ts';
-import { readLive } from '../../../harness/processes/read-live.ts';
+import { freePorts } from '../../../harness/environments/network/free-ports.ts';
+import { type Links, linkCapabilities } from '../../../harness/environments/network/link-capabilities.ts';
+import { sendProbe } from '../../../harness/environments/network/link-probe.ts';
+import {
+  type LiveRun,
+  liveDirectoryOf,
+  markData,
+  markerFile,
+} from '../../../harness/environments/processes/live-registry.ts';
+import { readLive } from '../../../harness/environments/processes/read-live.ts';
 import { EnvironmentError, UsageError } from '../../../harness/support/errors.ts';
 import { end, identify, isAlive, processState } from '../../../harness/support/process-table.ts';
 import { sleep } from '../../../harness/support/time.ts';

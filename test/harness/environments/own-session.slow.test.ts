@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { canIdentifySocketOwners } from '../../../harness/network/socket-owners.ts';
-import { cleanUpRun, liveDirectoryOf } from '../../../harness/processes/live-registry.ts';
-import { readLive } from '../../../harness/processes/read-live.ts';
+import { canIdentifySocketOwners } from '../../../harness/environments/network/socket-owners.ts';
+import { cleanUpRun, liveDirectoryOf } from '../../../harness/environments/processes/live-registry.ts';
+import { readLive } from '../../../harness/environments/processes/read-live.ts';
 import { server, startServers, statusQueries } from './two-servers.ts';
 
 let directory: string;

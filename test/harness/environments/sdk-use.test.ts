@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unreadAssertionsOf } from '../../../harness/cluster/assertions/sdk-use.ts';
+import { unreadAssertionsOf } from '../../../harness/environments/cluster/assertions/sdk-use.ts';
 import { writeProject } from '../../support/project.ts';
 
 test.each([

@@ -1,5 +1,9 @@
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
-import { type SimulatedRun, type SimulationOptions, simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
+import {
+  type SimulatedRun,
+  type SimulationOptions,
+  simulatedRun,
+} from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import type { RunRequest } from '../../../harness/run/plan.ts';
 
 const defaults: RunRequest = {

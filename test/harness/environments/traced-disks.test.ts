@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { mayHoldData } from '../../../harness/environments/engine/inside/outside-data.ts';
-import { TracedDisks } from '../../../harness/tracer/traced-disks.ts';
-import { scratchDirectory } from '../tracer/traced.ts';
+import { TracedDisks } from '../../../harness/environments/tracer/traced-disks.ts';
+import { scratchDirectory } from './tracer/traced.ts';
 
 function oneNode() {
   const runDirectory = scratchDirectory();

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import type { Environment, RunningCluster } from '../../../harness/cluster/environment.ts';
+import type { Environment, RunningCluster } from '../../../harness/environments/cluster/environment.ts';
 import { localEnvironment } from '../../../harness/environments/local/local.ts';
 import { bound } from '../../system-under-test/plug-in/bound.ts';
 

@@ -1,4 +1,4 @@
-import { simulatedEnvironment } from '../../../harness/environments/simulated/simulated.ts';
+import { simulatedEnvironment } from '../../../harness/extensions/simulation/environment/simulated.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { Operation, OperationContext } from '../../../system-under-test/contract/operation.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';

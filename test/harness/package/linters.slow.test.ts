@@ -31,7 +31,7 @@ test('ruff accepts the Python files, and the format of the hooks', async (contex
 
 test('mypy accepts the Python hooks', async (context) => {
   // It has the same module name as the package that it loads.
-  const loader = 'harness/race/hooks/python.py';
+  const loader = 'harness/extensions/web-apps/race/hooks/python.py';
   const others = (await filesOf('harness/*.py')).filter((path) => path !== loader);
   await expectClean(context, 'mypy', others);
   await expectClean(context, 'mypy', [loader]);

@@ -152,7 +152,7 @@ describe('the installed package on Node 20', () => {
   });
 
   test("simulates a user's server in threads, with equal digests", async () => {
-    const system = join(root, 'test/harness/simulator/runtime/store/store.yaml');
+    const system = join(root, 'test/harness/extensions/simulation/simulator/runtime/store/store.yaml');
     const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
     const summaryOf = async (jobs: string) =>
       JSON.parse(await faultline(0, 'simulate', ...runArgs, '--rate', '20', '--seeds', '1..2', '--jobs', jobs));

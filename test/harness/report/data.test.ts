@@ -9,7 +9,7 @@ import { clockOffsetsOf } from '../../../harness/report/data/clocks.ts';
 import { explanationsOf } from '../../../harness/report/data/explanation.ts';
 import { formatCompact, formatOperation } from '../../../harness/report/data/format.ts';
 import { none, outcomes, rowOf, rowOfIndex, rowOfNumber, textOf } from '../../../harness/report/data/operations.ts';
-import { search } from '../../../harness/report/data/search.ts';
+import { search } from '../../../harness/report/data/query.ts';
 import { latencyOf, rateOf } from '../../../harness/report/data/series.ts';
 import { duration, shellCommand } from '../../../harness/support/format.ts';
 import { sampleHistory } from './sample-history.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import type { RunningCluster } from '../../../harness/cluster/environment.ts';
-import { readyWithinField } from '../../../harness/cluster/ready-within.ts';
+import type { RunningCluster } from '../../../harness/environments/cluster/environment.ts';
+import { readyWithinField } from '../../../harness/environments/cluster/ready-within.ts';
 import { explainFailedStart, notListeningNote } from '../../../harness/run/failed-start.ts';
 import { separateCopies } from '../../../harness/run/separate-copies.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';

@@ -1,7 +1,7 @@
 /** Correct systems on virtual time, interrupted at seeded moments of each phase. */
 import { expect, test } from 'vitest';
-import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
-import { simulatedEnvironment } from '../../../harness/environments/simulated/simulated.ts';
+import { simulatedEnvironment } from '../../../harness/extensions/simulation/environment/simulated.ts';
+import { swarmRequest } from '../../../harness/extensions/simulation/seeds/swarm.ts';
 import type { RunRequest } from '../../../harness/run/plan.ts';
 import { isSuspect } from '../../../harness/store/doubts.ts';
 import { randomFrom } from '../../../harness/support/random.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { SimulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
+import type { SimulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { runAndStore } from '../../../harness/run/stored-run.ts';
 import { progressChecker } from '../../../harness/run/verdict/witnesses.ts';

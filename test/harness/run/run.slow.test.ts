@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { readLive } from '../../../harness/processes/read-live.ts';
+import { readLive } from '../../../harness/environments/processes/read-live.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { faultline, isAlive, start, temporaryStore } from '../../support/command-line.ts';
 import { needsNode20, node20 } from '../../support/oldest-node.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { SimulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
+import type { SimulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const leaderOnly = { system: 'test/testdata/systems/leader-only.ts', nodes: 5, timeLimit: '8s' };

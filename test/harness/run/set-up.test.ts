@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Reply } from '../../../harness/client/transport.ts';
-import type { RunningCluster } from '../../../harness/cluster/environment.ts';
+import type { RunningCluster } from '../../../harness/environments/cluster/environment.ts';
 import { setUp } from '../../../harness/run/set-up.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 import { bound, head } from '../../system-under-test/plug-in/bound.ts';

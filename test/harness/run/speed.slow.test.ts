@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 import { nightly } from '../../support/nightly.ts';
-import { canTrace } from '../tracer/traced.ts';
+import { canTrace } from '../environments/tracer/traced.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
-import { simulatedEnvironment } from '../../../harness/environments/simulated/simulated.ts';
+import { simulatedEnvironment } from '../../../harness/extensions/simulation/environment/simulated.ts';
+import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { TestedPrograms } from '../../../harness/run/tested-programs.ts';
 import { parseRunRecord, serialise } from '../../../harness/store/run-record.ts';

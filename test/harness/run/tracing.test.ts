@@ -6,7 +6,7 @@ import { TracedNodes } from '../../../harness/environments/local/traced-nodes.ts
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { tracedCallsOf } from '../../../harness/run/tracing.ts';
 import { excusing } from '../../../harness/run/verdict/conclude.ts';
-import type { Schedule } from '../../../harness/schedule/schedule.ts';
+import type { Schedule } from '../../../harness/store/schedule/schedule.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';

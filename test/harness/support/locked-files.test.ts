@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { DataFiles } from '../../../harness/processes/data-files/data-files.ts';
+import { DataFiles } from '../../../harness/environments/processes/data-files/data-files.ts';
 import { relockTree, removeTree, unlockTree } from '../../../harness/support/locked-files.ts';
 
 const modeOf = (...parts: string[]): number => fs.statSync(join(...parts)).mode & 0o777;

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { builtInWorkload, defineWorkload } from '../../../harness/api/index.ts';
-import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { defaults } from '../../../harness/run/plan.ts';
 import { registerUserWorkloads, workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { parseWorkload } from '../../../harness/workloads/workload-file.ts';

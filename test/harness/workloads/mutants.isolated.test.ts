@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { nightlyFor } from '../../support/nightly.ts';
 import { installMutants, mutantRequest, mutantsOf, servers } from './mutants.ts';
 

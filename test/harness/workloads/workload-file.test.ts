@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { checksOfRun } from '../../../harness/cli/check/run-checks.ts';
+import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { commandOf, defaults, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { writeRunRecord } from '../../../harness/store/layout.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';

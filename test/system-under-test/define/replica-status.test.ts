@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
-import { storeFile, systemOf } from '../../harness/system-check/scripted-cluster.ts';
+import { storeFile, systemOf } from '../../harness/run/system-check/scripted-cluster.ts';
 
 async function statusOf(reported: object) {
   const definition = { name: 'it', start: () => ['it'], connect: () => ({}), status: () => reported, operations: {} };

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { canTrace } from '../../harness/tracer/traced.ts';
+import { canTrace } from '../../harness/environments/tracer/traced.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 
 vi.setConfig({ testTimeout: 400_000 });

@@ -1,12 +1,12 @@
 /** The entrypoint of a traced Compose service: `entrypoint SETTINGS COMMAND...`. Serves the harness on stdin and stdout. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { textOf } from '../../../support/process-scan.ts';
-import { NewBoot } from '../../../tracer/new-boot.ts';
 import { bootIdFile, stateDirectory } from '../../engine/inside/toolbox-paths.ts';
 import { TracedNode } from '../../engine/inside/traced-node.ts';
 import { serve, writeMessage } from '../../engine/serve.ts';
 import type { TracerReport, TracerSettings } from '../../engine/tracer-calls.ts';
 import { variablesIn } from '../../engine/variables.ts';
+import { NewBoot } from '../../tracer/new-boot.ts';
 import { ServiceProcess } from './service-process.ts';
 
 export interface EntrypointSettings extends TracerSettings {

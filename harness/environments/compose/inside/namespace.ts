@@ -4,21 +4,16 @@ import { createServer, isIP } from 'node:net';
 import type { Link, LinkQuality, NodeName } from '../../../../nemesis/cluster.ts';
 import { stream } from '../../../../nemesis/random.ts';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
-import type { DirectTraffic } from '../../../network/direct-traffic.ts';
-import { startEchoServer } from '../../../network/echo-server.ts';
-import { Gate } from '../../../network/gate.ts';
-import { linkName } from '../../../network/link-capabilities.ts';
-import { type ProbeRequest, type ProbeResult, sendProbe } from '../../../network/link-probe.ts';
-import { LinkProxy } from '../../../network/link-proxy.ts';
-import {
-  controlProxies,
-  type ProxiedLink,
-  type ProxyReport,
-  type ProxyRequest,
-} from '../../../network/proxy-control.ts';
 import { defined } from '../../../support/defined.ts';
 import { writeMessage } from '../../engine/serve.ts';
 import { TunnelEntrance, type TunnelMessage, tunnelExit } from '../../engine/tunnel.ts';
+import type { DirectTraffic } from '../../network/direct-traffic.ts';
+import { startEchoServer } from '../../network/echo-server.ts';
+import { Gate } from '../../network/gate.ts';
+import { linkName } from '../../network/link-capabilities.ts';
+import { type ProbeRequest, type ProbeResult, sendProbe } from '../../network/link-probe.ts';
+import { LinkProxy } from '../../network/link-proxy.ts';
+import { controlProxies, type ProxiedLink, type ProxyReport, type ProxyRequest } from '../../network/proxy-control.ts';
 import { Datagrams } from './datagrams.ts';
 import { type AddressRules, type Attachment, Chains, type Family, inboundRedirects, removeRules } from './rules.ts';
 import { readSockets, type Sockets } from './sockets.ts';

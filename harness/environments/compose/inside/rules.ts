@@ -4,8 +4,8 @@
  */
 
 import { isIP } from 'node:net';
-import { acknowledgements, type Family, Chains as FamilyChains, prefix } from '../../../network/chains.ts';
 import { ofNode } from '../../engine/inside/helper-group.ts';
+import { acknowledgements, type Family, Chains as FamilyChains, prefix } from '../../network/chains.ts';
 
 export type { Family };
 

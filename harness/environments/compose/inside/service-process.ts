@@ -4,9 +4,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import type { ProcessState } from '../../../../nemesis/cluster.ts';
-import { DiskFaultTimer } from '../../../processes/disk-fault-timer.ts';
-import type { DiskUser } from '../../../tracer/traced-disks.ts';
 import type { TracedNode } from '../../engine/inside/traced-node.ts';
+import { DiskFaultTimer } from '../../processes/disk-fault-timer.ts';
+import type { DiskUser } from '../../tracer/traced-disks.ts';
 
 const forwardedSignals = ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 

@@ -1,6 +1,6 @@
 /** The TCP sockets of this network namespace. */
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
-import { readSocketTable } from '../../../network/socket-table.ts';
+import { readSocketTable } from '../../network/socket-table.ts';
 
 export interface Sockets {
   readonly listening: readonly Endpoint[];

@@ -1,15 +1,15 @@
 /** Assembles a host from `parts/`, inside its container. */
 import { mkdirSync } from 'node:fs';
 import { loadReferenceSystem } from '../../../../system-under-test/load-one.ts';
-import { tailOf } from '../../../cluster/node-log.ts';
-import type { NodeProcess } from '../../../processes/node-process.ts';
 import { cpuTimes } from '../../../support/cpu-times.ts';
 import { processesOutsideGroup } from '../../../support/process-scan.ts';
-import { crashWatch } from '../../../tracer/crash-watch.ts';
+import { tailOf } from '../../cluster/node-log.ts';
 import { helperGid } from '../../engine/inside/helper-group.ts';
 import { stateDirectory } from '../../engine/inside/toolbox-paths.ts';
 import { TracedNode, tracerObstacle } from '../../engine/inside/traced-node.ts';
 import { type TunnelMessage, tunnelExit } from '../../engine/tunnel.ts';
+import type { NodeProcess } from '../../processes/node-process.ts';
+import { crashWatch } from '../../tracer/crash-watch.ts';
 import {
   type HostCapabilities,
   type HostNodeState,

@@ -1,6 +1,6 @@
 import type { Address } from '../../../client/http-transport.ts';
-import { acknowledgements, Chains, type PacketCount, prefix } from '../../../network/chains.ts';
 import { ofNode } from '../../engine/inside/helper-group.ts';
+import { acknowledgements, Chains, type PacketCount, prefix } from '../../network/chains.ts';
 
 /** The firewall rules of a container that faultline owns. They end with it, so legacy tables are acceptable. */
 export class Firewall {

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync, openSync } from 'node:fs';
 import type { Writable } from 'node:stream';
-import { chunksOf, consumeTail, gapMarker, type LogLimit, logLimit, trimLog } from '../../../cluster/log-limit.ts';
+import { chunksOf, consumeTail, gapMarker, type LogLimit, logLimit, trimLog } from '../../cluster/log-limit.ts';
 
 /** This delays a fault that waits for a log line. */
 const relayIntervalMs = 20;

@@ -1,9 +1,9 @@
 import { constants } from 'node:os';
 import { nsPerMs } from '../../../support/time.ts';
-import { storageRules } from '../../../tracer/disk/calls.ts';
-import { SyncGate } from '../../../tracer/disk/sync-gate.ts';
-import type { Rule, TraceEvent } from '../../../tracer/protocol.ts';
-import type { Interceptor, Tracer } from '../../../tracer/tracer.ts';
+import { storageRules } from '../../tracer/disk/calls.ts';
+import { SyncGate } from '../../tracer/disk/sync-gate.ts';
+import type { Rule, TraceEvent } from '../../tracer/protocol.ts';
+import type { Interceptor, Tracer } from '../../tracer/tracer.ts';
 import type { DiskCallControl } from './disk-tracer.ts';
 
 /** The container is the node's own, so calls on any file count. */

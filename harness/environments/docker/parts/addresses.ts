@@ -4,10 +4,10 @@ import type { NodeLaunch } from '../../../../system-under-test/contract/nodes.ts
 import type { StartedNode } from '../../../../system-under-test/contract/topology.ts';
 import { addressBookOf, combinations } from '../../../client/address-book.ts';
 import type { Address } from '../../../client/http-transport.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { allPortsOf, assignPorts, type Ports } from '../../../cluster/ports.ts';
-import { peerAddressOf } from '../../../cluster/topology-links.ts';
 import { defined } from '../../../support/defined.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { allPortsOf, assignPorts, type Ports } from '../../cluster/ports.ts';
+import { peerAddressOf } from '../../cluster/topology-links.ts';
 import { clientPort, peerPort } from '../host.ts';
 import type { HostEndpoint } from './hosts.ts';
 

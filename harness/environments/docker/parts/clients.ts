@@ -2,9 +2,9 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { HttpTransport } from '../../../client/http-transport.ts';
 import type { Transport } from '../../../client/transport.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { SupervisedClients } from '../../../processes/supervised-clients.ts';
 import type { Time } from '../../../support/time.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { SupervisedClients } from '../../processes/supervised-clients.ts';
 import type { ClientCalls } from '../host.ts';
 import type { NodeAddresses } from './addresses.ts';
 

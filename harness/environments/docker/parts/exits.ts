@@ -1,11 +1,11 @@
 /** Classifies the exits of nodes: expected, under a fault, a crash, or a lack of memory. */
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
-import type { Crash } from '../../../cluster/environment.ts';
-import { needsRestart } from '../../../processes/disk-fault-timer.ts';
 import { type ExitFault, type ExitUnderFault, mayExhaustMemory } from '../../../store/observations.ts';
 import type { Time } from '../../../support/time.ts';
-import { maxChildCrashes } from '../../../tracer/crash-watch.ts';
+import type { Crash } from '../../cluster/environment.ts';
+import { needsRestart } from '../../processes/disk-fault-timer.ts';
+import { maxChildCrashes } from '../../tracer/crash-watch.ts';
 import type { ChildExit, NodeExit } from '../host.ts';
 import { memoryOf } from './hosts.ts';
 

@@ -9,9 +9,9 @@ import {
   outsideFileNote,
   unlessUsed,
   untilCountRises,
-} from '../../../cluster/misses.ts';
-import { unshapedDatagrams } from '../../../network/direct-traffic.ts';
-import { usedLinksOf } from '../../../network/proxy-control.ts';
+} from '../../cluster/misses.ts';
+import { unshapedDatagrams } from '../../network/direct-traffic.ts';
+import { usedLinksOf } from '../../network/proxy-control.ts';
 import type { DiskCalls, LinkCalls } from '../host.ts';
 
 type Host = Pick<LinkCalls, 'control' | 'directTraffic'> & Pick<DiskCalls, 'failedWrites' | 'writtenFiles'>;

@@ -1,10 +1,10 @@
 /** Cuts, slows and disrupts the links between containers. */
 import type { Cluster, Link, NodeName, ProcessState } from '../../../../nemesis/cluster.ts';
 import { allLinks } from '../../../../nemesis/faults/partition-shapes.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { linksOfTopology, routesBetween } from '../../../cluster/topology-links.ts';
-import { type LinkCapabilities, type Links, linkCapabilities } from '../../../network/link-capabilities.ts';
-import { connectionCapability, type ProxyControl, trafficOf } from '../../../network/proxy-control.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { linksOfTopology, routesBetween } from '../../cluster/topology-links.ts';
+import { type LinkCapabilities, type Links, linkCapabilities } from '../../network/link-capabilities.ts';
+import { connectionCapability, type ProxyControl, trafficOf } from '../../network/proxy-control.ts';
 import type { LinkCalls } from '../host.ts';
 import { mayUse } from './may-use.ts';
 

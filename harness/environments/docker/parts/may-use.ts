@@ -1,5 +1,5 @@
 import type { CapabilityName } from '../../../../nemesis/actions/definition.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { Privileges } from '../host.ts';
 
 /** A plan that does not list its capabilities may use any. */

@@ -1,8 +1,8 @@
 /** Starts, kills, pauses, upgrades and throttles the nodes. */
 import type Docker from 'dockerode';
 import type { Cluster, HitObserver, NodeName, Processors, ProcessState } from '../../../../nemesis/cluster.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
 import type { Time } from '../../../support/time.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import { observeUpgrades, upgradesOf } from '../../control/upgrades.ts';
 import { limitCpu, throttledMs } from '../containers.ts';
 import type { ProcessCalls } from '../host.ts';

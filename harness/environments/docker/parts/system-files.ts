@@ -1,8 +1,8 @@
 /** The directories of the system and of its npm packages, which all containers of a run share. */
 import { resolve } from 'node:path';
 import type Docker from 'dockerode';
-import type { Notify } from '../../../cluster/descriptor.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
+import type { Notify } from '../../cluster/descriptor.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import { labelsOf } from '../../engine/labels.ts';
 import { copyInto, copyLimit, listDirectory } from '../copied-directory.ts';
 import { packageHome, systemDirectory, upgradeHome } from '../host.ts';

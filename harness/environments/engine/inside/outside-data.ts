@@ -1,9 +1,9 @@
 /** In a container, only the data directory gets disk faults. This judges the files that a node writes elsewhere. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isDiagnosticFile } from '../../../cluster/misses.ts';
-import { isDiagnosticLog } from '../../../processes/data-files/diagnostic-log.ts';
-import { isDataFile } from '../../../processes/data-files/live-data.ts';
+import { isDiagnosticFile } from '../../cluster/misses.ts';
+import { isDiagnosticLog } from '../../processes/data-files/diagnostic-log.ts';
+import { isDataFile } from '../../processes/data-files/live-data.ts';
 
 /** What runtimes and package managers write when a node restarts. */
 const toolCache = /\/(__pycache__|node-compile-cache|\.cache|\.npm|go-build\d*)\/|\.so$/;

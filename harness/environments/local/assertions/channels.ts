@@ -8,8 +8,8 @@ import { closeSync, constants, existsSync, fstatSync, openSync, readSync, rename
 import { dirname } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { execa } from 'execa';
-import type { SdkStream } from '../../../cluster/assertions/tally.ts';
-import { chunksOf } from '../../../cluster/log-limit.ts';
+import type { SdkStream } from '../../cluster/assertions/tally.ts';
+import { chunksOf } from '../../cluster/log-limit.ts';
 
 export interface Channel {
   /** Reads some of the new output without blocking. Returns true if there was any. */

@@ -4,13 +4,13 @@ import { chownSync, closeSync, existsSync, mkdirSync, openSync, rmSync, statSync
 import { join } from 'node:path';
 import type { Command } from '../../../../system-under-test/contract/nodes.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
-import { type AssertionReport, AssertionTally, bufferingAdvice } from '../../../cluster/assertions/tally.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { rawPathOf } from '../../../cluster/log-capture.ts';
-import { chunksOf } from '../../../cluster/log-limit.ts';
 import { files } from '../../../store/names.ts';
 import { userIdsOf } from '../../../support/os-user.ts';
 import type { Time } from '../../../support/time.ts';
+import { type AssertionReport, AssertionTally, bufferingAdvice } from '../../cluster/assertions/tally.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { rawPathOf } from '../../cluster/log-capture.ts';
+import { chunksOf } from '../../cluster/log-limit.ts';
 import { type Channel, fileChannel, makePipe, pipeChannel } from './channels.ts';
 import { startsGo } from './go-program.ts';
 

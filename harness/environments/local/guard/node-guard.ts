@@ -2,13 +2,13 @@
 import { dirname } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { roleOf, serviceRoles } from '../../../../system-under-test/contract/topology.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { needsGuard } from '../../../config/guarded-systems.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { isWithin } from '../../../support/paths.ts';
-import { buildTracer } from '../../../tracer/build.ts';
-import type { Screen } from '../../../tracer/tracer.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { buildTracer } from '../../tracer/build.ts';
+import type { Screen } from '../../tracer/tracer.ts';
 import type { RunFiles } from '../view/run-files.ts';
 import { consent, isOutsideAllowed } from './consent.ts';
 import { FileScreen } from './file-screen.ts';

@@ -4,8 +4,8 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { type Endpoint, type Role, roleOf, serviceRoles } from '../../../../system-under-test/contract/topology.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { isLoopback } from '../../../network/socket-table.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { isLoopback } from '../../network/socket-table.ts';
 import type { KnownDatabase } from '../known-databases.ts';
 import { addressOf } from '../machine-servers.ts';
 

@@ -4,12 +4,12 @@ import { readlinkSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
-import { socketsOf } from '../../../network/socket-owners.ts';
-import { isWildcard, readSocketTable, tcpListeners } from '../../../network/socket-table.ts';
 import { realPath, statsOf } from '../../../support/paths.ts';
 import { textOf } from '../../../support/process-scan.ts';
-import { ifExists } from '../../../tracer/disk/inodes.ts';
-import { readSocketPath } from '../../../tracer/network/socket-address.ts';
+import { socketsOf } from '../../network/socket-owners.ts';
+import { isWildcard, readSocketTable, tcpListeners } from '../../network/socket-table.ts';
+import { ifExists } from '../../tracer/disk/inodes.ts';
+import { readSocketPath } from '../../tracer/network/socket-address.ts';
 
 export interface RunSocketsOptions {
   /** Whether the harness has chosen this port, for a node or a proxy. */

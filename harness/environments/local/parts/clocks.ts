@@ -1,9 +1,9 @@
 /** Clock faults: through the hooks of a reference system, or through the tracer for any other program. */
 import type { Clocks, Cluster, HitObserver, NodeName } from '../../../../nemesis/cluster.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { observeClockReads } from '../../../cluster/misses.ts';
 import type { Time } from '../../../support/time.ts';
-import { describeInaccuracy, TracedClock } from '../../../tracer/traced-clock.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { observeClockReads } from '../../cluster/misses.ts';
+import { describeInaccuracy, TracedClock } from '../../tracer/traced-clock.ts';
 import { traceableNodes } from '../tracer-choice.ts';
 
 /** The hooks take precedence. */

@@ -2,9 +2,9 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
-import { markData, removeData } from '../../../processes/live-registry.ts';
 import { removeTree } from '../../../support/locked-files.ts';
 import type { UserIds } from '../../../support/os-user.ts';
+import { markData, removeData } from '../../processes/live-registry.ts';
 
 /** A run's temporary directory, with a directory for each node. The constructor creates only the root. */
 export class DataDirectories {

@@ -1,9 +1,9 @@
 import type { Link, NodeName } from '../../../../nemesis/cluster.ts';
 import type { GuardedDatabase } from '../../../../system-under-test/contract/service.ts';
 import { type Endpoint, roleOf, type Topology } from '../../../../system-under-test/contract/topology.ts';
-import { acceptsConnections } from '../../../processes/node-process.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
+import { acceptsConnections } from '../../processes/node-process.ts';
 import type { OutsideServers } from '../guard/outside-servers.ts';
 import { host } from '../local-addresses.ts';
 

@@ -1,11 +1,11 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
-import type { Crash } from '../../../cluster/environment.ts';
-import { tailOf } from '../../../cluster/node-log.ts';
-import { needsRestart } from '../../../processes/disk-fault-timer.ts';
 import type { ExitFault, ExitUnderFault } from '../../../store/observations.ts';
 import { freeBytesAt } from '../../../support/free-space.ts';
 import type { Time } from '../../../support/time.ts';
-import { type ChildCrash, maxChildCrashes } from '../../../tracer/crash-watch.ts';
+import type { Crash } from '../../cluster/environment.ts';
+import { tailOf } from '../../cluster/node-log.ts';
+import { needsRestart } from '../../processes/disk-fault-timer.ts';
+import { type ChildCrash, maxChildCrashes } from '../../tracer/crash-watch.ts';
 import type { LocalNodes } from './nodes.ts';
 
 export interface NodeExitsOptions {

@@ -1,5 +1,5 @@
 import type { Cluster, NodeName } from '../../../../nemesis/cluster.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import { observeUpgrades } from '../../control/upgrades.ts';
 import type { OutsideServers } from '../guard/outside-servers.ts';
 import { HostHits } from '../host-hits.ts';

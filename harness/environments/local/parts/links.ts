@@ -9,15 +9,15 @@ import {
   type Topology,
   unmanagedNodes,
 } from '../../../../system-under-test/contract/topology.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { peerPortsOf } from '../../../cluster/ports.ts';
-import { linksOfTopology, routesBetween } from '../../../cluster/topology-links.ts';
-import { decodableRoutes } from '../../../databases/proxy/protocols.ts';
-import type { ClientProxies } from '../../../network/client-proxies.ts';
-import { linkCapabilities, linkName } from '../../../network/link-capabilities.ts';
-import { connectionCapability, trafficOf } from '../../../network/proxy-control.ts';
-import { canIdentifySocketOwners } from '../../../network/socket-owners.ts';
 import { userIdsOf } from '../../../support/os-user.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { peerPortsOf } from '../../cluster/ports.ts';
+import { linksOfTopology, routesBetween } from '../../cluster/topology-links.ts';
+import type { ClientProxies } from '../../network/client-proxies.ts';
+import { linkCapabilities, linkName } from '../../network/link-capabilities.ts';
+import { connectionCapability, trafficOf } from '../../network/proxy-control.ts';
+import { canIdentifySocketOwners } from '../../network/socket-owners.ts';
+import { decodableRoutes } from '../../services/proxy/protocols.ts';
 import type { InterceptedRoutes } from '../intercepted-routes.ts';
 import { KernelTimeouts } from '../kernel-timeouts.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';

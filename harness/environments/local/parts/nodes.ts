@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { NodeName, ProcessState } from '../../../../nemesis/cluster.ts';
 import type { Address } from '../../../client/http-transport.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
-import { type NodeLog, readLog } from '../../../cluster/node-log.ts';
-import { type LocalNode, NodeProcess } from '../../../processes/node-process.ts';
 import { files } from '../../../store/names.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { type NodeLog, readLog } from '../../cluster/node-log.ts';
+import { type LocalNode, NodeProcess } from '../../processes/node-process.ts';
 
 /** The nodes of a run by name, including those of roles with `once`. It starts empty, so that any part can use it. */
 export class LocalNodes {

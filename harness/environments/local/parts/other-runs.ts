@@ -1,8 +1,8 @@
-import type { OutsideAttempt } from '../../../network/hosts/host-network.ts';
-import { accepts } from '../../../network/hosts/host-sockets.ts';
-import { socketsOf } from '../../../network/socket-owners.ts';
-import { readSocketTable } from '../../../network/socket-table.ts';
 import { allPids, textOf } from '../../../support/process-scan.ts';
+import type { OutsideAttempt } from '../../network/hosts/host-network.ts';
+import { accepts } from '../../network/hosts/host-sockets.ts';
+import { socketsOf } from '../../network/socket-owners.ts';
+import { readSocketTable } from '../../network/socket-table.ts';
 
 /** The only argument of a supervisor is its `SupervisorConfig`. */
 const isSupervisor = (pid: number): boolean => textOf(`/proc/${pid}/cmdline`).includes('"harnessPid":');

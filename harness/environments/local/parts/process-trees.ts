@@ -1,9 +1,9 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
-import { allPortsOf, type Ports } from '../../../cluster/ports.ts';
-import type { PortListeners } from '../../../network/socket-owners.ts';
 import { defined } from '../../../support/defined.ts';
 import { type OwnedProcess, ProcessScanner, type SessionLeader } from '../../../support/process-scan.ts';
 import { signal } from '../../../support/process-table.ts';
+import { allPortsOf, type Ports } from '../../cluster/ports.ts';
+import type { PortListeners } from '../../network/socket-owners.ts';
 import { CpuActivity } from '../cpu-activity.ts';
 import { assertFaultsCanReach } from '../fault-reachability.ts';
 

@@ -1,7 +1,7 @@
 /** The faults that signal or restart the processes of nodes. */
 import type { Cluster, NodeName, Processes } from '../../../../nemesis/cluster.ts';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
 import type { Time } from '../../../support/time.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { NodeControl } from '../../control/node-control.ts';
 import { upgradesOf } from '../../control/upgrades.ts';
 import type { LocalNodes } from './nodes.ts';

@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterPlan } from '../../../cluster/environment.ts';
 import type { RecordedStatement } from '../../../diagnosis/statements.ts';
-import { liveDirectoryOf, livePath } from '../../../processes/live-registry.ts';
-import { SupervisorHandle } from '../../../processes/supervisor-handle.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { liveDirectoryOf, livePath } from '../../processes/live-registry.ts';
+import { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import { host } from '../local-addresses.ts';
 import type { DataDirectories } from './data-directories.ts';
 

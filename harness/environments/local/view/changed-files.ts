@@ -1,8 +1,8 @@
 import { lstatSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
-import type { ChangedFile } from '../../../cluster/environment.ts';
 import { attempt } from '../../../support/paths.ts';
 import { namesIn } from '../../../support/process-scan.ts';
+import type { ChangedFile } from '../../cluster/environment.ts';
 
 /** Lists all but the directories below `directory`, as if that were at `shownAs`. `skips` gets the paths as shown. */
 export function listFiles(directory: string, shownAs: string, skips?: (path: string) => boolean): ChangedFile[] {

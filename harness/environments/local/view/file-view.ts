@@ -1,8 +1,9 @@
 /** What the processes of a run see of the machine's files. Their changes end with the run. */
-import type { ChangedFile } from '../../../cluster/environment.ts';
+
 import { isWithin } from '../../../support/paths.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
-import type { FileView as TracedView } from '../../../tracer/file-view.ts';
+import type { ChangedFile } from '../../cluster/environment.ts';
+import type { FileView as TracedView } from '../../tracer/file-view.ts';
 
 export interface FileView extends TracedView {
   readonly entry: ViewEntry;

@@ -2,12 +2,12 @@
 import { existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ChangedFile } from '../../../cluster/environment.ts';
-import { Namespace } from '../../../network/hosts/namespace.ts';
 import { shellWord } from '../../../support/format.ts';
 import { userCache } from '../../../support/installation.ts';
 import { isWithin, realPath } from '../../../support/paths.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
+import type { ChangedFile } from '../../cluster/environment.ts';
+import { Namespace } from '../../network/hosts/namespace.ts';
 import { listFiles } from './changed-files.ts';
 import type { FileView, ViewOptions } from './file-view.ts';
 import { formatFstab, type MountRequest, readMounts } from './mount-table.ts';

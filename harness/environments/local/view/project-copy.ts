@@ -18,12 +18,12 @@ import {
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { ChangedFile } from '../../../cluster/environment.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { removeTree } from '../../../support/locked-files.ts';
 import { isWithin } from '../../../support/paths.ts';
 import { namesIn } from '../../../support/process-scan.ts';
 import { relocate, type ViewEntry } from '../../../support/view-entry.ts';
+import type { ChangedFile } from '../../cluster/environment.ts';
 import { listFiles, statsOf } from './changed-files.ts';
 import type { FileView, ViewOptions } from './file-view.ts';
 

@@ -2,11 +2,11 @@
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import type { ChangedFile, ClusterPlan } from '../../../cluster/environment.ts';
 import { needsGuard } from '../../../config/guarded-systems.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { isWithin, realPath } from '../../../support/paths.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
+import type { ChangedFile, ClusterPlan } from '../../cluster/environment.ts';
 import { type FileView, machineFiles, type ViewOptions } from './file-view.ts';
 import { OverlayView } from './overlay-view.ts';
 import { ProjectCopy } from './project-copy.ts';

@@ -1,4 +1,4 @@
-import { isSimulated } from '../../../environments/simulated/is-simulated.ts';
+import { isSimulated } from '../../../extensions/simulation/environment/is-simulated.ts';
 import { duration, seconds } from '../../../support/format.ts';
 import { formatOperation } from '../../data/format.ts';
 import type { Inspection } from '../../data/inspection.ts';

@@ -1,8 +1,8 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import type { Inspection } from '../../data/inspection.ts';
 import { none, type Operations, rowOf, rowOfIndex } from '../../data/operations.ts';
+import { search as rowsFound } from '../../data/query.ts';
 import type { Report } from '../../data/report.ts';
-import { search as rowsFound } from '../../data/search.ts';
 import { Legend } from '../legend.tsx';
 import { Canvas } from './canvas.tsx';
 import { byClient } from './client-lanes.ts';

@@ -1,6 +1,6 @@
 import { counted } from '../../../support/format.ts';
 import type { Operations } from '../../data/operations.ts';
-import { searchHelp } from '../../data/search.ts';
+import { searchHelp } from '../../data/query.ts';
 import type { keysOf } from './key-choice.ts';
 import { goTo, useTimelineState } from './state.ts';
 

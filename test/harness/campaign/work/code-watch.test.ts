@@ -1,16 +1,16 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { writeSoakRecord } from '../../../../harness/campaign/soak/record.ts';
-import { resumableSoak, soakCheckpoint } from '../../../../harness/campaign/soak/resume.ts';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
 import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
 import { resumingExecutor } from '../../../../harness/campaign/work/resuming-executor.ts';
 import type { Executor } from '../../../../harness/campaign/work/unit.ts';
 import { watchingLocally } from '../../../../harness/campaign/work/watching-executor.ts';
+import { writeSoakRecord } from '../../../../harness/extensions/simulation/soak/record.ts';
+import { resumableSoak, soakCheckpoint } from '../../../../harness/extensions/simulation/soak/resume.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import { notesProject, notesServer, writeProject } from '../../../support/project.ts';
-import { storedSoak } from '../soak/stored-record.ts';
+import { storedSoak } from '../../extensions/simulation/soak/stored-record.ts';
 
 type Files = Record<string, string>;
 

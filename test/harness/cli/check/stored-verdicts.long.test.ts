@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { requestForBug } from '../../../../harness/campaign/scorecard/bug-request.ts';
-import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { readingOf } from '../../../../harness/cli/check/reading-options.ts';
+import { requestForBug } from '../../../../harness/extensions/simulation/scorecard/bug-request.ts';
+import { simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { followerOfRun } from '../../../../harness/run/follow/follow-workload.ts';
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { files } from '../../../../harness/store/names.ts';

@@ -5,11 +5,11 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { platformObstacle } from '../../../../harness/environments/tracer/build.ts';
 import { exitCodes } from '../../../../harness/support/exit-codes.ts';
-import { platformObstacle } from '../../../../harness/tracer/build.ts';
 import { bundledMain, launcher } from '../../../support/command-line.ts';
-import { canRun } from '../../race/suite/installed.ts';
-import { groups } from '../../race/suite/suite.ts';
+import { canRun } from '../../extensions/web-apps/race/suite/installed.ts';
+import { groups } from '../../extensions/web-apps/race/suite/suite.ts';
 import { type Files, projectWith } from './projects.ts';
 
 const packages = join(import.meta.dirname, '../../../../node_modules');

@@ -1,6 +1,6 @@
 import { test } from 'vitest';
+import { maelstromWorkloads } from '../../../../harness/extensions/maelstrom/workloads/catalogue.ts';
 import type { RunRequest } from '../../../../harness/run/plan.ts';
-import { maelstromWorkloads } from '../../../../harness/workloads/maelstrom/catalogue.ts';
 import { maelstromSystemName } from '../../../../system-under-test/contract/maelstrom.ts';
 import { simulate } from '../../environments/simulation.ts';
 import { explainDamaged } from './explain-damaged.ts';
@@ -9,7 +9,7 @@ const txn = { system: maelstromSystemName('test/testdata/maelstrom/txn.mjs', ['a
 
 const requests: Readonly<Record<string, Partial<RunRequest>>> = {
   watch: { system: 'examples/change-feed/change-feed.yaml', nodes: 1, options: { 'slow-readers': 'off' } },
-  requests: { system: 'test/harness/simulator/runtime/shop/shop.yaml', options: {} },
+  requests: { system: 'test/harness/extensions/simulation/simulator/runtime/shop/shop.yaml', options: {} },
   broadcast: { system: maelstromSystemName('examples/maelstrom/broadcast.mjs', []) },
   kafka: { system: maelstromSystemName('test/testdata/maelstrom/kafka.mjs', ['correct']) },
   'txn-list-append': txn,

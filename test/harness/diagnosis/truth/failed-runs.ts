@@ -1,6 +1,6 @@
 /** Runs with known faults and known wrong operations. Actions are recorded one by one, as on real processes. */
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
-import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { integer, pick, randomFrom } from '../../../../harness/support/random.ts';
 import type { Action, DirectedLink } from '../../../../nemesis/actions/action.ts';
 import type { Truth } from './oracle.ts';

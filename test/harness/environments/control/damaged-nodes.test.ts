@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { DamagedNodes } from '../../../../harness/environments/control/damaged-nodes.ts';
-import type { NodeFiles } from '../../../../harness/processes/data-files/data-files.ts';
+import type { NodeFiles } from '../../../../harness/environments/processes/data-files/data-files.ts';
 import { nowMs, sleep } from '../../../../harness/support/time.ts';
 import { record } from '../../../../nemesis/actions/recording.ts';
 import { replayActions } from '../../../../nemesis/actions/replay.ts';

@@ -14,7 +14,7 @@ import { isAttachedTo } from '../../../../harness/environments/engine/own-networ
 import { failureIn } from '../../../../harness/environments/engine/progress.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
 import { startSchema } from '../../../../system-under-test/define/start-fields.ts';
-import { scratchDirectory } from '../../tracer/traced.ts';
+import { scratchDirectory } from '../tracer/traced.ts';
 
 const imageStore = join(import.meta.dirname, '../../../testdata/image-store/store.yaml');
 const passwd = 'root:x:0:0::/root:/bin/sh\napp:x:70:71::/home/app:/bin/sh\n';

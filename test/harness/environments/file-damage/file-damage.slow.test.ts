@@ -13,7 +13,7 @@ describe.skipIf(spawnSync('python3', ['--version']).status !== 0)('disk:flip on 
     ['no-checksum', 'violation'],
     ['none', 'pass'],
   ])('with the bug %s is a %s', async (bug, verdict) => {
-    const system = systemAt('../../tracer/servers/system.yaml');
+    const system = systemAt('../tracer/servers/system.yaml');
     const summary = await summaryOfRun(...system, '--option', `bug=${bug}`, '--nemesis', 'disk:flip');
     expect(summary.verdict).toBe(verdict);
   });

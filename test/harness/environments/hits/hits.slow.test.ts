@@ -7,9 +7,9 @@ import type { RunSummary } from '../../../../harness/store/run-summary.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
 import { inBackground } from '../../../support/in-background.ts';
 import { nightly, nightlyFor } from '../../../support/nightly.ts';
-import { canTrace } from '../../tracer/traced.ts';
 import { engineFor } from '../engine/need-engine.ts';
 import { hasNamespaces } from '../namespaces/agents.ts';
+import { canTrace } from '../tracer/traced.ts';
 
 const system = join(import.meta.dirname, 'system.yaml');
 const store = temporaryStore();

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { systemNamed } from '../../../../harness/config/systems.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
-import { findNamespaceTools, NamespaceTools } from '../../../../harness/processes/namespace-tools.ts';
+import { findNamespaceTools, NamespaceTools } from '../../../../harness/environments/processes/namespace-tools.ts';
 
 /** In CI, the tests fail instead of being skipped. */
 export const hasNamespaces = process.env.CI !== undefined || (await findNamespaceTools()) instanceof NamespaceTools;

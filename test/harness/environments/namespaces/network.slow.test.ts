@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { isRelayOfOtherRun } from '../../../../harness/environments/local/parts/other-runs.ts';
-import { assertStockPortsAvailable, freePorts } from '../../../../harness/network/free-ports.ts';
-import type { OutsideAttempt } from '../../../../harness/network/hosts/host-network.ts';
-import { acceptsConnections } from '../../../../harness/processes/node-process.ts';
-import { SupervisorHandle } from '../../../../harness/processes/supervisor-handle.ts';
+import { assertStockPortsAvailable, freePorts } from '../../../../harness/environments/network/free-ports.ts';
+import type { OutsideAttempt } from '../../../../harness/environments/network/hosts/host-network.ts';
+import { acceptsConnections } from '../../../../harness/environments/processes/node-process.ts';
+import { SupervisorHandle } from '../../../../harness/environments/processes/supervisor-handle.ts';
 import { hasNamespaces, startAgents } from './agents.ts';
 
 const forth = { from: 'n1', to: 'n2' };

@@ -1,13 +1,13 @@
 /** Each test starts a server that stands for the developer's own, and several runs on it. */
 import mysql from 'mysql2/promise';
 import { expect, type TestContext, test, vi } from 'vitest';
-import { ExistingServer } from '../../../../harness/databases/services/existing/existing-server.ts';
-import { openGuarded } from '../../../../harness/databases/services/existing/guard.ts';
+import { ExistingServer } from '../../../../harness/environments/services/services/existing/existing-server.ts';
+import { openGuarded } from '../../../../harness/environments/services/services/existing/guard.ts';
 import { applyRowSecurity } from '../../../../harness/run/row-security.ts';
 import { connectionUrl } from '../../../../system-under-test/contract/service.ts';
 import { realMysqlPath } from '../../../support/real-mysql.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
-import { connectSql, type Defer } from '../../databases/tracking/start-server.ts';
+import { connectSql, type Defer } from '../services/tracking/start-server.ts';
 import { startRoles } from './start-roles.ts';
 
 const changed = (url: string, parts: Partial<URL>): string => Object.assign(new URL(url), parts).href;

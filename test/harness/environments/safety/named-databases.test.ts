@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { namedDatabases, onlyAdministers } from '../../../../harness/databases/sql/named-databases.ts';
 import { databaseUrlsIn } from '../../../../harness/environments/local/known-databases.ts';
+import { namedDatabases, onlyAdministers } from '../../../../harness/environments/services/sql/named-databases.ts';
 
 test.for([
   ['mysql', 'select 1; USE `Shop`', true],

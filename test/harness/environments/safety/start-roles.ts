@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { serviceProvider } from '../../../../harness/databases/services/provide.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
+import { serviceProvider } from '../../../../harness/environments/services/services/provide.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
 import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
-import type { Defer } from '../../databases/tracking/start-server.ts';
+import type { Defer } from '../services/tracking/start-server.ts';
 
 export function scratchDirectory(defer: Defer): string {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));

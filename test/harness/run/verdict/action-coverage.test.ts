@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { actionCoverage } from '../../../../harness/run/verdict/action-coverage.ts';
-import type { Note } from '../../../../harness/schedule/notes.ts';
+import type { Note } from '../../../../harness/store/schedule/notes.ts';
 
 const injection = (fault: string, time: number, action: string, proven: boolean, required: string[] = []): Note[] => {
   const target = { [fault === 'admin' ? 'order' : 'change']: action };

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { Environment, RunningCluster } from '../../../../harness/cluster/environment.ts';
+import type { Environment, RunningCluster } from '../../../../harness/environments/cluster/environment.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
 import { HistoryFile } from '../../../../harness/run/history-file.ts';
 import { plan, type RunPlan } from '../../../../harness/run/plan.ts';

@@ -4,8 +4,8 @@ import type { HistoryEvent, Value } from '../../../../checkers/history/operation
 import { claimsOf } from '../../../../harness/run/verdict/claimed-faults.ts';
 import { conclude } from '../../../../harness/run/verdict/conclude.ts';
 import { type CoverageInput, coverageChecks } from '../../../../harness/run/verdict/coverage.ts';
-import { faultWindows } from '../../../../harness/schedule/fault-windows.ts';
 import { condition } from '../../../../harness/store/conditions.ts';
+import { faultWindows } from '../../../../harness/store/schedule/fault-windows.ts';
 import { findingsBy } from '../../store/sample-run.ts';
 
 type Loose = Omit<HistoryEvent, 'index'>;

@@ -1,11 +1,11 @@
 /** For each fault that a simulated program can get, a defect strikes before, during and after it. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type SimulatedRun, simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { runTrial } from '../../../../harness/campaign/simulate/trial.ts';
+import { type SimulatedRun, simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
+import { runTrial } from '../../../../harness/extensions/simulation/seeds/shrink-attempt.ts';
+import { epochMs } from '../../../../harness/extensions/simulation/simulator/core/simulation.ts';
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { phaseOf } from '../../../../harness/run/verdict/recorded-run.ts';
-import { epochMs } from '../../../../harness/simulator/core/simulation.ts';
 import { defined } from '../../../../harness/support/defined.ts';
 
 const requestOf = (fault: string, options = {}): RunRequest => ({

@@ -22,7 +22,7 @@
 
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
-import { LogScanner } from '../../../../harness/cluster/log-errors.ts';
+import { LogScanner } from '../../../../harness/environments/cluster/log-errors.ts';
 import { StatusLog } from '../../../../harness/run/observe/status-log.ts';
 import { sumOfSamples } from '../../../../harness/run/verdict/host-load.ts';
 import type { RecordedRun } from '../../../../harness/run/verdict/recorded-run.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { SimulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
+import type { SimulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { migrate } from '../../../../harness/store/migrate.ts';
 import { files } from '../../../../harness/store/names.ts';
 import type { Finding } from '../../../../harness/store/run-record.ts';

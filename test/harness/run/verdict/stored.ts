@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { monotonicMs } from '../../../../checkers/parallel/runtime.ts';
-import type { SimulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { checkFile } from '../../../../harness/cli/check/check-file.ts';
 import { readingOf } from '../../../../harness/cli/check/reading-options.ts';
 import { checksOfRun } from '../../../../harness/cli/check/run-checks.ts';
+import type { SimulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { writeRecords } from '../../../../harness/run/stored-run.ts';
 import { files } from '../../../../harness/store/names.ts';
 

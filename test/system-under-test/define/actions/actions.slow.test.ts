@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { runHostCommand, withTlsFiles } from '../../../../harness/processes/host-command.ts';
+import { runHostCommand, withTlsFiles } from '../../../../harness/environments/processes/host-command.ts';
 import type { OperatorContext } from '../../../../system-under-test/contract/operator.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import type { ActionDefinition } from '../../../../system-under-test/define/actions/definition.ts';

@@ -1,7 +1,7 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
+import { simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { systemNamed } from '../../../../harness/config/systems.ts';
-import { LocalClients } from '../../../../harness/processes/clients.ts';
+import { LocalClients } from '../../../../harness/environments/processes/clients.ts';
 import { realTime } from '../../../../harness/support/real-time.ts';
 import { engineFor } from '../../../harness/environments/engine/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../../support/command-line.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { requestForBug } from '../../../../harness/campaign/scorecard/bug-request.ts';
-import { reportOf } from '../../../../harness/campaign/simulate/one-run.ts';
+import { requestForBug } from '../../../../harness/extensions/simulation/scorecard/bug-request.ts';
+import { reportOf } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { crashChecker } from '../../../../harness/run/verdict/witnesses.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
 
 // Each of these bugs loses committed entries, which the assertions of a correct build would stop at once. The tests
-// in test/harness/campaign/scorecard require history evidence for all other bugs that clients can observe.
+// in test/harness/extensions/simulation/scorecard require history evidence for all other bugs that clients can observe.
 test.for([
   ['raft-kv', 'vote-ignores-log'],
   ['paxos-kv', 'ignore-accepted-value'],

@@ -1,10 +1,10 @@
 /** Damage to the log of a reference system, and to the files of a user's program. */
 import type { DiskDamage, NodeName } from '../../../../../nemesis/cluster.ts';
 import type { System } from '../../../../../system-under-test/contract/system.ts';
-import { DataFiles, type NodeFiles } from '../../../../processes/data-files/data-files.ts';
-import { localDiskDamage } from '../../../../processes/disk-damage.ts';
-import type { NodeProcess } from '../../../../processes/node-process.ts';
 import { defined } from '../../../../support/defined.ts';
+import { DataFiles, type NodeFiles } from '../../../processes/data-files/data-files.ts';
+import { localDiskDamage } from '../../../processes/disk-damage.ts';
+import type { NodeProcess } from '../../../processes/node-process.ts';
 import { backupDirectory, dataDirectory, type LogDamageCalls } from '../../host.ts';
 
 export class LogDamage {

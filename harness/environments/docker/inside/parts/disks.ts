@@ -2,8 +2,8 @@
 
 import { chownSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDiagnosticLog } from '../../../../processes/data-files/diagnostic-log.ts';
-import type { NodeProcess } from '../../../../processes/node-process.ts';
+import { isDiagnosticLog } from '../../../processes/data-files/diagnostic-log.ts';
+import type { NodeProcess } from '../../../processes/node-process.ts';
 import { type DiskCalls, dataDirectory } from '../../host.ts';
 import type { DiskCallControl } from '../disk-tracer.ts';
 import type { LoopDisk } from '../loop-disk.ts';

@@ -3,14 +3,14 @@
 import type { Link, NodeName } from '../../../../../nemesis/cluster.ts';
 import { stream } from '../../../../../nemesis/random.ts';
 import type { Address } from '../../../../client/http-transport.ts';
-import { peerPortsOf } from '../../../../cluster/ports.ts';
-import { startEchoServer } from '../../../../network/echo-server.ts';
-import { Gate } from '../../../../network/gate.ts';
-import { linkName } from '../../../../network/link-capabilities.ts';
-import { sendProbe } from '../../../../network/link-probe.ts';
-import { LinkProxy } from '../../../../network/link-proxy.ts';
-import { controlProxies, type ProxiedLink } from '../../../../network/proxy-control.ts';
 import { defined } from '../../../../support/defined.ts';
+import { peerPortsOf } from '../../../cluster/ports.ts';
+import { startEchoServer } from '../../../network/echo-server.ts';
+import { Gate } from '../../../network/gate.ts';
+import { linkName } from '../../../network/link-capabilities.ts';
+import { sendProbe } from '../../../network/link-probe.ts';
+import { LinkProxy } from '../../../network/link-proxy.ts';
+import { controlProxies, type ProxiedLink } from '../../../network/proxy-control.ts';
 import { echoPort, type LinkCalls, type NodeAssignment, peerPort } from '../../host.ts';
 import { Firewall } from '../firewall.ts';
 

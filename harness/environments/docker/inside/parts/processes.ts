@@ -7,17 +7,17 @@ import type { NodeName } from '../../../../../nemesis/cluster.ts';
 import { configDirectoryOf } from '../../../../../system-under-test/contract/config-files.ts';
 import type { Command } from '../../../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../../../system-under-test/contract/system.ts';
-import { tailOf } from '../../../../cluster/node-log.ts';
-import { nodeSeed } from '../../../../cluster/node-seed.ts';
-import { ConfigFiles } from '../../../../processes/config-files.ts';
-import { NodeProcess } from '../../../../processes/node-process.ts';
 import type { ExitFault } from '../../../../store/observations.ts';
 import { Cgroup } from '../../../../support/cgroup.ts';
 import { defined } from '../../../../support/defined.ts';
 import { freeBytesAt } from '../../../../support/free-space.ts';
 import { processesOutsideGroup } from '../../../../support/process-scan.ts';
+import { tailOf } from '../../../cluster/node-log.ts';
+import { nodeSeed } from '../../../cluster/node-seed.ts';
 import { helperGid } from '../../../engine/inside/helper-group.ts';
 import type { TracedNode } from '../../../engine/inside/traced-node.ts';
+import { ConfigFiles } from '../../../processes/config-files.ts';
+import { NodeProcess } from '../../../processes/node-process.ts';
 import {
   clientPort,
   dataDirectory,

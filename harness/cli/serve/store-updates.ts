@@ -1,0 +1,62 @@
+import type { StoreUpdate } from '../../report/overview/updates.ts';
+import { CampaignIndex } from './campaign-index.ts';
+import { LiveRuns } from './live-runs.ts';
+import { RunIndex } from './run-index.ts';
+import { SoakIndex } from './soak-index.ts';
+
+/** Keeps the first response fast. */
+const maxRunsPerUpdate = 1_500;
+
+/**
+ * Reports the changes in a store to polling pages. The store is scanned on demand, and concurrent requests share one
+ * scan.
+ */
+export class StoreUpdates {
+  readonly #server: string;
+  readonly #runs: RunIndex;
+  readonly #campaigns: CampaignIndex;
+  readonly #soaks: SoakIndex;
+  readonly #live: LiveRuns;
+  #refreshing: Promise<StoreUpdate['live']> | undefined;
+
+  /** `server` identifies this instance among those that may serve one address over time. */
+  constructor(store: string, server: string) {
+    this.#server = server;
+    this.#runs = new RunIndex(store);
+    this.#campaigns = new CampaignIndex(store, this.#runs);
+    this.#soaks = new SoakIndex(store);
+    this.#live = new LiveRuns(store);
+  }
+
+  /** The changes since `version`, or everything if `server` is a different instance. */
+  async since(version: number, server: string): Promise<StoreUpdate> {
+    this.#refreshing ??= this.#refresh().finally(() => {
+      this.#refreshing = undefined;
+    });
+    const live = await this.#refreshing;
+    const { runs, gone } = this.#runs.since(server === this.#server ? version : 0);
+    const batch = runs.slice(0, maxRunsPerUpdate);
+    const all = batch.length === runs.length;
+    return {
+      server: this.#server,
+      version: all ? this.#runs.version : batch.at(-1)!.version,
+      runs: batch.map(({ dot }) => dot),
+      gone,
+      behind: runs.length - batch.length + this.#runs.unread,
+      campaigns: this.#campaigns.heads,
+      soaks: this.#soaks.views,
+      live,
+    };
+  }
+
+  close(): void {
+    this.#live.close();
+  }
+
+  async #refresh(): Promise<StoreUpdate['live']> {
+    this.#runs.refresh();
+    await this.#campaigns.refresh();
+    await this.#soaks.refresh();
+    return this.#live.poll(this.#runs.open);
+  }
+}

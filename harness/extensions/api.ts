@@ -1,0 +1,2 @@
+/** What the extensions add to the exports of the `faultline` package. */
+export * from './in-process/api.ts';

@@ -1,0 +1,25 @@
+import type { EnvironmentDescriptor } from '../../../environments/cluster/descriptor.ts';
+import { setting } from '../../../support/settings.ts';
+
+export const simulated: EnvironmentDescriptor = {
+  name: 'simulated',
+  summary: 'virtual time; for Node programs',
+  nodes: 'virtual',
+  runsMaelstromNodes: true,
+  offers: ({ simulation }) => simulation !== undefined,
+  whyNoLogs: ({ simulation }) =>
+    simulation && `a simulated reference system writes no log; use ${setting('environment', 'local')}`,
+  async prepare(plan, notify, signal) {
+    for (const version of [plan, plan.upgraded]) {
+      const spec = await version?.system.processes?.npmPackage?.();
+      if (spec !== undefined)
+        await (await import('../../../environments/processes/npm-package.ts')).npmPackage(
+          spec,
+          notify,
+          signal && { signal },
+        );
+    }
+  },
+  checkTools: async () => (await import('../simulator/lockstep/doctor.ts')).checkLockstep(),
+  create: async () => (await import('./simulated.ts')).simulatedEnvironment(),
+};

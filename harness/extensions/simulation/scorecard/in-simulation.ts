@@ -1,0 +1,17 @@
+import type { Executor } from '../../../campaign/work/unit.ts';
+import { simulateSeeds } from '../seeds/seeds.ts';
+import type { TrialRunner } from './measure.ts';
+
+/** Runs trials in simulation. */
+export const inSimulation =
+  (executor: Executor, signal: AbortSignal): TrialRunner =>
+  (requestOf, { firstSeed = 1, maxSeeds, enough, caught }) =>
+    simulateSeeds({
+      executor,
+      requestOf: (seed) => ({ ...requestOf(seed), seed }),
+      from: firstSeed,
+      to: firstSeed + maxSeeds - 1,
+      stopAfter: enough,
+      failed: caught,
+      signal,
+    });

@@ -1,0 +1,19 @@
+/** Tests web applications: their races, and the invariants of their databases. */
+import type { Extension } from '../extension.ts';
+
+export const webApps: Extension = {
+  commands: [
+    {
+      group: 'Other tests',
+      usage: 'race [name..]',
+      summary: "find the races of a web application, by forcing the orders of its requests' statements",
+      examples: [
+        "race --system tickets.yaml --record 'npm test'",
+        'race --system tickets.yaml',
+        'race --system tickets.yaml same-seat --nemesis kill,lost-reply',
+      ],
+      hasVerdict: true,
+      load: async () => (await import('./cli/race.ts')).race,
+    },
+  ],
+};

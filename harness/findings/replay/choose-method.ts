@@ -1,0 +1,135 @@
+/**
+ * Finds out what repeats a violation best: a replay, a recipe, or the original run. It runs one at a time, and always the
+ * one with the most failures per second, counting a guess that fades with its time.
+ */
+import { walkIn } from '../../../nemesis/fault-list.ts';
+import { isValidRequest, type RunRequest } from '../../run/plan.ts';
+import { isSchedule, type Repeatable, recipesOf } from '../../run/recipe.ts';
+import type { Schedule } from '../../store/schedule/schedule.ts';
+import { durationMs } from '../../support/units.ts';
+import type { CheckedRun, Replayer } from './attempts.ts';
+import type { Best } from './reduce.ts';
+import { failuresOf, type Sought } from './same-violation.ts';
+import { Sampler } from './sampler.ts';
+import { shrinkableSchedule } from './shrinkable.ts';
+
+export type MethodName = 'replay' | 'recipe' | 'original';
+
+export interface Method {
+  readonly name: MethodName;
+  readonly subject: Repeatable;
+  /** The share of its runs that are expected to fail. */
+  readonly guess: number;
+}
+
+/** `original` is the request of the run before it stopped early. */
+export function methodsOf(schedule: Schedule, original: RunRequest, momentsMs: readonly number[]): Method[] {
+  const parts = shrinkableSchedule(schedule);
+  const windows = parts.windows(new Set(), momentsMs);
+  const replays = [
+    { removed: windows[1]?.parts, guess: 0.5 },
+    { removed: windows[2]?.parts, guess: 0.3 },
+    { removed: [], guess: 0.3 },
+  ].filter(({ removed }, at, all) => all.findIndex((one) => one.removed?.length === removed?.length) === at);
+  const recipes = recipesOf({ ...schedule, request: original }, momentsMs);
+  // Without a walk, a recipe differs from the original run only in its seed.
+  const guess = walkIn(original.nemesis) === undefined ? 0.15 : 0.4;
+  return [
+    ...replays.flatMap(({ removed, guess }): Method[] => {
+      const subject = removed && parts.without(new Set(removed));
+      return subject === undefined ? [] : [{ name: 'replay', subject, guess }];
+    }),
+    ...recipes.map((subject, at): Method => ({ name: 'recipe', subject, guess: at === 0 ? 1 : 0.7 })),
+    ...(isValidRequest(original)
+      ? [{ name: 'original', subject: { request: original, keepsSeed: true }, guess } as const]
+      : []),
+  ];
+}
+
+export interface Tried extends Method {
+  readonly sampler: Sampler;
+  /** Its first run that failed, or its first with the sought kind. */
+  example?: Best;
+}
+
+export interface Choice {
+  readonly tried: readonly Tried[];
+  /** Undefined if no run has failed. Only its example stays in the store. */
+  readonly chosen: (Tried & { readonly example: Best }) | undefined;
+  /** The first run of each other kind of violation. These stay too. */
+  readonly others: readonly CheckedRun[];
+  readonly error?: string;
+}
+
+interface ChoiceOptions {
+  readonly replayer: Replayer;
+  readonly sought: Sought;
+  readonly signal: AbortSignal;
+  /** True once the time is needed for a method that has failed at all. */
+  readonly isLate: () => boolean;
+  readonly onRun: (tried: readonly Tried[]) => void;
+}
+
+const startSeconds = 4;
+const maxErrorsInARow = 3;
+/** Shrinking shortens a replay, and so multiplies its failures per second. */
+const replayAdvantage = 2;
+const convincingFailures = 2;
+
+const secondsOf = ({ request }: Repeatable): number => startSeconds + durationMs(request.timeLimit, 'timeLimit') / 1000;
+
+const promiseOf = ({ subject, guess, sampler }: Tried): number =>
+  (sampler.failed + guess) / (sampler.seconds + secondsOf(subject));
+
+const meritOf = ({ subject, sampler }: Tried): number =>
+  ((isSchedule(subject) ? replayAdvantage : 1) * sampler.failed ** 2) / ((sampler.failed + 1) * sampler.seconds);
+
+/** A replay that fails in every other run needs no comparison. */
+function isConvincing({ subject, sampler: { failed, replays } }: Tried, all: readonly Tried[]): boolean {
+  if (isSchedule(subject) && failed > 0 && 2 * failed >= replays) return true;
+  return failed >= convincingFailures && all.some((one) => one.name === 'recipe' && one.sampler.replays > 0);
+}
+
+export async function chooseMethod(methods: readonly Method[], options: ChoiceOptions): Promise<Choice> {
+  const { replayer, sought, signal, isLate, onRun } = options;
+  const others = new Map<string, CheckedRun>();
+  const examples: CheckedRun[] = [];
+  const tried = methods.map((method): Tried => {
+    function keeps(run: CheckedRun, hasFailed: boolean, wallMs: number): boolean {
+      const kind = kindOf(run);
+      const isNewKind = kind !== undefined && kind !== sought.kind && !others.has(kind);
+      if (isNewKind) others.set(kind, run);
+      const isExample = hasFailed && (one.example === undefined || isBetter(run, one.example.run));
+      if (isExample) one.example = { subject: method.subject, run, wallMs };
+      if (isExample) examples.push(run);
+      return isNewKind || isExample;
+    }
+    const one: Tried = { ...method, sampler: new Sampler(method.subject, { replayer, sought, keeps }) };
+    return one;
+  });
+  const kindOf = ({ verdict }: CheckedRun): string | undefined =>
+    verdict.diagnosis && failuresOf(verdict).find((failure) => !sought.ignores?.(failure))?.kind;
+  const isBetter = (run: CheckedRun, than: CheckedRun): boolean =>
+    kindOf(run) === sought.kind && kindOf(than) !== sought.kind;
+  const leading = (): Choice['chosen'] =>
+    tried
+      .flatMap(({ example, ...one }) => (example === undefined ? [] : { ...one, example }))
+      .sort((a, b) => meritOf(b) - meritOf(a))[0];
+
+  const errors = new Map<Tried, string[]>();
+  const usable = (): Tried[] => tried.filter((one) => (errors.get(one)?.length ?? 0) < maxErrorsInARow);
+  while (!signal.aborted) {
+    const leader = leading();
+    if (leader !== undefined && (isLate() || isConvincing(leader, tried))) break;
+    const [next] = usable().sort((a, b) => promiseOf(b) - promiseOf(a));
+    if (next === undefined) break;
+    const attempt = await next.sampler.next(signal);
+    errors.set(next, attempt.outcome === 'error' ? [...(errors.get(next) ?? []), attempt.why] : []);
+    onRun(tried);
+  }
+  const chosen = leading();
+  const kept = [...others.values()].filter((run) => run !== chosen?.example.run);
+  for (const run of examples) if (run !== chosen?.example.run && !kept.includes(run)) await replayer.discard(run);
+  const error = usable().length === 0 ? [...errors.values()].flat().at(-1) : undefined;
+  return { tried, chosen, others: kept, ...(error !== undefined && { error }) };
+}

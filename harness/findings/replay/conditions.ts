@@ -1,0 +1,10 @@
+import { projectBehind } from '../../campaign/work/code-version.ts';
+import { sourceDigest } from '../../campaign/work/source-digest.ts';
+import type { RunRequest } from '../../run/plan.ts';
+import type { Reproduction } from '../../store/reproduction.ts';
+
+/** The conditions under which a rate is measured, apart from the programs, which each run records. */
+export function conditionsOf({ system, environment }: RunRequest): Pick<Reproduction, 'environment' | 'definitions'> {
+  const { base, definitions: files } = projectBehind([system]);
+  return { environment, definitions: sourceDigest(base, { files, directories: [] }) };
+}

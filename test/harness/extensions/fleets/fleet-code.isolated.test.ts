@@ -1,0 +1,77 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { admit, offeredCode, requiredCode } from '../../../../harness/campaign/work/admission.ts';
+import { builtInCode, configCode } from '../../../../harness/campaign/work/code-version.ts';
+import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
+import type { RunUnit } from '../../../../harness/campaign/work/unit.ts';
+import { activateConfig } from '../../../../harness/config/in-use.ts';
+import {
+  forQueue,
+  outdated,
+  watchOfferedCode,
+  withOfferedCode,
+} from '../../../../harness/extensions/fleets/fleet-code.ts';
+import { jobIdOf } from '../../../../harness/extensions/fleets/protocol.ts';
+import { defaults } from '../../../../harness/run/plan.ts';
+import { writeProject } from '../../../support/project.ts';
+
+const config = `import { writeFileSync } from 'node:fs';
+import { defineSystem } from 'faultline';
+const app = {
+  dependsOn: ['db'],
+  start({ directory, options, addresses }) {
+    writeFileSync(directory + '/boot.js', addresses.db[0] + directory);
+    globalThis.dataDirectory = directory;
+    return ['node', '-r', directory + '/boot.js', 'dist/' + options.flavor + options.build + '.js'];
+  },
+};
+const shop = defineSystem({
+  name: 'shop',
+  roles: { db: { start: async () => ['sh', '-c', 'exec target/db'] }, app },
+  clientsUse: 'app',
+  options: { flavor: { summary: '', default: 'a', values: ['a', 'b'] }, build: { summary: '', default: '1' } },
+  connect() {},
+  operations: { read() {}, write() {} },
+});
+export default { systems: [shop] };`;
+
+const unitWith = (options: Record<string, string>): RunUnit => ({
+  kind: 'run',
+  place: 0,
+  request: { ...defaults, system: 'shop', workload: 'register', seed: 1, bugs: [], options },
+});
+
+test('a job goes only to a worker that has its programs, and only until they change', async () => {
+  const programs = { 'dist/a1.js': 'a', 'dist/b1.js': 'b', 'dist/a2.js': 'c', 'target/db': '\0' };
+  const directory = writeProject({ 'faultline.config.mjs': config, ...programs });
+  const lines: string[] = [];
+  const notify = (line: string): void => void lines.push(line);
+  const { defineSystem } = await import('../../../../system-under-test/define/define-system.ts');
+  await activateConfig(join(directory, 'faultline.config.mjs'), async () => ({ defineSystem }));
+  await watchOfferedCode(notify);
+  expect(existsSync((globalThis as unknown as { dataDirectory: string }).dataDirectory)).toBe(false);
+  async function submit(options: Record<string, string>) {
+    const unit = await forQueue(commandCode(['shop'], notify).watch)(unitWith(options));
+    return { code: requiredCode(unit), unit };
+  }
+
+  const jobs = [await submit({ build: '2' }), await submit({ flavor: 'b' }), await submit({})];
+  expect(offeredCode()).toEqual([builtInCode(), ...jobs.map(({ code }) => code)]);
+  for (const job of jobs) {
+    expect(admit(job)).toEqual({ unit: job.unit });
+    expect(await withOfferedCode(job.unit, async () => 'done')).toBe('done');
+  }
+  expect([jobs[0]!.code, jobIdOf('s', jobs[0]!.unit)]).toEqual([configCode(), jobIdOf('s', unitWith({ build: '2' }))]);
+
+  // A submitter that starts now has another database.
+  await withOfferedCode(jobs[2]!.unit, async () => writeProject({ 'target/db': '\0other' }, directory));
+  expect(admit(await submit({}))).toEqual({ refusal: expect.stringContaining('programs of shop') });
+  const unforeseen = withOfferedCode((await submit({ build: '2' })).unit, async () => 'done');
+  await expect(unforeseen).rejects.toThrow(/needs programs of shop \w+, but this worker has programs of shop/);
+
+  writeProject(programs, directory);
+  expect(outdated(jobs[2]!.code)).toContain('changed after it started (target/db)');
+  expect(offeredCode()).toEqual([builtInCode(), outdated(jobs[2]!.code)]);
+  expect(lines).toEqual([]);
+});
