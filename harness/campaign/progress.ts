@@ -1,7 +1,7 @@
-import { listsPoints } from '../config/crash-point.ts';
+import { listsPoints } from '../extensions/crash-points/point-syntax.ts';
 import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
+import { describeWait, type Wait } from '../run/attempts/waits.ts';
 import type { RunPlan } from '../run/plan.ts';
-import { describeWait, type Wait } from '../run/waits.ts';
 import type { Doubt } from '../store/doubts.ts';
 import { endOf } from '../store/run-summary.ts';
 import { defined } from '../support/defined.ts';

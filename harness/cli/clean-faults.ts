@@ -9,7 +9,7 @@ import { systemBehind } from '../config/systems.ts';
 import { FaultJournal, type JournalRecord, storedJournals } from '../environments/control/fault-journal.ts';
 import { addressesOf, externalEnvironment } from '../environments/external/external.ts';
 import { cleanHost } from '../environments/ssh/session.ts';
-import { healJournal } from '../run/heal-journal.ts';
+import { healJournal } from '../run/phases/heal-journal.ts';
 import { defined } from '../support/defined.ts';
 import { shellCommand } from '../support/format.ts';
 import { realPath } from '../support/paths.ts';

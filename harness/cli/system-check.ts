@@ -13,7 +13,7 @@ import { createEnvironment, environmentNamed, environments, requireField } from 
 import { LogCapture } from '../environments/cluster/log-capture.ts';
 import { serviceProvider } from '../environments/services/services/provide.ts';
 import { defaultEnvironmentFor, missingStartMessage } from '../run/plan.ts';
-import { Redactor } from '../run/redactor.ts';
+import { Redactor } from '../run/recording/redactor.ts';
 import { checkSystem, type Finding, type SystemCheck } from '../run/system-check/check-system.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';

@@ -1,8 +1,8 @@
 import type { Isolation } from '../../checkers/transactions/isolation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import type { CrashPlan } from '../extensions/crash-points/point-syntax.ts';
 import type { Workload } from '../workloads/workload.ts';
 import type { ResolvedCompose } from './compose-project.ts';
-import type { CrashPlan } from './crash-point.ts';
 import type { SystemReference } from './systems.ts';
 
 /** How local nodes reach each other. With `direct`, faultline is not in between, so links get no faults. */

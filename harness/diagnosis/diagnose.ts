@@ -1,8 +1,8 @@
 import type { History } from '../../checkers/history/history.ts';
 import { invariantsChecker } from '../../checkers/properties/applications/invariants.ts';
+import { afterCrashPoint } from '../extensions/crash-points/run/explain.ts';
 import { type Association, type Diagnosis, diagnosisRevision, type OtherFailure } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
-import { afterCrashPoint } from './crash-point.ts';
 import { describeDifferingReplica } from './differing-replica.ts';
 import type { Failure, Proof } from './failure.ts';
 import { fallbackDiagnosis } from './fallback.ts';

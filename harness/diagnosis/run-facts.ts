@@ -1,12 +1,12 @@
 import type { History } from '../../checkers/history/history.ts';
 import { faultEvents } from '../../checkers/history/named-events.ts';
+import type { CrashedRun } from '../extensions/crash-points/run/explain.ts';
 import type { Observations, StatusSample } from '../store/observations.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import { injectionsOf, type Note } from '../store/schedule/notes.ts';
 import type { FaultSchedule } from '../store/schedule/schedule.ts';
 import { defined } from '../support/defined.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
-import type { CrashedRun } from './crash-point.ts';
 import { momentOf } from './operation-index.ts';
 import type { RecordedStatements } from './statements.ts';
 

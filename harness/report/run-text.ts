@@ -1,6 +1,6 @@
-import { formatPoint, listsPoints } from '../config/crash-point.ts';
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import { runCheckExplainers } from '../diagnosis/failures/run-checks.ts';
+import { formatPoint, listsPoints } from '../extensions/crash-points/point-syntax.ts';
 import { invariantsIn } from '../store/invariants.ts';
 import type {
   FaultRecord,

@@ -14,7 +14,7 @@ import { injectionsOf } from '../store/schedule/notes.ts';
 import { describeCaughtError } from '../support/terminal.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
-import { faultsIn } from './record-run.ts';
+import { faultsIn } from './recording/record-run.ts';
 import type { RunState } from './run-state.ts';
 import { evidenceOf } from './verdict/finding-kinds.ts';
 import { latenciesOf } from './verdict/latencies.ts';

@@ -39,7 +39,7 @@ import { checkExcludedFaults } from '../workloads/known-limits.ts';
 import { atReads, whyUnsuitable } from '../workloads/weak-reads.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { requirementOf, withProgressBound } from './availability/needs.ts';
-import { atSpeed, requireSpeed } from './speed/at-speed.ts';
+import { atSpeed, requireSpeed } from './planning/at-speed.ts';
 
 export type { RunPlan, RunRequest };
 

@@ -5,6 +5,7 @@ import type { NodeStatus, Statuses } from '../../system-under-test/contract/heal
 import type { TracedCalls } from '../config/traced-calls.ts';
 import type { ChangedFile, Crash, Environment } from '../environments/cluster/environment.ts';
 import type { UsedNetwork } from '../environments/cluster/network-choice.ts';
+import type { InvariantChecks } from '../extensions/web-apps/observer/invariant-checks.ts';
 import type { CrashRecord } from '../store/crash-record.ts';
 import type { Guarantees, LogSearch } from '../store/observations.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
@@ -12,20 +13,19 @@ import type { ScheduleRecording } from '../store/schedule/recording.ts';
 import type { RoleTracker } from '../store/schedule/role-tracker.ts';
 import type { Schedule } from '../store/schedule/schedule.ts';
 import { defined } from '../support/defined.ts';
-import type { Clients } from './clients.ts';
-import type { InvariantChecks } from './invariant-checks.ts';
-import type { LoadThrottle } from './load-throttle.ts';
+import type { Waits } from './attempts/waits.ts';
+import type { Clients } from './clients/clients.ts';
+import { UsedKeys } from './clients/used-keys.ts';
+import type { LoadThrottle } from './drivers/load-throttle.ts';
+import type { VariedLoad } from './drivers/varied-load.ts';
 import type { HostGauges } from './observe/host-monitor.ts';
-import { Observer } from './observe/observer.ts';
+import { Observer } from './observe/observation-log.ts';
+import type { RecoveryTimeout } from './phases/recovery-timeout.ts';
+import type { StartedSystem } from './phases/started-system.ts';
 import type { RunPlan } from './plan.ts';
-import { type HistorySink, Recorder } from './recorder.ts';
-import type { RecoveryTimeout } from './recovery-timeout.ts';
-import { Redactor } from './redactor.ts';
-import type { StartedSystem } from './started-system.ts';
-import { UsedKeys } from './used-keys.ts';
-import type { VariedLoad } from './varied-load.ts';
+import { type HistorySink, Recorder } from './recording/recorder.ts';
+import { Redactor } from './recording/redactor.ts';
 import type { ViolationRecorder } from './violation/violation-recorder.ts';
-import type { Waits } from './waits.ts';
 
 /** The inputs and host services that a run needs. */
 export interface RunOptions {

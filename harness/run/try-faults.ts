@@ -12,7 +12,7 @@ import type { Environment, RunningCluster } from '../environments/cluster/enviro
 import { defined } from '../support/defined.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
-import { StartedSystem } from './started-system.ts';
+import { StartedSystem } from './phases/started-system.ts';
 
 const seed = 1;
 const system = defined(systems['raft-kv'], 'raft-kv is a built-in system');

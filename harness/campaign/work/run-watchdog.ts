@@ -1,6 +1,6 @@
 /** Ends the process of a run whose event loop is blocked, since none of the run's own deadlines can fire then. */
 import inspector from 'node:inspector';
-import type { Wait } from '../../run/waits.ts';
+import type { Wait } from '../../run/attempts/waits.ts';
 import { type RunStatus, statusEveryMs } from './serve-runs.ts';
 
 const maxSilentSeconds = 60;

@@ -1,9 +1,9 @@
 import module from 'node:module';
 import { setFlagsFromString } from 'node:v8';
+import { type Wait, Waits } from '../../run/attempts/waits.ts';
 import { plan } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
-import { runTrial } from '../../run/trial/trial.ts';
-import { type Wait, Waits } from '../../run/waits.ts';
+import { runTrial } from '../../run/trial/run-trial.ts';
 import { endOf, type RunSummary, summarise } from '../../store/run-summary.ts';
 import { readSchedule } from '../../store/schedule-file.ts';
 import type { TrialResult } from '../../store/trial-result.ts';

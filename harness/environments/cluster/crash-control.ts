@@ -1,6 +1,7 @@
 /** How a run observes the file operations of its nodes, and crashes a node at one of them. */
-import type { CrashTarget } from '../../config/crash-point.ts';
+
 import type { Loss } from '../../config/losses.ts';
+import type { CrashTarget } from '../../extensions/crash-points/point-syntax.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 
 export interface LoggedStep {

@@ -14,11 +14,11 @@ import type { Endpoint, Role, Upstream } from '../../../system-under-test/contra
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
-import type { CrashPlan } from '../../config/crash-point.ts';
 import type { Definitions } from '../../config/definition-file.ts';
 import type { SystemReference } from '../../config/systems.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
+import type { CrashPlan } from '../../extensions/crash-points/point-syntax.ts';
 import type { MaelstromProtocol } from '../../extensions/maelstrom/workloads/rpc.ts';
 import type { ExitUnderFault, LogSearch } from '../../store/observations.ts';
 import type { MessageCounts } from '../../store/run-record.ts';

@@ -13,8 +13,6 @@ import { type Args, type Command, flag, logToStderr, requiredText, warnIgnored }
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../cli/execution.ts';
 import { warnIgnoredSettings } from '../../cli/ignored-settings.ts';
 import { parallelRuns } from '../../cli/parallel-runs.ts';
-import { formatPoint } from '../../config/crash-point.ts';
-import { containsText } from '../../config/file-names.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { plan } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
@@ -23,7 +21,9 @@ import { exitCodes, mostSevere } from '../../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../../support/host.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { printable, wantsColour } from '../../support/terminal.ts';
+import { containsText } from './file-names.ts';
 import { commandOfSearch, crashOptions, searchSettingsOf } from './options.ts';
+import { formatPoint } from './point-syntax.ts';
 import { CrashSearch, type SearchSettings } from './search/choose-runs.ts';
 import { bestObservation, nextObservations, type ObservationResult } from './search/observations.ts';
 import { resultOfSearch } from './search/result.ts';

@@ -3,7 +3,6 @@ import { chosenSize } from '../../../system-under-test/contract/nodes.ts';
 import { parseShard } from '../../campaign/shard.ts';
 import { type Args, number, requiredText, text, texts } from '../../cli/command.ts';
 import { runOptions, runRequest, withSystem } from '../../cli/run-options.ts';
-import { type CrashFault, crashFaults, listPoints } from '../../config/crash-point.ts';
 import { withoutSecretOptions } from '../../config/secret-options.ts';
 import { systemNamed } from '../../config/systems.ts';
 import { toleratesAnyMinority } from '../../run/availability/needs.ts';
@@ -12,6 +11,7 @@ import { UsageError, unknownName } from '../../support/errors.ts';
 import { workloadsFor } from '../../workloads/catalogue.ts';
 import { allowsFault } from '../../workloads/exclusions.ts';
 import { atLeastOne } from '../simulation/seeds/seeds.ts';
+import { type CrashFault, crashFaults, listPoints } from './point-syntax.ts';
 import { replicasOf, replicatedNodes } from './run/crash-plan.ts';
 import type { SearchSettings } from './search/choose-runs.ts';
 

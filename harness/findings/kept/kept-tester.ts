@@ -2,8 +2,8 @@
 
 import { idIn } from '../../campaign/finished-run.ts';
 import { shortStory } from '../../campaign/short-story.ts';
-import { requireKnownOperations } from '../../run/known-operations.ts';
 import type { RunRequest } from '../../run/plan.ts';
+import { requireKnownOperations } from '../../run/planning/known-operations.ts';
 import { isSchedule, type Repeatable } from '../../run/recipe.ts';
 import { publish } from '../../run/stored-run.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';

@@ -4,7 +4,7 @@ import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.t
 import { isSystemPath } from '../../config/systems.ts';
 import { plan } from '../../run/plan.ts';
 import type { Recipe } from '../../run/recipe.ts';
-import { Redactor } from '../../run/redactor.ts';
+import { Redactor } from '../../run/recording/redactor.ts';
 import { UsageError } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 

@@ -2,7 +2,7 @@ import type { Crash, RunningCluster } from '../../environments/cluster/environme
 import { exitMessage } from '../../environments/cluster/node-log.ts';
 import type { Observations } from '../../store/observations.ts';
 import { namesInterruptSignal } from '../../support/interrupt.ts';
-import { unconfirmedLoop } from '../endless-loop.ts';
+import { unconfirmedLoop } from '../attempts/endless-loop.ts';
 import type { RunState } from '../run-state.ts';
 
 export type Exits = Pick<Observations, 'crashes' | 'exitsUnderFaults'>;

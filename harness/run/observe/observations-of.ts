@@ -2,12 +2,12 @@ import { unreadAssertionsOf } from '../../environments/cluster/assertions/sdk-us
 import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
-import { networkNotes } from '../network.ts';
-import { lateMs } from '../recovery-timeout.ts';
-import { idMemoryMs } from '../repeated-requests.ts';
+import { idMemoryMs } from '../clients/repeated-requests.ts';
+import { lateMs } from '../phases/recovery-timeout.ts';
+import { timeDependentFindings } from '../planning/at-speed.ts';
+import { networkNotes } from '../planning/network.ts';
+import { clockSkewNotes } from '../planning/tracing.ts';
 import type { RunState } from '../run-state.ts';
-import { timeDependentFindings } from '../speed/at-speed.ts';
-import { clockSkewNotes } from '../tracing.ts';
 import { describeMiss } from '../verdict/coverage.ts';
 
 const toAllowUnread = 'if the run need not check them, add allowDoubts: [unread-assertions] to the system';

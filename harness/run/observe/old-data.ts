@@ -8,7 +8,7 @@ import { environmentNamed } from '../../environments/catalogue.ts';
 import { randomFrom } from '../../support/random.ts';
 import { isRead } from '../../workloads/effects.ts';
 import type { ClientOperation } from '../../workloads/generator/generator.ts';
-import type { Clients } from '../clients.ts';
+import type { Clients } from '../clients/clients.ts';
 import type { RunPlan } from '../plan.ts';
 
 const maxReads = 3;

@@ -3,7 +3,7 @@
 import { reportingNodes } from '../../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import { nsPerMs, sleep } from '../../support/time.ts';
-import { queryStatuses } from '../readiness.ts';
+import { queryStatuses } from '../phases/readiness.ts';
 import type { RunState } from '../run-state.ts';
 import { StatusLog } from './status-log.ts';
 

@@ -2,10 +2,10 @@
 
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../../environments/cluster/environment.ts';
+import { InvariantChecks } from '../../extensions/web-apps/observer/invariant-checks.ts';
+import { openReaders } from '../../extensions/web-apps/observer/state-readers.ts';
 import { defined } from '../../support/defined.ts';
 import type { Time } from '../../support/time.ts';
-import { InvariantChecks } from '../invariant-checks.ts';
-import { openReaders } from '../state-readers.ts';
 import { placeIn, SystemFileError } from './experiment.ts';
 
 export const hasOnlyRequests = ({ application, operations }: System): boolean =>

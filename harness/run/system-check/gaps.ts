@@ -5,7 +5,7 @@ import { defaultFaultSettings } from '../../../nemesis/parse-nemesis.ts';
 import { offersOperation, type System } from '../../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import { notInAll, type SkipReason } from '../../environments/cluster/tracing.ts';
-import { usualRemedy } from '../select-faults.ts';
+import { usualRemedy } from '../drivers/select-faults.ts';
 
 export interface Gap extends SkipReason {
   readonly kind: 'guarantee' | 'fault';

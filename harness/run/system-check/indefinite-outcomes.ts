@@ -6,7 +6,7 @@ import { describeResponse } from '../../../system-under-test/define/excerpt.ts';
 import type { Outcome } from '../../client/performer.ts';
 import { defaultReadyTimeoutMs, type RunningCluster } from '../../environments/cluster/environment.ts';
 import type { Time } from '../../support/time.ts';
-import { untilReady } from '../readiness.ts';
+import { untilReady } from '../phases/readiness.ts';
 import { NotTried, outcomeLabels, type Step, type StepResult, SystemFileError, type Trial } from './experiment.ts';
 import { changesOf, stepOf } from './sample-operations.ts';
 

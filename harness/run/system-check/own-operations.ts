@@ -11,8 +11,8 @@ import { finalRequirement } from '../../workloads/final-reads.ts';
 import { limit, until } from '../../workloads/generator/combinators.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { drive } from '../load.ts';
-import { keysOf } from '../used-keys.ts';
+import { keysOf } from '../clients/used-keys.ts';
+import { drive } from '../clients/workers.ts';
 import { placeIn, SystemFileError, type Trial } from './experiment.ts';
 
 const maxOperations = 40;

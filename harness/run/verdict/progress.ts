@@ -15,7 +15,7 @@ import { type MissedBound, missedBounds } from '../availability/missed-bounds.ts
 import { failoverSeconds, groupsIn, type Requirement } from '../availability/needs.ts';
 import { describeOutage } from '../availability/outages.ts';
 import { type Interval, lengthOf, type Period, type PeriodInput, periodsOf } from '../availability/periods.ts';
-import { type ProgressFailure, stalled } from '../progress-test.ts';
+import { type ProgressFailure, stalled } from '../drivers/progress-test.ts';
 import { boundAfterLoad } from './bound-after-load.ts';
 import { countOk } from './coverage.ts';
 import { crashesIn, infrastructureErrorIn } from './crashes.ts';

@@ -8,7 +8,7 @@ import type { RepeatedRequest } from '../../store/observations.ts';
 import type { Finding } from '../../store/run-record.ts';
 import { count, seconds } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { keysOf } from '../used-keys.ts';
+import { keysOf } from '../clients/used-keys.ts';
 import { excusing } from './conclude.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { repeatsChecker, witness } from './witnesses.ts';

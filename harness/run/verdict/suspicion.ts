@@ -1,7 +1,7 @@
 import type { Observations } from '../../store/observations.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { type Interval, lengthOf } from '../availability/periods.ts';
-import type { ProgressFailure } from '../progress-test.ts';
+import type { ProgressFailure } from '../drivers/progress-test.ts';
 import { lostTimeIn } from './host-load.ts';
 
 /** A missed bound, and the reason that it is no violation, if any. */

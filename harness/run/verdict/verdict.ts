@@ -2,6 +2,7 @@
 
 import { type Checker, judge } from '../../../checkers/checker.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
+import { requestCoverage } from '../../extensions/web-apps/observer/request-coverage.ts';
 import { latenessNotes } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn } from '../../store/observations.ts';
@@ -28,7 +29,6 @@ import { reachedIn } from './reached.ts';
 import { phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
 import { judgeRepeats } from './repeated-requests.ts';
 import { comparisonChecks, divergenceNotes, replicaCheckers } from './replicas.ts';
-import { requestCoverage } from './request-coverage.ts';
 import { resizeCoverage } from './resize-coverage.ts';
 import { situationChecks, situationNotes } from './situations.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';

@@ -8,7 +8,7 @@ import type { Crash } from '../../environments/cluster/environment.ts';
 import { exitMessage } from '../../environments/cluster/node-log.ts';
 import type { ExitUnderFault } from '../../store/observations.ts';
 import { counted, seconds } from '../../support/format.ts';
-import type { ProgressFailure } from '../progress-test.ts';
+import type { ProgressFailure } from '../drivers/progress-test.ts';
 
 /** The checker of progress; all others check safety. */
 export const progressChecker = 'makes progress';

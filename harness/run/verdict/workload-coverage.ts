@@ -2,9 +2,9 @@ import type { Checker } from '../../../checkers/checker.ts';
 import { type History, OK } from '../../../checkers/history/history.ts';
 import { pass, undecided } from '../../../checkers/verdict.ts';
 import { operationName } from '../../diagnosis/history-columns.ts';
+import { requestCoverage } from '../../extensions/web-apps/observer/request-coverage.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { failedFinalOperations } from './final-operations.ts';
-import { requestCoverage } from './request-coverage.ts';
 
 const name = 'workload evidence';
 

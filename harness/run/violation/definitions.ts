@@ -4,7 +4,7 @@ import { isPair, isScalar, isSeq, parseDocument, visit } from 'yaml';
 import { systemFileOf } from '../../config/systems.ts';
 import type { ViolationRecord } from '../../store/violation-record.ts';
 import { readTextFile } from '../../support/text-file.ts';
-import type { Redactor } from '../redactor.ts';
+import type { Redactor } from '../recording/redactor.ts';
 
 export function definitionsOf(system: string, redactor: Redactor): Pick<ViolationRecord, 'definitions'> {
   const path = systemFileOf(system);

@@ -3,9 +3,9 @@ import { basename } from 'node:path';
 import { digestOfFile } from '../../config/programs/files.ts';
 import { namedFiles } from '../../config/programs/named-files.ts';
 import type { NodeStart, ViolationRecord } from '../../store/violation-record.ts';
-import { type ObservedCommand, observingCommands } from '../observed-commands.ts';
+import { type ObservedCommand, observingCommands } from '../observe/observed-commands.ts';
 import type { RunPlan } from '../plan.ts';
-import { Redactor } from '../redactor.ts';
+import { Redactor } from '../recording/redactor.ts';
 
 /** The commands that start the nodes of one run. They are not redacted. */
 export class StartLog {

@@ -7,10 +7,10 @@ import {
   type InstrumentedRun,
 } from '../../../harness/run/control/instruments.ts';
 import { requestAtNormalSpeed } from '../../../harness/run/control/normal-speed.ts';
-import { networkRequestOf } from '../../../harness/run/network.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
+import { networkRequestOf } from '../../../harness/run/planning/network.ts';
+import { callsOfFaults } from '../../../harness/run/planning/tracing.ts';
 import type { RunOptions } from '../../../harness/run/run-state.ts';
-import { callsOfFaults } from '../../../harness/run/tracing.ts';
 import { type DoubtKind, doubt } from '../../../harness/store/doubts.ts';
 
 const request = { ...defaults, system: 'etcd', workload: 'register', nemesis: 'kill', seed: 1, bugs: [], options: {} };

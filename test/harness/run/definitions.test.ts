@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { Redactor } from '../../../harness/run/redactor.ts';
+import { Redactor } from '../../../harness/run/recording/redactor.ts';
 import { redactYaml } from '../../../harness/run/violation/definitions.ts';
 
 const redacted = (text: string) => redactYaml(text, new Redactor({}))!;

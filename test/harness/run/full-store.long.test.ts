@@ -5,7 +5,7 @@ import { historyOf } from '../../../checkers/history/pairing.ts';
 import { causeIn } from '../../../harness/campaign/work/child-run.ts';
 import type { CheckedFile } from '../../../harness/cli/check/check-file.ts';
 import { writeCheckReport } from '../../../harness/cli/check/report.ts';
-import { HistoryFile } from '../../../harness/run/history-file.ts';
+import { HistoryFile } from '../../../harness/run/recording/history-file.ts';
 import { endOf } from '../../../harness/store/run-summary.ts';
 import { describeDiskError } from '../../../harness/support/disk-errors.ts';
 import { faultline, temporaryStore } from '../../support/command-line.ts';

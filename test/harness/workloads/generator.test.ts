@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ClientResult } from '../../../harness/client/client.ts';
-import { drive } from '../../../harness/run/load.ts';
+import { drive } from '../../../harness/run/clients/workers.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { nsPerSecond } from '../../../harness/support/time.ts';
 import {

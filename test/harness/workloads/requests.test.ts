@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { drive } from '../../../harness/run/load.ts';
+import { drive } from '../../../harness/run/clients/workers.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { sleep } from '../../../harness/support/time.ts';
 import { limit, stagger } from '../../../harness/workloads/generator/combinators.ts';

@@ -1,8 +1,8 @@
 import type { Value } from '../../../checkers/history/operation.ts';
 import type { ClientResult } from '../../../harness/client/client.ts';
-import { drive } from '../../../harness/run/load.ts';
-import { Recorder } from '../../../harness/run/recorder.ts';
-import { UsedKeys } from '../../../harness/run/used-keys.ts';
+import { UsedKeys } from '../../../harness/run/clients/used-keys.ts';
+import { drive } from '../../../harness/run/clients/workers.ts';
+import { Recorder } from '../../../harness/run/recording/recorder.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { nsPerSecond } from '../../../harness/support/time.ts';
 import { stagger, until } from '../../../harness/workloads/generator/combinators.ts';

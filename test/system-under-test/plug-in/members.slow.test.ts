@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { localEnvironment } from '../../../harness/environments/local/local.ts';
-import { untilReady, untilRecovered } from '../../../harness/run/readiness.ts';
+import { untilReady, untilRecovered } from '../../../harness/run/phases/readiness.ts';
 import { faultline } from '../../support/command-line.ts';
 import { nightlyFor } from '../../support/nightly.ts';
 import { needs } from './need-program.ts';

@@ -1,6 +1,7 @@
 /** Starts each node for the first time, in the order of its role, and explains a node that does not listen. */
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
+import type { CrashPoints } from '../../../extensions/crash-points/nodes/crash-control.ts';
 import { defined } from '../../../support/defined.ts';
 import type { Time } from '../../../support/time.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
@@ -9,7 +10,6 @@ import { peerAddressOf } from '../../cluster/topology-links.ts';
 import { listenersOf } from '../../network/socket-owners.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { runOnceRole } from '../../processes/once-role.ts';
-import type { CrashPoints } from '../crash-points.ts';
 import type { LocalAddresses } from '../local-addresses.ts';
 import { PortCheck } from '../port-check.ts';
 import type { NodeExits } from './exits.ts';

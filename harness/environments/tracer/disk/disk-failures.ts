@@ -1,12 +1,12 @@
 /** Decides which calls of a traced node fail, and what a failure does to its data. */
 import fs from 'node:fs';
 import type { DiskCalls } from '../../../../nemesis/cluster.ts';
+import type { Decision } from '../../../extensions/crash-points/nodes/point-gate.ts';
 import type { TraceEvent } from '../protocol.ts';
 import { isWrite, type StorageRule } from './calls.ts';
 import type { Completion } from './changes.ts';
 import { currentPathOf } from './inodes.ts';
 import type { PageCache } from './page-cache.ts';
-import type { Decision } from './point-gate.ts';
 import { ShortWrites } from './short-writes.ts';
 import { SyncErrors } from './sync-errors.ts';
 import { type FilePart, failSync } from './syncs.ts';

@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import { constants } from 'node:os';
+import { PointGate } from '../../../extensions/crash-points/nodes/point-gate.ts';
 import { defined } from '../../../support/defined.ts';
 import { nsPerMs } from '../../../support/time.ts';
 import { isOnNoDisk } from '../file-view.ts';
@@ -13,7 +14,6 @@ import { beginChange, type Completion, isSynchronous } from './changes.ts';
 import { DiskFailures, type Failure } from './disk-failures.ts';
 import { operationOf } from './file-operation.ts';
 import { PageCache, type Surroundings } from './page-cache.ts';
-import { PointGate } from './point-gate.ts';
 import { SyncGate } from './sync-gate.ts';
 import { beginSync, type FilePart, mappedParts, prepareSync, syncsOtherFileSystem } from './syncs.ts';
 

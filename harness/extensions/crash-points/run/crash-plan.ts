@@ -1,11 +1,11 @@
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
-import { adminActionOf, type CrashPlan, lateMinority, parseCrashPlan } from '../../../config/crash-point.ts';
-import { randomPatternsIn } from '../../../config/file-names.ts';
 import type { RunRequest } from '../../../config/request.ts';
 import { environmentNamed } from '../../../environments/catalogue.ts';
 import { defined } from '../../../support/defined.ts';
 import { UsageError, unknownName } from '../../../support/errors.ts';
+import { randomPatternsIn } from '../file-names.ts';
+import { adminActionOf, type CrashPlan, lateMinority, parseCrashPlan } from '../point-syntax.ts';
 
 /** The nodes that run the same program as this one, including itself. */
 export const replicasOf = ({ topology }: System, nodes: readonly string[], node: string): readonly string[] =>

@@ -1,9 +1,9 @@
 /** Takes the nodes through every phase that has crash points, except recovery, and lists the points. */
 import { type Evidence, proven } from '../../../../nemesis/fault.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
-import { adminPhase, formatPoint } from '../../../config/crash-point.ts';
 import type { StepLogs } from '../../../environments/cluster/crash-control.ts';
 import { defined } from '../../../support/defined.ts';
+import { adminPhase, formatPoint } from '../point-syntax.ts';
 import { replicasOf } from './crash-plan.ts';
 import { backgroundMs, type CrashScript, type CrashStage, stepsOf } from './crash-stage.ts';
 import { type PhasePoint, pointsIn, pointsOfAdmin, pointsOfLoad } from './points.ts';

@@ -3,12 +3,12 @@
 import type { HitCheck } from '../../../../nemesis/cluster.ts';
 import { unlessBypassed } from '../../../../nemesis/confirm-hit.ts';
 import { type Evidence, observeAll, proven, unmeasurable } from '../../../../nemesis/fault.ts';
-import { adminActionOf, type CrashTarget, formatPoint } from '../../../config/crash-point.ts';
 import { isLoss } from '../../../config/losses.ts';
 import type { ArmedCrash } from '../../../environments/cluster/crash-control.ts';
 import type { CrashEvent } from '../../../store/crash-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { setting } from '../../../support/settings.ts';
+import { adminActionOf, type CrashTarget, formatPoint } from '../point-syntax.ts';
 import { backgroundMs, type CrashScript, type CrashStage, stepsOf } from './crash-stage.ts';
 import { serveWithout } from './late-minority.ts';
 import { pointsIn } from './points.ts';

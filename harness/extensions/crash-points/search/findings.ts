@@ -1,17 +1,11 @@
 /** Groups the failed tests of a search by their likely cause. */
 
 import type { CampaignRun } from '../../../campaign/record.ts';
-import {
-  type CrashTarget,
-  formatPoint,
-  lateMinority,
-  listsPoints,
-  parseCrashPlan,
-} from '../../../config/crash-point.ts';
-import { failedFirstStart, failedRestart, faultNameOf } from '../../../diagnosis/crash-point.ts';
 import { rankOf } from '../../../diagnosis/failures/rank.ts';
 import { isSuspect } from '../../../store/doubts.ts';
 import { defined } from '../../../support/defined.ts';
+import { type CrashTarget, formatPoint, lateMinority, listsPoints, parseCrashPlan } from '../point-syntax.ts';
+import { failedFirstStart, failedRestart, faultNameOf } from '../run/explain.ts';
 import { crashOf, type SearchRecord } from './record.ts';
 
 /** One crash at one point, with all attempts at it. */

@@ -2,9 +2,10 @@
  * Decides which runs list the points. Two are compared. If they show random file names, a third one counts the
  * operations on all such files as one.
  */
-import { listPoints, listPointsWith } from '../../../config/crash-point.ts';
+
 import type { CrashRecord } from '../../../store/crash-record.ts';
 import { defined } from '../../../support/defined.ts';
+import { listPoints, listPointsWith } from '../point-syntax.ts';
 import { randomPatternsOf } from './random-names.ts';
 
 export interface ObservationResult {

@@ -1,4 +1,7 @@
 /** Finds the random parts of file names by comparing runs: a fixed name recurs in another run, and a random one does not. */
+
+import type { CrashRecord, ObservedPoint } from '../../../store/crash-record.ts';
+import { defined } from '../../../support/defined.ts';
 import {
   fileWords,
   generalize,
@@ -7,9 +10,7 @@ import {
   stableFormOf,
   templatesOf,
   withPlainStars,
-} from '../../../config/file-names.ts';
-import type { CrashRecord, ObservedPoint } from '../../../store/crash-record.ts';
-import { defined } from '../../../support/defined.ts';
+} from '../file-names.ts';
 
 /** A name in one directory. */
 interface Sighting {

@@ -2,11 +2,11 @@
 
 import { missingShards } from '../../../campaign/gaps.ts';
 import type { CampaignRecord, CampaignRun } from '../../../campaign/record.ts';
-import { listsPoints } from '../../../config/crash-point.ts';
-import { withPlainStars } from '../../../config/file-names.ts';
 import type { CrashFinding, CrashSearchResult, PointResult } from '../../../report/overview/crash-search.ts';
 import { isSuspect } from '../../../store/doubts.ts';
 import { count, counted } from '../../../support/format.ts';
+import { withPlainStars } from '../file-names.ts';
+import { listsPoints } from '../point-syntax.ts';
 import { type Cause, type CrashTest, causesOf, isViolation, repeatsOf, testsIn } from './findings.ts';
 import { crashOf, searchOf } from './record.ts';
 import { shardOf } from './tests.ts';

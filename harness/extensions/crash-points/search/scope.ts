@@ -1,7 +1,7 @@
-import { type CrashFault, holdMs } from '../../../config/crash-point.ts';
 import type { ObservedPoint } from '../../../store/crash-record.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';
 import { counted } from '../../../support/format.ts';
+import { type CrashFault, holdMs } from '../point-syntax.ts';
 
 interface Scope {
   readonly filter: string | undefined;

@@ -1,7 +1,7 @@
 import type { Tally } from '../../../campaign/progress.ts';
 import { TimeLeft } from '../../../campaign/time-left.ts';
-import { listsPoints } from '../../../config/crash-point.ts';
 import type { JobPlan } from '../../web-apps/jobs/jobs.ts';
+import { listsPoints } from '../point-syntax.ts';
 import { pointOf } from '../run/crash-plan.ts';
 
 const isObservation = (plan: JobPlan): boolean => !('races' in plan) && listsPoints(pointOf(plan.request));

@@ -1,8 +1,8 @@
 /** Chooses the crashes that test a point. */
 import { createHash } from 'node:crypto';
-import type { CrashFault, CrashPlan, CrashTarget, Effect } from '../../../config/crash-point.ts';
-import { withPlainStars } from '../../../config/file-names.ts';
 import type { ObservedPoint } from '../../../store/crash-record.ts';
+import { withPlainStars } from '../file-names.ts';
+import type { CrashFault, CrashPlan, CrashTarget, Effect } from '../point-syntax.ts';
 import { steadyOf } from '../run/points.ts';
 
 export interface TestSettings {

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { describeExpected } from '../../../diagnosis/expected-violation.ts';
 import type { Crash } from '../../../environments/cluster/environment.ts';
-import { loopAmong, repeatingLoop } from '../../../run/endless-loop.ts';
-import { HistoryBuffer } from '../../../run/history-buffer.ts';
+import { loopAmong, repeatingLoop } from '../../../run/attempts/endless-loop.ts';
 import { plan, type RunRequest } from '../../../run/plan.ts';
+import { HistoryBuffer } from '../../../run/recording/history-buffer.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../../run/run.ts';
 import { crashesIn } from '../../../run/verdict/crashes.ts';
 import { progressChecker } from '../../../run/verdict/witnesses.ts';

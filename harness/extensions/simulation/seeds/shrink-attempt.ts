@@ -1,6 +1,6 @@
 /** One run for shrinking. Its job and result are plain data, because they are sent between threads. */
 import { fieldsOf, recordsIn } from '../../../diagnosis/failures/fields.ts';
-import { loopAmong } from '../../../run/endless-loop.ts';
+import { loopAmong } from '../../../run/attempts/endless-loop.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { crashChecker } from '../../../run/verdict/witnesses.ts';
 import type { Diagnosis } from '../../../store/diagnosis.ts';

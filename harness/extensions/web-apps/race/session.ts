@@ -1,6 +1,6 @@
 import { markPublic } from '../../../config/inherited-secrets.ts';
 import { LogCapture } from '../../../environments/cluster/log-capture.ts';
-import { Redactor } from '../../../run/redactor.ts';
+import { Redactor } from '../../../run/recording/redactor.ts';
 import { readAuditProgress } from '../../../store/audit-progress.ts';
 import type { RaceVerdict } from '../../../store/race-record.ts';
 import { defined } from '../../../support/defined.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Checker } from '../../../../checkers/checker.ts';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
 import { runCheckExplainers } from '../../../../harness/diagnosis/failures/run-checks.ts';
-import { stalled } from '../../../../harness/run/progress-test.ts';
+import { stalled } from '../../../../harness/run/drivers/progress-test.ts';
 import { withinLimits } from '../../../../harness/run/verdict/figures.ts';
 import { replicaCheckers } from '../../../../harness/run/verdict/replicas.ts';
 import { makesProgress, stayedUp, wellFormed, witness } from '../../../../harness/run/verdict/witnesses.ts';

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LogCapture, outputPathOf, rawPathOf } from '../../../../harness/environments/cluster/log-capture.ts';
 import { trimLog } from '../../../../harness/environments/cluster/log-limit.ts';
 import { readLog } from '../../../../harness/environments/cluster/node-log.ts';
-import { Redactor } from '../../../../harness/run/redactor.ts';
+import { Redactor } from '../../../../harness/run/recording/redactor.ts';
 
 let directory: string;
 let log: string;

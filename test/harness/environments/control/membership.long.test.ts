@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { Environment, RunningCluster } from '../../../../harness/environments/cluster/environment.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
 import { simulatedEnvironment } from '../../../../harness/extensions/simulation/environment/simulated.ts';
-import { untilReady, untilRecovered } from '../../../../harness/run/readiness.ts';
+import { untilReady, untilRecovered } from '../../../../harness/run/phases/readiness.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 

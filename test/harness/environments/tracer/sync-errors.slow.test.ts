@@ -1,8 +1,8 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { CrashTarget } from '../../../../harness/config/crash-point.ts';
 import { TracedDisk } from '../../../../harness/environments/tracer/disk/traced-disk.ts';
+import type { CrashTarget } from '../../../../harness/extensions/crash-points/point-syntax.ts';
 import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
 
 async function start(contents: string, hasPoints: boolean) {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemNamed } from '../../../../harness/config/systems.ts';
 import type { RunningCluster } from '../../../../harness/environments/cluster/environment.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
-import { untilReady } from '../../../../harness/run/readiness.ts';
+import { untilReady } from '../../../../harness/run/phases/readiness.ts';
 import { checkRunningCluster, type Finding } from '../../../../harness/run/system-check/check-system.ts';
 import type { Time } from '../../../../harness/support/time.ts';
 import { faultline } from '../../../support/command-line.ts';

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startOfContainer } from '../../../../harness/environments/compose/container-start.ts';
 import { liveDirectoryOf } from '../../../../harness/environments/processes/live-registry.ts';
 import { readLive } from '../../../../harness/environments/processes/read-live.ts';
-import { Redactor } from '../../../../harness/run/redactor.ts';
+import { Redactor } from '../../../../harness/run/recording/redactor.ts';
 import { ExchangeLog } from '../../../../harness/run/violation/exchange-log.ts';
 import { dataLimitBytes, HeldData } from '../../../../harness/run/violation/held-data.ts';
 import { loggingPowerLosses } from '../../../../harness/run/violation/power-log.ts';

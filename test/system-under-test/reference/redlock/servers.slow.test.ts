@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { loadConfig } from '../../../../harness/config/load.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
-import { untilReady } from '../../../../harness/run/readiness.ts';
+import { untilReady } from '../../../../harness/run/phases/readiness.ts';
 import { Trial } from '../../../../harness/run/system-check/experiment.ts';
 import { systemIn } from '../../../../system-under-test/define/system-in.ts';
 import { needs } from '../../plug-in/need-program.ts';

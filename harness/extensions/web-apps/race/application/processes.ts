@@ -4,7 +4,7 @@ import type { Topology } from '../../../../../system-under-test/contract/topolog
 import { createEnvironment } from '../../../../environments/catalogue.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../../../../environments/cluster/environment.ts';
 import { exitMessage } from '../../../../environments/cluster/node-log.ts';
-import { StartedSystem } from '../../../../run/started-system.ts';
+import { StartedSystem } from '../../../../run/phases/started-system.ts';
 import { defined } from '../../../../support/defined.ts';
 import { EnvironmentError } from '../../../../support/errors.ts';
 import { type Observed, untilFetching } from '../queues/waits.ts';

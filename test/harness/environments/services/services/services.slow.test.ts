@@ -14,7 +14,7 @@ import { LogCapture } from '../../../../../harness/environments/cluster/log-capt
 import { localEnvironment } from '../../../../../harness/environments/local/local.ts';
 import { encodeCommand } from '../../../../../harness/environments/services/redis/decoder.ts';
 import { serviceProvider } from '../../../../../harness/environments/services/services/provide.ts';
-import { Redactor } from '../../../../../harness/run/redactor.ts';
+import { Redactor } from '../../../../../harness/run/recording/redactor.ts';
 import { allPids, textOf } from '../../../../../harness/support/process-scan.ts';
 import type { Json } from '../../../../../system-under-test/contract/json.ts';
 import type { System } from '../../../../../system-under-test/contract/system.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { formatCrashPlan, parseCrashPlan } from '../../../../../harness/config/crash-point.ts';
-import { patternOf } from '../../../../../harness/config/file-names.ts';
 import { losses } from '../../../../../harness/config/losses.ts';
-import { StepNames } from '../../../../../harness/environments/tracer/disk/step-names.ts';
+import { patternOf } from '../../../../../harness/extensions/crash-points/file-names.ts';
+import { StepNames } from '../../../../../harness/extensions/crash-points/nodes/step-names.ts';
+import { formatCrashPlan, parseCrashPlan } from '../../../../../harness/extensions/crash-points/point-syntax.ts';
 import { pointsIn, pointsOfAdmin, pointsOfLoad } from '../../../../../harness/extensions/crash-points/run/points.ts';
 import { defaults, plan } from '../../../../../harness/run/plan.ts';
 

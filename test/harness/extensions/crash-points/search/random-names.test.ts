@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { containsText, generalize, patternOf, randomPatternsIn } from '../../../../../harness/config/file-names.ts';
+import {
+  containsText,
+  generalize,
+  patternOf,
+  randomPatternsIn,
+} from '../../../../../harness/extensions/crash-points/file-names.ts';
 import { nextObservations } from '../../../../../harness/extensions/crash-points/search/observations.ts';
 import {
   pointsWithPatterns,

@@ -5,8 +5,8 @@ import { simulatedRun } from '../../../../../harness/extensions/simulation/seeds
 import { shrinkFailure } from '../../../../../harness/extensions/simulation/seeds/shrink-failure.ts';
 import { shrink, shrinkQuickly } from '../../../../../harness/extensions/simulation/shrinking/shrink.ts';
 import { stages } from '../../../../../harness/extensions/simulation/shrinking/stages.ts';
+import { keysOf } from '../../../../../harness/run/clients/used-keys.ts';
 import { plan } from '../../../../../harness/run/plan.ts';
-import { keysOf } from '../../../../../harness/run/used-keys.ts';
 import type { Schedule } from '../../../../../harness/store/schedule/schedule.ts';
 import { workloads, workloadsFor } from '../../../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../../../system-under-test/catalogue.ts';

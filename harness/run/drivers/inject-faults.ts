@@ -1,0 +1,140 @@
+import type { Value } from '../../../checkers/history/operation.ts';
+import type { Fault, Json, Stage } from '../../../nemesis/fault.ts';
+import { type NemesisOptions, type NemesisReport, runFaults } from '../../../nemesis/nemesis.ts';
+import type { Loss } from '../../../nemesis/quorum.ts';
+import { schedule as scheduleOf, type Turn } from '../../../nemesis/schedule.ts';
+import { servingRole } from '../../../system-under-test/contract/topology.ts';
+import type { RunningCluster } from '../../environments/cluster/environment.ts';
+import { playActions } from '../../store/schedule/playback.ts';
+import { withLeader } from '../../store/schedule/swap-leader.ts';
+import { randomFrom } from '../../support/random.ts';
+import { nsPerMs, sleep, type Time } from '../../support/time.ts';
+import { groupsIn, healthyNodes, type Impairment, requirementOf } from '../availability/needs.ts';
+import { logsOf } from '../observe/node-logs.ts';
+import { untilReady } from '../phases/readiness.ts';
+import type { PlannedFaults, RunState } from '../run-state.ts';
+import { minOkDuringFault } from '../verdict/coverage.ts';
+import { minCountsOf } from '../verdict/min-counts.ts';
+import { lacksLoadDuring, makeUpMsOf } from './missing-evidence.ts';
+import { excludedFrom } from './select-faults.ts';
+import { rejoinMsOf, serviceWaits } from './service-waits.ts';
+
+/** How long the nemesis may overrun the time limit, and the callback for how much of that it needs. */
+export type Overtime = Required<Pick<NemesisOptions, 'maxExtensionMs' | 'onExtension'>>;
+
+export const faultTime = (time: Time): Stage['time'] => ({
+  nowMs: () => time.nowNs() / nsPerMs,
+  sleep: (ms, stop) => sleep(time, ms, stop),
+});
+
+/** In real time, a line may come this much earlier than in the recorded run. On virtual time, it comes at the same time. */
+const earlyLineMs = 1000;
+
+interface FaultControl {
+  readonly stop: AbortSignal;
+  readonly overtime: Overtime | undefined;
+  /** Ends the faults and the load, because the cluster has stopped serving. */
+  readonly endLoad: () => void;
+}
+
+/** Injects these faults, or those of the schedule being replayed. All are healed when the promise resolves. */
+export function injectFaults(
+  state: RunState,
+  running: RunningCluster,
+  faults: readonly Fault[],
+  { stop, overtime, endLoad }: FaultControl,
+): Promise<NemesisReport> {
+  const { options, recorder, activeClients: clients, activeRecording: recording, roles } = state;
+  const { plan, environment, schedule } = options;
+  const { time } = environment;
+  const stage = {
+    cluster: recording.cluster,
+    time: faultTime(time),
+    note: (f: string, value: Json) => recorder.note(f, value as Value),
+    signal: stop,
+    earlyMs: environment.isVirtualTime ? 0 : earlyLineMs,
+    logs: logsOf(options, running),
+    recorderOf: (fault: string) => recording.recorderOf(fault),
+  };
+  if (schedule !== undefined)
+    return playActions(roles === undefined ? withLeader(schedule, recording.leader) : schedule, stage, roles);
+  const turns = scheduleOf(faults, plan.timeLimitMs, plan.seed);
+  state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
+  const { failoverMs, nodes, system } = plan;
+  const wait = { running, health: system.health, nodes, time, signal: stop, stopsAtCrash: true };
+  const rejoinMs = rejoinMsOf(state);
+  async function needsRestart(node: string): Promise<boolean> {
+    using _ = state.waitFor(`${node} to be ready after a full disk`, rejoinMs);
+    const health = { status: system.health.status };
+    const { missing } = await untilReady({ ...wait, health, nodes: [node], limitMs: rejoinMs, stopsAtCrash: false });
+    if (missing === undefined || stop.aborted) return false;
+    const what = `${node} was restarted, because it was not ready ${Math.round(rejoinMs / 1000)} s after a full disk`;
+    if (!state.observer.has('needs-restart')) state.observer.report('needs-restart', what);
+    return true;
+  }
+  // With a bound, a system promises to recover by itself.
+  const mayRestart =
+    (!environment.isVirtualTime || system.allowDoubts?.includes('needs-restart')) &&
+    state.progressBound === undefined &&
+    excludedFrom(plan, 'kill') === undefined;
+  return runFaults({
+    ...stage,
+    ...overtime,
+    journal: options.journal,
+    failoverMs,
+    speed: system.speed,
+    ...serviceWaits(state, running, stop, endLoad),
+    makeUp: overtime && makeUpOf(state),
+    needsRestart: mayRestart ? needsRestart : undefined,
+    varyLoad: state.variedLoad?.vary,
+    hadLeader: state.observer.statusLog.leaders.length > 0,
+    mustServe: (loss) => mustServe(state, loss),
+    watchLoad: (needs) => {
+      const unserved = clients.watch(minOkDuringFault);
+      // Maelstrom nodes need not be available. Two events per operation, and one more for the time to prove the fault.
+      const attempts = minCountsOf(plan)?.duringFault;
+      if (attempts !== undefined) return () => clients.eventsSinceWatch > 2 * attempts;
+      if (needs === 'successes' || servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
+      // While a dependency is down, nothing can succeed, so the verdict accepts failures instead. Slow successes are
+      // not such an outage. Each attempt has an invocation and a completion.
+      const isEveryKindTried = () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
+      return () => unserved().size === 0 || (clients.failuresSinceWatch >= minOkDuringFault && isEveryKindTried());
+    },
+    faults,
+    schedule: turns,
+    random: randomFrom(plan.seed, 'nemesis'),
+  });
+}
+
+function makeUpOf(state: RunState): NemesisOptions['makeUp'] {
+  const maxMs = makeUpMsOf(state);
+  if (maxMs === 0) return undefined;
+  return {
+    maxMs,
+    lacksLoad: (fault) => lacksLoadDuring(state, fault),
+    begin: (fault, leftMs) => state.waitFor(`the evidence that '${fault}' lacks`, leftMs),
+  };
+}
+
+/** As the verdict decides it. A fault that takes nothing away may still impair its minority, as a slow link does. */
+function mustServe({ options: { plan }, observer }: RunState, { gone, cut }: Loss): boolean {
+  const requirement = requirementOf(plan.system, plan.nodes);
+  if (gone.length + cut.length === 0) return requirement.quorum === 'majority';
+  const { samples, leaders } = observer.statusLog;
+  const impairment: Impairment = {
+    nodes: new Set(gone),
+    areConnected: (one, other) => one === other || !cut.some((link) => link.includes(one) && link.includes(other)),
+    leaders: leaders.slice(-1).map(({ node }) => node),
+  };
+  return healthyNodes(requirement, impairment, groupsIn(samples)).length > 0;
+}
+
+const plannedFrom = (startNs: number, faults: readonly Fault[], turns: readonly Turn[]): PlannedFaults => ({
+  names: faults.map(({ name }) => name),
+  steps: turns
+    .filter((turn) => faults.some(({ name, trigger }) => name === turn.fault && trigger === undefined))
+    .flatMap(({ fault, atMs, forMs }) => [
+      { atNs: startNs + Math.round(atMs * nsPerMs), fault, action: 'inject', target: null },
+      { atNs: startNs + Math.round((atMs + forMs) * nsPerMs), fault, action: 'heal', target: null },
+    ]),
+});

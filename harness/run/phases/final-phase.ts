@@ -1,0 +1,143 @@
+/** The phase in which clients read the state after the faults. */
+
+import { canonical } from '../../../checkers/history/tables/values.ts';
+import { incidentIn } from '../../store/observations.ts';
+import { nsPerMs, sleep } from '../../support/time.ts';
+import { finalRequirement } from '../../workloads/final-reads.ts';
+import type { ClientOperation, Completed, Generator } from '../../workloads/generator/generator.ts';
+import { observed } from '../../workloads/generator/observed.ts';
+import { hasWeakChecks } from '../../workloads/weak-reads.ts';
+import type { Clients } from '../clients/clients.ts';
+import { maxAfterFaultsMs } from '../clients/repeated-requests.ts';
+import { forLaterPhase } from '../drivers/load-with-faults.ts';
+import type { RunState } from '../run-state.ts';
+import { whyNotRecovered } from '../verdict/recorded-run.ts';
+import { untilConverged } from './convergence.ts';
+
+/**
+ * The final phase is abandoned after this long without a success, unless the system may take longer to recover. Each
+ * final operation reads one key on one node, so there may be many.
+ */
+const minFinalIdleTimeoutMs = 15_000;
+/**
+ * Clients that get wrong responses may continue indefinitely. This limit restarts with each key that is read back, so that a
+ * slow system has time for all of them.
+ */
+const finalLimitMs = 60_000;
+
+/** For a run that has already waited in vain for its system. */
+const minLastChanceMs = 5000;
+/** An operation that succeeds sooner after its first failure has not waited for a recovery. */
+const minRecoveryMs = 2000;
+
+/** A node may report that it is ready before it serves again. */
+export function idleTimeoutOf({ options: { plan }, extensibleTimeout }: RunState): number {
+  if (extensibleTimeout !== undefined && extensibleTimeout.leftMs <= 0)
+    return Math.max(minLastChanceMs, 3 * plan.workload.timeoutMs);
+  return Math.max(minFinalIdleTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
+}
+
+/** Lets the reads that keep failing wait for the system, and notices when it serves them again. */
+function withRecoveryTimeout(state: RunState, generator: Generator): Generator {
+  const { timeoutAfterLoad: recoveryTimeout, activeClients: clients } = state;
+  if (recoveryTimeout === undefined || !mayStillRecover(state)) return generator;
+  const { workload } = state.options.plan;
+  const failingSinceMs = new Map<string, number>();
+  function onCompleted({ operation: { f, key = null, node = '' }, type }: Completed): void {
+    const identity = canonical([f, key, node]);
+    const nowMs = state.nowNs / nsPerMs;
+    const sinceMs = failingSinceMs.get(identity) ?? nowMs;
+    if (type === 'ok') failingSinceMs.delete(identity);
+    else failingSinceMs.set(identity, sinceMs);
+    if (type === 'ok' && nowMs - sinceMs >= minRecoveryMs) recoveryTimeout?.recovered();
+  }
+  const isAwaited = ({ f }: ClientOperation): boolean =>
+    recoveryTimeout.leftMs > 0 && clients.hasServed(f) && finalRequirement(workload, f) !== 'none';
+  return observed(generator, onCompleted, { isAwaited });
+}
+
+/** False if the run has waited in vain, or a node has crashed. */
+const mayStillRecover = ({ observer, hasCrashed }: RunState): boolean =>
+  whyNotRecovered(observer) === undefined && !hasCrashed;
+
+export async function finalOperations(state: RunState, clients: Clients, lost: readonly string[]): Promise<void> {
+  const { observer, recorder } = state;
+  const { plan, environment } = state.options;
+  const { time } = environment;
+  const late = new AbortController();
+  const { settleMs, finalDeadlineMs } = plan.workload;
+  // A deadline counts from the end of the faults, so the history must show if they have not ended.
+  const unhealed = incidentIn(observer, 'heal-failed');
+  if (finalDeadlineMs !== undefined && unhealed !== undefined) recorder.note('heal-failed', unhealed.what);
+  if (clients.repeats !== undefined) {
+    using _ = state.waitFor('earlier requests to be sent again', maxAfterFaultsMs);
+    await clients.repeats.afterFaults();
+  }
+  const mayLag = plan.system.simulation === undefined && (clients.nodes.length > 1 || plan.system.maelstrom);
+  if (settleMs !== undefined && (mayLag || plan.workload.alwaysSettles)) {
+    using _ = state.waitFor('the replicas to settle', settleMs);
+    await sleep(time, settleMs, state.options.signal);
+  }
+  const keys = state.keys.all;
+  const nodes = clients.nodes.filter((node) => !lost.includes(node));
+  if (lost.length > 0) clients.avoided = lost;
+  const recoveryTimeout = mayStillRecover(state) ? state.timeoutAfterLoad : undefined;
+  const hasServed = plan.workload.operations.every((f) => clients.hasServed(f));
+  const mayDiffer = hasWeakChecks(plan.workload, plan.system.reads) && nodes.length > 1;
+  if (recoveryTimeout?.isExtensible && mayDiffer && hasServed)
+    await untilConverged(state, recoveryTimeout, nodes, keys);
+  state.phase('final');
+  const idleTimeoutMs = idleTimeoutOf(state);
+  const limitMs = Math.max(finalLimitMs, idleTimeoutMs) + (finalDeadlineMs ?? 0);
+  const startNs = state.nowNs;
+  recorder.lastSuccessNs = startNs;
+  recorder.longestStallNs = 0;
+  const remainingMs = (): number => limitMs - (state.nowNs - Math.max(startNs, state.keys.progressNs)) / nsPerMs;
+  const scheduleCheck = (ms: number) => time.after(ms, checkDeadline);
+  let timer = scheduleCheck(idleTimeoutMs);
+  function leftMs(): number {
+    const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
+    return Math.max(Math.min(idleTimeoutMs - idleMs, remainingMs()), hasServed ? (recoveryTimeout?.leftMs ?? 0) : 0);
+  }
+  function checkDeadline(): void {
+    if (leftMs() > 0) timer = scheduleCheck(leftMs());
+    else late.abort();
+  }
+  using _ = state.waitFor('the final operations', leftMs);
+  const generator = forLaterPhase(plan.workload, plan.workload.final(nodes, keys));
+  await clients.work('final', withRecoveryTimeout(state, generator), late.signal);
+  timer.cancel();
+  if (state.endsEarly) return;
+  if (nodes.length > 0) reportUnread(state);
+  if (lost.length > 0)
+    observer.note([`the final operations omit ${lost.join(', ')}, which did not recover from damaged files`]);
+  const stallMs = recorder.longestStallNs / nsPerMs;
+  const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
+  const inSeconds = (fixedMs: number, takenMs: number): number =>
+    Math.round((recoveryTimeout ? takenMs : fixedMs) / 1000);
+  const waitedMs = state.extensibleTimeout?.waitedMs ?? 0;
+  const waited = waitedMs > 2 * idleMs ? `, the last of a wait of ${Math.round(waitedMs / 1000)} s` : '';
+  if (late.signal.aborted)
+    observer.report(
+      'final-timeout',
+      remainingMs() <= 0 && idleMs < idleTimeoutMs
+        ? `the final operations did not finish within ${inSeconds(limitMs, (state.nowNs - startNs) / nsPerMs)} s`
+        : `no final operation succeeded for ${inSeconds(idleTimeoutMs, idleMs)} s${waited}`,
+    );
+  else if (stallMs > minFinalIdleTimeoutMs + (finalDeadlineMs ?? 0)) reportStall(state, stallMs);
+}
+
+function reportUnread({ options, observer, keys, invariants }: RunState): void {
+  const { finalIsLoad } = options.plan.workload;
+  const { unread } = keys;
+  // The state of an application is read by its invariants, and a lock has none that lasts.
+  if (unread === undefined || invariants !== undefined || finalIsLoad) return;
+  observer.report('unread-keys', unread);
+}
+
+/** After a fault, the system may still have been recovering. A bound judges the stall by itself. */
+function reportStall({ observer, activeRecording, progressBound }: RunState, stallMs: number): void {
+  const what = `the final operations stalled for ${Math.round(stallMs / 1000)} s`;
+  if (activeRecording.schedule.actions.length > 0 || progressBound?.isDeclared) observer.note([what]);
+  else observer.report('final-stall', `${what} without a fault (if that is meant, declare allowDoubts: [outage])`);
+}

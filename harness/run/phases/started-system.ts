@@ -1,0 +1,66 @@
+import { readyTimeoutMs } from '../../environments/catalogue.ts';
+import type { ClusterPlan, Environment, RunningCluster } from '../../environments/cluster/environment.ts';
+import { applyRowSecurity } from '../../extensions/web-apps/observer/row-security.ts';
+import { type OpenReaders, openReaders } from '../../extensions/web-apps/observer/state-readers.ts';
+import { explainFailedStart } from './failed-start.ts';
+import { untilReady, untilRecovered, type WaitOptions, type WaitResult } from './readiness.ts';
+
+/** The startup that runs and races share once the nodes exist: wait until they are ready, and open their databases. */
+export class StartedSystem {
+  readonly running: RunningCluster;
+  readonly #wait: WaitOptions & Pick<ClusterPlan, 'system'>;
+  readonly #environment: string;
+  #securityNotes: readonly string[] = [];
+
+  constructor(
+    running: RunningCluster,
+    { name, time }: Environment,
+    { system, nodes }: Pick<ClusterPlan, 'system' | 'nodes'>,
+    signal: AbortSignal,
+  ) {
+    this.running = running;
+    this.#environment = name;
+    this.#wait = { running, system, health: system.health, nodes, time, limitMs: readyTimeoutMs(system, name), signal };
+  }
+
+  /** If the nodes do not become ready, `missing` quotes a log and names the field that allows more time. */
+  async untilReady(options: Partial<WaitOptions> = {}): Promise<WaitResult> {
+    const { running, system, signal } = this.#wait;
+    const result = await untilReady({ ...this.#wait, ...options });
+    if (result.missing === undefined || signal.aborted || running.infrastructureError() !== undefined) return result;
+    return { ...result, missing: await explainFailedStart(result, running, system, this.#environment) };
+  }
+
+  /** Like `untilReady`, without the advice for a first start. */
+  untilRestarted(options: Partial<WaitOptions>): Promise<WaitResult> {
+    return untilReady({ ...this.#wait, ...options });
+  }
+
+  /** Killed nodes must restart, so the default limit is the system's startup time. */
+  untilRecovered(options: Partial<WaitOptions>, limitMs = this.#wait.limitMs): Promise<WaitResult> {
+    return untilRecovered({ ...this.#wait, ...options, limitMs });
+  }
+
+  /** Call it again after tables were created. @throws EnvironmentError */
+  async applyRowSecurity(): Promise<void> {
+    this.#securityNotes = await applyRowSecurity(this.#wait.system.topology, this.running);
+  }
+
+  /** The caller closes them. */
+  openReaders(): OpenReaders {
+    const { system, time } = this.#wait;
+    return openReaders(system.topology, this.running, time, system.requestTimeoutMs);
+  }
+
+  /** Doubts about what was tested. Complete once the nodes have stopped. */
+  get notes(): string[] {
+    const { running } = this;
+    const isUnguarded = this.#wait.system.isGuarded && !['local', 'simulated'].includes(this.#environment);
+    return [
+      ...(running.notes?.() ?? []),
+      ...(running.assertions?.().notes ?? []),
+      ...this.#securityNotes,
+      ...(isUnguarded ? [`'guard' has no effect in the ${this.#environment} environment`] : []),
+    ];
+  }
+}
