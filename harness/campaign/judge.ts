@@ -3,9 +3,9 @@ import { faultNameIn, withoutDurations } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { count, counted } from '../support/format.ts';
-import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from './combine.ts';
-import { missingRuns, omitsBlindFaults } from './gaps.ts';
-import type { CampaignRecord, CampaignRun } from './record.ts';
+import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from '../run/jobs/combine.ts';
+import { missingRuns, omitsBlindFaults } from './record/gaps.ts';
+import type { CampaignRecord, CampaignRun } from './record/record.ts';
 
 export interface Judgement {
   readonly verdict: ExitOutcome;

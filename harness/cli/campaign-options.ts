@@ -1,6 +1,6 @@
 import type { Argv } from 'yargs';
-import type { RunSettings } from '../campaign/campaign-file.ts';
-import type { CampaignRecord } from '../campaign/record.ts';
+import type { RunSettings } from '../campaign/planning/campaign-file.ts';
+import type { CampaignRecord } from '../campaign/record/record.ts';
 import { shareOf } from '../support/units.ts';
 import { ciOptions } from './ci-reporter.ts';
 import { type Args, number, text, texts } from './command.ts';

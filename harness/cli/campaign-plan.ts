@@ -1,4 +1,4 @@
-import type { PlannedCampaign } from '../campaign/planning.ts';
+import type { PlannedCampaign } from '../campaign/plan.ts';
 import { commandOfJob } from '../extensions/web-apps/jobs/jobs.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { printable } from '../support/terminal.ts';

@@ -1,8 +1,8 @@
 /** `faultline campaign --shrink`: shrinks the smallest run of each group of findings. */
 import { join } from 'node:path';
-import { idIn } from '../campaign/finished-run.ts';
-import { formatFailureGroup } from '../campaign/format.ts';
-import type { CampaignRecord } from '../campaign/record.ts';
+import { idIn } from '../campaign/record/entry.ts';
+import { formatFailureGroup } from '../campaign/summary/format.ts';
+import type { CampaignRecord } from '../campaign/record/record.ts';
 import { isReplayable, overviewOf } from '../report/overview/overview.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
-import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
-import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
-import { finishCampaign, markFirstFinding } from '../campaign/finish.ts';
-import { campaignRun, prunedIfPass } from '../campaign/finished-run.ts';
+import { type FinishedRun, runCampaign } from '../campaign/execution/dispatch.ts';
+import { mergeResults, resultsOfError } from '../report/ci/results.ts';
+import { finishCampaign, markFirstFinding } from '../campaign/summary/finish.ts';
+import { campaignRun, prunedIfPass } from '../campaign/record/entry.ts';
 import { describePace } from '../campaign/pace/describe.ts';
 import { overheadMsOf } from '../campaign/pace/estimate.ts';
 import { measurePace, needsTrial } from '../campaign/pace/measure-pace.ts';
 import { maxRunsAt, type Pace } from '../campaign/pace/pace.ts';
-import { maxPacedRuns, Pacer } from '../campaign/pacing.ts';
-import { type PlannedCampaign, type PlannedRun, planAtPace, planCampaign } from '../campaign/planning.ts';
+import { maxPacedRuns, Pacer } from '../run/jobs/pacing.ts';
+import { type PlannedCampaign, type PlannedRun, planAtPace, planCampaign } from '../campaign/plan.ts';
 import {
   doubtsOfFinished,
   progressOf,
@@ -16,15 +16,15 @@ import {
   showTrialProgress,
   silentProgress,
   verdictOf,
-} from '../campaign/progress.ts';
-import { writeCampaignRecord } from '../campaign/record.ts';
-import { CampaignRecordWriter } from '../campaign/record-writer.ts';
-import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
-import { withoutBlindFaults } from '../campaign/scope.ts';
-import { formatCampaign } from '../campaign/summary.ts';
-import { TimedRuns } from '../campaign/timed-runs.ts';
-import { byReason, describeUntested } from '../campaign/untested.ts';
-import type { OnWait } from '../campaign/work/child-run.ts';
+} from '../campaign/execution/progress.ts';
+import { writeCampaignRecord } from '../campaign/record/record.ts';
+import { CampaignRecordWriter } from '../campaign/record/record-writer.ts';
+import { resultsOf, verdictOfCampaign } from '../campaign/summary/ci-results.ts';
+import { withoutBlindFaults } from '../campaign/planning/scope.ts';
+import { formatCampaign } from '../campaign/summary/summary.ts';
+import { TimedRuns } from '../campaign/planning/timed-runs.ts';
+import { byReason, describeUntested } from '../campaign/summary/untested.ts';
+import type { OnWait } from '../run/jobs/child-run.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { describeNetwork } from '../environments/cluster/network-choice.ts';
@@ -38,11 +38,11 @@ import { freshSeed, monotonicMs, now, requireWritable } from '../support/host.ts
 import { onInterrupt } from '../support/interrupt.ts';
 import { oneLine, printable, wantsColour } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
-import { KeptInCampaign } from './campaign-kept.ts';
+import { KeptInCampaign } from '../campaign/execution/kept-findings.ts';
 import { campaignOptions, runSettings, toleratedShareIn } from './campaign-options.ts';
 import { printPlan } from './campaign-plan.ts';
 import { shrinkFindings } from './campaign-shrink.ts';
-import { investigateSuspects } from './campaign-suspects.ts';
+import { investigateSuspects } from '../campaign/follow-up.ts';
 import { CiReporter } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, requiredText, text, warn, warnIgnored } from './command.ts';
 import { endExecution, openCheckpoint, openResumable, queueUrl } from './execution.ts';

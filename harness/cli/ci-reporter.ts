@@ -1,9 +1,9 @@
 import { appendFileSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
-import { junitOf } from '../campaign/ci/junit.ts';
-import { markdownOf } from '../campaign/ci/markdown.ts';
-import { type CiResults, tally } from '../campaign/ci/results.ts';
-import { WorkflowCommands } from '../campaign/ci/workflow-commands.ts';
+import { junitOf } from '../report/ci/junit.ts';
+import { markdownOf } from '../report/ci/markdown.ts';
+import { type CiResults, tally } from '../report/ci/results.ts';
+import { WorkflowCommands } from '../report/ci/workflow-commands.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { type Args, logToStderr } from './command.ts';
 import { OutputFile } from './output-file.ts';

@@ -5,9 +5,9 @@ import { Checkpoint, type CheckpointOptions } from '../campaign/work/checkpoint.
 import type { CodeWatch } from '../campaign/work/code-watch.ts';
 import { commandCode } from '../campaign/work/command-code.ts';
 import { watchingDisk } from '../campaign/work/disk-watch.ts';
-import { LocalExecutor, type LocalExecutorOptions } from '../campaign/work/local-executor.ts';
+import { LocalExecutor, type LocalExecutorOptions } from '../run/jobs/local-executor.ts';
 import { resumingExecutor } from '../campaign/work/resuming-executor.ts';
-import type { Executor, MachineFailure } from '../campaign/work/unit.ts';
+import type { Executor, MachineFailure } from '../run/jobs/job.ts';
 import { watchingLocally, watchingQueue } from '../campaign/work/watching-executor.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';

@@ -1,14 +1,14 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
-import { resultsOfSeeds } from '../campaign/ci/seeds.ts';
-import { damagedRecords, findStores } from '../campaign/find-stores.ts';
-import { finishCampaign } from '../campaign/finish.ts';
-import { mergeStores } from '../campaign/merge.ts';
-import { mergeSeeds } from '../campaign/merge-seeds.ts';
-import { resultsOf, verdictOfCampaign } from '../campaign/results.ts';
-import { formatCampaign } from '../campaign/summary.ts';
+import { mergeResults, resultsOfError } from '../report/ci/results.ts';
+import { resultsOfSeeds } from '../extensions/simulation/seeds/ci-results.ts';
+import { damagedRecords, findStores } from '../campaign/merge/find-stores.ts';
+import { finishCampaign } from '../campaign/summary/finish.ts';
+import { mergeStores } from '../campaign/merge/merge.ts';
+import { mergeSeeds } from '../extensions/simulation/seeds/merge-seeds.ts';
+import { resultsOf, verdictOfCampaign } from '../campaign/summary/ci-results.ts';
+import { formatCampaign } from '../campaign/summary/summary.ts';
 import { formatSeedsSummary } from '../extensions/simulation/seeds/summary.ts';
 import {
   environmentNotes,

@@ -1,4 +1,4 @@
-import { isExclusive } from '../campaign/campaign.ts';
+import { isExclusive } from '../campaign/execution/dispatch.ts';
 import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
 import { clustersThatFit } from '../support/host.ts';
 import { type Args, number, warn } from './command.ts';

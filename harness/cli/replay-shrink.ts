@@ -2,10 +2,10 @@
 
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
-import { isExclusive } from '../campaign/campaign.ts';
-import { maxPacedRuns } from '../campaign/pacing.ts';
+import { isExclusive } from '../campaign/execution/dispatch.ts';
+import { maxPacedRuns } from '../run/jobs/pacing.ts';
 import { commandCode } from '../campaign/work/command-code.ts';
-import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
+import { LocalExecutor, threadProgramFor } from '../run/jobs/local-executor.ts';
 import { watchingLocally } from '../campaign/work/watching-executor.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { threadProgram } from '../extensions/simulation/api/thread-program.ts';

@@ -1,5 +1,5 @@
-import type { CiResults } from '../campaign/ci/results.ts';
-import { shortStory } from '../campaign/short-story.ts';
+import type { CiResults } from '../report/ci/results.ts';
+import { shortStory } from '../diagnosis/short-story.ts';
 import { invariantDetails } from '../report/story-text.ts';
 import { commandOf, type RunPlan } from '../run/plan.ts';
 import { replayCommand } from '../run/stored-run.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { resultsOfError } from '../campaign/ci/results.ts';
+import { resultsOfError } from '../report/ci/results.ts';
 import { runSummary } from '../report/run-text.ts';
 import { plan as planOf, type RunPlan } from '../run/plan.ts';
 import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
@@ -56,7 +56,7 @@ export const run: Command = {
       })
       .option('child', { type: 'boolean', hidden: true, describe: 'execute the runs of the parent process' }),
   async run(args) {
-    if (flag(args, 'child')) return (await import('../campaign/work/serve-runs.ts')).serveRuns();
+    if (flag(args, 'child')) return (await import('../run/jobs/serve-runs.ts')).serveRuns();
     const ci = new CiReporter(args);
     const startedAt = now();
     try {

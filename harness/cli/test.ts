@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { tally } from '../campaign/ci/results.ts';
+import { tally } from '../report/ci/results.ts';
 import { readAcceptance } from '../findings/kept/accepted.ts';
 import { keptDirectory, keptFiles, readKept } from '../findings/kept/kept-file.ts';
 import { keptLines, resultsOfKept } from '../findings/kept/output.ts';

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { readCampaigns } from '../../harness/campaign/record.ts';
+import { readCampaigns } from '../../harness/campaign/record/record.ts';
 import { type KeptFinding, readKept } from '../../harness/findings/kept/kept-file.ts';
 import { triage } from '../../harness/findings/kept/triage.ts';
 import { LocalReplayer } from '../../harness/findings/replay/local-replayer.ts';

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import { launcher } from '../../harness/campaign/work/child-protocol.ts';
+import { launcher } from '../../harness/run/jobs/child-protocol.ts';
 import { systemNamed } from '../../harness/config/systems.ts';
 import type { CrashSearchResult } from '../../harness/report/overview/crash-search.ts';
 import { root } from '../../harness/support/installation.ts';

@@ -23,7 +23,7 @@ function shortening({ line, exitCode }: Command): string {
   return options[commandIn(line)] ?? '';
 }
 
-/** The steps of these recipes depend on each other; test/harness/campaign/ci runs them together. */
+/** The steps of these recipes depend on each other; test/harness/report/ci runs them together. */
 const isShardRecipe = (line: string): boolean => /^npx --no faultline (?:merge|.* --shard) /.test(line);
 
 /** Without npx, the manual only mentions a command. */

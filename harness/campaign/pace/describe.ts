@@ -1,8 +1,8 @@
 import type { TrialResult } from '../../store/trial-result.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
-import type { PlannedRun } from '../planning.ts';
-import { roughly } from '../progress.ts';
+import type { PlannedRun } from '../plan.ts';
+import { roughly } from '../execution/progress.ts';
 import { makespanMs, overheadMsOf } from './estimate.ts';
 import type { Pace } from './pace.ts';
 

@@ -9,9 +9,9 @@ import { durationMs } from '../../support/units.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { exclusionOf } from '../../workloads/exclusions.ts';
 import { fitToSystem } from '../../workloads/fit-to-system.ts';
-import type { CampaignOverrides } from '../campaign-file.ts';
-import { type DefaultRun, setupOf } from '../default-matrix.ts';
-import { contextOf } from '../drawn-run.ts';
+import type { CampaignOverrides } from '../planning/campaign-file.ts';
+import { type DefaultRun, setupOf } from '../planning/default-matrix.ts';
+import { contextOf } from '../planning/drawn-run.ts';
 import { affordableSpeed } from './choose-speed.ts';
 import { isBlind, networkOf, type Pace, trialNodes } from './pace.ts';
 

@@ -9,12 +9,12 @@ import { defined } from '../../support/defined.ts';
 import { durationMs } from '../../support/units.ts';
 import { allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
-import { type FinishedRun, finishedRun } from '../campaign.ts';
-import { type CampaignOverrides, plansOf } from '../campaign-file.ts';
-import { matrixOf, setupOf } from '../default-matrix.ts';
-import { searchedWorkloads } from '../default-runs.ts';
-import { contextOf, type RunSetup } from '../drawn-run.ts';
-import type { Executor, RunUnit } from '../work/unit.ts';
+import { type FinishedRun, finishedRun } from '../execution/dispatch.ts';
+import { type CampaignOverrides, plansOf } from '../planning/campaign-file.ts';
+import { matrixOf, setupOf } from '../planning/default-matrix.ts';
+import { searchedWorkloads } from '../planning/default-runs.ts';
+import { contextOf, type RunSetup } from '../planning/drawn-run.ts';
+import type { Executor, RunUnit } from '../../run/jobs/job.ts';
 import { chooseSpeed } from './choose-speed.ts';
 import { networkOf, type Pace, trialNodes } from './pace.ts';
 

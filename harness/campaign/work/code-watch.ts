@@ -14,7 +14,7 @@ import { oneLine } from '../../support/terminal.ts';
 import { type CodeInputs, imageIdOf, localInputs } from './code-inputs.ts';
 import { builtInCode, type Project } from './code-version.ts';
 import { isReference, plannedImages, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
-import type { UnitRequest } from './unit.ts';
+import type { UnitRequest } from '../../run/jobs/job.ts';
 
 /** What a later process needs to decide whether it has the same code. Names are relative to the project. */
 export const codeState = z.object({

@@ -1,6 +1,6 @@
 import { hasNoSpace, namesDiskError } from '../../support/disk-errors.ts';
 import { forwarding } from './forwarding.ts';
-import type { Executor, RunResult } from './unit.ts';
+import type { Executor, RunResult } from '../../run/jobs/job.ts';
 
 /** Calls `onDiskError` when a disk of this machine has spoiled a run, because it would spoil all further runs too. */
 export function watchingDisk(inner: Executor, store: string, onDiskError: (why: string) => void): Executor {

@@ -1,4 +1,4 @@
-import type { Executor } from './unit.ts';
+import type { Executor } from '../../run/jobs/job.ts';
 
 /** An executor that differs from `inner` only in the given members. */
 export const forwarding = (inner: Executor, own: Partial<Executor>): Executor =>

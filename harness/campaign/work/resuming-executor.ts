@@ -2,7 +2,7 @@ import type { SeedResult } from '../../extensions/simulation/seeds/one-run.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { forwarding } from './forwarding.ts';
-import { type Executor, idOf, type RunResult, type SeedUnit } from './unit.ts';
+import { type Executor, idOf, type RunResult, type SeedUnit } from '../../run/jobs/job.ts';
 
 /** Records the results of `inner` in the checkpoint, and answers from it what was finished before an interruption. */
 export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Executor {

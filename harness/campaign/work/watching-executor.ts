@@ -4,7 +4,7 @@ import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { type CodeWatch, describeFiles } from './code-watch.ts';
 import { forwarding } from './forwarding.ts';
-import type { Executor, WorkUnit } from './unit.ts';
+import type { Executor, WorkUnit } from '../../run/jobs/job.ts';
 
 /** Reports a change of the code when it is noticed, and again at the end, below the summary. */
 export function watchingLocally(inner: Executor, watch: CodeWatch, notify: Notify): Executor {

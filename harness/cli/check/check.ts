@@ -1,7 +1,7 @@
 import type { Argv } from 'yargs';
 import { monotonicMs } from '../../../checkers/parallel/runtime.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
-import type { CiCase } from '../../campaign/ci/results.ts';
+import type { CiCase } from '../../report/ci/results.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
 import { UsageError } from '../../support/errors.ts';

@@ -1,4 +1,4 @@
-import type { CiCase, CiResults } from '../../campaign/ci/results.ts';
+import type { CiCase, CiResults } from '../../report/ci/results.ts';
 import { invariantDetails } from '../../report/story-text.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';

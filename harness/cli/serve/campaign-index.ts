@@ -1,5 +1,5 @@
-import { headOf } from '../../campaign/campaign-page.ts';
-import { campaignDirectory, campaignIds, readCampaign } from '../../campaign/record.ts';
+import { headOf } from '../../campaign/summary/campaign-page.ts';
+import { campaignDirectory, campaignIds, readCampaign } from '../../campaign/record/record.ts';
 import type { CampaignHead } from '../../report/overview/updates.ts';
 import { skipNewer } from '../../store/migrate.ts';
 import { lastChangeMs } from './last-change.ts';

@@ -1,6 +1,6 @@
 import type { Argv } from 'yargs';
 import { chosenSize } from '../../../system-under-test/contract/nodes.ts';
-import { parseShard } from '../../campaign/shard.ts';
+import { parseShard } from '../../campaign/planning/shard.ts';
 import { type Args, number, requiredText, text, texts } from '../../cli/command.ts';
 import { runOptions, runRequest, withSystem } from '../../cli/run-options.ts';
 import { withoutSecretOptions } from '../../config/secret-options.ts';

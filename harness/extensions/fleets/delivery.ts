@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { describeUnit, keyOf, type WorkUnit } from '../../campaign/work/unit.ts';
+import { describeUnit, keyOf, type WorkUnit } from '../../run/jobs/job.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { sendAll, sendEvenIfFull } from './commands.ts';

@@ -9,7 +9,7 @@ import { splitFaults } from '../../../nemesis/fault-list.ts';
 import { builtInCode, configCode, configProject, declaredVersion } from '../../campaign/work/code-version.ts';
 import { CodeWatch, describeFiles } from '../../campaign/work/code-watch.ts';
 import { type Setup, setupOf } from '../../campaign/work/planned-programs.ts';
-import type { UnitRequest, WorkUnit } from '../../campaign/work/unit.ts';
+import type { UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';

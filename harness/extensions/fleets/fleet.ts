@@ -1,4 +1,4 @@
-import type { WorkerStatus } from '../../campaign/work/unit.ts';
+import type { WorkerStatus } from '../../run/jobs/job.ts';
 import { count, counted } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';

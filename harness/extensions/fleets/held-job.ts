@@ -1,6 +1,6 @@
 import type { Job } from 'bullmq';
 import { z } from 'zod';
-import { describeUnit, type WorkUnit } from '../../campaign/work/unit.ts';
+import { describeUnit, type WorkUnit } from '../../run/jobs/job.ts';
 import { defined } from '../../support/defined.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { sendAll } from './commands.ts';

@@ -1,5 +1,5 @@
-import { type PackedRun, unpackRun } from '../../campaign/work/evidence.ts';
-import type { RunResult } from '../../campaign/work/unit.ts';
+import { type PackedRun, unpackRun } from './evidence.ts';
+import type { RunResult } from '../../run/jobs/job.ts';
 import { oneLine } from '../../support/terminal.ts';
 import type { SeedResult } from '../simulation/seeds/one-run.ts';
 import { messageOf } from './connection.ts';

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import type { RunResult } from '../../campaign/work/unit.ts';
+import type { RunResult } from '../../run/jobs/job.ts';
 import type { SeedResult } from '../simulation/seeds/one-run.ts';
 import { messageOf } from './connection.ts';
 import { jobPrefixOf, parsed } from './protocol.ts';

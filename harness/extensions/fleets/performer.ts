@@ -3,9 +3,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runInChildProcess } from '../../campaign/work/child-run.ts';
-import { packRun } from '../../campaign/work/evidence.ts';
-import { LocalExecutor } from '../../campaign/work/local-executor.ts';
+import { runInChildProcess } from '../../run/jobs/child-run.ts';
+import { packRun } from './evidence.ts';
+import { LocalExecutor } from '../../run/jobs/local-executor.ts';
 import {
   hasViolation,
   type RaceUnit,
@@ -13,7 +13,7 @@ import {
   type RunUnit,
   type SeedUnit,
   type WorkUnit,
-} from '../../campaign/work/unit.ts';
+} from '../../run/jobs/job.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { clusterOf, plan } from '../../run/plan.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';

@@ -6,8 +6,8 @@
 import { createHash } from 'node:crypto';
 import { hostname } from 'node:os';
 import { z } from 'zod';
-import type { PackedRun } from '../../campaign/work/evidence.ts';
-import { hasViolation, idOf, type WorkUnit } from '../../campaign/work/unit.ts';
+import type { PackedRun } from './evidence.ts';
+import { hasViolation, idOf, type WorkUnit } from '../../run/jobs/job.ts';
 import type { SeedResult } from '../simulation/seeds/one-run.ts';
 import type { QueuedUnit } from './fleet-code.ts';
 

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requiredCode } from '../../campaign/work/admission.ts';
-import { unpackRun } from '../../campaign/work/evidence.ts';
-import { withoutJobSecrets } from '../../campaign/work/job-secrets.ts';
+import { requiredCode } from './admission.ts';
+import { unpackRun } from './evidence.ts';
+import { withoutJobSecrets } from './job-secrets.ts';
 import {
   describeUnit,
   type Executor,
@@ -16,7 +16,7 @@ import {
   type SeedUnit,
   type WorkerStatus,
   type WorkUnit,
-} from '../../campaign/work/unit.ts';
+} from '../../run/jobs/job.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { counted } from '../../support/format.ts';
 import { monotonicMs, now } from '../../support/host.ts';

@@ -1,4 +1,4 @@
-import type { WorkUnit } from '../../campaign/work/unit.ts';
+import type { WorkUnit } from '../../run/jobs/job.ts';
 import { clustersThatFit } from '../../support/host.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Runs kept findings as regression tests. */
 
-import { idIn } from '../../campaign/finished-run.ts';
-import { shortStory } from '../../campaign/short-story.ts';
+import { idIn } from '../../campaign/record/entry.ts';
+import { shortStory } from '../../diagnosis/short-story.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { requireKnownOperations } from '../../run/planning/known-operations.ts';
 import { isSchedule, type Repeatable } from '../../run/recipe.ts';

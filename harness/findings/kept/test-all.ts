@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { sharesNothing } from '../../campaign/planning.ts';
+import { sharesNothing } from '../../campaign/plan.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
 import { LocalReplayer } from '../replay/local-replayer.ts';
 import { type KeptFinding, requestOfKept } from './kept-file.ts';

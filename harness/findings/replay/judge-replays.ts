@@ -1,6 +1,6 @@
 /** Whether replays without a violation show that it is gone. A replay must test about as much as the run that failed. */
 
-import { combine, type JudgedRun, tallyOf } from '../../campaign/combine.ts';
+import { combine, type JudgedRun, tallyOf } from '../../run/jobs/combine.ts';
 import { type Doubt, doubt, doubtRules } from '../../store/doubts.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import type { ExitOutcome } from '../../support/exit-codes.ts';

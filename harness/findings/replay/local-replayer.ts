@@ -1,4 +1,4 @@
-import { LocalExecutor } from '../../campaign/work/local-executor.ts';
+import { LocalExecutor } from '../../run/jobs/local-executor.ts';
 import { ExecutorReplayer } from './attempts.ts';
 
 /** A replayer with child processes of its own. */

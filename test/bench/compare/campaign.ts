@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import type { CampaignRecord } from '../../../harness/campaign/record.ts';
+import type { CampaignRecord } from '../../../harness/campaign/record/record.ts';
 import type { RunRecord } from '../../../harness/store/run-record.ts';
 import { totalOf } from '../../../harness/store/stored-runs.ts';
 import { print } from '../print.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { CampaignRecord } from '../../../harness/campaign/record.ts';
+import type { CampaignRecord } from '../../../harness/campaign/record/record.ts';
 import { type ExitedCommand, faultline, start, temporaryStore } from '../../support/command-line.ts';
 
 const directory = temporaryStore();

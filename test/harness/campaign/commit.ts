@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { execa } from 'execa';
-import { readCampaigns } from '../../../harness/campaign/record.ts';
+import { readCampaigns } from '../../../harness/campaign/record/record.ts';
 import { writeProject } from '../../support/project.ts';
 
 /** Runs a campaign of one run in `project`. Resolves to the commits on its page and in the record of its run. */

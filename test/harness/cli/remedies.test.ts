@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import yargs from 'yargs';
 import { z } from 'zod';
 import { readHistory } from '../../../checkers/history/format.ts';
-import { parseCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { parseCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
 import { commands } from '../../../harness/cli/commands.ts';
 import { undecidedReasonsOf } from '../../../harness/report/data/undecided.ts';
 import { conclude } from '../../../harness/run/verdict/conclude.ts';

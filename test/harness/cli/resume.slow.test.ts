@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { readCampaigns } from '../../../harness/campaign/record.ts';
+import { readCampaigns } from '../../../harness/campaign/record/record.ts';
 import { storedRuns } from '../../../harness/store/stored-runs.ts';
 import { faultline, start, temporaryStore } from '../../support/command-line.ts';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { parseCampaign, readCampaignFile } from '../../../harness/campaign/campaign-file.ts';
+import { parseCampaign, readCampaignFile } from '../../../harness/campaign/planning/campaign-file.ts';
 import { resolveSchedule } from '../../../harness/cli/resolve-schedule.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { serialiseSchedule } from '../../../harness/store/schedule/schedule.ts';

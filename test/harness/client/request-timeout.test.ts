@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { settingsOf } from '../../../harness/api/run.ts';
-import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { expandCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
 import { isTimeout, withRequestTimeout } from '../../../harness/client/request-timeout.ts';
 import { timeoutNotes } from '../../../harness/run/verdict/timeouts.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { expandCampaign, maxCampaignRuns, parseCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { expandCampaign, maxCampaignRuns, parseCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
 import { registerSystem } from '../../../harness/config/in-use.ts';
 import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { swarmRequest } from '../../../harness/extensions/simulation/seeds/swarm.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { parseCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { notesProject, writeProject } from '../../support/project.ts';
 

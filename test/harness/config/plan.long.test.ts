@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { expandCampaign, parseCampaign } from '../../../harness/campaign/campaign-file.ts';
-import { defaultMatrix } from '../../../harness/campaign/default-matrix.ts';
+import { expandCampaign, parseCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
+import { defaultMatrix } from '../../../harness/campaign/planning/default-matrix.ts';
 import { commandOf, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { UsageError } from '../../../harness/support/errors.ts';
 import { exitCodes, mostSevere } from '../../../harness/support/exit-codes.ts';

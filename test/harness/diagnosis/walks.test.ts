@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../checkers/history/pairing.ts';
 import { linearizable } from '../../../checkers/linearizability/checker.ts';
-import { shortStory } from '../../../harness/campaign/short-story.ts';
+import { shortStory } from '../../../harness/diagnosis/short-story.ts';
 import { describePartition } from '../../../harness/diagnosis/describe-partition.ts';
 import { diagnose } from '../../../harness/diagnosis/diagnose.ts';
 import { factsOf } from '../../../harness/diagnosis/run-facts.ts';

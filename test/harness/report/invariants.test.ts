@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readHistory } from '../../../checkers/history/format.ts';
-import { junitOf } from '../../../harness/campaign/ci/junit.ts';
+import { junitOf } from '../../../harness/report/ci/junit.ts';
 import { factsOf } from '../../../harness/diagnosis/run-facts.ts';
 import { formatOperation } from '../../../harness/report/data/format.ts';
 import { rowOf } from '../../../harness/report/data/operations.ts';

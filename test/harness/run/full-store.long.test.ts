@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { historyOf } from '../../../checkers/history/pairing.ts';
-import { causeIn } from '../../../harness/campaign/work/child-run.ts';
+import { causeIn } from '../../../harness/run/jobs/child-run.ts';
 import type { CheckedFile } from '../../../harness/cli/check/check-file.ts';
 import { writeCheckReport } from '../../../harness/cli/check/report.ts';
 import { HistoryFile } from '../../../harness/run/recording/history-file.ts';

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { runsIn } from '../../../harness/campaign/merge-runs.ts';
+import { runsIn } from '../../../harness/campaign/merge/merge-runs.ts';
 import { createRunDirectory, writeRunRecord } from '../../../harness/store/layout.ts';
 import { linkAsMaelstrom, removeBrokenMaelstromLinks } from '../../../harness/store/maelstrom-links.ts';
 import { storedRuns } from '../../../harness/store/stored-runs.ts';

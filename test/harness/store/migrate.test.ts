@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readCampaign } from '../../../harness/campaign/record.ts';
+import { readCampaign } from '../../../harness/campaign/record/record.ts';
 import { dotOf } from '../../../harness/report/overview/run-dot.ts';
 import { readRunHistory } from '../../../harness/report/read-run-history.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';

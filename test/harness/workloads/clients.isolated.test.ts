@@ -1,8 +1,8 @@
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { defaultSearch } from '../../../harness/campaign/default-runs.ts';
-import { scopeOfSearch } from '../../../harness/campaign/scope.ts';
+import { defaultSearch } from '../../../harness/campaign/planning/default-runs.ts';
+import { scopeOfSearch } from '../../../harness/campaign/planning/scope.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import type { RunRequest } from '../../../harness/run/plan.ts';
 import { temporaryStore } from '../../support/command-line.ts';

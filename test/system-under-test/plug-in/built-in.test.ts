@@ -3,7 +3,7 @@ import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { planCampaign } from '../../../harness/campaign/planning.ts';
+import { planCampaign } from '../../../harness/campaign/plan.ts';
 import { writeProject } from '../../support/project.ts';
 
 /** Runs a system's start script on a fake server of this version. Returns the server's arguments and etcd's variables. */

@@ -3,8 +3,8 @@
  * recoveries show, and repetitions. The choice depends only on earlier results, so a resumed search makes it again.
  */
 
-import type { CampaignRun } from '../../../campaign/record.ts';
-import type { Shard } from '../../../campaign/shard.ts';
+import type { CampaignRun } from '../../../campaign/record/record.ts';
+import type { Shard } from '../../../campaign/planning/shard.ts';
 import type { RunRequest } from '../../../config/request.ts';
 import type { CrashRecord, ObservedPoint } from '../../../store/crash-record.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';

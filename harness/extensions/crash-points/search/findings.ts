@@ -1,6 +1,6 @@
 /** Groups the failed tests of a search by their likely cause. */
 
-import type { CampaignRun } from '../../../campaign/record.ts';
+import type { CampaignRun } from '../../../campaign/record/record.ts';
 import { rankOf } from '../../../diagnosis/failures/rank.ts';
 import { isSuspect } from '../../../store/doubts.ts';
 import { defined } from '../../../support/defined.ts';

@@ -1,7 +1,7 @@
 /** The result of a crash search for the terminal and for CI. */
 
-import type { CiCase, CiProblem, CiResults } from '../../../campaign/ci/results.ts';
-import type { CampaignRecord } from '../../../campaign/record.ts';
+import type { CiCase, CiProblem, CiResults } from '../../../report/ci/results.ts';
+import type { CampaignRecord } from '../../../campaign/record/record.ts';
 import { briefLine } from '../../../report/brief.ts';
 import type { CrashFinding, CrashSearchResult, PointResult } from '../../../report/overview/crash-search.ts';
 import { wrapWithPrefix } from '../../../report/wrap.ts';

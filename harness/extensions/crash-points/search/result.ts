@@ -1,7 +1,7 @@
 /** Derives the verdict of a crash search from its record, which may be that of one shard or of merged ones. */
 
-import { missingShards } from '../../../campaign/gaps.ts';
-import type { CampaignRecord, CampaignRun } from '../../../campaign/record.ts';
+import { missingShards } from '../../../campaign/record/gaps.ts';
+import type { CampaignRecord, CampaignRun } from '../../../campaign/record/record.ts';
 import type { CrashFinding, CrashSearchResult, PointResult } from '../../../report/overview/crash-search.ts';
 import { isSuspect } from '../../../store/doubts.ts';
 import { count, counted } from '../../../support/format.ts';

@@ -1,9 +1,9 @@
 /** Executes a crash search as a campaign that grows while it runs. */
 
-import { type CampaignOptions, type FinishedRun, runCampaign } from '../../../campaign/campaign.ts';
-import { campaignRun } from '../../../campaign/finished-run.ts';
-import type { Progress, Tally } from '../../../campaign/progress.ts';
-import type { CampaignRecordWriter } from '../../../campaign/record-writer.ts';
+import { type CampaignOptions, type FinishedRun, runCampaign } from '../../../campaign/execution/dispatch.ts';
+import { campaignRun } from '../../../campaign/record/entry.ts';
+import type { Progress, Tally } from '../../../campaign/execution/progress.ts';
+import type { CampaignRecordWriter } from '../../../campaign/record/record-writer.ts';
 import type { RunRequest } from '../../../config/request.ts';
 import { plan, type RunPlan } from '../../../run/plan.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';

@@ -1,5 +1,5 @@
-import type { Tally } from '../../../campaign/progress.ts';
-import { TimeLeft } from '../../../campaign/time-left.ts';
+import type { Tally } from '../../../campaign/execution/progress.ts';
+import { TimeLeft } from '../../../campaign/execution/time-left.ts';
 import type { JobPlan } from '../../web-apps/jobs/jobs.ts';
 import { listsPoints } from '../point-syntax.ts';
 import { pointOf } from '../run/crash-plan.ts';

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { type RunOptions, settingsOf } from '../../../api/run.ts';
-import { LocalExecutor, threadProgramFor } from '../../../campaign/work/local-executor.ts';
+import { LocalExecutor, threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { activateConfig, isInline } from '../../../config/in-use.ts';
 import type { LoadApi } from '../../../config/load.ts';
 import { defaults, defaultsFor, type RunRequest } from '../../../run/plan.ts';

@@ -1,8 +1,8 @@
 /** `faultline scorecard --blind`. */
 import type { PlantedBug } from '../../../../system-under-test/contract/planted-bug.ts';
-import { expandCampaign } from '../../../campaign/campaign-file.ts';
-import { defaultMatrix } from '../../../campaign/default-matrix.ts';
-import { defaultSearch } from '../../../campaign/default-runs.ts';
+import { expandCampaign } from '../../../campaign/planning/campaign-file.ts';
+import { defaultMatrix } from '../../../campaign/planning/default-matrix.ts';
+import { defaultSearch } from '../../../campaign/planning/default-runs.ts';
 import { type Args, flag, number, text } from '../../../cli/command.ts';
 import type { RunPlan } from '../../../run/plan.ts';
 import { UsageError } from '../../../support/errors.ts';

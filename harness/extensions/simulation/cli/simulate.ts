@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { resultsOfSeeds } from '../../../campaign/ci/seeds.ts';
-import { writeShardRecord } from '../../../campaign/seeds-record.ts';
-import { parseShard, seedRangeOfShard } from '../../../campaign/shard.ts';
-import { threadProgramFor } from '../../../campaign/work/local-executor.ts';
-import type { Executor } from '../../../campaign/work/unit.ts';
+import { resultsOfSeeds } from '../seeds/ci-results.ts';
+import { writeShardRecord } from '../seeds/seeds-record.ts';
+import { parseShard, seedRangeOfShard } from '../../../campaign/planning/shard.ts';
+import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
+import type { Executor } from '../../../run/jobs/job.ts';
 import { CiReporter, ciOptions } from '../../../cli/ci-reporter.ts';
 import {
   type Args,

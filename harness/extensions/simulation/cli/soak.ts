@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { Checkpoint } from '../../../campaign/work/checkpoint.ts';
 import { codeVersion } from '../../../campaign/work/code-version.ts';
-import { threadProgramFor } from '../../../campaign/work/local-executor.ts';
+import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { CiReporter } from '../../../cli/ci-reporter.ts';
 import { type Args, flag, logToStderr, requiredText, text } from '../../../cli/command.ts';
 import { formatMachineFailures, queueUrl, selectedExecutor } from '../../../cli/execution.ts';

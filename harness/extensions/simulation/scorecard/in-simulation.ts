@@ -1,4 +1,4 @@
-import type { Executor } from '../../../campaign/work/unit.ts';
+import type { Executor } from '../../../run/jobs/job.ts';
 import { simulateSeeds } from '../seeds/seeds.ts';
 import type { TrialRunner } from './measure.ts';
 

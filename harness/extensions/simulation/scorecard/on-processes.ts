@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type FinishedRun, runCampaign } from '../../../campaign/campaign.ts';
-import type { Executor } from '../../../campaign/work/unit.ts';
+import { type FinishedRun, runCampaign } from '../../../campaign/execution/dispatch.ts';
+import type { Executor } from '../../../run/jobs/job.ts';
 import { plan } from '../../../run/plan.ts';
 import { readVerdictRecord } from '../../../store/layout.ts';
 import { files } from '../../../store/names.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../../../campaign/work/unit.ts';
+import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../../../run/jobs/job.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../../support/errors.ts';

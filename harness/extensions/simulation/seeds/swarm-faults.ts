@@ -2,7 +2,7 @@
 import type { FaultSpec } from '../../../../nemesis/fault-list.ts';
 import { faultKindNamed, mixedKinds } from '../../../../nemesis/faults/catalogue.ts';
 import { drawMixture } from '../../../../nemesis/mixture.ts';
-import type { PlannedContext } from '../../../campaign/drawn-run.ts';
+import type { PlannedContext } from '../../../campaign/planning/drawn-run.ts';
 import { defined } from '../../../support/defined.ts';
 import type { Random } from '../../../support/random.ts';
 import { exclusionOf } from '../../../workloads/exclusions.ts';

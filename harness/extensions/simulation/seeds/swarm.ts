@@ -2,7 +2,7 @@ import { logBetween, pickWeighted } from '../../../../nemesis/random.ts';
 import { clusterSizes, requestedSize } from '../../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
-import { contextOf, nemesisOf, type RunSetup } from '../../../campaign/drawn-run.ts';
+import { contextOf, nemesisOf, type RunSetup } from '../../../campaign/planning/drawn-run.ts';
 import { simulatedSecret, systemNamed } from '../../../config/systems.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { isolationWhereChecked } from '../../../run/plan.ts';

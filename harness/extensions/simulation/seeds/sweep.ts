@@ -1,6 +1,6 @@
 /** The work of `faultline simulate` and of `simulate()`. */
 
-import type { Executor } from '../../../campaign/work/unit.ts';
+import type { Executor } from '../../../run/jobs/job.ts';
 import { plan } from '../../../run/plan.ts';
 import { monotonicMs } from '../../../support/host.ts';
 import { divergenceOf, type Trace } from './divergence.ts';

@@ -1,7 +1,7 @@
 /** Counts over any number of seeds, in constant space. */
 import { z } from 'zod';
 import { systems } from '../../../../system-under-test/catalogue.ts';
-import { addRun, classOf, combine, emptyTally, type JudgedRun, tallySchema } from '../../../campaign/combine.ts';
+import { addRun, classOf, combine, emptyTally, type JudgedRun, tallySchema } from '../../../run/jobs/combine.ts';
 import { skippedFaultLines } from '../../../report/skipped-text.ts';
 import { skippedFaultSchema, type VerdictKind } from '../../../store/run-record.ts';
 import type { SeedReport } from './one-run.ts';

@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { readRecord, writeRecord } from '../../../campaign/record-file.ts';
+import { readRecord, writeRecord } from '../../../campaign/record/record-file.ts';
 import { doubtSchema } from '../../../store/doubt-schema.ts';
 import { noTotals, totalsSchema } from '../seeds/totals.ts';
 

@@ -1,4 +1,4 @@
-import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../../../campaign/work/unit.ts';
+import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../../../run/jobs/job.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import type { SeedReport } from '../seeds/one-run.ts';
 import type { SoakGroup, SoakRecord } from './record.ts';

@@ -1,6 +1,6 @@
 /** The work of `faultline simulate --for`: simulates seeds until the time is up. */
 
-import type { Executor } from '../../../campaign/work/unit.ts';
+import type { Executor } from '../../../run/jobs/job.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';

@@ -1,6 +1,6 @@
 /** The result of a soak, for the terminal, `--json` and CI. */
 
-import type { CiCase, CiProblem, CiResults } from '../../../campaign/ci/results.ts';
+import type { CiCase, CiProblem, CiResults } from '../../../report/ci/results.ts';
 import { clockTime } from '../../../report/overview/soak.ts';
 import type { VerdictKind } from '../../../store/run-record.ts';
 import { defined } from '../../../support/defined.ts';

@@ -1,6 +1,6 @@
 /** The results of races, as `race`, `replay` and `merge` report them. */
-import { raceAnnotations } from '../../../campaign/ci/race-annotations.ts';
-import { type CiResults, tally } from '../../../campaign/ci/results.ts';
+import { raceAnnotations } from './race-annotations.ts';
+import { type CiResults, tally } from '../../../report/ci/results.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import type { RaceRecord, RaceVerdict } from '../../../store/race-record.ts';
 import { recordedSecretsOf, replayNeeds } from '../../../store/race-secrets.ts';

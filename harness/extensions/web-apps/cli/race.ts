@@ -1,8 +1,8 @@
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { resultsOfError } from '../../../campaign/ci/results.ts';
-import { parseShard } from '../../../campaign/shard.ts';
-import { requiredCode } from '../../../campaign/work/admission.ts';
+import { resultsOfError } from '../../../report/ci/results.ts';
+import { parseShard } from '../../../campaign/planning/shard.ts';
+import { requiredCode } from '../../fleets/admission.ts';
 import { CiReporter, ciOptions } from '../../../cli/ci-reporter.ts';
 import {
   type Args,

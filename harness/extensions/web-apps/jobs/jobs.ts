@@ -1,6 +1,6 @@
 /** Turns a plan of races into jobs, and a job back into a plan. */
 
-import type { RaceUnit } from '../../../campaign/work/unit.ts';
+import type { RaceUnit } from '../../../run/jobs/job.ts';
 import { configArguments } from '../../../config/in-use.ts';
 import { withoutSecrets } from '../../../config/secret-options.ts';
 import { outlivesRun } from '../../../environments/catalogue.ts';

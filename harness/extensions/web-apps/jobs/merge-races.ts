@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { missingShards } from '../../../campaign/gaps.ts';
-import { runsIn } from '../../../campaign/merge-runs.ts';
-import { readRecord } from '../../../campaign/record-file.ts';
-import type { Shard } from '../../../campaign/shard.ts';
+import { missingShards } from '../../../campaign/record/gaps.ts';
+import { runsIn } from '../../../campaign/merge/merge-runs.ts';
+import { readRecord } from '../../../campaign/record/record-file.ts';
+import type { Shard } from '../../../campaign/planning/shard.ts';
 import { files } from '../../../store/names.ts';
 import { type RaceRecord, raceRecordSchema } from '../../../store/race-record.ts';
 import { defined } from '../../../support/defined.ts';

@@ -3,11 +3,11 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { type FinishedRun, runCampaign } from '../../../campaign/campaign.ts';
-import { readRecord } from '../../../campaign/record-file.ts';
-import { itemsOfShard, type Shard } from '../../../campaign/shard.ts';
+import { type FinishedRun, runCampaign } from '../../../campaign/execution/dispatch.ts';
+import { readRecord } from '../../../campaign/record/record-file.ts';
+import { itemsOfShard, type Shard } from '../../../campaign/planning/shard.ts';
 import type { Checkpoint } from '../../../campaign/work/checkpoint.ts';
-import type { Executor } from '../../../campaign/work/unit.ts';
+import type { Executor } from '../../../run/jobs/job.ts';
 import { files } from '../../../store/names.ts';
 import { type RaceVerdict, raceRecordSchema } from '../../../store/race-record.ts';
 import { defined } from '../../../support/defined.ts';

@@ -1,4 +1,4 @@
-import type { RaceUnit, RunResult } from '../../../campaign/work/unit.ts';
+import type { RaceUnit, RunResult } from '../../../run/jobs/job.ts';
 import { now } from '../../../support/host.ts';
 import type { RecordingRequest } from '../race/derive/record/source.ts';
 import { planRaces, type RacePlan } from '../race/plan.ts';

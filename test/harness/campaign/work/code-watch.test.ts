@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
 import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
 import { resumingExecutor } from '../../../../harness/campaign/work/resuming-executor.ts';
-import type { Executor } from '../../../../harness/campaign/work/unit.ts';
+import type { Executor } from '../../../../harness/run/jobs/job.ts';
 import { watchingLocally } from '../../../../harness/campaign/work/watching-executor.ts';
 import { writeSoakRecord } from '../../../../harness/extensions/simulation/soak/record.ts';
 import { resumableSoak, soakCheckpoint } from '../../../../harness/extensions/simulation/soak/resume.ts';

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { watchingDisk } from '../../../../harness/campaign/work/disk-watch.ts';
-import type { Executor, RunUnit } from '../../../../harness/campaign/work/unit.ts';
+import type { Executor, RunUnit } from '../../../../harness/run/jobs/job.ts';
 import { describeDiskErrorOfRun } from '../../../../harness/support/disk-errors.ts';
 
 const full = 'store: no space left on the disk';

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { admit, offeredCode, requiredCode } from '../../../../harness/campaign/work/admission.ts';
+import { admit, offeredCode, requiredCode } from '../../../../harness/extensions/fleets/admission.ts';
 import { builtInCode, configCode } from '../../../../harness/campaign/work/code-version.ts';
 import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
-import type { RunUnit } from '../../../../harness/campaign/work/unit.ts';
+import type { RunUnit } from '../../../../harness/run/jobs/job.ts';
 import { activateConfig } from '../../../../harness/config/in-use.ts';
 import {
   forQueue,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { offeredCode } from '../../../../harness/campaign/work/admission.ts';
-import { NoResult, type RunUnit, type SeedUnit, type WorkUnit } from '../../../../harness/campaign/work/unit.ts';
+import { offeredCode } from '../../../../harness/extensions/fleets/admission.ts';
+import { NoResult, type RunUnit, type SeedUnit, type WorkUnit } from '../../../../harness/run/jobs/job.ts';
 import { type Connection, connect } from '../../../../harness/extensions/fleets/connection.ts';
 import { beat } from '../../../../harness/extensions/fleets/heartbeats.ts';
 import { installCommand } from '../../../../harness/extensions/fleets/packages.ts';

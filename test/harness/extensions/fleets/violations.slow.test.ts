@@ -2,10 +2,10 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCampaign } from '../../../../harness/campaign/campaign.ts';
-import { verdictOf } from '../../../../harness/campaign/progress.ts';
-import { packRun } from '../../../../harness/campaign/work/evidence.ts';
-import { keyOf, type RunUnit } from '../../../../harness/campaign/work/unit.ts';
+import { runCampaign } from '../../../../harness/campaign/execution/dispatch.ts';
+import { verdictOf } from '../../../../harness/campaign/execution/progress.ts';
+import { packRun } from '../../../../harness/extensions/fleets/evidence.ts';
+import { keyOf, type RunUnit } from '../../../../harness/run/jobs/job.ts';
 import { sendAll } from '../../../../harness/extensions/fleets/commands.ts';
 import { connect } from '../../../../harness/extensions/fleets/connection.ts';
 import type { Perform } from '../../../../harness/extensions/fleets/performer.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readCampaigns } from '../../../../harness/campaign/record.ts';
+import { readCampaigns } from '../../../../harness/campaign/record/record.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
 import { nightly } from '../../../support/nightly.ts';
 

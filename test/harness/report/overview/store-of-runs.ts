@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import type { CampaignRecord } from '../../../../harness/campaign/record.ts';
+import type { CampaignRecord } from '../../../../harness/campaign/record/record.ts';
 import type { RunDot } from '../../../../harness/report/overview/overview.ts';
 import { dotOf } from '../../../../harness/report/overview/run-dot.ts';
 import { readHead } from '../../../../harness/store/record-heads.ts';

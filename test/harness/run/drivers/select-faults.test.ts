@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { CampaignRun } from '../../../../harness/campaign/record.ts';
-import { skippedInCampaign } from '../../../../harness/campaign/skipped-faults.ts';
+import type { CampaignRun } from '../../../../harness/campaign/record/record.ts';
+import { skippedInCampaign } from '../../../../harness/campaign/summary/skipped-faults.ts';
 import { skippedFaultLines } from '../../../../harness/report/skipped-text.ts';
 import { inapplicableFaults, selectFaults, withoutLeader } from '../../../../harness/run/drivers/select-faults.ts';
 import { defaults, plan, type RunRequest } from '../../../../harness/run/plan.ts';

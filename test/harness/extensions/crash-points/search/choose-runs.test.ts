@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mergeCampaignRecords } from '../../../../../harness/campaign/merge-records.ts';
-import type { CampaignRecord } from '../../../../../harness/campaign/record.ts';
-import { resultsOf } from '../../../../../harness/campaign/results.ts';
+import { mergeCampaignRecords } from '../../../../../harness/campaign/merge/merge-records.ts';
+import type { CampaignRecord } from '../../../../../harness/campaign/record/record.ts';
+import { resultsOf } from '../../../../../harness/campaign/summary/ci-results.ts';
 import {
   CrashSearch,
   type SearchRun,

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { keyOf, type Leftovers, NoResult } from '../../../../../harness/campaign/work/unit.ts';
+import { keyOf, type Leftovers, NoResult } from '../../../../../harness/run/jobs/job.ts';
 import type { SeedReport } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { type SeedsOptions, simulateSeeds } from '../../../../../harness/extensions/simulation/seeds/seeds.ts';
 import type { RunRequest } from '../../../../../harness/run/plan.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { resultsOfSeeds } from '../../../../../harness/campaign/ci/seeds.ts';
+import { resultsOfSeeds } from '../../../../../harness/extensions/simulation/seeds/ci-results.ts';
 import type { SeedReport } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { formatSeedsSummary, summarise } from '../../../../../harness/extensions/simulation/seeds/summary.ts';
 import { swarmRequest } from '../../../../../harness/extensions/simulation/seeds/swarm.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runsIn } from '../../../../../harness/campaign/merge-runs.ts';
+import { runsIn } from '../../../../../harness/campaign/merge/merge-runs.ts';
 import { readSoakRecord } from '../../../../../harness/extensions/simulation/soak/record.ts';
 import { faultline, temporaryStore } from '../../../../support/command-line.ts';
 

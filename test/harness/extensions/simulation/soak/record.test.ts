@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { damagedRecords, findStores } from '../../../../../harness/campaign/find-stores.ts';
-import { runsIn } from '../../../../../harness/campaign/merge-runs.ts';
-import { readCampaigns } from '../../../../../harness/campaign/record.ts';
+import { damagedRecords, findStores } from '../../../../../harness/campaign/merge/find-stores.ts';
+import { runsIn } from '../../../../../harness/campaign/merge/merge-runs.ts';
+import { readCampaigns } from '../../../../../harness/campaign/record/record.ts';
 import {
   readSoakRecord,
   type SoakRecord,

@@ -5,7 +5,7 @@ import {
   type MachineFailure,
   NoResult,
   type SeedUnit,
-} from '../../../../../harness/campaign/work/unit.ts';
+} from '../../../../../harness/run/jobs/job.ts';
 import { seedRequests } from '../../../../../harness/extensions/simulation/cli/simulate.ts';
 import type { SeedReport } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { newSoakRecord, type SoakRecord } from '../../../../../harness/extensions/simulation/soak/record.ts';

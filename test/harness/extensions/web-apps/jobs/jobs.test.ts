@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseCampaign, racesOf } from '../../../../../harness/campaign/campaign-file.ts';
+import { parseCampaign, racesOf } from '../../../../../harness/campaign/planning/campaign-file.ts';
 import { registerSystem } from '../../../../../harness/config/in-use.ts';
 import { Slots } from '../../../../../harness/extensions/fleets/slots.ts';
 import { jobOf, raceRequestOf } from '../../../../../harness/extensions/web-apps/jobs/jobs.ts';

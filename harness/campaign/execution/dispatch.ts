@@ -1,0 +1,176 @@
+import { outlivesRun } from '../../environments/catalogue.ts';
+import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { type JobPlan, whyOneCopy } from '../../extensions/web-apps/jobs/jobs.ts';
+import type { Triage } from '../../findings/kept/triage.ts';
+import type { FirstAttempt, RunSummary } from '../../store/run-summary.ts';
+import { type Executor, hasViolation, keyOf, type RaceUnit, type RunResult, type RunUnit } from '../../run/jobs/job.ts';
+
+export interface CampaignOptions {
+  readonly executor: Pick<Executor, 'capacity' | 'run' | 'withdraw'>;
+  /** See `RunRecord.campaign`. */
+  readonly id?: string;
+  readonly signal: AbortSignal;
+  /** Each run ends at its first violation, unless it is simulated and must stay repeatable. */
+  readonly stopOnViolation?: boolean;
+  /** Asked before a run joins `active` others, until it resolves to true. See `hasIdleCpu`. */
+  readonly hasRoom?: ((active: number, plan: JobPlan, totalRunMs: number) => Promise<boolean>) | undefined;
+  /** The most runs at once while this one executes. The executor's capacity applies too. */
+  readonly maxActive?: ((plan: JobPlan) => number) | undefined;
+  /** Asked for another run whenever none is waiting, until it returns undefined. */
+  readonly more?: (() => JobPlan | undefined) | undefined;
+  /** Asked once there is room for a run, which may be long after `more`. If false, no further run starts. */
+  readonly admit?: (() => boolean) | undefined;
+  readonly onStart: (plan: JobPlan) => void;
+  /** Adds `FinishedRun.triage`. The run keeps its place meanwhile, because that takes replays. */
+  readonly triage?: (run: FinishedRun) => Promise<FinishedRun>;
+  /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
+  readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
+  /** If set, it replaces `onEnd` for a run that an overload left undecided. That run is repeated once, alone. */
+  readonly onOverload?: ((first: FinishedRun) => void) | undefined;
+  /** See `Leftovers.doubt`. */
+  readonly onDoubt?: (why: string) => void;
+}
+
+export interface FinishedRun extends Omit<RunResult, 'startedAt'> {
+  readonly plan: JobPlan;
+  readonly startedAt: Date;
+  /** Set if this is the repetition of an overloaded run. */
+  readonly firstAttempt?: FirstAttempt;
+  /** Only for a run that shows an accepted finding, or a violation in a system that has some. */
+  readonly triage?: Triage;
+}
+
+interface Job {
+  readonly plan: JobPlan;
+  readonly unit: RunUnit | RaceUnit;
+}
+
+/** Executes the plans in order, as many at a time as the executor takes and the machine has room for. */
+export async function runCampaign(plans: readonly JobPlan[], options: CampaignOptions): Promise<FinishedRun[]> {
+  const { executor, signal, onOverload } = options;
+  const jobs = plans.map((plan, place): Job => ({ plan, unit: unitOf(plan, place, options) }));
+  const ended: FinishedRun[] = [];
+  const overloaded: { readonly job: Job; readonly first: FinishedRun; readonly summary: RunSummary }[] = [];
+  const execute = async ({ plan, unit }: Job): Promise<FinishedRun> => {
+    options.onStart(plan);
+    const run = finishedRun(plan, await executor.run(unit, signal));
+    return options.triage?.(run) ?? run;
+  };
+  const end = (run: FinishedRun): void => {
+    ended.push(run);
+    options.onEnd(run);
+  };
+
+  const nextJob = (): Job[] => {
+    const plan = options.more?.();
+    if (plan !== undefined) jobs.push({ plan, unit: unitOf(plan, jobs.length, options) });
+    return plan === undefined ? [] : jobs.slice(-1);
+  };
+
+  await dispatch(jobs, nextJob, options, async (job) => {
+    const first = await execute(job);
+    const summary = first.result.kind === 'summary' ? first.result.summary : undefined;
+    if (onOverload === undefined || summary?.overload === undefined || signal.aborted) return end(first);
+    overloaded.push({ job, first, summary });
+    onOverload(first);
+  });
+
+  for (const { job, first, summary } of overloaded) {
+    const unit = { ...job.unit, isRepetition: true } as const;
+    const second = signal.aborted ? undefined : await execute({ plan: job.plan, unit });
+    const isCutShort = second === undefined || (signal.aborted && !hasViolation(second.result));
+    end(isCutShort ? first : { ...second, firstAttempt: firstAttemptOf(summary) });
+  }
+
+  const { violations, doubt } = await executor.withdraw();
+  for (const { plan, unit } of jobs) {
+    const late = violations.get(keyOf(unit));
+    if (late === undefined || 'report' in late) continue;
+    const run = finishedRun(plan, late);
+    const at = ended.findIndex((one) => one.plan === plan);
+    const earlier = ended[at];
+    if (hasViolation(earlier?.result)) continue;
+    ended[at === -1 ? ended.length : at] = run;
+    options.onEnd(run, earlier);
+  }
+  if (doubt !== undefined) options.onDoubt?.(doubt);
+  return ended;
+}
+
+/**
+ * Runs on the user's own clusters execute one at a time, even for different systems: two names may refer to one host,
+ * and copies of a Compose project may share ports and volumes.
+ */
+export const isExclusive = (plan: JobPlan): boolean =>
+  'races' in plan ? whyOneCopy(plan) !== undefined : outlivesRun(plan.environment);
+
+/** Resolves when every job that was started has ended. */
+async function dispatch(
+  jobs: readonly Job[],
+  nextJob: () => readonly Job[],
+  { executor: { capacity }, admit, hasRoom, maxActive = () => capacity, signal }: CampaignOptions,
+  work: (job: Job) => Promise<void>,
+): Promise<void> {
+  const waiting = [...jobs];
+  const active = new Map<Job, Promise<unknown>>();
+  let totalRunMs = 0;
+  let updatedMs = performance.now();
+  /** Must be called before each change of `active`. */
+  const updateRunTime = (): number => {
+    const nowMs = performance.now();
+    totalRunMs += active.size * (nowMs - updatedMs);
+    updatedMs = nowMs;
+    return totalRunMs;
+  };
+  while (!signal.aborted) {
+    if (waiting.length === 0) waiting.push(...nextJob());
+    if (waiting.length === 0) break;
+    const isClusterInUse = [...active.keys()].some(({ plan }) => isExclusive(plan));
+    const job = waiting.find(({ plan }) => !isClusterInUse || !isExclusive(plan));
+    const isAtLimit = ({ plan }: Job): boolean => active.size >= Math.min(capacity, maxActive(plan));
+    if (job === undefined || [job, ...active.keys()].some(isAtLimit)) {
+      await Promise.race(active.values());
+      continue;
+    }
+    // The end of a run makes the measurement obsolete.
+    const mayStart =
+      hasRoom === undefined ||
+      active.size === 0 ||
+      (await Promise.race([hasRoom(active.size, job.plan, updateRunTime()), ...active.values()]));
+    if (mayStart !== true || signal.aborted) continue;
+    if (admit?.() === false) break;
+    waiting.splice(waiting.indexOf(job), 1);
+    updateRunTime();
+    active.set(
+      job,
+      work(job).then(() => {
+        updateRunTime();
+        active.delete(job);
+      }),
+    );
+  }
+  await Promise.all(active.values());
+}
+
+const unitOf = (
+  plan: JobPlan,
+  place: number,
+  { id: campaign, stopOnViolation }: CampaignOptions,
+): RunUnit | RaceUnit =>
+  'races' in plan
+    ? { kind: 'race', request: plan.request, place }
+    : {
+        kind: 'run',
+        request: plan.request,
+        ...(campaign !== undefined && { campaign }),
+        place,
+        ...(stopOnViolation && !isSimulated(plan.environment) && { stopOnViolation }),
+      };
+
+export const finishedRun = (plan: JobPlan, { startedAt, ...result }: RunResult): FinishedRun => ({
+  plan,
+  startedAt: new Date(startedAt),
+  ...result,
+});
+
+const firstAttemptOf = ({ dir, why, overload = '' }: RunSummary): FirstAttempt => ({ dir, why, overload });

@@ -1,0 +1,180 @@
+import { listsPoints } from '../../extensions/crash-points/point-syntax.ts';
+import type { JobPlan } from '../../extensions/web-apps/jobs/jobs.ts';
+import { describeWait, type Wait } from '../../run/attempts/waits.ts';
+import type { RunPlan } from '../../run/plan.ts';
+import type { Doubt } from '../../store/doubts.ts';
+import { endOf } from '../../store/run-summary.ts';
+import { defined } from '../../support/defined.ts';
+import type { ExitOutcome } from '../../support/exit-codes.ts';
+import { describeNemesis } from '../../support/format.ts';
+import { monotonicMs } from '../../support/host.ts';
+import { StatusLine } from '../../support/status-line.ts';
+import { oneLine } from '../../support/terminal.ts';
+import type { FinishedRun } from './dispatch.ts';
+import { TimeLeft } from './time-left.ts';
+
+export interface Progress {
+  readonly start: (plan: JobPlan) => void;
+  readonly end: (run: FinishedRun, replaces?: FinishedRun) => void;
+  /** See `CampaignOptions.onOverload`. */
+  readonly overload: (first: FinishedRun) => void;
+  /** For a run that was cut short, and has no result. */
+  readonly drop: (run: FinishedRun) => void;
+}
+
+export const silentProgress: Progress = {
+  start: () => undefined,
+  end: () => undefined,
+  overload: () => undefined,
+  drop: () => undefined,
+};
+
+function nameOf(plan: JobPlan): string {
+  if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
+  const { at } = plan.request;
+  if (at === undefined) return oneLine(`${plan.system.name} ${plan.workload.name} ${describeNemesis(plan.nemesis)}`);
+  return listsPoints(at) ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
+}
+
+/** A log has no line to rewrite, so it gets the status at this interval. */
+const logEveryMs = 30_000;
+const redrawEveryMs = 1000;
+
+/** Counts the runs of a command. */
+export interface Tally {
+  readonly timeLeft: TimeLeft<JobPlan>;
+  /** Returns the label of the run's line, such as `3/10`. A run that replaces another one is not new. */
+  count(plan: JobPlan, isNew: boolean): string;
+  /** Such as `3/10 done`. */
+  status(): string;
+  /** Replaces the estimate of `timeLeft`. */
+  readonly leftMs?: (() => number) | undefined;
+  /** What a slow run is waiting for. */
+  readonly waitOf?: ((plan: JobPlan) => Wait | undefined) | undefined;
+}
+
+interface Forecast {
+  /** The rest of the time, for a campaign without a fixed number of runs. */
+  readonly leftMs?: (() => number) | undefined;
+  /** From the trials: the time that a run takes besides its time limit, and how many execute at once. */
+  readonly measured?: { readonly overheadMsOf: (plan: RunPlan) => number; readonly jobs: number } | undefined;
+  readonly waitOf?: Tally['waitOf'];
+}
+
+export function progressOf(plans: readonly JobPlan[], { leftMs, measured, waitOf }: Forecast = {}): Progress {
+  let ended = 0;
+  const total = leftMs === undefined ? `/${plans.length}` : '';
+  const lengthMsOf = (plan: JobPlan): number =>
+    'races' in plan ? 0 : plan.timeLimitMs + (measured?.overheadMsOf(plan) ?? 0);
+  return showProgress({
+    timeLeft: new TimeLeft(plans, lengthMsOf, measured?.jobs),
+    waitOf,
+    count(_, isNew) {
+      if (isNew) ended++;
+      return `${ended}${total}`;
+    },
+    status: () => `${ended}${total} done`,
+    leftMs,
+  });
+}
+
+/** Prints one line per finished run, and a status with the active runs and the time left. */
+export function showProgress(tally: Tally): Progress {
+  const line = new StatusLine(process.stderr);
+  const status = (): string => {
+    const { timeLeft, waitOf } = tally;
+    // A wait often ends before its deadline.
+    const leftMs = tally.leftMs?.() ?? timeLeft.estimateMs(monotonicMs(), (plan) => (waitOf?.(plan)?.leftMs ?? 0) / 2);
+    const waits = timeLeft.active.flatMap((plan) => {
+      const wait = waitOf?.(plan);
+      return wait === undefined ? [] : `; ${plan.workload.name} is ${describeWait(wait)}`;
+    });
+    const left = leftMs === undefined ? '' : `, about ${roughly(leftMs)} left`;
+    return `${tally.status()}${left}${waits.join('')}; running: ${tally.timeLeft.active.map(nameOf).join(' · ')}`;
+  };
+  let timer: NodeJS.Timeout | undefined;
+  const redraw = (): void => {
+    if (tally.timeLeft.active.length === 0) {
+      clearInterval(timer);
+      timer = undefined;
+      return;
+    }
+    if (!line.rewrites) {
+      timer ??= setInterval(() => line.log(status()), logEveryMs).unref();
+      return;
+    }
+    line.show(status());
+    timer ??= setInterval(redraw, redrawEveryMs).unref();
+  };
+  const logEnd = (prefix: string, run: FinishedRun, remark: string): void => {
+    const words = [`${prefix} ${verdictOf(run)}`, nameOf(run.plan), `${(run.wallMs / 1000).toFixed(1)} s`, remark];
+    line.log(oneLine(words.join('  ')).trimEnd());
+    redraw();
+  };
+  return {
+    start(plan) {
+      tally.timeLeft.start(plan, monotonicMs());
+      redraw();
+    },
+    end(run, replaces) {
+      tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
+      const repeated = run.firstAttempt === undefined ? '' : '(repeated alone) ';
+      logEnd(`[${tally.count(run.plan, replaces === undefined)}]`, run, repeated + reasonOf(run));
+    },
+    drop(run) {
+      tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
+      line.clear();
+      redraw();
+    },
+    overload(run) {
+      tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
+      tally.timeLeft.add(run.plan);
+      logEnd('[overload]', run, `(will be repeated alone) ${reasonOf(run)}`);
+    },
+  };
+}
+
+/** Shows what the trials are waiting for, until the result is disposed. */
+export function showTrialProgress(waitOf: () => Wait | undefined): Disposable {
+  const line = new StatusLine(process.stderr);
+  function draw(): void {
+    const wait = waitOf();
+    if (wait === undefined) line.clear();
+    else line[line.rewrites ? 'show' : 'log'](`measuring: ${describeWait(wait)}`);
+  }
+  const timer = setInterval(draw, line.rewrites ? redrawEveryMs : logEveryMs / 2).unref();
+  return {
+    [Symbol.dispose]() {
+      clearInterval(timer);
+      line.clear();
+    },
+  };
+}
+
+export const roughly = (ms: number): string =>
+  ms < 90_000 ? `${Math.max(5, 5 * Math.round(ms / 5000))} s` : `${Math.round(ms / 60_000)} min`;
+
+export const verdictOf = ({ result, triage }: FinishedRun): ExitOutcome => {
+  if (result.kind === 'summary' && triage !== undefined && triage.newFinding === undefined)
+    return endOf({ ...result.summary, verdict: triage.doubts.length === 0 ? 'pass' : 'undecided' });
+  if (result.kind === 'summary') return endOf(result.summary);
+  if (result.kind === 'races') return defined(result.record.results[0], 'a race of a campaign has one result').verdict;
+  return result.kind === 'error' ? 'error' : 'undecided';
+};
+
+export const doubtsOfFinished = ({ result, triage }: FinishedRun): readonly Doubt[] =>
+  triage?.doubts ?? (result.kind === 'summary' ? result.summary.doubts : undefined) ?? [];
+
+/** The run's headline, or the reason it has no verdict. Empty for a pass. */
+export function reasonOf({ result, triage }: FinishedRun): string {
+  if (triage?.newFinding !== undefined) return `new: ${triage.newFinding.failures[0]?.headline}`;
+  if (triage !== undefined)
+    return [`accepted: ${triage.accepted.join(', ')}`, triage.doubts[0]?.what ?? []].flat().join('; ');
+  if (result.kind === 'error') return result.why;
+  if (result.kind === 'races') return result.record.results.find(({ verdict }) => verdict !== 'pass')?.why ?? '';
+  if (result.kind !== 'summary') return 'interrupted';
+  const { verdict, why, diagnosis, infrastructureError } = result.summary;
+  if (infrastructureError !== undefined && verdict !== 'violation') return infrastructureError;
+  if (verdict === 'undecided' && result.summary.crash?.isMissed) return 'the point did not recur';
+  return verdict === 'pass' ? '' : (diagnosis?.headline ?? why);
+}

@@ -1,0 +1,272 @@
+import { createHash } from 'node:crypto';
+import { walkIn } from '../../nemesis/fault-list.ts';
+import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
+import { builtInSystems } from '../config/built-in-systems.ts';
+import { referenceSystemNote } from '../config/default-system.ts';
+import { configArguments } from '../config/in-use.ts';
+import { withoutSecrets } from '../config/secret-options.ts';
+import { systemNamed } from '../config/systems.ts';
+import { findEnvironment } from '../environments/catalogue.ts';
+import { commandOfJob, type JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
+import { defaults } from '../run/plan.ts';
+import { whyNoWorkload } from '../run/planning/no-workload.ts';
+import { defined } from '../support/defined.ts';
+import { UsageError } from '../support/errors.ts';
+import { counted } from '../support/format.ts';
+import {
+  type CampaignOverrides,
+  expandCampaign,
+  type Matrix,
+  plansOf,
+  racesOf,
+  readCampaignFile,
+  withRunSettings,
+} from './planning/campaign-file.ts';
+import { configCampaign } from './planning/config-campaign.ts';
+import { defaultMatrix } from './planning/default-matrix.ts';
+import { defaultSearch, isSearchable, searchRuns } from './planning/default-runs.ts';
+import type { Pace } from './pace/pace.ts';
+import type { CampaignRecord } from './record/record.ts';
+import { excludedWorkloads, scopeOfSearch } from './planning/scope.ts';
+import { itemsOfShard, parseShard } from './planning/shard.ts';
+
+export interface CampaignRequest extends CampaignOverrides {
+  /** Defaults to the config file's campaign, or else the default campaign. */
+  readonly file: string | undefined;
+  /** Unparsed: `2/5`. */
+  readonly shard: string | undefined;
+  /** The seed of the first run, unless one is specified. */
+  readonly freshSeed: number;
+  /** Without a file: the fixed matrix instead of the search. */
+  readonly matrix?: boolean | undefined;
+}
+
+/** A run and its position in the campaign: see `CampaignRun`. */
+export interface PlannedRun {
+  readonly plan: JobPlan;
+  readonly place: number;
+  readonly repetition: number;
+  /** The most runs at once while this one executes. With `auto`, it follows the load of the machine. */
+  readonly jobs: number | 'auto';
+}
+
+export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'planned' | 'sharding' | 'scope'> {
+  /** The runs of this shard. */
+  readonly runs: readonly PlannedRun[];
+  /** One for each system or workload that is left out. */
+  readonly warnings: readonly string[];
+  /** Instead of `runs`, for `--for`: this shard's part of a search that goes on, or of a matrix that is repeated. */
+  endless(): Iterator<PlannedRun, undefined>;
+  /** The places in `endless` at which this shard first tests something that the user, or the matrix, has listed. */
+  requiredPlaces(): number[];
+}
+
+interface Entry extends Pick<Matrix, 'jobs'> {
+  readonly plans: readonly JobPlan[];
+}
+
+/** Fits the runs of a search to the pace of its system. Each shard has measured its own, and so keeps its places. */
+export function planAtPace(request: CampaignRequest, pace: Pace): PlannedCampaign {
+  const unfitted = planCampaign(request);
+  const places = new Set(unfitted.runs.map(({ place }) => place));
+  const { runs } = planCampaign({ ...request, shard: undefined }, pace);
+  const { endless } = planCampaign(request, pace);
+  return { ...unfitted, runs: runs.filter(({ place }) => places.has(place)), endless };
+}
+
+/** @throws UsageError naming the file and the field */
+export function planCampaign(request: CampaignRequest, pace?: Pace): PlannedCampaign {
+  const { file, shard, freshSeed, matrix, ...overrides } = request;
+  const written = file === undefined ? configCampaign() : readCampaignFile(file);
+  const listed = written?.map((entry) => withRunSettings(entry, overrides.settings));
+  const seed = overrides.seed ?? freshSeed;
+  const searches = listed === undefined && !matrix && isSearchable(overrides);
+  const matrices = listed ?? (searches ? defaultSearch(overrides, seed, 1, pace) : defaultMatrix(overrides));
+  const ofRuns = matrices.filter(({ races }) => races === undefined);
+  const entries = withFileContext(file, overrides, (): Entry[] => [
+    ...expandCampaign(ofRuns, freshSeed, overrides).map((plans, at) => ({ plans, jobs: ofRuns[at]?.jobs })),
+    ...matrices.map((given) => ({ plans: racesOf(given, overrides), jobs: given.jobs })),
+  ]);
+  const all = entries.flatMap(({ plans }) => plans);
+  const warnings = [
+    ...systemsWithoutRuns(matrices, overrides),
+    ...new Set(skippedWorkloads(listed, overrides)),
+    ...ignoredSettings(all, overrides),
+  ];
+  if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
+  if (ofRuns.length === 0 && overrides.seed !== undefined) warnings.push('--seed is ignored: races have no seed');
+  const namesNoSystem = listed === undefined || ofRuns.some(({ systems }) => systems === undefined);
+  const note = overrides.system === undefined && namesNoSystem && referenceSystemNote(defaults.system);
+  if (note) warnings.push(`${note}; name yours with --system`);
+  const jobs = matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1);
+  const own = parseShard(shard ?? '1/1');
+  const isOwn = ({ place }: PlannedRun): boolean => place % own.of === own.index - 1;
+  const runs = [...withPlaces(entries, jobs)];
+  const common = {
+    warnings,
+    ...(searches && { scope: scopeOfSearch(overrides) }),
+    command: [
+      ...commandFor(file, ofRuns, defined(all[0], 'the campaign has runs').seed, overrides),
+      ...(matrix ? ['--matrix'] : []),
+    ],
+    *endless(): Generator<PlannedRun, undefined> {
+      if (ofRuns.length < matrices.length)
+        throw new UsageError('--for: races cannot be repeated with other seeds; remove them from the file');
+      const source = searches ? searchRuns(overrides, seed, pace) : repeated(ofRuns);
+      for (const run of withPlaces(expandEach(source, defined(all[0], 'the campaign has runs').seed, overrides), jobs))
+        if (isOwn(run)) yield run;
+    },
+    requiredPlaces(): number[] {
+      if (searches && overrides.settings?.workloads === undefined) return [];
+      const alike = Map.groupBy(runs, ({ plan }) =>
+        searches ? plan.workload.name : JSON.stringify({ ...plan.request, seed: undefined }),
+      );
+      const firsts = [...alike.values()].flatMap((group) => group.slice(0, 1));
+      return firsts.filter(isOwn).map(({ place }) => place);
+    },
+  };
+  if (shard === undefined) return { ...common, runs, planned: all.length };
+  if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]?.seed === undefined)
+    throw new UsageError('--shard: all shards need the same --seed, so that they split the same list of runs');
+  const part = itemsOfShard(runs, own, expectedMs);
+  const sharding = { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length };
+  return { ...common, runs: part, planned: part.length, sharding };
+}
+
+/** The user's own local processes may have a fixed port or file, and only the user knows. */
+export const sharesNothing = ({
+  request,
+}: {
+  readonly request: Pick<JobPlan['request'], 'system' | 'environment'>;
+}): boolean => builtInSystems.includes(request.system) || findEnvironment(request.environment)?.nodes !== 'processes';
+
+function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOverrides): string[] {
+  const open = matrices.filter(({ workloads, races }) => (workloads ?? races) === undefined);
+  // The default campaign has a matrix for each workload, so it may have none.
+  if (matrices.length > 0 && open.length === 0) return [];
+  const names = system === undefined ? open.flatMap(({ systems = [] }) => systems) : [system];
+  return [...new Set(names)].flatMap((name) => whyNoWorkload(name) ?? []);
+}
+
+/** Applies where the campaign, and not the user, chose the workloads. */
+function skippedWorkloads(listed: readonly Matrix[] | undefined, overrides: CampaignOverrides): string[] {
+  const entries = listed ?? [withRunSettings({}, overrides.settings)];
+  const open = entries.filter(({ workloads, races }) => (workloads ?? races) === undefined);
+  return open.flatMap(({ systems = [], options, isolation }) =>
+    (overrides.system === undefined ? systems : [overrides.system]).flatMap((name) => {
+      const system = systemNamed(name);
+      const excluded = excludedWorkloads({ system, options, isolation: overrides.isolation ?? isolation });
+      return excluded.map(({ reason }) => `skipped for ${system.name}: ${reason}`);
+    }),
+  );
+}
+
+function ignoredSettings(plans: readonly JobPlan[], { settings = {} }: CampaignOverrides): string[] {
+  const onlyForRuns = flagsOf({ settings }).filter(([flag]) => flag !== '--option');
+  const warnings = plans.flatMap((plan) => {
+    if ('races' in plan) return onlyForRuns.map(([flag]) => `${flag} is ignored for races`);
+    if (settings.nodes === undefined || settings.nodes === plan.nodes.length) return [];
+    const sizes = clusterSizes(plan.system.processes) ?? [];
+    if (sizes.length > 1)
+      return `--nodes: system '${plan.system.name}' has the sizes ${sizes.join(', ')}, so it gets ${plan.nodes.length} nodes`;
+    return `--nodes is ignored: system '${plan.system.name}' defines ${counted(plan.nodes.length, 'node')}`;
+  });
+  return [...new Set(warnings)];
+}
+
+/** Approximate time to start a cluster, wait for recovery and check the history, regardless of the load. */
+const runOverheadMs = 8_000;
+
+const expectedMs = ({ plan }: PlannedRun): number => ('races' in plan ? 0 : plan.timeLimitMs) + runOverheadMs;
+
+function* withPlaces(entries: Iterable<Entry>, defaultJobs: PlannedRun['jobs']): Generator<PlannedRun> {
+  const counts = new Map<string, number>();
+  let place = 0;
+  for (const { plans, jobs = defaultJobs } of entries)
+    for (const plan of plans) {
+      const race = 'races' in plan && plan.request.race;
+      const cell = JSON.stringify([plan.system.name, plan.workload.name, walkIn(plan.nemesis) ?? plan.nemesis, race]);
+      const repetition = (counts.get(cell) ?? 0) + 1;
+      counts.set(cell, repetition);
+      yield { plan, place: place++, repetition, jobs };
+    }
+}
+
+function* repeated(matrices: readonly Matrix[]): Generator<Matrix> {
+  for (;;) yield* matrices;
+}
+
+/** Seeds count up throughout, so that no run is repeated. */
+function* expandEach(matrices: Iterable<Matrix>, firstSeed: number, overrides: CampaignOverrides): Generator<Entry> {
+  let seed = firstSeed;
+  for (const matrix of matrices) {
+    const plans = plansOf(matrix, seed, overrides);
+    seed += plans.length;
+    yield { plans, jobs: matrix.jobs };
+  }
+}
+
+/** Prefixes usage errors with the campaign file's path, and names the field instead of the flag. */
+function withFileContext<Result>(
+  file: string | undefined,
+  { settings }: CampaignOverrides,
+  work: () => Result,
+): Result {
+  try {
+    return work();
+  } catch (error) {
+    if (file === undefined || !(error instanceof UsageError)) throw error;
+    // The invalid value may come from either.
+    if (settings !== undefined)
+      throw new UsageError(`${file} with ${flagsOf({ settings }).flat().join(' ')}: ${error.message}`, {
+        cause: error,
+      });
+    throw new UsageError(`${file}: ${error.message.replace(/^--/, '')}`, { cause: error });
+  }
+}
+
+/** The command that repeats the whole campaign, even when this is one shard of it. */
+function commandFor(
+  file: string | undefined,
+  matrices: readonly Matrix[],
+  firstSeed: number,
+  overrides: CampaignOverrides,
+): string[] {
+  const hasOwnSeed = overrides.seed === undefined && matrices[0]?.seed !== undefined;
+  const seed = hasOwnSeed || matrices.length === 0 ? undefined : firstSeed;
+  const files = file === undefined ? [] : [file];
+  return ['npx', 'faultline', 'campaign', ...files, ...flagsOf({ ...overrides, seed }).flat(), ...configArguments()];
+}
+
+function flagsOf({ settings = {}, ...overrides }: CampaignOverrides): (readonly [flag: string, value: string])[] {
+  const values = {
+    '--system': overrides.system,
+    '--environment': overrides.environment,
+    '--network': settings.network,
+    '--workload': settings.workloads,
+    '--nemesis': settings.nemeses,
+    '--nodes': settings.nodes,
+    '--concurrency': settings.concurrency,
+    '--rate': settings.rate,
+    '--time-limit': settings['time-limit'],
+    '--speed': settings.speed,
+    '--failover': settings.failover,
+    '--ready-within': settings['ready-within'],
+    '--bug': settings.bugs,
+    '--option': Object.entries(withoutSecrets(settings.options ?? {})).map(([name, value]) => `${name}=${value}`),
+    '--isolation': overrides.isolation,
+    '--request-timeout': overrides.requestTimeout,
+    '--progress-within': overrides.progressWithin,
+    '--seed': overrides.seed,
+  };
+  return Object.entries(values).flatMap(([flag, given = []]) =>
+    [given].flat().map((value) => [flag, String(value)] as const),
+  );
+}
+
+/** A short hash that identifies the list of runs. */
+function digestOf(plans: readonly JobPlan[]): string {
+  const digest = createHash('sha256');
+  for (const plan of plans) digest.update(`${JSON.stringify(commandOfJob(plan))}\n`);
+  return digest.digest('hex').slice(0, 16);
+}

@@ -1,0 +1,82 @@
+import { join, relative } from 'node:path';
+import { resultOfSearch } from '../../extensions/crash-points/search/result.ts';
+import { describeKept, labelOfKept } from '../../findings/kept/output.ts';
+import { availabilityTable } from '../../report/data/availability.ts';
+import { pageDocument } from '../../report/html.ts';
+import { type Overview, overviewOf } from '../../report/overview/overview.ts';
+import { summarizeCampaign } from '../../report/overview/summaries.ts';
+import type { CampaignData, CampaignHead } from '../../report/overview/updates.ts';
+import { shippedBundle } from '../../report/shipped-bundle.ts';
+import { writeFileAtomic } from '../../store/atomic-file.ts';
+import { files } from '../../store/names.ts';
+import { coverageOf } from './coverage.ts';
+import { gapsOf } from '../record/gaps.ts';
+import { judgeCampaign } from '../judge.ts';
+import { notesInCampaign } from './notes.ts';
+import { reachedInCampaign } from './reached.ts';
+import { type CampaignRecord, campaignDirectory } from '../record/record.ts';
+import { checkedIn, faultsIn } from './totals.ts';
+import { describeUntested, untestedIn } from './untested.ts';
+
+/** Writes the campaign's HTML page next to its record. */
+export async function writeCampaignPage(
+  store: string,
+  campaign: CampaignRecord,
+): Promise<{ readonly path: string; readonly overview: Overview }> {
+  const overview = overviewOf(campaign.runs);
+  const path = join(campaignDirectory(store, campaign.id), files.report);
+  const parts = {
+    title: `Campaign ${campaign.startedAt.slice(0, 16).replace('T', ' ')}`,
+    headline: campaign.crash === undefined ? summarizeCampaign(campaign.runs, campaign) : resultOfSearch(campaign).why,
+    noscript: 'The rest of this page needs JavaScript. The same data is in campaign.json in this directory.',
+    data: new TextEncoder().encode(JSON.stringify(dataOf(store, campaign))),
+  };
+  await writeFileAtomic(path, pageDocument(parts, await shippedBundle('overview')));
+  return { path, overview };
+}
+
+const dataOf = (store: string, campaign: CampaignRecord): CampaignData => ({
+  ...headOf(campaign),
+  storePath: relative('', store) || '.',
+  runs: campaign.runs,
+});
+
+/** The campaign's metadata, without its runs. */
+export function headOf(campaign: CampaignRecord): CampaignHead {
+  const { id, startedAt, endedAt, planned, command } = campaign;
+  const notes = notesInCampaign(campaign);
+  const reached = reachedInCampaign(campaign);
+  const untested = untestedIn(campaign).map(describeUntested);
+  const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
+  const triagedRuns = campaign.runs.filter(({ accepted, whyNew }) => accepted !== undefined || whyNew !== undefined);
+  const kept = campaign.kept?.map((result) => {
+    const { verdict, id = '' } = result;
+    return { verdict, id, label: labelOfKept(result), text: describeKept(result) };
+  });
+  const tolerance = judgeCampaign(campaign).lines;
+  const measured = campaign.runs.flatMap(({ availability }) => availability ?? []);
+  return {
+    id,
+    startedAt,
+    planned,
+    command,
+    checked: checkedIn(campaign.runs),
+    faults: faultsIn(campaign.runs),
+    coverage: coverageOf(campaign),
+    ...(untested.length > 0 && { untested }),
+    ...(reached.length > 0 && { reached }),
+    ...(notes.length > 0 && { notes }),
+    ...(measured.length > 0 && { availability: availabilityTable(measured) }),
+    ...(repeatedRuns.length > 0 && { repeatedRuns }),
+    ...(triagedRuns.length > 0 && { triagedRuns }),
+    ...(kept && { kept }),
+    ...(tolerance.length > 0 && { tolerance }),
+    ...(endedAt === undefined ? {} : { endedAt, ...outcomeOf(campaign) }),
+  };
+}
+
+function outcomeOf(campaign: CampaignRecord): Pick<CampaignHead, 'gaps' | 'crash'> {
+  if (campaign.crash === undefined) return { gaps: gapsOf(campaign) };
+  const crash = resultOfSearch(campaign);
+  return { gaps: crash.gaps, crash };
+}

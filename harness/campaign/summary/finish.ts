@@ -1,0 +1,45 @@
+import { join } from 'node:path';
+import { isReplayable, type Overview, overviewOf } from '../../report/overview/overview.ts';
+import { markLatest } from '../../store/layout.ts';
+import { describeDiskError } from '../../support/disk-errors.ts';
+import { describeCaughtError } from '../../support/terminal.ts';
+import { writeCampaignPage } from './campaign-page.ts';
+import type { CampaignRecord } from '../record/record.ts';
+
+export interface FinishedCampaign {
+  readonly store: string;
+  readonly record: CampaignRecord;
+  readonly overview: Overview;
+  /** Absent if the page could not be written. */
+  readonly page?: string | undefined;
+  readonly pageError?: string;
+}
+
+/** Builds the overview and page of a campaign that has finished or been merged. */
+export async function finishCampaign(store: string, record: CampaignRecord): Promise<FinishedCampaign> {
+  const overview = inPlanOrder(overviewOf(record.runs), record);
+  try {
+    return { store, record, overview, page: (await writeCampaignPage(store, record)).path };
+  } catch (error) {
+    // The results remain valid without the page.
+    return { store, record, overview, pageError: describeCaughtError('the page could not be written', error) };
+  }
+}
+
+/** Makes `latest` the run that the user will want to open, shrink or keep. */
+export async function markFirstFinding({ store, overview }: FinishedCampaign): Promise<void> {
+  const findings = overview.groups.map(({ smallest }) => smallest).filter(isReplayable);
+  const finding = findings.find(({ isTrial }) => !isTrial) ?? findings[0];
+  if (finding === undefined) return;
+  await markLatest(store, join(store, finding.shrunk?.id ?? finding.id)).catch((error: unknown) => {
+    if (describeDiskError(error) === undefined) throw error;
+  });
+}
+
+/** Orders workloads and faults as the plan lists them, regardless of which run started first. */
+function inPlanOrder({ cells, ...rest }: Overview, { runs }: CampaignRecord): Overview {
+  const places = new Map(runs.map((run, place) => [run.id + run.startedAt, place]));
+  const placeOf = ({ runs: own }: Overview['cells'][number]): number =>
+    Math.min(...own.map(({ id, startedAt }) => places.get(id + startedAt) ?? 0));
+  return { cells: [...cells].sort((a, b) => placeOf(a) - placeOf(b)), ...rest };
+}

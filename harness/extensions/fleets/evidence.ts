@@ -1,0 +1,197 @@
+/** Moves a run from a worker's store to the submitter's. */
+
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { z } from 'zod';
+import { configArguments } from '../../config/in-use.ts';
+import { createRaceDirectory, storeRaces } from '../../extensions/web-apps/race/run-races.ts';
+import { relocatedReport } from '../../report/relocate-report.ts';
+import { replayCommand } from '../../run/stored-run.ts';
+import { doubtSchema } from '../../store/doubt-schema.ts';
+import { markLatest } from '../../store/layout.ts';
+import { files } from '../../store/names.ts';
+import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';
+import { parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
+import { endOf } from '../../store/run-summary.ts';
+import { parseSchedule } from '../../store/schedule-file.ts';
+import { trialResultSchema } from '../../store/trial-result.ts';
+import { defined } from '../../support/defined.ts';
+import { describeDiskError } from '../../support/disk-errors.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { runsIn } from '../../campaign/merge/merge-runs.ts';
+import { requireNoPaths } from './admission.ts';
+import { maxEvidence, packedFiles, packFiles, unpackFiles } from './evidence-files.ts';
+import type { RunResult } from '../../run/jobs/job.ts';
+
+const evidenceSchema = packedFiles.extend({
+  /** The run's directory within a store. Its group has two dashes, so it is not `latest` or `campaigns`. */
+  id: z
+    .string()
+    .max(255)
+    .regex(/^(?=[^/]*-[^/]*-)\w[\w.+,=-]*\/\d{8}T\d{6}\.\d{3}Z-\d+(-\d+)?$/),
+});
+
+export type Evidence = z.infer<typeof evidenceSchema>;
+
+export interface PackedRun {
+  readonly result: RunResult;
+  readonly evidence?: Evidence;
+}
+
+/** The fields that a campaign reads. */
+const resultSchema = z.object({
+  startedAt: z.iso.datetime(),
+  wallMs: z.number().nonnegative(),
+  result: z.discriminatedUnion('kind', [
+    z.object({
+      kind: z.literal('summary'),
+      summary: z.object({
+        verdict: z.enum(['pass', 'violation', 'undecided']),
+        why: z.string(),
+        infrastructureError: z.string().optional(),
+        doubts: z.array(doubtSchema).optional(),
+        trial: trialResultSchema.optional(),
+      }),
+    }),
+    z.object({ kind: z.literal('races'), record: raceRecordSchema }),
+    z.object({ kind: z.literal('trial'), trial: trialResultSchema }),
+    z.object({ kind: z.literal('error'), why: z.string() }),
+    z.object({ kind: z.literal('interrupted') }),
+  ]),
+});
+
+/**
+ * Packs the run's directory, and makes the result's paths relative to the store. A run that crashed has no summary that
+ * names its directory, which is therefore found only if `store` has no other run.
+ */
+export async function packRun(given: RunResult, store: string, limit = maxEvidence): Promise<PackedRun> {
+  const prefix = JSON.stringify(resolve(store) + sep).slice(1, -1);
+  const result = JSON.parse(JSON.stringify(given).replaceAll(prefix, '')) as RunResult;
+  if (given.result.kind === 'races') {
+    const { record, dir } = given.result;
+    // The logs of a recording may have its credentials.
+    if (dir === undefined || record.results.some(({ derived }) => derived !== undefined)) return { result };
+    const isPass = record.results.every(({ verdict }) => verdict === 'pass');
+    const packed = await packFiles(dir, isPass, limit).catch(() => undefined);
+    return { result, ...(packed && { evidence: { id: relative(store, dir), ...packed } }) };
+  }
+  const summary = given.result.kind === 'summary' ? given.result.summary : undefined;
+  const directory = summary?.dir ?? (await onlyRunIn(store));
+  if (directory === undefined || !existsSync(directory)) return { result };
+  const isPass = summary !== undefined && endOf(summary) === 'pass';
+  const packed = await packFiles(directory, isPass, limit).catch((error: unknown) => {
+    // An error would make this a failed attempt, and the next one may pass.
+    if (summary?.verdict !== 'violation') throw error;
+  });
+  if (packed?.files[0]?.name !== files.run) return { result };
+  return { result, evidence: { id: relative(resolve(store), directory).split(sep).join('/'), ...packed } };
+}
+
+async function onlyRunIn(store: string): Promise<string | undefined> {
+  const ids = await runsIn(store).catch(() => []);
+  return ids.length === 1 ? resolve(store, defined(ids[0], 'there is one id')) : undefined;
+}
+
+/**
+ * Stores the evidence, unless the store has it already, and returns the result with the paths of this store. Without
+ * evidence, the summary's `dir` is the store itself. @throws EnvironmentError if the input is invalid or cannot be stored
+ */
+export async function unpackRun(
+  { result, evidence }: PackedRun,
+  store: string,
+  limit = maxEvidence,
+): Promise<RunResult> {
+  try {
+    resultSchema.parse(result);
+    if (result.result.kind === 'races') {
+      const contents = evidence && (await unpackFiles(packedFiles.parse(evidence), limit));
+      return { ...result, result: await storeRaceJob(store, result.result.record, contents) };
+    }
+    let dir = resolve(store);
+    if (evidence !== undefined) {
+      const checked = evidenceSchema.parse(evidence);
+      dir = await storeRun(dir, checked, await unpackFiles(checked, limit));
+    }
+    if (result.result.kind !== 'summary') return result;
+    const report = evidence !== undefined && existsSync(join(dir, files.report)) ? join(dir, files.report) : '';
+    return { ...result, result: { kind: 'summary', summary: { ...result.result.summary, dir, report } } };
+  } catch (error) {
+    const problem = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
+    throw new EnvironmentError(`cannot store a worker's run: ${describeDiskError(error) ?? oneLine(problem)}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Takes only the logs, and writes the other files again. */
+async function storeRaceJob(store: string, given: RaceRecord, contents = new Map<string, Buffer>()) {
+  requireNoPaths({ system: given.settings.system, workload: 'races' });
+  const dir = await createRaceDirectory(store, given);
+  for (const [name, content] of contents) if (name.endsWith('.log')) await writeFile(join(dir, name), content);
+  const { record } = await storeRaces(store, dir, given);
+  return { kind: 'races', record, dir } as const;
+}
+
+/** Two workers may start the same seed in the same millisecond, so only an equal record means the same run. */
+async function storeRun(store: string, { id, leftOut }: Evidence, contents: Map<string, Buffer>): Promise<string> {
+  const run = { ...localRecord(contents), ...(leftOut.length > 0 && { leftOut }) };
+  await mkdir(dirname(join(store, id)), { recursive: true });
+  for (let attempt = 1; ; ) {
+    const directory = join(store, attempt === 1 ? id : `${id}-${attempt}`);
+    if (!existsSync(directory)) await writeRun(store, directory, run, contents);
+    else if ((await readFile(join(directory, files.run), 'utf8').catch(() => '')) === serialise(run)) return directory;
+    else attempt++;
+  }
+}
+
+/** The arguments that `argumentsOf` produces, apart from `--config`. */
+const runFlag =
+  /^--(system|workload|nemesis|environment|network|nodes|concurrency|rate|time-limit|seed|bug|option|isolation|request-timeout|progress-within)$/;
+
+/**
+ * The run's record with this machine's config in its command. `check`, `replay` and the command load the code that a
+ * run names, so it must not name a file or a program.
+ */
+function localRecord(contents: Map<string, Buffer>): RunRecord {
+  const read = parseRunRecord(contents.get(files.run)?.toString() ?? '');
+  if (!read.ok) throw new Error(`${files.run}: ${read.problem}`);
+  const { workloadFile: _, ...run } = read.record;
+  requireNoPaths(run);
+  const stored = contents.get(files.schedule);
+  const schedule = stored && parseSchedule(stored.toString());
+  if (schedule !== undefined && 'schedule' in schedule) requireNoPaths(schedule.schedule.request);
+  const names: Record<string, string> = { '--system': run.system, '--workload': run.workload };
+  const flags = run.command.flatMap((word, at) =>
+    at % 2 === 1 && runFlag.test(word) ? [word, names[word] ?? run.command[at + 1] ?? ''] : [],
+  );
+  return { ...run, command: ['npx', 'faultline', 'run', ...flags, ...configArguments()] };
+}
+
+/** The directory appears complete or not at all. If another writer is first, its directory stays. */
+async function writeRun(store: string, directory: string, run: RunRecord, given: Map<string, Buffer>): Promise<void> {
+  const contents = new Map<string, Buffer | string>(given).set(files.run, serialise(run));
+  const page = given.get(files.report)?.toString();
+  if (page !== undefined) {
+    const replay = given.has(files.schedule) ? replayCommand(directory) : undefined;
+    const problems = run.leftOut ? [describeLeftOut(run.leftOut)] : [];
+    contents.set(files.report, await relocatedReport(page, { directory, run, replay, problems }));
+  }
+  const temporary = await mkdtemp(join(store, '.incoming-'));
+  try {
+    // `mkdtemp` restricts its directory to the owner.
+    const staged = join(temporary, '.run');
+    await mkdir(staged);
+    for (const [name, content] of contents) await writeFile(join(staged, name), content, { flag: 'wx' });
+    await rename(staged, directory);
+    await markLatest(store, directory);
+  } catch (error) {
+    if (!existsSync(directory)) throw error;
+  } finally {
+    await rm(temporary, { recursive: true, force: true });
+  }
+}
+
+const describeLeftOut = (leftOut: readonly string[]): string =>
+  `the worker that executed this run did not send ${leftOut.join(', ')}`;

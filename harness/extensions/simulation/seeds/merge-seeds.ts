@@ -1,0 +1,75 @@
+import { rm } from 'node:fs/promises';
+import type { SeedReport } from './one-run.ts';
+import { type SeedsSummary, summarise } from './summary.ts';
+import { isUndecided } from './totals.ts';
+import type { RunRequest } from '../../../run/plan.ts';
+import { defined } from '../../../support/defined.ts';
+import { missingShards } from '../../../campaign/record/gaps.ts';
+import { campaignDirectory } from '../../../campaign/record/record.ts';
+import { readSeedsRecords, type SeedsRecord, writeSeedsRecord } from './seeds-record.ts';
+
+export interface MergedSeeds {
+  readonly record: SeedsRecord;
+  /** Covers the seeds of all shards. */
+  readonly summary: SeedsSummary;
+  readonly notes: readonly string[];
+}
+
+/** Summarises the seeds of all shards as if one host had simulated them, and writes the merged record to the target. */
+export async function mergeSeeds(stores: readonly string[], target: string): Promise<MergedSeeds[]> {
+  const existing = await readSeedsRecords(target);
+  const incoming = (await Promise.all(stores.filter((one) => one !== target).map(readSeedsRecords))).flat();
+  const groups = Map.groupBy([...existing, ...incoming], ({ question, from, to, of }) =>
+    JSON.stringify([question, from, to, of]),
+  );
+  const changed = [...groups.values()].filter((own) => own.length > 1 || own.some((one) => incoming.includes(one)));
+  const merged = changed.map(mergeShards);
+  for (const { record } of merged) await writeSeedsRecord(target, record);
+  const superseded = existing.filter(
+    (one) => changed.flat().includes(one) && !merged.some(({ record }) => record.id === one.id),
+  );
+  for (const { id } of superseded) await rm(campaignDirectory(target, id), { recursive: true, force: true });
+  return merged;
+}
+
+function mergeShards(shards: readonly SeedsRecord[]): MergedSeeds {
+  const byId = shards.toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  const first = defined(byId[0], 'a merge has a shard');
+  const reports = new Map<number, SeedReport>();
+  const different = new Set<number>();
+  for (const report of shards.flatMap((shard) => shard.reports)) {
+    if ((reports.get(report.seed) ?? report).hash !== report.hash) different.add(report.seed);
+    // If shards ran different versions of the code, keep the failure or the doubt.
+    const known = reports.get(report.seed) ?? report;
+    const divergence = known.divergence ?? report.divergence;
+    reports.set(report.seed, {
+      ...(report.verdict === 'violation' || (known.verdict !== 'violation' && isUndecided(report)) ? report : known),
+      ...(divergence && { divergence }),
+    });
+  }
+  const { from, to, system } = first;
+  const here = [...new Set(shards.flatMap((shard) => shard.here))].sort((a, b) => a - b);
+  const record: SeedsRecord = {
+    ...first,
+    id: first.id.replace(/-shard\d+$/, ''),
+    here,
+    // Shards run in parallel.
+    wallSeconds: Math.max(...shards.map(({ wallSeconds }) => wallSeconds)),
+    reports: [...reports.values()].sort((a, b) => a.seed - b.seed),
+    requests: [...new Map(shards.flatMap(({ requests }) => requests).map((one) => [one.seed, one])).values()],
+  };
+  return {
+    record,
+    summary: summarise({ ...record, requestOf: (seed) => requestIn(record, seed), asked: to - from + 1, system }),
+    notes: [
+      ...missingShards(record),
+      ...(different.size === 0
+        ? []
+        : [`${different.size} seeds produced different histories: the shards ran different versions of the code`]),
+    ],
+  };
+}
+
+/** Undefined if the record has none, as for a seed that passed. */
+const requestIn = ({ requests }: SeedsRecord, seed: number): RunRequest | undefined =>
+  requests.find((one) => one.seed === seed);

@@ -1,0 +1,146 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { coverageOf } from '../../../../harness/campaign/summary/coverage.ts';
+import { guaranteesIn } from '../../../../harness/campaign/record/guarantees.ts';
+import { notesInCampaign } from '../../../../harness/campaign/summary/notes.ts';
+import type { CampaignRecord, CampaignRun } from '../../../../harness/campaign/record/record.ts';
+import { formatCampaign } from '../../../../harness/campaign/summary/summary.ts';
+import { overviewOf } from '../../../../harness/report/overview/overview.ts';
+import { faultKinds } from '../../../../nemesis/faults/catalogue.ts';
+import { simulate } from '../../environments/simulation.ts';
+
+const reached = { leaderChanges: 4, restarts: 3, overlapMs: 900, situations: {}, logEvents: {} };
+const run = (changes: Partial<CampaignRun> = {}): CampaignRun => ({
+  id: 'db-set/1',
+  system: 'db',
+  workload: 'set',
+  nemesis: 'random-walk,partition,kill,pause',
+  environment: 'local',
+  bugs: [],
+  seed: 7,
+  nodes: 3,
+  startedAt: '2027-01-01T00:00:00.000Z',
+  verdict: 'pass',
+  headline: '',
+  kind: '',
+  operations: 1500,
+  command: [],
+  checked: { guarantees: ['no lost writes'], operations: 1200 },
+  reached: { ...reached, faults: { partition: 5, kill: 3, pause: 1 } },
+  ...changes,
+});
+
+const campaign = (runs: CampaignRun[], changes: Partial<CampaignRecord> = {}): CampaignRecord => ({
+  version: 2,
+  id: 'c',
+  startedAt: '2027-01-01T00:00:00.000Z',
+  endedAt: '2027-01-01T00:03:20.000Z',
+  command: ['npx', 'faultline', 'campaign', '--seed', '7'],
+  planned: runs.length,
+  runs,
+  ...changes,
+});
+
+const summaryOf = (record: CampaignRecord, options = {}) =>
+  formatCampaign({ store: 'store', record, overview: overviewOf(record.runs), page: 'page.html' }, options);
+
+const scope = { allowed: { set: ['partition', 'kill', 'pause', 'disk'], lock: ['kill'] }, excluded: [] };
+const noClock = { name: 'clock', reason: 'the program reads no clock', remedy: 'none is needed' };
+
+test('a pass says what was checked, injected and left out', () => {
+  const register = run({ workload: 'register', checked: { guarantees: ['linearizability'], operations: 3000 } });
+  const record = campaign([run({ skippedFaults: [noClock], notes: ['a note'] }), register], { scope });
+  expect(summaryOf(record)).toBe(`
+checked   linearizability on 3,000 operations, no lost writes on 1,200
+faults    10 partitions, 0 clock faults, 6 crashes, 8 elections, 2 pauses
+untested  clock (the program reads no clock; none is needed)
+          set with disk; lock (search longer, with --for 1h)
+note      a note (1 run)
+campaign  page.html
+verdict   pass (2 runs: 2 pass), seed 7, 3 min 20 s
+`);
+});
+
+test('an undecided run adds nothing to the totals, and a fault that nobody requested is named', () => {
+  const summary = summaryOf(campaign([run(), run({ verdict: 'undecided', headline: 'too slow' })]), { details: true });
+  expect(summary).toContain('on 1,200 operations\nfaults    5 partitions');
+  expect(summary).toContain('untested  clock (add --nemesis clock)');
+});
+
+test('a single node is not told about partitions and elections', () => {
+  const summary = summaryOf(
+    campaign([run({ nodes: 1, nemesis: 'kill', reached: { ...reached, faults: { kill: 1 } } })]),
+  );
+  expect(summary).toContain('faults    0 clock faults, 1 crash\n');
+  expect(summary).not.toMatch(/partition|election|leader/);
+});
+
+test('any pass fits 15 lines of 80 columns, and --details leaves nothing out', () => {
+  const text = fc.lorem({ maxCount: 40 });
+  const name = fc.lorem({ maxCount: 1 });
+  const faults = fc.subarray(faultKinds.map((kind) => kind.name));
+  const anyRun = fc
+    .record({
+      workload: name,
+      notes: fc.array(text, { maxLength: 4 }),
+      skippedFaults: fc.array(fc.record({ name, reason: text, remedy: text }), { maxLength: 3 }),
+      checked: fc.record({ guarantees: fc.array(name, { maxLength: 3 }), operations: fc.nat() }),
+      reached: faults.map((names) => ({ ...reached, faults: Object.fromEntries(names.map((one) => [one, 12_345])) })),
+    })
+    .map((changes) => run(changes));
+  const state = fc.constantFrom('fixed', 'accepted', 'accepted, but not found');
+  const kept = fc.array(
+    fc
+      .record({ name, state })
+      .map((one) => ({ ...one, system: 'db', verdict: 'pass' as const, why: '', replays: 1, wallMs: 1 })),
+  );
+  fc.assert(
+    fc.property(fc.array(anyRun, { minLength: 1 }), fc.option(kept), (runs, kept) => {
+      const record = campaign(runs, { scope, ...(kept && { kept }) });
+      const lines = summaryOf(record, { next: 'npx faultline run' }).trimEnd().split('\n');
+      expect(lines.length).toBeLessThanOrEqual(15);
+      expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+      const details = summaryOf(record, { details: true }).replaceAll(/\s+/g, ' ');
+      for (const note of notesInCampaign({ runs })) expect(details).toContain(note);
+    }),
+  );
+});
+
+test('a note appears once, whatever details the runs add to it', () => {
+  const notes = ['power loss was modeled; n1 lost a rename', 'power loss was modeled; nothing was lost'];
+  expect(notesInCampaign({ runs: notes.map((note) => run({ notes: [note] })) })).toEqual([`${notes[0]} (2 runs)`]);
+});
+
+test("a note appears once, although it names each run's own directory", () => {
+  const notes = ['5PtCwF', 'JkUyab'].map((name) => `n1 listens on the Unix socket /tmp/faultline-${name}/n1.sock`);
+  expect(notesInCampaign({ runs: notes.map((note) => run({ notes: [note] })) })).toEqual([`${notes[0]} (2 runs)`]);
+});
+
+test('the table of workloads and faults has a state for every pair', () => {
+  const runs = [run({ skippedFaults: [noClock] }), run({ workload: 'register', verdict: 'undecided' })];
+  const [table] = coverageOf(campaign(runs, { scope }));
+  expect(table?.faults).toEqual(['partition', 'clock', 'kill', 'pause', 'disk']);
+  expect(table?.rows.map(({ workload, cells }) => [workload, ...cells.map(({ state }) => state)])).toEqual([
+    ['set', 'passed', 'skipped', 'passed', 'passed', 'not tested'],
+    ['register', 'undecided', 'not tested', 'undecided', 'undecided', 'not tested'],
+    ['lock', 'not searched', 'not searched', 'not tested', 'not searched', 'not searched'],
+  ]);
+});
+
+test("the counts of a run's faults agree with the nemesis's own", async () => {
+  const nemesis = 'partition,pause';
+  const { verdict, record } = await simulate({ nemesis, timeLimit: '10s', rate: 20, nodes: 3, seed: 2 });
+  const injected = Object.fromEntries(record.faults.map(({ name, injections }) => [name, injections]));
+  // The partition or kill of the progress test, which ends a simulation, does not count.
+  const { partition = 0, pause, kill = 0 } = verdict.reached?.faults ?? {};
+  expect([partition + kill, pause]).toEqual([injected.partition, injected.pause]);
+  expect(guaranteesIn(verdict.findings)).toEqual(['linearizability']);
+});
+
+test.each([
+  [0, []],
+  [3, ['no lost updates']],
+])('with %i updates, the summary names the guarantees %j', (updates, expected) => {
+  const finding = { checker: 'lost-updates', verdict: 'pass' as const, why: '', operations: [], details: { updates } };
+  expect(guaranteesIn([finding])).toEqual(expected);
+});
