@@ -2,13 +2,12 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { Checkpoint, type CheckpointOptions } from '../campaign/work/checkpoint.ts';
-import type { CodeWatch } from '../campaign/work/code-watch.ts';
-import { commandCode } from '../campaign/work/command-code.ts';
+import type { CodeDigest } from '../campaign/work/code-digest.ts';
+import { commandCode, reportingChanges } from '../campaign/work/command-code.ts';
 import { watchingDisk } from '../campaign/work/disk-watch.ts';
 import { LocalExecutor, type LocalExecutorOptions } from '../run/jobs/local-executor.ts';
 import { resumingExecutor } from '../campaign/work/resuming-executor.ts';
 import type { Executor, MachineFailure } from '../run/jobs/job.ts';
-import { watchingLocally, watchingQueue } from '../campaign/work/watching-executor.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
 import { interruptAll } from '../support/interrupt.ts';
@@ -62,18 +61,19 @@ export async function selectedExecutor(
   submission: string,
   local: Omit<LocalExecutorOptions, 'store'>,
   signal: AbortSignal,
-  watch: CodeWatch,
+  digest: CodeDigest,
 ): Promise<Executor> {
   const store = resolve(requiredText(args, 'store'));
   const url = queueUrl(args);
   const timeout = text(args, 'job-timeout');
   if (url === undefined && timeout !== undefined) throw new UsageError('--job-timeout applies only with --queue');
-  if (url === undefined) return watchingLocally(new LocalExecutor({ ...local, store }), watch, logToStderr);
+  if (url === undefined) return reportingChanges(new LocalExecutor({ ...local, store }), digest, logToStderr);
   if (args.jobs !== undefined) warn('--jobs does not apply to the work on --queue: pass it to faultline worker');
   const jobTimeoutMs = timeout === undefined ? undefined : durationMs(timeout, '--job-timeout');
   const { openQueue } = await import('../extensions/fleets/queue-executor.ts');
+  const { forQueue } = await import('../extensions/fleets/fleet-code.ts');
   const queue = await openQueue({ url, submission, store, jobTimeoutMs, signal, notify: logToStderr });
-  return watchingQueue(queue, watch, logToStderr);
+  return reportingChanges(forQueue(queue, digest), digest, logToStderr);
 }
 
 /** A disk error interrupts the command, which therefore keeps its checkpoint. */
@@ -83,7 +83,7 @@ export async function openResumable(
   local: Omit<LocalExecutorOptions, 'store'>,
   signal: AbortSignal,
 ): Promise<Executor> {
-  const selected = await selectedExecutor(args, checkpoint.id, local, signal, checkpoint.code.watch);
+  const selected = await selectedExecutor(args, checkpoint.id, local, signal, checkpoint.code.digest);
   const executor = watchingDisk(selected, resolve(requiredText(args, 'store')), (why) => {
     if (!signal.aborted)
       logToStderr(

@@ -4,9 +4,8 @@ import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { isExclusive } from '../campaign/execution/dispatch.ts';
 import { maxPacedRuns } from '../run/jobs/pacing.ts';
-import { commandCode } from '../campaign/work/command-code.ts';
+import { commandCode, reportingChanges } from '../campaign/work/command-code.ts';
 import { LocalExecutor, threadProgramFor } from '../run/jobs/local-executor.ts';
-import { watchingLocally } from '../campaign/work/watching-executor.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { threadProgram } from '../extensions/simulation/api/thread-program.ts';
 import { threadsOf } from '../extensions/simulation/cli/simulate.ts';
@@ -147,7 +146,7 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   const local = new LocalExecutor({ jobs: isExclusive(planned) ? 1 : fitting, store });
   const progress = new StatusLine(process.stderr);
   const notify = (line: string): void => progress.log(line);
-  await using executor = watchingLocally(local, commandCode([schedule.request.system], notify).watch, notify);
+  await using executor = reportingChanges(local, commandCode([schedule.request.system], notify).digest, notify);
   notify(
     oneLine(
       `shrinking '${run.failure.kind}' for up to ${Math.round(limitMs / 1000)} s; Ctrl-C keeps the best run so far`,

@@ -24,7 +24,7 @@ import { compactTime } from '../../store/names.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { UsageError } from '../../support/errors.ts';
 import { monotonicMs, now } from '../../support/host.ts';
-import { codeState } from './code-watch.ts';
+import { codeState } from './code-digest.ts';
 import { type CommandCode, requireSameCode } from './command-code.ts';
 
 const header = z.object({
@@ -64,7 +64,7 @@ export class Checkpoint {
   /** The results from before the interruption, by unit id. */
   readonly earlier = new Map<string, unknown>();
   readonly code: CommandCode;
-  /** The code before the interruption. For `changed`, see `CodeWatch`. */
+  /** The code before the interruption. For `changed`, see `CodeDigest`. */
   earlierCode: z.infer<typeof stateLine> | undefined;
   #earlierMs = 0;
   #savedRevision: string | undefined;
@@ -94,7 +94,7 @@ export class Checkpoint {
   static async resume(options: CheckpointOptions, path?: string): Promise<Checkpoint | undefined> {
     const checkpoint = await Checkpoint.open(options, path);
     if (checkpoint === undefined) return undefined;
-    const earlier = { version: checkpoint.#earlierVersion, state: checkpoint.earlierCode?.codeState };
+    const earlier = { version: checkpoint.#earlierVersion, ...checkpoint.earlierCode };
     await requireSameCode(options.code, earlier, 'the finished work was done with');
     return checkpoint;
   }
@@ -130,16 +130,18 @@ export class Checkpoint {
 
   add(unit: string, result: unknown): void {
     const ownMs = monotonicMs() - this.#openedMs;
-    const { changed } = this.code.watch;
-    // After a change, either version may have produced the result, so the unit is repeated.
-    const line =
-      changed.length > 0 ? { unit, changed: true } : { unit, elapsedMs: Math.round(this.#earlierMs + ownMs), result };
+    const line = { unit, elapsedMs: Math.round(this.#earlierMs + ownMs), result };
     this.#unwritten += `${JSON.stringify(line)}\n`;
-    if (this.#state !== 'new' || ownMs >= firstWriteAfterMs) this.save();
+    if (this.#state !== 'new' || ownMs >= firstWriteAfterMs) this.#write();
   }
 
   /** Returns false if there is no checkpoint, because the store cannot be written. The command continues then. */
   save(): boolean {
+    this.code.digest.compare();
+    return this.#write();
+  }
+
+  #write(): boolean {
     const wasStored = this.#state === 'stored';
     try {
       if (this.#state === 'new') {
@@ -175,13 +177,13 @@ export class Checkpoint {
   }
 
   #stateLine(): string {
-    const { watch } = this.code;
-    const revision = `${watch.revision} ${watch.changed.length}`;
+    const { digest } = this.code;
+    const revision = `${digest.setups.length} ${digest.changed.length}`;
     if (this.#savedRevision === revision) return '';
     // The last line of a resumed file may have been cut short.
     const start = this.#state === 'stored' && this.#savedRevision === undefined ? '\n' : '';
     this.#savedRevision = revision;
-    return `${start}${JSON.stringify({ codeState: watch.state, changed: watch.changed })}\n`;
+    return `${start}${JSON.stringify({ codeState: digest.state, changed: digest.changed })}\n`;
   }
 
   #load(json: unknown): void {

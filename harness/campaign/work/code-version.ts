@@ -11,7 +11,7 @@ import { faultlineVersion } from '../../support/version.ts';
 import { sharedInputs } from './code-inputs.ts';
 import { codeVersionVariable, projectOf, sourceDigest, sourcesUnder } from './source-digest.ts';
 
-/** A process keeps running the code that it loaded, so each part is computed once. `CodeWatch` notices changes. */
+/** A process keeps running the code that it loaded, so each part is computed once. `CodeDigest` notices changes. */
 const cache = new Map<string, string>();
 
 function cached(key: string, compute: () => string): string {

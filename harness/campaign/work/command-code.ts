@@ -2,13 +2,15 @@
 import type { Notify } from '../../environments/cluster/descriptor.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
+import { CodeDigest, type CodeState, describeFiles } from './code-digest.ts';
 import { builtInCode, codeVersion, declaredVersion, projectBehind } from './code-version.ts';
-import { type CodeState, CodeWatch, describeFiles } from './code-watch.ts';
+import { forwarding } from './forwarding.ts';
+import type { Executor, WorkUnit } from '../../run/jobs/job.ts';
 
 export interface CommandCode {
   /** As it was when the command started. @throws UsageError if the project is too large */
   version(): string;
-  readonly watch: CodeWatch;
+  readonly digest: CodeDigest;
 }
 
 /** `systems` as for `codeVersion`. */
@@ -21,22 +23,39 @@ export function commandCode(systems: readonly string[], notify: Notify): Command
   } catch {
     // Only a command that needs the version fails.
   }
-  return { version, watch: new CodeWatch(project, notify) };
+  return { version, digest: new CodeDigest(project, notify) };
+}
+
+/** Adds the programs of each job to the digest, and reports a change of the code at the end, below the summary. */
+export function reportingChanges(inner: Executor, digest: CodeDigest, notify: Notify): Executor {
+  const included = ({ request }: WorkUnit) => digest.include(request);
+  return forwarding(inner, {
+    simulate: (unit, signal) => included(unit).then(() => inner.simulate(unit, signal)),
+    run: (unit, signal) => included(unit).then(() => inner.run(unit, signal)),
+    [Symbol.asyncDispose]() {
+      digest.compare();
+      const why = `${describeFiles(digest.changed)} changed while this command was running`;
+      if (digest.changed.length > 0)
+        notify(oneLine(`warning: ${why}; its results may be about either version, so repeat it`));
+      return inner[Symbol.asyncDispose]();
+    },
+  });
 }
 
 /**
- * Compares file by file if the earlier command stored its `state`, because the version also changes with the files that
+ * Compares file by file if the earlier command stored its state, because the version also changes with the files that
  * its runs wrote, and does not cover the programs. `subject` begins the message. @throws UsageError
  */
 export async function requireSameCode(
-  { version, watch }: CommandCode,
-  earlier: { readonly version: string; readonly state: CodeState | undefined },
+  { version, digest }: CommandCode,
+  earlier: { readonly version: string; readonly codeState?: CodeState; readonly changed?: readonly string[] },
   subject: string,
 ): Promise<void> {
   const refusal = (why: string) => new UsageError(oneLine(`--resume: ${subject} ${why}; omit --resume to start again`));
   const current = version();
-  if (earlier.state?.faultline === builtInCode() && declaredVersion() === undefined) {
-    const names = await watch.differencesFrom(earlier.state);
+  if (earlier.changed?.length) throw refusal(`two versions: ${describeFiles(earlier.changed)} changed meanwhile`);
+  if (earlier.codeState?.faultline === builtInCode() && declaredVersion() === undefined) {
+    const names = await digest.differencesFrom(earlier.codeState);
     if (names.length > 0) throw refusal(`other code: ${describeFiles(names)} changed`);
   } else if (earlier.version !== current) throw refusal(`${earlier.version}, but this is ${current}`);
 }

@@ -8,7 +8,7 @@ import { attempt, isFile, statsOf } from '../../support/paths.ts';
 const timestampResolutionMs = 1000;
 
 /** Equal for a file or directory that has not been written. Undefined if that cannot be relied on yet. */
-export function stampOf(path: string): string | undefined {
+function stampOf(path: string): string | undefined {
   const stats = statsOf(path);
   if (stats === undefined) return 'missing';
   const { ino, size, mtimeMs, ctimeMs } = stats;

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
 import { isFile, isWithin, realPath } from '../../support/paths.ts';
-import { digestOfFile, stampOf } from './files.ts';
+import { digestOfFile } from './files.ts';
 import { importsOf } from './imports.ts';
 import { type Named, namedFiles } from './named-files.ts';
 import { filesUnder, isCode } from './sources.ts';
@@ -22,8 +22,6 @@ export interface Fingerprint {
   readonly settings: readonly string[];
   /** Files and directories that the commands write. */
   readonly outputs: readonly string[];
-  /** False if another fingerprint of the same commands would be equal. Reads no file. */
-  mayBeOutdated(): boolean;
 }
 
 export interface StartedProgram extends ProgramCommand {
@@ -50,17 +48,11 @@ export function fingerprintOf(commands: readonly StartedProgram[]): Fingerprint 
   const outputs = [...new Set(pathsOf('output'))];
   const isOutput = (path: string): boolean => outputs.some((output) => isWithin(path, output));
   const settings = new Set(pathsOf('settings'));
-  const stamps = new Map<string, string | undefined>();
-  // Directories too, because a new file can change what a name refers to.
-  const note = (path: string): void => {
-    for (const one of [path, dirname(path)]) if (!stamps.has(one)) stamps.set(one, stampOf(one));
-  };
   const programs = new Map<string, Program>();
   for (const named of found) {
     const { path, kind, name } = named;
     if (kind === 'settings' || kind === 'output' || programs.has(path) || isOutput(path)) continue;
-    note(path);
-    const { base, files } = filesOf(named, isOutput, note);
+    const { base, files } = filesOf(named, isOutput);
     const hash = createHash('sha256');
     const code = files.filter((file) => !isImportedData(file));
     for (const file of files.filter(isImportedData)) settings.add(file);
@@ -68,12 +60,10 @@ export function fingerprintOf(commands: readonly StartedProgram[]): Fingerprint 
       hash.update(line);
     programs.set(path, { name, digest: hash.digest('hex').slice(0, 16), isInstalled: kind === 'installed' });
   }
-  for (const { directory } of commands) note(resolve(directory ?? '', 'package.json'));
   return {
     programs: [...programs.values()].sort((a, b) => (`${a.name} ${a.digest}` < `${b.name} ${b.digest}` ? -1 : 1)),
     settings: [...settings].filter((path) => !isOutput(path)),
     outputs,
-    mayBeOutdated: () => [...stamps].some(([path, stamp]) => stamp === undefined || stampOf(path) !== stamp),
   };
 }
 
@@ -82,11 +72,9 @@ const isImportedData = (path: string): boolean => path.endsWith('.json') && !isC
 
 const portable = (path: string): string => path.replaceAll(sep, '/');
 
-/** Calls `note` for each file before it is read. */
 function filesOf(
   { path, kind, directory }: Named,
   isOutput: (path: string) => boolean,
-  note: (path: string) => void,
 ): { base: string; files: string[] } {
   const real = (file: string): string => realPath(file) ?? file;
   if (kind === 'installed') return { base: dirname(path), files: [path] };
@@ -95,7 +83,6 @@ function filesOf(
     const files = new Set([real(path)]);
     const roots = [...new Set([base, real(directory)])];
     for (const file of files) {
-      note(file);
       for (const imported of importsOf(file, roots)) if (!isOutput(imported)) files.add(real(imported));
     }
     return { base, files: [...files] };
@@ -104,7 +91,6 @@ function filesOf(
   if (all === undefined) throw new Error(`found more than ${maxEntries} files in ${path}`);
   const isCompiled = (file: string): boolean => file.endsWith('js') && isFile(file.replace(/js$/, 'ts'));
   const files = all.filter((file) => !isOutput(file) && !isCompiled(file));
-  for (const file of files) note(file);
   return { base: path, files };
 }
 
@@ -120,7 +106,10 @@ type Tested = Pick<Program, 'name' | 'digest'>;
 
 /** The names of the programs that differ, are new, or are gone. */
 export function differingPrograms(before: readonly Tested[], after: readonly Tested[]): string[] {
-  const onlyIn = (some: readonly Tested[], others: readonly Tested[]): Tested[] =>
-    some.filter(({ name, digest }) => !others.some((other) => other.name === name && other.digest === digest));
+  const keyOf = ({ name, digest }: Tested): string => `${name} ${digest}`;
+  function onlyIn(some: readonly Tested[], others: readonly Tested[]): Tested[] {
+    const keys = new Set(others.map(keyOf));
+    return some.filter((one) => !keys.has(keyOf(one)));
+  }
   return [...new Set([...onlyIn(before, after), ...onlyIn(after, before)].map(({ name }) => name))];
 }

@@ -6,15 +6,17 @@
 import { createHash } from 'node:crypto';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
+import { CodeDigest, describeFiles } from '../../campaign/work/code-digest.ts';
 import { builtInCode, configCode, configProject, declaredVersion } from '../../campaign/work/code-version.ts';
-import { CodeWatch, describeFiles } from '../../campaign/work/code-watch.ts';
+import { forwarding } from '../../campaign/work/forwarding.ts';
 import { type Setup, setupOf } from '../../campaign/work/planned-programs.ts';
-import type { UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
+import type { Executor, UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import type { Notify } from '../../environments/cluster/descriptor.ts';
 import { defaults } from '../../run/plan.ts';
+import { monotonicMs } from '../../support/host.ts';
 import { attempt } from '../../support/paths.ts';
 
 /** `programs` is present if no worker could know them in advance, as when a free option value selects them. */
@@ -31,14 +33,16 @@ export function usesConfig({ system, workload, nemesis }: UnitRequest): boolean 
 }
 
 /** `programs of my-store 1a2b3c4d`. Names are left out, because a program outside the project has none that is portable. */
-async function programsCode(watch: CodeWatch, setup: Setup): Promise<string | undefined> {
-  const digests = (await watch.programsOf(setup)).filter(({ isInstalled }) => !isInstalled).map(({ digest }) => digest);
+async function programsCode(digest: CodeDigest, setup: Setup): Promise<string | undefined> {
+  const digests = (await digest.include(setup))
+    .filter(({ isInstalled }) => !isInstalled)
+    .map((program) => program.digest);
   if (digests.length === 0 || declaredVersion() !== undefined) return undefined;
   return `programs of ${setup.system} ${createHash('sha256').update(digests.sort().join()).digest('hex').slice(0, 8)}`;
 }
 
 /** For each declared value of an option, and last for the defaults. */
-async function foreseenPrograms(watch: CodeWatch, system: string): Promise<(string | undefined)[]> {
+async function foreseenPrograms(digest: CodeDigest, system: string): Promise<(string | undefined)[]> {
   const declared = Object.entries(attempt(() => systemNamed(system, simulatedSecret).options) ?? {});
   const variants = declared.flatMap(([name, option]) =>
     (option.values ?? []).filter((value) => value !== option.default).map((value) => ({ [name]: value })),
@@ -46,7 +50,7 @@ async function foreseenPrograms(watch: CodeWatch, system: string): Promise<(stri
   const codes: (string | undefined)[] = [];
   for (const options of [...variants, {}])
     codes.push(
-      await programsCode(watch, { system, options, environment: defaults.environment, nodes: defaults.nodes }),
+      await programsCode(digest, { system, options, environment: defaults.environment, nodes: defaults.nodes }),
     );
   return codes;
 }
@@ -64,54 +68,67 @@ const keyOf = (request: UnitRequest): string => JSON.stringify(setupOf(request))
 export const codeOf = (request: UnitRequest): string =>
   usesConfig(request) ? (required.get(keyOf(request)) ?? configCode()) : builtInCode();
 
-/** Returns a function that fingerprints a unit's programs, for `codeOf` or else in the unit itself. */
-export function forQueue(watch: CodeWatch): <Unit extends WorkUnit>(unit: Unit) => Promise<Unit> {
+/** Fingerprints the programs of each unit, for `codeOf` or else in the unit itself. */
+export function forQueue(queue: Executor, digest: CodeDigest): Executor {
   const extras = new Map<string, Promise<{ programs?: string }>>();
   async function extraOf(request: UnitRequest): Promise<{ programs?: string }> {
-    const programs = await programsCode(watch, request);
+    const programs = await programsCode(digest, request);
     if (!configInUse().systemNames?.includes(request.system) || declaredVersion() !== undefined) return {};
-    const isForeseen = programs !== undefined && (await foreseenPrograms(watch, request.system)).includes(programs);
+    const isForeseen = programs !== undefined && (await foreseenPrograms(digest, request.system)).includes(programs);
     if (isForeseen) required.set(keyOf(request), withPrograms(programs));
     return isForeseen ? {} : { programs: programs ?? noPrograms };
   }
-  return async (unit) => {
+  async function queued<Unit extends WorkUnit>(unit: Unit): Promise<Unit> {
     if (!usesConfig(unit.request)) return unit;
     const key = keyOf(unit.request);
     if (!extras.has(key)) extras.set(key, extraOf(unit.request));
     return { ...unit, ...(await extras.get(key)) };
-  };
+  }
+  return forwarding(queue, {
+    simulate: async (unit, signal) => queue.simulate(await queued(unit), signal),
+    run: async (unit, signal) => queue.run(await queued(unit), signal),
+  });
 }
 
 /** The worker's side. */
-let served: { readonly watch: CodeWatch; readonly codes: readonly string[] } | undefined;
+let served: { readonly digest: CodeDigest; readonly codes: readonly string[] } | undefined;
 
 /** Fingerprints the config's code and programs, once per process. @throws UsageError */
-export async function watchOfferedCode(notify: Notify): Promise<void> {
+export async function digestOfferedCode(notify: Notify): Promise<void> {
   if (served !== undefined) return;
   configCode();
-  const watch = new CodeWatch(configProject(), notify);
+  const digest = new CodeDigest(configProject(), notify);
   const codes: string[] = [];
   for (const system of configInUse().systemNames ?? [])
-    codes.push(...(await foreseenPrograms(watch, system)).map(withPrograms));
-  served = { watch, codes };
+    codes.push(...(await foreseenPrograms(digest, system)).map(withPrograms));
+  served = { digest, codes };
 }
 
 /** The versions of the config's code with which the worker started. */
 export const configCodes = (): string[] => [...new Set([configCode(), ...(served?.codes ?? [])])];
 
+/** In a large project, comparing all of its files takes at most this share of the time. */
+const maxShareOfTime = 0.05;
+let nextComparisonMs = 0;
+
 /** Why the worker must leave the jobs of one of its codes to others. It stays so until the worker is restarted. */
 export function outdated(code: string | undefined): string | undefined {
   if (served === undefined || code === builtInCode()) return undefined;
-  served.watch.check();
-  const { changed } = served.watch;
+  const startMs = monotonicMs();
+  if (startMs >= nextComparisonMs) {
+    served.digest.compare();
+    nextComparisonMs = startMs + (monotonicMs() - startMs) / maxShareOfTime;
+  }
+  const { changed } = served.digest;
   if (changed.length === 0) return undefined;
   return `code that changed after it started (${describeFiles(changed)}); restart the worker`;
 }
 
-/** Executes a worker's job and watches its code; see `outdated`. @throws Error if the job needs other programs */
+/** Executes a worker's job, and then compares its programs; see `outdated`. @throws Error if the job needs other programs */
 export async function withOfferedCode<Result>(unit: QueuedUnit, work: () => Promise<Result>): Promise<Result> {
   if (served === undefined || !usesConfig(unit.request)) return work();
-  const own = (await programsCode(served.watch, unit.request)) ?? noPrograms;
+  const own = (await programsCode(served.digest, unit.request)) ?? noPrograms;
   if ((unit.programs ?? own) !== own) throw new Error(`the job needs ${unit.programs}, but this worker has ${own}`);
-  return served.watch.during(unit.request, work);
+  const { digest } = served;
+  return work().finally(() => digest.comparePrograms());
 }

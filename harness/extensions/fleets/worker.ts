@@ -10,7 +10,7 @@ import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { type Connection, messageOf, within } from './connection.ts';
 import { Delivery } from './delivery.ts';
-import { outdated, watchOfferedCode } from './fleet-code.ts';
+import { digestOfferedCode, outdated } from './fleet-code.ts';
 import { beat, heartbeatEveryMs, leave, living, refusalOf } from './heartbeats.ts';
 import { HeldJob, idOfJob } from './held-job.ts';
 import type { Perform } from './performer.ts';
@@ -78,7 +78,7 @@ export class QueueWorker {
   async serve(): Promise<void> {
     const { redis, address, warn } = this.#connection;
     const { signal, slots, notify } = this.#options;
-    await watchOfferedCode(notify);
+    await digestOfferedCode(notify);
     await this.#heartbeat().catch((error: unknown) => {
       throw new EnvironmentError(`--queue: cannot use ${address}: ${messageOf(error)}`);
     });

@@ -58,7 +58,7 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
   const { signal } = interrupt;
   await fetchPackages(first, logToStderr, signal);
   const local = { jobs, threadProgram: threadProgramFor(record.system, jobs, threadProgram) };
-  await using executor = await selectedExecutor(args, record.id, local, signal, checkpoint.code.watch);
+  await using executor = await selectedExecutor(args, record.id, local, signal, checkpoint.code.digest);
   const left = clockTime(record.durationMs - record.elapsedMs);
   logToStderr(
     record.nextSeed === record.firstSeed

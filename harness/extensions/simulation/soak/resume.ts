@@ -1,9 +1,7 @@
 import { Checkpoint } from '../../../campaign/work/checkpoint.ts';
-import { describeFiles } from '../../../campaign/work/code-watch.ts';
 import { commandCode, requireSameCode } from '../../../campaign/work/command-code.ts';
 import type { Notify } from '../../../environments/cluster/descriptor.ts';
 import { UsageError } from '../../../support/errors.ts';
-import { oneLine } from '../../../support/terminal.ts';
 import { isActive, isSilent, readSoakRecord, type SoakRecord, soakIds, soakPath } from './record.ts';
 
 /** Holds the state of a soak's code, which is too large to be rewritten with the record. `systems` as for `commandCode`. */
@@ -31,11 +29,8 @@ export async function resumableSoak(
     let checkpoint: Checkpoint;
     try {
       checkpoint = await soakCheckpoint(store, id, systems, notify);
-      const { codeState: state, changed = [] } = checkpoint.earlierCode ?? {};
-      const why = `${describeFiles(changed)} changed while soak ${id} was running`;
-      if (changed.length > 0) throw new UsageError(oneLine(`--resume: ${why}; omit --resume to start again`));
       const current = { ...checkpoint.code, version: () => code };
-      await requireSameCode(current, { version: record.code, state }, `soak ${id} ran with`);
+      await requireSameCode(current, { version: record.code, ...checkpoint.earlierCode }, `soak ${id} ran with`);
     } catch (error) {
       // The user has already started again, as the error advises.
       if (hasLaterEnded && error instanceof UsageError) continue;

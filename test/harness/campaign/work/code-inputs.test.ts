@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
+import { CodeDigest } from '../../../../harness/campaign/work/code-digest.ts';
 import { localInputs, sharedInputs } from '../../../../harness/campaign/work/code-inputs.ts';
-import { CodeWatch } from '../../../../harness/campaign/work/code-watch.ts';
 import { writeProject } from '../../../support/project.ts';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -16,19 +16,19 @@ function project() {
     'node_modules/@tools/lint/package.json': manifest('1.0.0'),
   });
   const definitions = [join(base, 'shop.yaml')];
-  const watch = () => new CodeWatch({ base, definitions, files: () => definitions }, () => undefined);
-  return { base, definitions, watch };
+  const digest = () => new CodeDigest({ base, definitions, files: () => definitions }, () => undefined);
+  return { base, definitions, digest };
 }
 
 test('a resumed command names the variables and packages that have changed', async () => {
-  const { base, watch } = project();
+  const { base, digest } = project();
   vi.stubEnv('SHOP_MODE', 'fast');
-  const { state } = watch();
+  const { state } = digest();
   vi.stubEnv('SHOP_UNUSED', 'yes');
-  expect(await watch().differencesFrom(state)).toEqual([]);
+  expect(await digest().differencesFrom(state)).toEqual([]);
   vi.stubEnv('SHOP_MODE', undefined);
   writeProject({ 'node_modules/@tools/lint/package.json': manifest('1.0.1') }, base);
-  expect(await watch().differencesFrom(state)).toEqual(['installed packages', 'variable SHOP_MODE']);
+  expect(await digest().differencesFrom(state)).toEqual(['installed packages', 'variable SHOP_MODE']);
 });
 
 test('secrets are never covered, and a fleet need not share paths or tools', () => {

@@ -49,9 +49,8 @@ test('--resume refuses results of a program that changed during the command, unt
   const first = stoppedAtEnd(start(simulate(directory, '1..1000000')));
   await until(() => checkpointed(join(directory, 'store')).length > 0 || first.child.exitCode !== null);
   writeProject({ 'dist/notes.mjs': `${notesServer()}// rebuilt\n` }, directory);
-  await first.said('dist/notes.mjs changed while this command was running');
-  first.child.kill('SIGKILL');
-  await first.ended;
+  first.child.kill('SIGINT');
+  expect((await first.ended).stderr).toContain('dist/notes.mjs changed while this command was running');
   const resume = () => faultline(...simulate(directory, '1', '--resume'));
   expect(await resume()).toMatchObject({ code: 64, stderr: expect.stringContaining('dist/notes.mjs changed') });
   expect(await faultline(...simulate(directory, '1'))).toMatchObject({ code: 0 });

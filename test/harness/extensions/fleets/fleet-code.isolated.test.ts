@@ -4,12 +4,12 @@ import { expect, test } from 'vitest';
 import { admit, offeredCode, requiredCode } from '../../../../harness/extensions/fleets/admission.ts';
 import { builtInCode, configCode } from '../../../../harness/campaign/work/code-version.ts';
 import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
-import type { RunUnit } from '../../../../harness/run/jobs/job.ts';
+import type { Executor, RunUnit } from '../../../../harness/run/jobs/job.ts';
 import { activateConfig } from '../../../../harness/config/in-use.ts';
 import {
+  digestOfferedCode,
   forQueue,
   outdated,
-  watchOfferedCode,
   withOfferedCode,
 } from '../../../../harness/extensions/fleets/fleet-code.ts';
 import { jobIdOf } from '../../../../harness/extensions/fleets/protocol.ts';
@@ -49,10 +49,15 @@ test('a job goes only to a worker that has its programs, and only until they cha
   const notify = (line: string): void => void lines.push(line);
   const { defineSystem } = await import('../../../../system-under-test/define/define-system.ts');
   await activateConfig(join(directory, 'faultline.config.mjs'), async () => ({ defineSystem }));
-  await watchOfferedCode(notify);
+  await digestOfferedCode(notify);
   expect(existsSync((globalThis as unknown as { dataDirectory: string }).dataDirectory)).toBe(false);
   async function submit(options: Record<string, string>) {
-    const unit = await forQueue(commandCode(['shop'], notify).watch)(unitWith(options));
+    let unit = unitWith(options);
+    async function run(queued: RunUnit): Promise<void> {
+      unit = queued;
+    }
+    const queue = { run } as unknown as Executor;
+    await forQueue(queue, commandCode(['shop'], notify).digest).run(unit, new AbortController().signal);
     return { code: requiredCode(unit), unit };
   }
 

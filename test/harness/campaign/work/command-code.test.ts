@@ -2,10 +2,9 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
-import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
+import { commandCode, reportingChanges } from '../../../../harness/campaign/work/command-code.ts';
 import { resumingExecutor } from '../../../../harness/campaign/work/resuming-executor.ts';
 import type { Executor } from '../../../../harness/run/jobs/job.ts';
-import { watchingLocally } from '../../../../harness/campaign/work/watching-executor.ts';
 import { writeSoakRecord } from '../../../../harness/extensions/simulation/soak/record.ts';
 import { resumableSoak, soakCheckpoint } from '../../../../harness/extensions/simulation/soak/resume.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
@@ -39,7 +38,10 @@ function project(files: Files = {}) {
   async function command(...jobs: Files[]): Promise<Checkpoint> {
     const checkpoint = new Checkpoint(options());
     await checkpoint.findStale(newCode);
-    await using executor = resumingExecutor(watchingLocally(writing(jobs), checkpoint.code.watch, notify), checkpoint);
+    await using executor = resumingExecutor(
+      reportingChanges(writing(jobs), checkpoint.code.digest, notify),
+      checkpoint,
+    );
     for (const place of jobs.keys()) await executor.run({ kind: 'run', request, place }, signal);
     checkpoint.save();
     return checkpoint;
@@ -53,7 +55,7 @@ function project(files: Files = {}) {
   async function soak(job: Files, changes = {}): Promise<void> {
     const record = soakWith(changes);
     const checkpoint = await soakCheckpoint(store, record.id, [system], notify);
-    await using executor = watchingLocally(writing([job]), checkpoint.code.watch, notify);
+    await using executor = reportingChanges(writing([job]), checkpoint.code.digest, notify);
     checkpoint.save();
     await executor.simulate({ kind: 'seed', request: { ...request, environment: 'simulated' } }, signal);
     checkpoint.save();
@@ -78,22 +80,12 @@ test.each<[string, Files]>([
   expect(lines).toEqual([]);
 });
 
-test('a change during a command is reported, and no result from then on is reused, even if the change is undone', async () => {
+test('a change during a command is reported, and no result is reused, even if the change is undone', async () => {
   const { command, reused, write, lines } = project();
   await command({}, forgetful, {});
-  expect(lines).toEqual([
-    expect.stringContaining('dist/notes.mjs changed while this command was running'),
-    expect.stringContaining('2 of 3 jobs may have tested other code'),
-  ]);
-  await expect(reused()).rejects.toThrow('dist/notes.mjs changed');
+  expect(lines).toEqual([expect.stringContaining('dist/notes.mjs changed while this command was running')]);
   write(notesProject());
-  expect(await reused()).toBe(1);
-});
-
-test('a change during the first job is not taken for its output', async () => {
-  const { command, reused } = project({ 'lib.js': '' });
-  await command({ 'lib.js': 'edited' });
-  await expect(reused()).rejects.toThrow('lib.js changed');
+  await expect(reused()).rejects.toThrow('was done with two versions: dist/notes.mjs changed');
 });
 
 test('a client program is part of the code', async () => {
@@ -105,18 +97,13 @@ test('a client program is part of the code', async () => {
   await expect(reused()).rejects.toThrow('dist/client.rb changed');
 });
 
-test('files that runs write do not block --resume', async () => {
-  const { command, reused, write, lines } = project({ 'nodes.conf': '' });
-  const written = (n: number) => ({
-    'nodes.conf': `${n}`,
-    'dump.sql': `${n}`,
-    [`pid-${n}.lock`]: '',
-    'node.log': `${n}`,
-  });
+test('new files that are not code do not block --resume', async () => {
+  const { command, reused, write, lines } = project();
+  const written = (n: number) => ({ 'nodes.conf': `${n}`, [`pid-${n}.lock`]: '', 'node.log': `${n}` });
   await command(written(1), written(2));
   write(written(3));
   expect(await reused()).toBe(2);
-  expect(lines).toEqual([expect.stringContaining('nodes.conf: written during a run')]);
+  expect(lines).toEqual([]);
 });
 
 test('a complete command removes the checkpoints of other code, and keeps those of its own', async () => {
@@ -143,5 +130,5 @@ test('a soak that has counted seeds of two versions is never resumed', async () 
   const { soak, resumeSoak, write } = project();
   await soak(forgetful);
   write(notesProject());
-  await expect(resumeSoak()).rejects.toThrow('dist/notes.mjs changed while soak');
+  await expect(resumeSoak()).rejects.toThrow('ran with two versions: dist/notes.mjs changed');
 });
