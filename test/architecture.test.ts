@@ -136,7 +136,7 @@ describe('the architecture', () => {
       (file) => file.startsWith('harness/environments/services/') && comparison.test(read(file)),
     );
     expect(
-      naming.filter((file) => !inDatabase.test(file) && !file.startsWith('harness/environments/services/sql/')),
+      naming.filter((file) => !inDatabase.test(file) && !file.startsWith('harness/extensions/web-apps/databases/sql/')),
     ).toEqual([]);
   });
 

@@ -1,7 +1,6 @@
 /** The `faultline` entry point, imported by scripts and config files. */
 
 import type { SimulateOptions, SimulateResult } from '../extensions/simulation/api/simulate.ts';
-import type { RaceOptions, RaceResult } from '../extensions/web-apps/race-api.ts';
 import type { RunOptions, RunResult } from './run.ts';
 
 export type { Cluster } from '../../nemesis/cluster.ts';
@@ -125,21 +124,4 @@ export const run = async (options: RunOptions): Promise<RunResult> => (await imp
 export const simulate = async (options: SimulateOptions): Promise<SimulateResult> =>
   (await import('../extensions/simulation/api/simulate.ts')).simulate(options, loadApi);
 
-/**
- * Explores the `races` of an application, like `faultline race`: forces the orders of their statements, and compares each
- * outcome with those of the serial orders.
- *
- * @throws Error if the options are invalid or the system does not start
- *
- * @example
- * import 'faultline/vitest';
- * import { race } from 'faultline';
- * import { expect, test } from 'vitest';
- *
- * test('a seat is sold once', { timeout: 120_000 }, async () => {
- *   expect(await race({ system: 'tickets.yaml', races: 'same-seat' })).toPass();
- * });
- */
-export const race = async (options: RaceOptions): Promise<RaceResult> =>
-  (await import('../extensions/web-apps/race-api.ts')).race(options, loadApi);
-export type { RaceOptions, RaceResult, RunOptions, RunResult, SimulateOptions, SimulateResult };
+export type { RunOptions, RunResult, SimulateOptions, SimulateResult };

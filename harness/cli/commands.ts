@@ -124,7 +124,7 @@ const coreGroups: readonly CommandGroup[] = [
           'init',
           'init services/api --openapi docs/api.yaml',
         ],
-        load: async () => (await import('./init/init.ts')).init,
+        load: async () => (await import('./init/init.ts')).loadInit(),
       },
       {
         usage: 'system <action> [file]',

@@ -11,7 +11,7 @@ import { configInUse } from '../config/in-use.ts';
 import { freshScope, isConfigFile, systemNamed } from '../config/systems.ts';
 import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
 import { LogCapture } from '../environments/cluster/log-capture.ts';
-import { serviceProvider } from '../environments/services/services/provide.ts';
+import { serviceProvider } from '../environments/services/provide.ts';
 import { defaultEnvironmentFor, missingStartMessage } from '../run/plan.ts';
 import { Redactor } from '../run/recording/redactor.ts';
 import { checkSystem, type Finding, type SystemCheck } from '../run/system-check/check-system.ts';

@@ -1,2 +1,3 @@
 /** What the extensions add to the exports of the `faultline` package. */
 export * from './in-process/api.ts';
+export * from './web-apps/api.ts';

@@ -24,7 +24,7 @@ import {
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
 import { environmentNamed, environments, outlivesRun, requireField } from '../environments/catalogue.ts';
 import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
-import { serviceProvider } from '../environments/services/services/provide.ts';
+import { serviceProvider } from '../environments/services/provide.ts';
 import { crashPlanOf } from '../extensions/crash-points/run/crash-plan.ts';
 import { maelstromWorkload } from '../extensions/maelstrom/workloads/catalogue.ts';
 import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';

@@ -1,6 +1,6 @@
 /** Measures what a race pays between two executions, in a small and a large database. They alternate, to see the same load. */
 import { Redis } from 'ioredis';
-import { connectSql, type Defer, startServer } from '../harness/environments/services/tracking/start-server.ts';
+import { connectSql, type Defer, startServer } from '../harness/extensions/web-apps/databases/tracking/start-server.ts';
 import { median, print } from './print.ts';
 
 const isSmall = process.argv.includes('small');

@@ -1,6 +1,6 @@
 /** What `--record` adds to a test that inserts a row and sends one request in a transaction, beside the plain test. */
 import { execa } from 'execa';
-import { startServer } from '../harness/environments/services/tracking/start-server.ts';
+import { startServer } from '../harness/extensions/web-apps/databases/tracking/start-server.ts';
 import { suite, writeSystem } from '../harness/extensions/web-apps/race/derive/tests/system.ts';
 import { faultline, temporaryStore } from '../support/command-line.ts';
 import { rounded } from './compare/measure.ts';

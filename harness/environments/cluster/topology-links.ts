@@ -1,8 +1,9 @@
 import type { Cluster, Link, NodeName } from '../../../nemesis/cluster.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
+import type { ServiceKind } from '../../../system-under-test/contract/service.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { peerPortName, roleOf, routesOf } from '../../../system-under-test/contract/topology.ts';
+import { peerPortName, roleOf, routesOf, type Topology } from '../../../system-under-test/contract/topology.ts';
 
 /**
  * The pairs of nodes in which one sends requests to the other and gets replies on the same connection. `withPeers` is
@@ -28,3 +29,10 @@ export const peerAddressOf = (
   node: NodeName,
   { peers, addresses }: Pick<NodeLaunch, 'peers' | 'addresses'>,
 ): string => (roleOf(topology, node)?.hasPeerPort ? addresses[node]![peerPortName]! : peers[node]!);
+
+/** The routes to services and mocks. A mock has no `service`. */
+export const routesToServices = (topology: Topology | undefined): { link: Link; service: ServiceKind | undefined }[] =>
+  (topology === undefined ? [] : routesOf(topology, false)).flatMap((link) => {
+    const { service, recordedCalls } = roleOf(topology, link.to) ?? {};
+    return (service ?? recordedCalls) === undefined ? [] : [{ link, service: service?.kind }];
+  });

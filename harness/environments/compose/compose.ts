@@ -33,7 +33,7 @@ import { imageExists } from '../engine/base-image.ts';
 import { buildImage, ensureImage, engine as reachEngine } from '../engine/image.ts';
 import { connectionCapability } from '../network/proxy-control.ts';
 import { SupervisedClients } from '../processes/supervised-clients.ts';
-import { unwatchedNotes } from '../services/services/unwatched.ts';
+import { unwatchedNotes } from '../services/unwatched.ts';
 import { ClientTunnels } from './client-tunnels.ts';
 import { startOfContainer } from './container-start.ts';
 import { connectToContainer } from './databases.ts';

@@ -22,7 +22,7 @@ import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { removeRunResources } from '../engine/remove-resources.ts';
 import { ContainerTracers } from '../engine/tracers.ts';
-import { unwatchedNotes } from '../services/services/unwatched.ts';
+import { unwatchedNotes } from '../services/unwatched.ts';
 import type { EngineCapabilities } from './engine-capabilities.ts';
 import { dataDirectoryOf, type HostCapabilities, systemDirectory } from './host.ts';
 import type { Images } from './images.ts';

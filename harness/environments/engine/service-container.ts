@@ -16,7 +16,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { limitedLogStream } from '../cluster/log-limit.ts';
 import type { LocalNode, NodeProcessOptions } from '../processes/node-process.ts';
 import { servers } from '../services/catalogue.ts';
-import { imageOf, installHint } from '../services/services/server-command.ts';
+import { imageOf, installHint } from '../services/server-command.ts';
 import { imageExists, tryPull } from './base-image.ts';
 import { configuredDockerHost, isRemoteHost } from './context.ts';
 import { engine } from './engine.ts';

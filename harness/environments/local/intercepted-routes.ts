@@ -1,11 +1,12 @@
 /** Implements `ClusterPlan.intercept`: listeners in the harness replace the supervisor's gates to services and mocks. */
+
 import net from 'node:net';
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Upstream } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../cluster/environment.ts';
+import { routesToServices } from '../cluster/topology-links.ts';
 import { linkName } from '../network/link-capabilities.ts';
 import { listenOnFreePort } from '../network/switched-listener.ts';
-import { decodableRoutes } from '../services/proxy/protocols.ts';
 
 export class InterceptedRoutes {
   readonly used = new Set<Link>();
@@ -14,7 +15,7 @@ export class InterceptedRoutes {
 
   async open({ system, intercept }: ClusterPlan, host: string, upstreamOf: (link: Link) => Upstream): Promise<void> {
     if (intercept === undefined) return;
-    for (const { link } of decodableRoutes(system.topology)) {
+    for (const { link } of routesToServices(system.topology)) {
       const upstream = upstreamOf(link);
       const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         this.used.add(link);

@@ -11,7 +11,7 @@ import { givenSetting, setting } from '../../support/settings.ts';
 import type { DoctorCheck } from '../cluster/descriptor.ts';
 import type { ClusterPlan } from '../cluster/environment.ts';
 import { notInAll, type SkipReason, withoutFastClocks } from '../cluster/tracing.ts';
-import { imageOf } from '../services/services/server-command.ts';
+import { imageOf } from '../services/server-command.ts';
 import { buildTracer, platformObstacle } from '../tracer/build.ts';
 
 export interface TracerChoice {

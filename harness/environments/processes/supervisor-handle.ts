@@ -12,17 +12,17 @@ import type { HostCalls, HostPids, HostReport } from '../network/hosts/host-netw
 import type { Links } from '../network/link-capabilities.ts';
 import { type ProbeRequest, type ProbeResult, sendProbe } from '../network/link-probe.ts';
 import type { ProxyControl } from '../network/proxy-control.ts';
-import { monotonicNs } from '../services/proxy/recorder.ts';
 import { bindPort } from './bind-port.ts';
 import { describeExit, waitForExit } from './child.ts';
 import { NamespaceTools } from './namespace-tools.ts';
 import { startIpcChild } from './start-child.ts';
-import type {
-  SupervisorConfig,
-  SupervisorEvent,
-  SupervisorReady,
-  SupervisorRequest,
-  SupervisorResponse,
+import {
+  monotonicNs,
+  type SupervisorConfig,
+  type SupervisorEvent,
+  type SupervisorReady,
+  type SupervisorRequest,
+  type SupervisorResponse,
 } from './supervisor-protocol.ts';
 
 const script = fileURLToPath(new URL('./supervisor.ts', import.meta.url));

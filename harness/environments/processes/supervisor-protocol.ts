@@ -1,13 +1,15 @@
 /** The IPC protocol between the harness and its supervisor. Every request gets a response. */
 
 import type { Link, LinkQuality } from '../../../nemesis/cluster.ts';
-import type { ProxyLogin } from '../../../system-under-test/contract/service.ts';
+import type { ProxyLogin, ServiceKind } from '../../../system-under-test/contract/service.ts';
 import type { Address } from '../../client/http-transport.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import type { HostCalls, HostNetworkConfig, HostPids, HostReport } from '../network/hosts/host-network.ts';
 import type { PublishedPort } from '../network/hosts/published-ports.ts';
 import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
-import type { Protocol } from '../services/statements/exchange.ts';
+
+/** The same in all processes of a host. */
+export const monotonicNs = (): number => Number(process.hrtime.bigint());
 
 /** Passed to the supervisor as JSON, in its only argument. */
 export interface SupervisorConfig {
@@ -20,7 +22,7 @@ export interface SupervisorConfig {
   /** Addresses that only `from` is given for a port of `to`, so that its connections need not be identified. */
   readonly privateGates?: readonly (Link & { readonly port: number })[];
   /** The links whose statements are recorded. */
-  readonly recorded?: readonly { readonly link: Link; readonly protocol: Protocol }[];
+  readonly recorded?: readonly { readonly link: Link; readonly service: ServiceKind | undefined }[];
   /** Link probes go to an echo server instead of the node. */
   readonly probesEcho?: boolean;
   /** Present if the nodes get network namespaces. There are then no proxies, and the supervisor runs in a namespace too. */

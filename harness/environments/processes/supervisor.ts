@@ -19,21 +19,21 @@ import { LinkProxy } from '../network/link-proxy.ts';
 import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/proxy-control.ts';
 import { canIdentifySocketOwners, SocketOwners } from '../network/socket-owners.ts';
 import { SourcePorts } from '../network/source-ports.ts';
-import { StatementRecorder } from '../services/proxy/recorder.ts';
 import { connectWithLogin } from '../services/redis/proxy-login.ts';
+import { loadWireProtocols, type StatementLog } from '../services/wire-protocols.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
-import type {
-  BoundPort,
-  SupervisorCall,
-  SupervisorConfig,
-  SupervisorEvent,
-  SupervisorReady,
-  SupervisorRequest,
-  SupervisorResponse,
+import {
+  type BoundPort,
+  monotonicNs,
+  type SupervisorCall,
+  type SupervisorConfig,
+  type SupervisorEvent,
+  type SupervisorReady,
+  type SupervisorRequest,
+  type SupervisorResponse,
 } from './supervisor-protocol.ts';
 
 class Supervisor {
-  readonly recorder = new StatementRecorder();
   readonly sourcePorts = new SourcePorts();
   readonly #config: SupervisorConfig;
   readonly #proxies = new Map<string, { readonly link: Link; readonly proxy: LinkProxy }>();
@@ -42,6 +42,7 @@ class Supervisor {
   #run: LiveRun;
   #echoPort: number | undefined;
   hosts: HostNetwork | undefined;
+  recorder: StatementLog | undefined;
 
   constructor(config: SupervisorConfig) {
     this.#config = config;
@@ -78,8 +79,11 @@ class Supervisor {
       this.#gates.push({ node: to, port, gate });
       privateGates.push({ from, to, at: gate.port });
     }
-    for (const { link, protocol } of this.#config.recorded ?? [])
-      this.#proxyOf(link).createTap = () => this.recorder.tap(link, protocol);
+    const { recorded = [] } = this.#config;
+    const recorder = recorded.length === 0 ? undefined : (await loadWireProtocols())?.createRecorder(monotonicNs);
+    if (recorder !== undefined)
+      for (const { link, service } of recorded) this.#proxyOf(link).createTap = () => recorder.tap(link, service);
+    this.recorder = recorder;
     if (this.#config.probesEcho) this.#echoPort = await startEchoServer(this.#config.host);
     this.hosts = await openHosts(this.#config);
     return {
@@ -206,7 +210,7 @@ async function openHosts({ hosts: config, seed, harnessPid }: SupervisorConfig):
 async function handleCall({ id, request }: SupervisorCall, supervisor: Supervisor): Promise<SupervisorResponse> {
   try {
     if (request.do === 'control') return { id, ok: true, report: supervisor.control(request.request) };
-    if (request.do === 'statements') return { id, ok: true, statements: supervisor.recorder.statements };
+    if (request.do === 'statements') return { id, ok: true, statements: supervisor.recorder?.statements ?? [] };
     if (request.do === 'foreign-ports') return { id, ok: true, ports: supervisor.sourcePorts.foreign(request.ports) };
     if (request.do === 'relay') return { id, ok: true, ports: [await supervisor.relay(request.link, request.target)] };
     if (request.do === 'gate-relay')

@@ -1,24 +1,16 @@
 /** All that the shared code knows about one kind of database. Each directory has one, and `catalogue.ts` lists them. */
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { ProxyLogin, ServiceLogin } from '../../../system-under-test/contract/service.ts';
+import type { ProxyLogin, ServiceKind, ServiceLogin } from '../../../system-under-test/contract/service.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import type { Connection } from './drivers/connection.ts';
 import type { Server, Target } from './drivers/server.ts';
-import type { ExistingDialect } from './existing-dialect.ts';
-import type { Decoder, DecoderSink } from './statements/decoder.ts';
-import type { Protocol } from './statements/exchange.ts';
-import type { TrackedServer } from './tracking/admin-session.ts';
-import type { TrackedDatabase } from './tracking/tracked-database.ts';
 
 export interface DatabaseDescriptor extends Server {
   /** The kind of database that defines its wire protocol. */
-  readonly protocol: Exclude<Protocol, 'http'>;
-  createDecoder(sink: DecoderSink): Decoder;
+  readonly protocol: Exclude<ServiceKind, 'valkey'>;
   /** Present if clients need no password: opens the server's side of a proxied connection, and logs in for them. */
   connectWithLogin?(client: Duplex, server: Endpoint, login: ProxyLogin): Socket;
-  /** Imports the tracking, which only races need. */
-  tracking(): Promise<{ track(server: TrackedServer): TrackedDatabase & { start(): Promise<void> } }>;
   /** The Debian release in the containers of the `docker` environment has `packages.apt`. */
   readonly isInDebian: boolean;
   /** The credentials of a container, by the conventions of the official images. `words` is its command. */
@@ -27,8 +19,6 @@ export interface DatabaseDescriptor extends Server {
   clientDefaults?(port: number): Record<string, string>;
   /** For SQL: a query for the quoted `name` of each of the application's tables. */
   readonly listTables?: string;
-  /** Absent if a role cannot have a `url`. */
-  readonly existing?: ExistingDialect;
   /** Called once for each role. */
   createRowSecurity?(): RowSecurityControl;
 }

@@ -16,4 +16,6 @@ export const webApps: Extension = {
       load: async () => (await import('./cli/race.ts')).race,
     },
   ],
+  drafter: async () => (await import('./init/init.ts')).drafter,
+  wireProtocols: async () => (await import('./databases/index.ts')).wireProtocols,
 };

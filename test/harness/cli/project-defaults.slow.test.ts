@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
 import { start } from '../../support/command-line.ts';
-import { type Files, projectWith } from './init/projects.ts';
+import { type Files, projectWith } from '../extensions/web-apps/init/projects.ts';
 
 function project(files: Files = {}) {
   const cwd = projectWith(files);

@@ -12,7 +12,7 @@ import { listenersAt, type PortListeners } from '../../network/socket-owners.ts'
 import { ConfigFiles } from '../../processes/config-files.ts';
 import { type LocalNode, NodeProcess, type NodeProcessOptions } from '../../processes/node-process.ts';
 import { startNode } from '../../processes/start-child.ts';
-import { imageOf } from '../../services/services/server-command.ts';
+import { imageOf } from '../../services/server-command.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
 import type { FileView } from '../view/file-view.ts';
 import type { NodeCommands } from './commands.ts';

@@ -12,12 +12,11 @@ import {
 import { userIdsOf } from '../../../support/os-user.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { peerPortsOf } from '../../cluster/ports.ts';
-import { linksOfTopology, routesBetween } from '../../cluster/topology-links.ts';
+import { linksOfTopology, routesBetween, routesToServices } from '../../cluster/topology-links.ts';
 import type { ClientProxies } from '../../network/client-proxies.ts';
 import { linkCapabilities, linkName } from '../../network/link-capabilities.ts';
 import { connectionCapability, trafficOf } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners } from '../../network/socket-owners.ts';
-import { decodableRoutes } from '../../services/proxy/protocols.ts';
 import type { InterceptedRoutes } from '../intercepted-routes.ts';
 import { KernelTimeouts } from '../kernel-timeouts.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
@@ -85,7 +84,7 @@ export class ProxyLinks implements ClusterLinks {
         ...ofOnceRoles.flatMap(({ from, to }) => allLinks([from, to])),
       ],
       privateGates: routes.map((route) => ({ ...route, port: portOn(route) })),
-      recorded: system.application === undefined ? [] : decodableRoutes(topology),
+      recorded: system.application === undefined ? [] : routesToServices(topology),
       probesEcho: (network?.probe ?? system).probesEcho === true,
       gates: [...addresses.ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
     });

@@ -1,6 +1,4 @@
 import { type DatabaseDescriptor, homebrew } from '../descriptor.ts';
-import { MysqlDecoder } from './decoder.ts';
-import { existing } from './existing.ts';
 
 export const mysql: DatabaseDescriptor = {
   title: 'MySQL or MariaDB',
@@ -45,9 +43,7 @@ rm -f data/mysql.sock data/mysql.sock.lock
 exec "$server" --no-defaults "$@" --datadir="$PWD/data" --init-file="$PWD/init.sql" --socket=mysql.sock \\
   --pid-file=mysql.pid --skip-name-resolve --bind-address="$host" --port="$port"`,
   driver: () => import('./driver.ts'),
-  tracking: () => import('./tracking/dialect.ts'),
   protocol: 'mysql',
-  createDecoder: (sink) => new MysqlDecoder(sink),
   isInDebian: true,
   containerLogin(variable) {
     const either = (name: string) => variable(`MARIADB_${name}`, `MYSQL_${name}`);
@@ -60,5 +56,4 @@ exec "$server" --no-defaults "$@" --datadir="$PWD/data" --init-file="$PWD/init.s
   clientDefaults: () => ({ MYSQL_UNIX_PORT: '/dev/null' }),
   listTables: `select concat('\`', replace(table_name, '\`', '\`\`'), '\`') as name from information_schema.tables
     where table_schema = database() and table_type = 'BASE TABLE'`,
-  existing,
 };

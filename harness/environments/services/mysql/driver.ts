@@ -2,10 +2,10 @@ import { connect } from 'node:net';
 import mysql, { type Connection, type FieldPacket } from 'mysql2';
 import type { Json } from '../../../../system-under-test/contract/json.ts';
 import { jsonOrText, parseJsonColumn } from '../../../support/exact-json.ts';
+import { requireQuery } from '../drivers/require-query.ts';
 import { bytesAsText, exactNumber, isoTime, maxRows, notAQuery, rowsOf, tooManyRows } from '../drivers/rows.ts';
 import type { Driver } from '../drivers/server.ts';
 import { tlsOf } from '../drivers/tls.ts';
-import { requireQuery } from '../sql/require-query.ts';
 
 const { DECIMAL, NEWDECIMAL, LONGLONG, DATETIME, TIMESTAMP, BIT } = mysql.Types;
 

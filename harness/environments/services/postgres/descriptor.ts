@@ -1,6 +1,4 @@
 import { type DatabaseDescriptor, homebrew } from '../descriptor.ts';
-import { PostgresDecoder } from './decoder.ts';
-import { existing } from './existing.ts';
 import { RowSecurity } from './row-security.ts';
 
 const initialize = `printf '%s\\n' "$password" > password
@@ -50,9 +48,7 @@ rm -f data/postmaster.pid
 exec "$server" -D "$PWD/data" "$@" -h "$host" -p "$port" -k ''`,
   initialize,
   driver: () => import('./driver.ts'),
-  tracking: () => import('./tracking/server.ts'),
   protocol: 'postgres',
-  createDecoder: (sink) => new PostgresDecoder(sink),
   isInDebian: true,
   containerLogin(variable) {
     const user = variable('POSTGRES_USER') ?? 'postgres';
@@ -61,6 +57,5 @@ exec "$server" -D "$PWD/data" "$@" -h "$host" -p "$port" -k ''`,
   clientDefaults: (port) => ({ PGHOST: '127.0.0.1', PGPORT: String(port) }),
   listTables: `select format('%I.%I', schemaname, tablename) as name from pg_tables
     where schemaname not in ('pg_catalog', 'information_schema')`,
-  existing,
   createRowSecurity: () => new RowSecurity(postgres),
 };

@@ -2,10 +2,10 @@ import { Socket } from 'node:net';
 import pg from 'pg';
 import type { Json } from '../../../../system-under-test/contract/json.ts';
 import { parseJsonColumn } from '../../../support/exact-json.ts';
+import { requireQuery } from '../drivers/require-query.ts';
 import { bytesAsText, exactNumber, isoTime, maxRows, queryTimeoutMs, rowsOf, tooManyRows } from '../drivers/rows.ts';
 import type { Driver } from '../drivers/server.ts';
 import { tlsOf } from '../drivers/tls.ts';
-import { requireQuery } from '../sql/require-query.ts';
 
 type Parser = (text: string) => Json;
 

@@ -1,5 +1,4 @@
 import { type DatabaseDescriptor, homebrew } from '../descriptor.ts';
-import { RedisDecoder } from './decoder.ts';
 import { connectWithLogin } from './proxy-login.ts';
 
 export const redis: DatabaseDescriptor = {
@@ -17,9 +16,7 @@ printf '%s\\n' 'appendonly yes' 'appendfsync always' 'save ""' "$@" "bind $host"
   "requirepass $password" > server.conf
 exec "$server" ./server.conf`,
   driver: () => import('./driver.ts'),
-  tracking: () => import('./tracking/tracked-redis.ts'),
   protocol: 'redis',
-  createDecoder: (sink) => new RedisDecoder(sink),
   connectWithLogin,
   isInDebian: true,
   containerLogin(variable, words) {

@@ -8,7 +8,9 @@ import type { ProxyLogin } from '../../../../system-under-test/contract/service.
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
 import { canIdentifySocketOwners } from '../../network/socket-owners.ts';
 import { peerUidOf } from '../../network/socket-table.ts';
-import { encodeCommand } from './decoder.ts';
+
+export const encodeCommand = (words: readonly string[]): string =>
+  `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 /** Only saves the lookup of the owner, which takes milliseconds. A second login would be harmless. */
 const startsWithLogin = /^\*\d+\r\n(\$4\r\nauth|\$5\r\nhello\r\n\$1\r\n\d\r\n\$4\r\nauth)\r\n/i;

@@ -21,7 +21,7 @@ import { linksOfTopology, peerAddressOf, routesBetween } from '../../../environm
 import { NodeControl } from '../../../environments/control/node-control.ts';
 import { needsRestart } from '../../../environments/processes/disk-fault-timer.ts';
 import { runOnceRole } from '../../../environments/processes/once-role.ts';
-import { StatementRecorder } from '../../../environments/services/proxy/recorder.ts';
+import type { StatementLog } from '../../../environments/services/wire-protocols.ts';
 import { files } from '../../../store/names.ts';
 import type { ExitFault, ExitUnderFault, LogSearch } from '../../../store/observations.ts';
 import type { Tested } from '../../../store/run-record.ts';
@@ -60,7 +60,7 @@ export class ProgramCluster implements RunningCluster {
   readonly #logScanners: LogScanner[] = [];
   readonly #mocks: SimulatedMock[] = [];
   readonly #servers: PreparedServers;
-  readonly #statements = new StatementRecorder(() => this.#simulation.nowNs());
+  readonly #statements: StatementLog | undefined;
   #isStopped = false;
 
   constructor(plan: ClusterPlan, machine: ProgramMachine, launches: ProgramLaunches, servers: PreparedServers) {
@@ -69,6 +69,7 @@ export class ProgramCluster implements RunningCluster {
     const { simulation } = runtime.clients;
     this.#plan = plan;
     this.#servers = servers;
+    this.#statements = servers.protocols?.createRecorder(() => simulation.nowNs());
     this.#simulation = simulation;
     this.#launches = launches;
     this.#runtime = runtime;
@@ -203,7 +204,7 @@ export class ProgramCluster implements RunningCluster {
   }
 
   statements(): readonly RecordedStatement[] {
-    return this.#statements.statements;
+    return this.#statements?.statements ?? [];
   }
 
   unrecordedCall(): string | undefined {
@@ -257,7 +258,7 @@ export class ProgramCluster implements RunningCluster {
   #serverOf(to: NodeName, command: ServerCommand, volume: Volume): LockstepServer {
     const { nodes, runDirectory } = this.#plan;
     const tap = (from: string) =>
-      runDirectory !== '' && nodes.includes(from) ? this.#statements.tap({ from, to }, command.protocol) : undefined;
+      runDirectory !== '' && nodes.includes(from) ? this.#statements?.tap({ from, to }, command.protocol) : undefined;
     return new LockstepServer({ home: this.#servers.homes.get(to)!, command, volume, tap });
   }
 

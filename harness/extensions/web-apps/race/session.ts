@@ -1,13 +1,13 @@
 import { markPublic } from '../../../config/inherited-secrets.ts';
 import { LogCapture } from '../../../environments/cluster/log-capture.ts';
 import { Redactor } from '../../../run/recording/redactor.ts';
-import { readAuditProgress } from '../../../store/audit-progress.ts';
 import type { RaceVerdict } from '../../../store/race-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { Testbed } from './application/testbed.ts';
 import type { Part } from './derive/choose/parts.ts';
 import { DerivedRaces } from './derive/derived-races.ts';
 import type { DerivationOptions } from './derive/record/source.ts';
+import { readAuditProgress } from './derive/report/audit-progress.ts';
 import type { RacePlan } from './plan.ts';
 import { Scope } from './scope/scope.ts';
 import { WrittenFiles } from './scope/written-files.ts';

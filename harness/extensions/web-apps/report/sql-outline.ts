@@ -1,7 +1,7 @@
 /** The clauses of common SQL statements, for display only. Any other statement has just its text and values. */
 
-import { readSql, type Sql } from '../../../environments/services/sql/reader.ts';
-import { contentOf, joined } from '../../../environments/services/sql/tokens.ts';
+import { contentOf, joined } from '../../../environments/services/drivers/sql-tokens.ts';
+import { readSql, type Sql } from '../databases/sql/reader.ts';
 
 export interface SqlOutline {
   /** Without comments and the quotes of names. Each value is `$N`, an index into `values`. */

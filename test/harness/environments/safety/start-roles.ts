@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
-import { serviceProvider } from '../../../../harness/environments/services/services/provide.ts';
+import { serviceProvider } from '../../../../harness/environments/services/provide.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
 import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
-import type { Defer } from '../services/tracking/start-server.ts';
+import type { Defer } from '../../extensions/web-apps/databases/tracking/start-server.ts';
 
 export function scratchDirectory(defer: Defer): string {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));

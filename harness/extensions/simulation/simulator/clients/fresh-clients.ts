@@ -1,7 +1,7 @@
 /** Gives the clients of each seed their own modules, globals and disk, by evaluating the system's definition again. */
 import process from 'node:process';
 import type { DefinitionFile, Definitions } from '../../../../config/definition-file.ts';
-import { serviceProvider } from '../../../../environments/services/services/provide.ts';
+import { serviceProvider } from '../../../../environments/services/provide.ts';
 import { builtinModulesOf } from '../runtime/builtins/builtin-modules.ts';
 import { restoreSharedObjectsAfter } from '../runtime/builtins/shared-objects.ts';
 import { currentProcess, outsideSimulation } from '../runtime/current.ts';

@@ -1,6 +1,6 @@
 import type { DoctorCheck } from '../../../../environments/cluster/descriptor.ts';
 import { servers } from '../../../../environments/services/catalogue.ts';
-import { findServer, installHint } from '../../../../environments/services/services/server-command.ts';
+import { findServer, installHint } from '../../../../environments/services/server-command.ts';
 import { Conductor } from './conductor.ts';
 
 /** Simulating a database is optional, so nothing here is a failure. */

@@ -4,7 +4,7 @@ import type { Command, NodeLaunch } from '../../../../../system-under-test/contr
 import type { System } from '../../../../../system-under-test/contract/system.ts';
 import type { Role } from '../../../../../system-under-test/contract/topology.ts';
 import { servers } from '../../../../environments/services/catalogue.ts';
-import { findServer, installHint } from '../../../../environments/services/services/server-command.ts';
+import { findServer, installHint } from '../../../../environments/services/server-command.ts';
 import { hostFiles } from '../runtime/modules/files.ts';
 import { Refusal } from '../runtime/refusal.ts';
 

@@ -1,12 +1,16 @@
 /** Creates and migrates the databases of a system once per thread, and lends them to one seed at a time. */
+
 import type { NodeName } from '../../../../../nemesis/cluster.ts';
 import { serviceRoles, type Topology } from '../../../../../system-under-test/contract/topology.ts';
 import { servers } from '../../../../environments/services/catalogue.ts';
 import { loadDriver } from '../../../../environments/services/drivers/connection.ts';
+import { loadWireProtocols, type WireProtocols } from '../../../../environments/services/wire-protocols.ts';
 import { ServerHome } from '../lockstep/server-home.ts';
 import type { ProgramLaunches } from './program-launch.ts';
 
 export interface PreparedServers {
+  /** Reads the statements that the servers receive. */
+  readonly protocols?: WireProtocols | undefined;
   readonly homes: ReadonlyMap<NodeName, ServerHome>;
   /** The logs of the nodes with `once` whose work is in the data already. */
   readonly migrated: ReadonlyMap<NodeName, string>;
@@ -76,6 +80,7 @@ export async function borrowServers(
   if (used.length === 0) return { homes: new Map(), migrated: new Map(), release: () => undefined };
   // An import takes real time.
   for (const { service } of serviceRoles(topology)) await loadDriver(servers[service!.kind]);
+  const protocols = await loadWireProtocols();
   const key = JSON.stringify(used.map(([node, { command }]) => [node, command]));
   const at = idle.findIndex((one) => one.key === key);
   const prepared = at < 0 ? await prepare(launches, migrations, migrate) : idle.splice(at, 1)[0]!.prepared;
@@ -84,5 +89,5 @@ export async function borrowServers(
     if ([...prepared.homes.values()].some(({ conductor }) => !conductor.isUsable)) close(prepared);
     else if (idle.push({ key, prepared }) > maxIdle) close(idle.shift()!.prepared);
   };
-  return { ...prepared, release };
+  return { ...prepared, protocols, release };
 }

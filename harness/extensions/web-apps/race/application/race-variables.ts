@@ -3,7 +3,7 @@ import type { Command, NodeLaunch } from '../../../../../system-under-test/contr
 import type { System } from '../../../../../system-under-test/contract/system.ts';
 import { onceNodes, roleOf, serviceRoles, type Topology } from '../../../../../system-under-test/contract/topology.ts';
 import { minEmbeddedLength, SecretValues } from '../../../../../system-under-test/define/secret-values.ts';
-import type { Exchange } from '../../../../environments/services/statements/exchange.ts';
+import type { Exchange } from '../../databases/statements/exchange.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 

@@ -1,7 +1,8 @@
 /** Many applications create their tables just after they start to listen, and a later change cannot be tracked. */
-import { type Sql, sqlOf } from '../../../../environments/services/sql/reader.ts';
-import type { Exchange } from '../../../../environments/services/statements/exchange.ts';
+
 import { nowMs, sleep, type Time } from '../../../../support/time.ts';
+import { type Sql, sqlOf } from '../../databases/sql/reader.ts';
+import type { Exchange } from '../../databases/statements/exchange.ts';
 
 const quietMs = 500;
 const maxWaitMs = { forFirstTable: 3000, total: 30_000 };

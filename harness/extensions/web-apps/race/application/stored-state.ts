@@ -1,11 +1,11 @@
 /** What the databases and the mocks hold: lists its changes, and returns it to an earlier point. */
 
 import { mockRoles, serviceRoles, type Topology } from '../../../../../system-under-test/contract/topology.ts';
-import { trackDatabase } from '../../../../environments/services/track.ts';
-import type { StartData } from '../../../../environments/services/tracking/contents.ts';
 import { unknownName } from '../../../../support/errors.ts';
 import { sleep } from '../../../../support/time.ts';
 import type { RowChange } from '../../checker/outcome.ts';
+import { trackDatabase } from '../../databases/track.ts';
+import type { StartData } from '../../databases/tracking/contents.ts';
 import { type RaceTime, whileBusy } from '../traffic/race-time.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import type { Processes } from './processes.ts';

@@ -12,12 +12,12 @@ import {
 import { RequestContext } from '../../../../client/request-context.ts';
 import { timeoutOfAtLeast } from '../../../../client/request-timeout.ts';
 import type { ClusterPlan } from '../../../../environments/cluster/environment.ts';
-import { protocolOf, StatementProxy } from '../../../../environments/services/proxy/statement-proxy.ts';
 import { defined } from '../../../../support/defined.ts';
 import { UsageError } from '../../../../support/errors.ts';
 import { realTime } from '../../../../support/real-time.ts';
 import { nowMs, sleep } from '../../../../support/time.ts';
 import { nameOf } from '../../checker/outcome.ts';
+import { protocolOf, StatementProxy } from '../../databases/proxy/statement-proxy.ts';
 import type { OpenReaders } from '../../observer/state-readers.ts';
 import { Contexts, contextHeader } from '../attribution/contexts.ts';
 import { withHooks } from '../attribution/hooked-system.ts';

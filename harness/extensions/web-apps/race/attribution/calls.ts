@@ -1,7 +1,7 @@
 /** Matches the driver calls that a process's hooks have logged with the statements that the proxy has received from it. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import type { Statement } from '../../../../environments/services/statements/exchange.ts';
+import type { Statement } from '../../databases/statements/exchange.ts';
 
 const frame = z.object({ file: z.string(), line: z.int().positive(), function: z.string().optional() });
 

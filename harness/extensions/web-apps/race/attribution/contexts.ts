@@ -3,7 +3,7 @@
  * hook reports, the callers fall back to silence.
  */
 import { randomUUID } from 'node:crypto';
-import type { Exchange, Statement } from '../../../../environments/services/statements/exchange.ts';
+import type { Exchange, Statement } from '../../databases/statements/exchange.ts';
 import type { CallOrigin } from './calls.ts';
 import { HookLog, type HookReport } from './hook-log.ts';
 import { type Activity, isOwnActivity, WorkContext } from './work-context.ts';

@@ -1,7 +1,7 @@
 /** The file to which the hooks of one node, or of a test command, append their reports as lines of JSON. */
 import { closeSync, openSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
-import type { Statement } from '../../../../environments/services/statements/exchange.ts';
+import type { Statement } from '../../databases/statements/exchange.ts';
 import { type Call, callSchema, PendingCalls } from './calls.ts';
 
 /** A request or job has started something after which it may send statements, although its process sleeps. */

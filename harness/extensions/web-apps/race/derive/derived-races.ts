@@ -2,7 +2,6 @@
 
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../diagnosis/grammar.ts';
-import type { AuditProgress } from '../../../../store/audit-progress.ts';
 import type { AcceptedFinding, DerivedRace, RaceSettings, RaceVerdict } from '../../../../store/race-record.ts';
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { asUndecided, type Decision, decide, type RaceTask } from '../search/decide.ts';
@@ -28,6 +27,7 @@ import { type FirstReplay, recordAndReplay } from './replay/first-replay.ts';
 import type { SurveyedRequest } from './replay/survey.ts';
 import { isOutsideRequests, writesOf } from './replay/writes.ts';
 import { acceptedIn, addAcceptedTo, titlesFor } from './report/acceptance.ts';
+import type { AuditProgress } from './report/audit-progress.ts';
 import { Findings } from './report/findings.ts';
 import { progressLine } from './report/progress-line.ts';
 import { reductionNotes, Summary } from './report/summary.ts';

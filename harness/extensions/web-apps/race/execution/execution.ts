@@ -4,10 +4,10 @@
  * sees delays.
  */
 
-import type { Exchange, ProxiedConnection } from '../../../../environments/services/statements/exchange.ts';
 import type { RaceFault, RaceOrder } from '../../../../store/race-record.ts';
 import { defined } from '../../../../support/defined.ts';
 import { nowMs, sleep } from '../../../../support/time.ts';
+import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
 import { settleMs } from '../attribution/silence.ts';
 import { CausedWork } from '../jobs/caused-work.ts';
 import { JobLane } from '../jobs/job-lane.ts';

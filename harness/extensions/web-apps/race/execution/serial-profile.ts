@@ -1,4 +1,4 @@
-import type { Protocol } from '../../../../environments/services/statements/exchange.ts';
+import type { Protocol } from '../../databases/statements/exchange.ts';
 import { JobLane } from '../jobs/job-lane.ts';
 import type { Queue } from '../queues/queue.ts';
 import type { Step } from '../traffic/step.ts';

@@ -1,7 +1,7 @@
 /** What a statement does to which rows and columns, as far as its text and its reply show. */
 
-import { sqlOf } from '../../../../environments/services/sql/reader.ts';
 import { wordSet } from '../../../../support/word-set.ts';
+import { sqlOf } from '../../databases/sql/reader.ts';
 import { constantOf, outlineOf, type SqlOutline } from '../../report/sql-outline.ts';
 import type { Move } from './moves.ts';
 

@@ -1,5 +1,5 @@
 /** The statements of an execution as plain data. Nothing in them is redacted. */
-import type { Protocol, Reply, Statement } from '../../../../environments/services/statements/exchange.ts';
+import type { Protocol, Reply, Statement } from '../../databases/statements/exchange.ts';
 import type { Execution } from '../execution/execution.ts';
 import type { SentStatement } from '../execution/transcript.ts';
 import type { Step } from '../traffic/step.ts';

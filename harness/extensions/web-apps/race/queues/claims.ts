@@ -3,7 +3,7 @@
  * This finds those claims in the commands to one Redis server, and the keys from which they take jobs.
  */
 import { createHash } from 'node:crypto';
-import type { Statement } from '../../../../environments/services/statements/exchange.ts';
+import type { Statement } from '../../databases/statements/exchange.ts';
 import type { Sender } from '../traffic/step.ts';
 import { isScript, keysOf } from './format.ts';
 

@@ -1,10 +1,10 @@
 /** Describes one kind of job queue: its statements, and how it stores its jobs. */
 
-import type { Sql } from '../../../../environments/services/sql/reader.ts';
-import type { Statement } from '../../../../environments/services/statements/exchange.ts';
 import { jsonOrText } from '../../../../support/exact-json.ts';
 import { isFields } from '../../checker/items.ts';
 import type { Data, Fields } from '../../checker/outcome.ts';
+import type { Sql } from '../../databases/sql/reader.ts';
+import type { Statement } from '../../databases/statements/exchange.ts';
 
 export interface Job {
   readonly id: string;

@@ -1,9 +1,9 @@
 /** Runs the statements of queues that are no steps. While it is closed, it holds the fetches, so that no job starts unseen. */
 
-import { encodeCommand } from '../../../../environments/services/redis/decoder.ts';
-import type { Exchange, ProxiedConnection } from '../../../../environments/services/statements/exchange.ts';
+import { encodeCommand } from '../../../../environments/services/redis/proxy-login.ts';
 import { defined } from '../../../../support/defined.ts';
 import { nowMs, type Time } from '../../../../support/time.ts';
+import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
 import type { Step } from '../traffic/step.ts';
 import { mayBlock } from './queue.ts';
 

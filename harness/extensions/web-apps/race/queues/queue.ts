@@ -1,5 +1,5 @@
-import type { Exchange, Statement } from '../../../../environments/services/statements/exchange.ts';
 import type { RowChange } from '../../checker/outcome.ts';
+import type { Exchange, Statement } from '../../databases/statements/exchange.ts';
 import { type Job, keysOf, type QueueFormat, type QueueUse } from './format.ts';
 
 export interface QueueStep {

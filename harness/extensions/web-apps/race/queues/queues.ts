@@ -1,9 +1,9 @@
 /** Finds the application's queues in its traffic, and marks their statements. A queue counts once a worker fetches from it. */
 
 import type { Topology } from '../../../../../system-under-test/contract/topology.ts';
-import { type Sql, sqlOf } from '../../../../environments/services/sql/reader.ts';
-import type { ProxiedConnection, Statement } from '../../../../environments/services/statements/exchange.ts';
 import { defined } from '../../../../support/defined.ts';
+import { type Sql, sqlOf } from '../../databases/sql/reader.ts';
+import type { ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
 import { Footprint } from '../traffic/footprint.ts';
 import type { Sender, Step } from '../traffic/step.ts';
 import { Claims } from './claims.ts';

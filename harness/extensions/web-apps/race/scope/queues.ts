@@ -1,8 +1,8 @@
 /** Recognizes the statements of job queues that have no known worker. This only words what a pass left out, and never affects a verdict. */
 
-import { readSql, type Sql } from '../../../../environments/services/sql/reader.ts';
-import { nameOf } from '../../../../environments/services/sql/tokens.ts';
-import type { Protocol, Statement } from '../../../../environments/services/statements/exchange.ts';
+import { nameOf } from '../../../../environments/services/drivers/sql-tokens.ts';
+import { readSql, type Sql } from '../../databases/sql/reader.ts';
+import type { Protocol, Statement } from '../../databases/statements/exchange.ts';
 import { isNamedLikeQueue } from '../queues/formats/custom-table.ts';
 
 export interface QueueUse {

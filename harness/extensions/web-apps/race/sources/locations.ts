@@ -1,7 +1,7 @@
 /** What a line of a finding shows about the code that sent its statement. */
 import type { Redactor } from '../../../../../system-under-test/contract/application.ts';
-import type { Statement } from '../../../../environments/services/statements/exchange.ts';
 import type { RaceLine } from '../../../../store/race-record.ts';
+import type { Statement } from '../../databases/statements/exchange.ts';
 import { tagsIn } from './tags.ts';
 
 export type Location = Pick<RaceLine, 'source' | 'whyNoSource'>;

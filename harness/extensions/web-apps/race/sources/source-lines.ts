@@ -1,8 +1,8 @@
 /** Finds the code that sends each statement, from the origins that the hooks log on demand. */
 
-import type { Sql } from '../../../../environments/services/sql/reader.ts';
-import type { Statement } from '../../../../environments/services/statements/exchange.ts';
 import { wordSet } from '../../../../support/word-set.ts';
+import type { Sql } from '../../databases/sql/reader.ts';
+import type { Statement } from '../../databases/statements/exchange.ts';
 import { readInAnyDialect } from '../../report/sql-outline.ts';
 import type { CallOrigin } from '../attribution/calls.ts';
 import type { Contexts } from '../attribution/contexts.ts';

@@ -1,5 +1,5 @@
-import type { ProxiedConnection } from '../../../../environments/services/statements/exchange.ts';
 import { nameOf, type RowChange } from '../../checker/outcome.ts';
+import type { ProxiedConnection } from '../../databases/statements/exchange.ts';
 import { Footprint } from './footprint.ts';
 import { forward, type Step, withoutComments } from './step.ts';
 

@@ -1,5 +1,5 @@
-import { anyRow, areDependent, type RowUse } from '../../../../environments/services/tracking/row-use.ts';
-import type { Access } from '../../../../environments/services/tracking/tracked-database.ts';
+import { anyRow, areDependent, type RowUse } from '../../databases/tracking/row-use.ts';
+import type { Access } from '../../databases/tracking/tracked-database.ts';
 
 /** The tables and keys that a step may read and write, as `role/name`. `role/*` stands for all of a role. */
 export class Footprint {

@@ -1,14 +1,9 @@
 import type { Link } from '../../../../../nemesis/cluster.ts';
-import { readSql, type Sql, sqlOf } from '../../../../environments/services/sql/reader.ts';
-import type { TableUse } from '../../../../environments/services/sql/table-uses.ts';
-import type {
-  Exchange,
-  Protocol,
-  ProxiedConnection,
-  Statement,
-} from '../../../../environments/services/statements/exchange.ts';
-import type { RowUse } from '../../../../environments/services/tracking/row-use.ts';
-import type { Access } from '../../../../environments/services/tracking/tracked-database.ts';
+import { readSql, type Sql, sqlOf } from '../../databases/sql/reader.ts';
+import type { TableUse } from '../../databases/sql/table-uses.ts';
+import type { Exchange, Protocol, ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
+import type { RowUse } from '../../databases/tracking/row-use.ts';
+import type { Access } from '../../databases/tracking/tracked-database.ts';
 import type { WorkContext } from '../attribution/work-context.ts';
 import type { QueueStep } from '../queues/queue.ts';
 import { Footprint } from './footprint.ts';

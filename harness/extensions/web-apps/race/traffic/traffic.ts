@@ -1,14 +1,9 @@
 /** Routes the statements of the application: to the running execution, to the background, or straight to the server. */
 
 import { roleOf, type Topology } from '../../../../../system-under-test/contract/topology.ts';
-import type {
-  Exchange,
-  ProxiedConnection,
-  ProxyListener,
-  Statement,
-} from '../../../../environments/services/statements/exchange.ts';
-import type { Access, TrackedDatabase } from '../../../../environments/services/tracking/tracked-database.ts';
 import { defined } from '../../../../support/defined.ts';
+import type { Exchange, ProxiedConnection, ProxyListener, Statement } from '../../databases/statements/exchange.ts';
+import type { Access, TrackedDatabase } from '../../databases/tracking/tracked-database.ts';
 import type { Contexts } from '../attribution/contexts.ts';
 import { Gate } from '../queues/gate.ts';
 import { mayBlock } from '../queues/queue.ts';

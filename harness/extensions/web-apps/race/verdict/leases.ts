@@ -1,5 +1,5 @@
 /** Finds locks in Redis that could expire while their holder waits for an outside API. */
-import type { Statement } from '../../../../environments/services/statements/exchange.ts';
+import type { Statement } from '../../databases/statements/exchange.ts';
 import { keysOf } from '../queues/format.ts';
 import type { Step } from '../traffic/step.ts';
 

@@ -2,7 +2,7 @@ import type {
   Exchange,
   ProxiedConnection,
   Statement,
-} from '../../../../../harness/environments/services/statements/exchange.ts';
+} from '../../../../../harness/extensions/web-apps/databases/statements/exchange.ts';
 import { Contexts } from '../../../../../harness/extensions/web-apps/race/attribution/contexts.ts';
 import { silenceOf } from '../../../../../harness/extensions/web-apps/race/attribution/silence.ts';
 import { Execution } from '../../../../../harness/extensions/web-apps/race/execution/execution.ts';

@@ -1,4 +1,4 @@
-import { SqlAccess } from '../../../../../harness/environments/services/sql/access.ts';
+import { SqlAccess } from '../../../../../harness/extensions/web-apps/databases/sql/access.ts';
 import { stepOf } from '../../../../../harness/extensions/web-apps/race/traffic/step.ts';
 
 const table = (name: string, types: Record<string, string>, keys: string[][], references: object[] = []) => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Exchange } from '../../../../../harness/environments/services/statements/exchange.ts';
-import { readsAll, usesSession } from '../../../../../harness/environments/services/tracking/access.ts';
+import type { Exchange } from '../../../../../harness/extensions/web-apps/databases/statements/exchange.ts';
+import { readsAll, usesSession } from '../../../../../harness/extensions/web-apps/databases/tracking/access.ts';
 import { stepOf } from '../../../../../harness/extensions/web-apps/race/traffic/step.ts';
 
 test('a setting is a step, unless it only ever sets up new connections', () => {

@@ -1,7 +1,7 @@
 /** Chooses the races of a recording, and their order. */
 
-import { neverExplored } from '../../../../../store/audit-progress.ts';
 import { type SurveyedRequest, sharedRows } from '../replay/survey.ts';
+import { neverExplored } from '../report/audit-progress.ts';
 import { isRaceable } from '../report/write-ledger.ts';
 import { testOf } from '../tests/selection.ts';
 import { areRelated } from '../tests/states.ts';

@@ -4,7 +4,7 @@
  */
 import type { StateReaders } from '../../../../../../system-under-test/contract/application.ts';
 import type { RaceClient, RequestEntry } from '../../../../../../system-under-test/contract/race.ts';
-import { recordedSecretsIn } from '../../../../../store/race-secrets.ts';
+import { recordedSecretsIn } from '../../recorded-secrets.ts';
 import { looksGenerated } from '../script/carried-values.ts';
 import { decoded } from '../script/routes.ts';
 import { scriptOf } from '../script/script.ts';

@@ -2,10 +2,10 @@
 
 import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import type { Crash } from '../../../../../environments/cluster/environment.ts';
-import { variablePrefix } from '../../../../../store/race-secrets.ts';
 import { EnvironmentError } from '../../../../../support/errors.ts';
 import { counted } from '../../../../../support/format.ts';
 import { Undecided } from '../../errors.ts';
+import { variablePrefix } from '../../recorded-secrets.ts';
 import type { DecideOptions } from '../../search/decide.ts';
 import { isSafeMethod, type Recording } from '../record/recording.ts';
 import { type DerivationOptions, record, type Source } from '../record/source.ts';

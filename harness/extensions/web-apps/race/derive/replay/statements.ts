@@ -1,5 +1,5 @@
 /** Judges by the statements of one replay which requests can affect each other. */
-import { anyRow, type RowUse } from '../../../../../environments/services/tracking/row-use.ts';
+import { anyRow, type RowUse } from '../../../databases/tracking/row-use.ts';
 import { contentOf } from '../../execution/lane.ts';
 import { haveDependentRows } from '../../traffic/footprint.ts';
 import type { Step } from '../../traffic/step.ts';

@@ -7,9 +7,9 @@ import type { System } from '../../../../../../system-under-test/contract/system
 import { writeFileAtomic } from '../../../../../store/atomic-file.ts';
 import { files } from '../../../../../store/names.ts';
 import type { RaceVerdict } from '../../../../../store/race-record.ts';
-import { recordedSecretsOf, replayNeeds } from '../../../../../store/race-secrets.ts';
 import { UsageError } from '../../../../../support/errors.ts';
 import { oneLine } from '../../../../../support/terminal.ts';
+import { recordedSecretsOf, replayNeeds } from '../../recorded-secrets.ts';
 
 const secretsIn = (results: readonly RaceVerdict[]): string[] => [...recordedSecretsOf(results).keys()];
 

@@ -6,7 +6,7 @@ import {
   minEmbeddedLength,
   SecretValues,
 } from '../../../../../../system-under-test/define/secret-values.ts';
-import { variablePrefix } from '../../../../../store/race-secrets.ts';
+import { variablePrefix } from '../../recorded-secrets.ts';
 
 const prefix = 'RACE_';
 

@@ -1,6 +1,6 @@
 /** A test often creates its second user after the first one's request. A race between them needs both in one state. */
-import { type Buckets, onlyIn } from '../../../../../environments/services/tracking/contents.ts';
-import type { TrackedDatabase } from '../../../../../environments/services/tracking/tracked-database.ts';
+import { type Buckets, onlyIn } from '../../../databases/tracking/contents.ts';
+import type { TrackedDatabase } from '../../../databases/tracking/tracked-database.ts';
 import { credentialsOf } from '../script/sessions.ts';
 import { maxPredecessors, type TestRequest, testOf } from './selection.ts';
 import type { State } from './states.ts';

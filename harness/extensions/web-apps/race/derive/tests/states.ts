@@ -1,17 +1,17 @@
 /** Copies the data that a request is about to see. The statements that have passed show what must be read again. */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Sql } from '../../../../../environments/services/sql/reader.ts';
-import type { ProxiedConnection } from '../../../../../environments/services/statements/exchange.ts';
+import { defined } from '../../../../../support/defined.ts';
+import { wordSet } from '../../../../../support/word-set.ts';
+import type { Sql } from '../../../databases/sql/reader.ts';
+import type { ProxiedConnection } from '../../../databases/statements/exchange.ts';
 import {
   type ContentReader,
   type Contents,
   isSameContents,
   TooManyRows,
-} from '../../../../../environments/services/tracking/contents.ts';
-import type { TrackedDatabase } from '../../../../../environments/services/tracking/tracked-database.ts';
-import { defined } from '../../../../../support/defined.ts';
-import { wordSet } from '../../../../../support/word-set.ts';
+} from '../../../databases/tracking/contents.ts';
+import type { TrackedDatabase } from '../../../databases/tracking/tracked-database.ts';
 import type { Step } from '../../traffic/step.ts';
 
 export interface State {

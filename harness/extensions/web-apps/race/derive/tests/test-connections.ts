@@ -2,13 +2,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { serviceRoles } from '../../../../../../system-under-test/contract/topology.ts';
-import { protocolOf, StatementProxy } from '../../../../../environments/services/proxy/statement-proxy.ts';
-import type {
-  Exchange,
-  ProxiedConnection,
-  ProxyListener,
-} from '../../../../../environments/services/statements/exchange.ts';
 import { UsageError } from '../../../../../support/errors.ts';
+import { protocolOf, StatementProxy } from '../../../databases/proxy/statement-proxy.ts';
+import type { Exchange, ProxiedConnection, ProxyListener } from '../../../databases/statements/exchange.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import { forward, type Step } from '../../traffic/step.ts';
 import { type Recorder, testsNode } from './recorder.ts';

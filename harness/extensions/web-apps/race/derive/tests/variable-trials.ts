@@ -1,9 +1,9 @@
 /** Finds out by trial with which of the tests' variables the application does what it did in the tests. */
 import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import type { Crash } from '../../../../../environments/cluster/environment.ts';
-import { variablePrefix } from '../../../../../store/race-secrets.ts';
 import type { Variables } from '../../application/race-variables.ts';
 import { Undecided } from '../../errors.ts';
+import { variablePrefix } from '../../recorded-secrets.ts';
 import type { DecideOptions } from '../../search/decide.ts';
 import type { Recording } from '../record/recording.ts';
 import { listed } from './replay-summary.ts';

@@ -1,4 +1,4 @@
-import type { Statement } from '../../../../../environments/services/statements/exchange.ts';
+import type { Statement } from '../../../databases/statements/exchange.ts';
 import {
   fieldsIn,
   type Job,

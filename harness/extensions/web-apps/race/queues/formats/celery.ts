@@ -1,7 +1,7 @@
 /** Celery with Redis as its broker. */
 
-import type { Statement } from '../../../../../environments/services/statements/exchange.ts';
 import type { Data, Fields } from '../../../checker/outcome.ts';
+import type { Statement } from '../../../databases/statements/exchange.ts';
 import { fieldsIn, isDueSoon, type Job, keysOf, membersOf, parsed, type Recognizer, timeIn } from '../format.ts';
 
 /** The default of `sep`, between the name of a queue and a priority. */

@@ -1,5 +1,5 @@
 /** A team's own queue in Redis: a list of jobs, or a list that wakes the worker for the jobs in other keys. */
-import type { Statement } from '../../../../../environments/services/statements/exchange.ts';
+import type { Statement } from '../../../databases/statements/exchange.ts';
 import type { Claims } from '../claims.ts';
 import {
   fieldsIn,

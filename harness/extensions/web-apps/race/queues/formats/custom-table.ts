@@ -1,8 +1,8 @@
 /** A team's own queue or outbox in a table. The states of its jobs are read from the usual names of columns. */
 
-import { readSql, type Sql } from '../../../../../environments/services/sql/reader.ts';
-import { type Syntax, wordOf } from '../../../../../environments/services/sql/tokens.ts';
+import { type Syntax, wordOf } from '../../../../../environments/services/drivers/sql-tokens.ts';
 import type { Data, Fields } from '../../../checker/outcome.ts';
+import { readSql, type Sql } from '../../../databases/sql/reader.ts';
 import { isDueSoon, type Job, parsed, type QueueFormat, timeIn } from '../format.ts';
 
 const columns = {

@@ -1,6 +1,6 @@
-import { readSql, type Sql } from '../../../../../environments/services/sql/reader.ts';
 import { wordSet } from '../../../../../support/word-set.ts';
 import type { Fields } from '../../../checker/outcome.ts';
+import { readSql, type Sql } from '../../../databases/sql/reader.ts';
 import { isDueSoon, type Job, parsed, type Recognizer, tablePrefixOf, timeIn, updatedSchemaIn } from '../format.ts';
 
 const fetchedSchema = (sql: Sql): string | undefined =>

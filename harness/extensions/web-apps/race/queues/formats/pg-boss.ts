@@ -1,5 +1,5 @@
-import { readSql, type Sql } from '../../../../../environments/services/sql/reader.ts';
-import { nameOf } from '../../../../../environments/services/sql/tokens.ts';
+import { nameOf } from '../../../../../environments/services/drivers/sql-tokens.ts';
+import { readSql, type Sql } from '../../../databases/sql/reader.ts';
 import { isDueSoon, type Job, parsed, type Recognizer, tablePrefixOf, timeIn, updatedSchemaIn } from '../format.ts';
 
 const states: Readonly<Record<string, Job['state']>> = {

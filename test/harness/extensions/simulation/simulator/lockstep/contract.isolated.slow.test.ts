@@ -7,7 +7,7 @@ import { afterAll, expect, type TestContext, test } from 'vitest';
 import { localEnvironment } from '../../../../../../harness/environments/local/local.ts';
 import { servers } from '../../../../../../harness/environments/services/catalogue.ts';
 import type { Connection } from '../../../../../../harness/environments/services/drivers/connection.ts';
-import { findServer } from '../../../../../../harness/environments/services/services/server-command.ts';
+import { findServer } from '../../../../../../harness/environments/services/server-command.ts';
 import { simulatedEnvironment } from '../../../../../../harness/extensions/simulation/environment/simulated.ts';
 import { retryStalled } from '../../../../../../harness/extensions/simulation/simulator/core/stalled.ts';
 import { installPatches } from '../../../../../../harness/extensions/simulation/simulator/runtime/patches.ts';

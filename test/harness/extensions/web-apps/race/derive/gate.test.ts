@@ -21,10 +21,13 @@ import {
   addAccepted,
   withAccepted,
 } from '../../../../../../harness/extensions/web-apps/race/derive/report/accepted-file.ts';
+import {
+  readAuditProgress,
+  saveAuditProgress,
+} from '../../../../../../harness/extensions/web-apps/race/derive/report/audit-progress.ts';
 import { undecidedRace } from '../../../../../../harness/extensions/web-apps/race/run-races.ts';
 import { fingerprintOf } from '../../../../../../harness/extensions/web-apps/race/verdict/fingerprint.ts';
 import { racePage } from '../../../../../../harness/extensions/web-apps/report/page.ts';
-import { readAuditProgress, saveAuditProgress } from '../../../../../../harness/store/audit-progress.ts';
 import type { DerivedRace, RaceRecord, RaceVerdict } from '../../../../../../harness/store/race-record.ts';
 import { UsageError } from '../../../../../../harness/support/errors.ts';
 import { temporaryStore } from '../../../../../support/command-line.ts';

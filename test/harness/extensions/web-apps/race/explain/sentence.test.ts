@@ -1,7 +1,7 @@
 /** Each request reads one cell, and then writes a function of what it has read. */
 import { expect, test } from 'vitest';
-import { rowsReply, success } from '../../../../../../harness/environments/services/statements/summary.ts';
 import { Specification } from '../../../../../../harness/extensions/web-apps/checker/specification.ts';
+import { rowsReply, success } from '../../../../../../harness/extensions/web-apps/databases/statements/summary.ts';
 import { explainMismatch } from '../../../../../../harness/extensions/web-apps/race/explain/explain.ts';
 import type { Move } from '../../../../../../harness/extensions/web-apps/race/explain/moves.ts';
 import { Redaction } from '../../../../../../system-under-test/define/application/redaction.ts';

@@ -1,8 +1,11 @@
 /** Sends constructed statements through `Queues`, as the traffic of an application would. */
 
-import type { Exchange, Statement } from '../../../../../../harness/environments/services/statements/exchange.ts';
-import { writesAll } from '../../../../../../harness/environments/services/tracking/access.ts';
 import type { Data, RowChange } from '../../../../../../harness/extensions/web-apps/checker/outcome.ts';
+import type {
+  Exchange,
+  Statement,
+} from '../../../../../../harness/extensions/web-apps/databases/statements/exchange.ts';
+import { writesAll } from '../../../../../../harness/extensions/web-apps/databases/tracking/access.ts';
 import { Queues } from '../../../../../../harness/extensions/web-apps/race/queues/queues.ts';
 import { type Sender, type Step, stepOf } from '../../../../../../harness/extensions/web-apps/race/traffic/step.ts';
 import type { Topology } from '../../../../../../system-under-test/contract/topology.ts';

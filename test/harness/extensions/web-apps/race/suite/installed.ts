@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { servers } from '../../../../../../harness/environments/services/catalogue.ts';
-import { findServer } from '../../../../../../harness/environments/services/services/server-command.ts';
+import { findServer } from '../../../../../../harness/environments/services/server-command.ts';
 import type { Group } from './suite.ts';
 
 export function canRun({ service, program, cache }: Group): boolean {
