@@ -44,7 +44,7 @@ test.each([
   ['harness/extensions/web-apps/race/hooks/python.py', 'harness/package/linters.slow'],
   // By imports, also those of the CLI that the test starts.
   ['checkers/models/register.ts', 'harness/workloads/mutants.isolated'],
-  ['harness/extensions/simulation/simulator/core/link-set.ts', 'harness/campaign/designs/designs.long'],
+  ['harness/environments/network/in-memory/link-set.ts', 'harness/campaign/designs/designs.long'],
   ['harness/store/observations.ts', 'harness/environments/tracer/servers.slow'],
   // By a path in the test, or in a file that it names.
   ['docs/guide/clients-in-any-language.md', 'harness/config/client-program.slow'],

@@ -1,6 +1,5 @@
 /** The `faultline` entry point, imported by scripts and config files. */
 
-import type { SimulateOptions, SimulateResult } from '../extensions/simulation/api/simulate.ts';
 import type { RunOptions, RunResult } from './run.ts';
 
 export type { Cluster } from '../../nemesis/cluster.ts';
@@ -104,24 +103,4 @@ const loadApi = (): Promise<object> => import('./index.ts');
 // Imported lazily, because most importers only define a system or a workload.
 export const run = async (options: RunOptions): Promise<RunResult> => (await import('./run.ts')).run(options, loadApi);
 
-/**
- * Tests a system on virtual time with many seeds, like `faultline simulate`, and shrinks the first failure. The system
- * is a reference system, or one whose nodes start with `node SCRIPT`. The first seed and every failing one run twice, to
- * check that they are deterministic.
- *
- * @throws Error if the options are invalid, the system cannot be simulated, or an infrastructure error occurs
- *
- * @example
- * import 'faultline/vitest';
- * import { simulate } from 'faultline';
- * import { expect, test } from 'vitest';
- *
- * test('registers survive partitions and crashes', { timeout: 120_000 }, async () => {
- *   const nemesis = ['partition', 'kill'];
- *   expect(await simulate({ system: 'raft-kv', workload: 'register', nemesis, seeds: 20 })).toPass();
- * });
- */
-export const simulate = async (options: SimulateOptions): Promise<SimulateResult> =>
-  (await import('../extensions/simulation/api/simulate.ts')).simulate(options, loadApi);
-
-export type { RunOptions, RunResult, SimulateOptions, SimulateResult };
+export type { RunOptions, RunResult };

@@ -3,8 +3,7 @@ import type { IsolationName } from '../../checkers/transactions/isolation.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { activateConfig, registerSystem } from '../config/in-use.ts';
 import type { LoadApi } from '../config/load.ts';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
-import { patchNodeFor } from '../extensions/simulation/seeds/prepare.ts';
+import { findEnvironment } from '../environments/catalogue.ts';
 import { runSummary } from '../report/run-text.ts';
 import { defaultEnvironmentFor, defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
 import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
@@ -88,8 +87,7 @@ export interface RunResult {
 export async function run(runOptions: RunOptions, loadApi: LoadApi): Promise<RunResult> {
   const { system, seed = freshSeed() } = runOptions;
   const { store = 'store', signal = new AbortController().signal } = runOptions;
-  if (isSimulated(runOptions.environment ?? defaults.environment))
-    await patchNodeFor(typeof system === 'string' ? system : undefined);
+  await findEnvironment(runOptions.environment)?.patchNode?.(typeof system === 'string' ? system : undefined);
   await activateConfig(runOptions.config, loadApi);
   const settings = settingsOf(runOptions);
   const { environment = defaultEnvironmentFor(settings.system) } = runOptions;

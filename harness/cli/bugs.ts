@@ -1,9 +1,9 @@
 import { systems } from '../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
-import { requestForBug } from '../extensions/simulation/scorecard/bug-request.ts';
 import { defaults } from '../run/plan.ts';
 import { unknownName } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';
+import { requestForBug } from './bug-request.ts';
 import { columns } from './columns.ts';
 import type { Listing } from './lists.ts';
 

@@ -28,8 +28,8 @@ export interface CommandEntry {
 
 /** A CLI command. `run` resolves to the exit code. */
 export interface Command {
-  /** The command may simulate a system even without `--environment simulated`. */
-  readonly simulates?: true;
+  /** The command may run a system on virtual time even without `--environment`. */
+  readonly mayUseVirtualTime?: true;
   readonly options: (argv: Argv) => Argv;
   readonly run: (args: Args) => Promise<number>;
 }

@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { basicFaultOf } from '../../nemesis/actions/basic-fault.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { formatStory } from '../diagnosis/story.ts';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime } from '../environments/catalogue.ts';
 import { readAcceptance, soughtIn, unexplainedBy } from '../findings/kept/accepted.ts';
 import { doubtsAfterAccepting, doubtsCausedBy } from '../findings/kept/accepted-doubts.ts';
 import { faultsIn } from '../findings/kept/fault-subsets.ts';
@@ -81,7 +81,7 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
     // A simulation can shrink to another violation of its checker, such as an outage instead of a stale read.
     if (result !== undefined && recurs(result.records.verdict, sought)) shrunk = result;
     // The stored schedule of a simulation is known to have failed, even if the bug has been fixed since.
-    else if (isSimulated(environment)) shrunk = original;
+    else if (hasVirtualTime(environment)) shrunk = original;
     if (result !== undefined && shrunk !== result)
       logToStderr(`the shrunk run does not show '${sought.kind}', so the whole run is kept`);
   }

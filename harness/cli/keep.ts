@@ -17,7 +17,7 @@ import { shrinkDefaults } from './replay-shrink.ts';
 import { storeOption } from './store-option.ts';
 
 export const keep: Command = {
-  simulates: true,
+  mayUseVirtualTime: true,
   options: (argv: Argv) =>
     storeOption(argv)
       .positional('run', {

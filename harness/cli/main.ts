@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import yargs, { type Argv } from 'yargs';
 import { configIn, defaultSystemFile } from '../config/find.ts';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -48,7 +47,7 @@ try {
 
 async function execute({ usage, hasVerdict, ignoresConfig, load }: CommandEntry, args: Args): Promise<number> {
   exit.exitCodeIsVerdict = hasVerdict === true;
-  const { run, simulates } = await load();
+  const { run, mayUseVirtualTime } = await load();
   const settled = resolveRepeatedOptions(args, given, (line) => logToStderr(`faultline: ${line}`));
   if (ignoresConfig) warnIgnored(settled, ['config'], 'this command uses nothing from a config file');
   const config = text(settled, 'config');
@@ -57,11 +56,16 @@ async function execute({ usage, hasVerdict, ignoresConfig, load }: CommandEntry,
   const environment = text(settled, 'environment');
   using _ = adviseFor({ command: usage.split(' ')[0]!, config, system, workload: text(settled, 'workload') });
   const hasSystem = usesConfig || system !== undefined || existsSync(defaultSystemFile);
-  if ((environment === undefined ? simulates : isSimulated(environment)) && hasSystem)
-    await (await import('../extensions/simulation/seeds/prepare.ts')).patchNodeFor(system);
+  if (hasSystem && (environment !== undefined || mayUseVirtualTime)) await patchNode(environment, system);
   // Imported only when needed, because it slows down the start.
   if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);
   return await run(settled);
+}
+
+/** Without a name, a stored run or the command may still choose any environment. */
+async function patchNode(name: string | undefined, system: string | undefined): Promise<void> {
+  for (const environment of (await import('../environments/catalogue.ts')).environments)
+    if (name === undefined || name === environment.name) await environment.patchNode?.(system);
 }
 
 async function runCommand(): Promise<number> {

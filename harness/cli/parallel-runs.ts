@@ -1,6 +1,8 @@
+import { availableParallelism } from 'node:os';
 import { isExclusive } from '../campaign/execution/dispatch.ts';
 import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
 import { clustersThatFit } from '../support/host.ts';
+import { atLeastOne } from '../support/units.ts';
 import { type Args, number, warn } from './command.ts';
 import { queueUrl } from './execution.ts';
 
@@ -10,6 +12,9 @@ export function parallelRuns(args: Args, byDefault: number, plans: readonly JobP
   if (queueUrl(args) === undefined) warnAboutJobs(number(args, 'jobs'), jobs, plans, total);
   return jobs;
 }
+
+/** @throws UsageError */
+export const threadsOf = (args: Args): number => atLeastOne(number(args, 'jobs') ?? availableParallelism(), '--jobs');
 
 const jobsThatFit = (jobs: number, plans: readonly JobPlan[]): number =>
   Math.min(Math.max(1, Math.floor(jobs)), clustersThatFit(Math.max(...plans.map(({ nodes }) => nodes.length))));

@@ -3,15 +3,8 @@
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { isExclusive } from '../campaign/execution/dispatch.ts';
-import { maxPacedRuns } from '../run/jobs/pacing.ts';
 import { commandCode, reportingChanges } from '../campaign/work/command-code.ts';
-import { LocalExecutor, threadProgramFor } from '../run/jobs/local-executor.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
-import { threadProgram } from '../extensions/simulation/api/thread-program.ts';
-import { threadsOf } from '../extensions/simulation/cli/simulate.ts';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
-import { formatShrunk, formatSize, type ShrunkRun, shrinkSeed } from '../extensions/simulation/seeds/shrink-seed.ts';
-import { Simulators } from '../extensions/simulation/seeds/simulators.ts';
 import { readAcceptance, soughtIn } from '../findings/kept/accepted.ts';
 import { ExecutorReplayer } from '../findings/replay/attempts.ts';
 import { readRunRecords } from '../findings/replay/baseline.ts';
@@ -20,10 +13,14 @@ import { cleanReplaysNeeded } from '../findings/replay/luck.ts';
 import type { Sought } from '../findings/replay/same-violation.ts';
 import { type ShrinkOutcome, shrinkStored } from '../findings/replay/shrink-stored.ts';
 import type { FailedRun } from '../findings/replay/shrink-work.ts';
+import type { ShrunkRun } from '../findings/replay/shrunk-run.ts';
+import { formatShrunk, formatSize } from '../findings/replay/shrunk-run.ts';
 import { describeCause } from '../report/data/cause.ts';
 import type { ShrunkFinding } from '../report/overview/overview.ts';
 import { readDiagnosedRun } from '../report/run-files.ts';
 import { wrapWithPrefix } from '../report/wrap.ts';
+import { LocalExecutor } from '../run/jobs/local-executor.ts';
+import { maxPacedRuns } from '../run/jobs/pacing.ts';
 import { plan } from '../run/plan.ts';
 import { isSuspectKind } from '../store/doubts.ts';
 import type { Schedule } from '../store/schedule/schedule.ts';
@@ -36,7 +33,9 @@ import { oneLine, printable } from '../support/terminal.ts';
 import { nsPerMs } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';
 import { type Args, flag, logToStderr, text, warnIgnored } from './command.ts';
-import { parallelRuns } from './parallel-runs.ts';
+import type { ExactReplays } from './exact-replayer.ts';
+import { parallelRuns, threadsOf } from './parallel-runs.ts';
+import { exactReplayer } from './resolve-schedule.ts';
 
 export const shrinkDefaults = { time: '10m', times: 10 } as const;
 
@@ -81,25 +80,27 @@ export async function replayAndShrink(request: ShrinkRequest, args: Args): Promi
   return exitCodes[printed.outcome];
 }
 
-export function shrinkRun(request: ShrinkRequest, limitMs: number, signal: AbortSignal, args: Args): Promise<Printed> {
-  const shrink = isSimulated(request.schedule.request.environment) ? inSimulation : onProcesses;
-  return shrink(request, limitMs, signal, args);
+export async function shrinkRun(
+  request: ShrinkRequest,
+  limitMs: number,
+  signal: AbortSignal,
+  args: Args,
+): Promise<Printed> {
+  if (request.schedule.request.environment !== exactReplayer?.environment)
+    return onProcesses(request, limitMs, signal, args);
+  return shrinkExactly(await exactReplayer.load(), request, limitMs, signal, args);
 }
 
 const describeSizes = ({ from, to, stoppedEarly }: ShrunkRun): string =>
   `${stoppedEarly === undefined ? 'Shrunk' : 'Partly shrunk'} from ${formatSize(from)} to ${formatSize(to)}`;
 
-async function inSimulation(
+async function shrinkExactly(
+  replays: ExactReplays,
   { schedule, directory, store }: ShrinkRequest,
   limitMs: number,
   signal: AbortSignal,
   args: Args,
 ): Promise<Printed> {
-  const { request } = schedule;
-  await using runner = new Simulators(
-    threadsOf(args),
-    threadProgramFor(request.system, threadsOf(args), threadProgram),
-  );
   const stop = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(limitMs))]);
   let dir: string | undefined;
   const onStored = (directory: string): void => {
@@ -108,8 +109,8 @@ async function inSimulation(
   const chosen = directory === undefined ? undefined : await soughtOf(directory, args);
   if (chosen === undefined) warnIgnored(args, ['kind'], 'it needs a stored run with a violation');
   const sought = chosen?.ignores && chosen;
-  const options = { recorded: schedule, sought, runner, store, signal: stop, notify: logToStderr, onStored };
-  const found = await shrinkSeed(request, options);
+  const options = { sought, threads: threadsOf(args), store, signal: stop, notify: logToStderr, onStored };
+  const found = await replays.shrink(schedule, options);
   if (found === undefined) {
     const why = stop.aborted ? 'the first replay did not finish' : 'the simulated replay has no violation';
     const result = `Not shrunk: ${why}.`;

@@ -1,21 +1,14 @@
 import { realpathSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
-import { historyDigest, simulatedRun } from '../extensions/simulation/seeds/one-run.ts';
-import { atLeastOne } from '../extensions/simulation/seeds/seeds.ts';
-import { defaultRate } from '../extensions/simulation/seeds/sweep.ts';
 import { noteLines, outcomeLines } from '../report/run-text.ts';
 import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import { isSuspect } from '../store/doubts.ts';
-import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { readReproduction } from '../store/reproduction.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
 import type { Schedule } from '../store/schedule/schedule.ts';
-import { withoutProgressTest } from '../store/schedule/times.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
@@ -23,18 +16,20 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { painter, printable, wantsColour } from '../support/terminal.ts';
+import { atLeastOne } from '../support/units.ts';
 import { type Command, flag, logToStderr, number, requiredText, texts, warnIgnored } from './command.ts';
+import type { Replayed } from './exact-replayer.ts';
 import { kindOption } from './kept-options.ts';
 import { compareChecks, compareWithRate, type RateComparison, type ReplayedRun } from './replay-rate.ts';
 import { recordedFlags } from './replay-settings.ts';
 import { replayAndShrink, shrinkDefaults } from './replay-shrink.ts';
-import { resolveSchedule } from './resolve-schedule.ts';
+import { exactReplayer, resolveSchedule } from './resolve-schedule.ts';
 import { choiceOptions, networkOption, speedOption } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline replay`: re-executes the schedule of a run, in simulation or on real processes. */
 export const replay: Command = {
-  simulates: true,
+  mayUseVirtualTime: true,
   options: (argv: Argv) =>
     choiceOptions(storeOption(argv))
       .positional('what', { type: 'string', describe: 'directories of runs or races, schedule files, or seeds' })
@@ -44,7 +39,6 @@ export const replay: Command = {
         describe: 'where nodes run, as for run; default: as in the original run',
       })
       .option('speed', { ...speedOption, defaultDescription: 'as in the original run' })
-      .option('rate', { type: 'number', defaultDescription: `${defaultRate}, or 100 for the requests workload` })
       .group(
         recordedFlags.filter((name) => name !== 'system'),
         'Only for seeds, as given to simulate:',
@@ -66,7 +60,7 @@ export const replay: Command = {
         defaultDescription: 'as many as the CPUs have time for',
         describe: 'with --shrink: runs at a time',
       })
-      .option('swarm', { type: 'boolean', describe: 'the seeds come from simulate --swarm' })
+      .options(exactReplayer?.seedOptions ?? {})
       .option('json', {
         type: 'boolean',
         describe:
@@ -121,16 +115,7 @@ interface ReplayOptions {
   readonly quiet: boolean;
 }
 
-interface Replay {
-  readonly schedule: Schedule;
-  /** One per attempt. `error` if the attempt could not be stored. */
-  readonly verdicts: readonly ExitOutcome[];
-  /** The first attempt with the most serious result. */
-  readonly shown: StoredRun;
-  /** In simulation, true if every attempt produced a byte-identical history. */
-  readonly identical: boolean | undefined;
-  /** In simulation, the SHA-256 of the first attempt's history. */
-  readonly digest?: string;
+interface Replay extends Replayed {
   /** For a stored run. */
   readonly rate?: RateComparison;
 }
@@ -143,55 +128,29 @@ async function replaySchedule(
   const { request } = schedule;
   const stored = directory === undefined ? undefined : await readReproduction(directory);
   // The recorded time of a crash would miss its point.
-  const recorded = request.at === undefined && { schedule };
-  const one = (): Promise<StoredRun> => runAndStore({ plan: plan(request), ...recorded, store, signal, quiet });
-  const first = await one();
-  const verdicts: ExitOutcome[] = [endOf(summarise(first))];
-  if (!isSimulated(request.environment)) {
-    let shown = first;
-    const counts = ({ verdict }: StoredRun): boolean => !signal.aborted || verdict.verdict === 'violation';
-    const runs = counts(first) ? [outcomeOf(first)] : [];
-    while (verdicts.length < times && !signal.aborted && shown.infrastructureError === undefined) {
-      const next = await one();
-      if (counts(next)) runs.push(outcomeOf(next));
-      verdicts.push(endOf(summarise(next)));
-      if (counts(next) && gravityOf(next) > gravityOf(shown)) shown = next;
-    }
-    const rate = directory !== undefined && { rate: await compareWithRate({ directory, stored, request, runs }) };
-    return { schedule, verdicts, shown, identical: undefined, ...rate };
+  const one = (schedule: Schedule): Promise<StoredRun> =>
+    runAndStore({ plan: plan(schedule.request), ...(request.at === undefined && { schedule }), store, signal, quiet });
+  if (exactReplayer?.environment === request.environment) {
+    const replayed = await (await exactReplayer.load()).replay(schedule, {
+      directory,
+      times,
+      signal,
+      runAndStore: one,
+    });
+    return { ...replayed, ...(directory !== undefined && { rate: await compareChecks(directory, replayed.shown) }) };
   }
-  if (directory !== undefined && first.verdict.verdict !== 'violation') {
-    const asRecorded = await withRecordedViolation(schedule, directory, signal);
-    if (asRecorded !== undefined) return replaySchedule(asRecorded, directory, { times, store, signal, quiet });
+  let shown = await one(schedule);
+  const verdicts: ExitOutcome[] = [endOf(summarise(shown))];
+  const counts = ({ verdict }: StoredRun): boolean => !signal.aborted || verdict.verdict === 'violation';
+  const runs = counts(shown) ? [outcomeOf(shown)] : [];
+  while (verdicts.length < times && !signal.aborted && shown.infrastructureError === undefined) {
+    const next = await one(schedule);
+    if (counts(next)) runs.push(outcomeOf(next));
+    verdicts.push(endOf(summarise(next)));
+    if (counts(next) && gravityOf(next) > gravityOf(shown)) shown = next;
   }
-  const history = await readFile(join(first.directory, files.history), 'utf8');
-  let identical = true;
-  // Simulated attempts are identical, so only the first is stored.
-  while (verdicts.length < times && !signal.aborted) {
-    const next = await simulatedRun(request, { schedule, signal });
-    if (signal.aborted) break;
-    verdicts.push(next.verdict.verdict);
-    identical &&= next.history === history;
-  }
-  const rate = directory !== undefined && { rate: await compareChecks(directory, first) };
-  return { schedule, verdicts, shown: first, identical, digest: historyDigest(history), ...rate };
-}
-
-/**
- * A replay generates the operations of the progress test again, and may get other ones than the version that stored a
- * violation. Resolves to the schedule that plays the recorded ones instead, if they show a violation.
- */
-async function withRecordedViolation(
-  schedule: Schedule,
-  directory: string,
-  signal: AbortSignal,
-): Promise<Schedule | undefined> {
-  if (!schedule.progressTest || signal.aborted) return undefined;
-  const stored = await readVerdictRecord(directory);
-  if (!stored.ok || stored.record.verdict !== 'violation') return undefined;
-  const asRecorded = withoutProgressTest(schedule);
-  const { verdict } = await simulatedRun(asRecorded.request, { schedule: asRecorded, signal });
-  return verdict.verdict === 'violation' ? asRecorded : undefined;
+  const rate = directory !== undefined && { rate: await compareWithRate({ directory, stored, request, runs }) };
+  return { verdicts, shown, ...rate };
 }
 
 /** A violation, then a suspect, then any other doubt. */

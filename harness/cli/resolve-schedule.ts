@@ -1,10 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { systemFileOf } from '../config/systems.ts';
-import { seedRequests } from '../extensions/simulation/cli/simulate.ts';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
-import { withObservedLeaders } from '../extensions/simulation/seeds/observed-leaders.ts';
-import { simulatedRun } from '../extensions/simulation/seeds/one-run.ts';
+import { extensions } from '../extensions/index.ts';
 import { plan } from '../run/plan.ts';
 import { requireKnownOperations } from '../run/planning/known-operations.ts';
 import { inStore } from '../store/latest.ts';
@@ -17,9 +14,10 @@ import { readSchedule } from '../store/schedule-file.ts';
 import { readViolationRecord } from '../store/violation-record.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { type Args, number, requiredText, text, warn } from './command.ts';
-import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
 import { withSystem } from './run-options.ts';
+
+export const exactReplayer = extensions.find((extension) => extension.exactReplayer)?.exactReplayer;
 
 /**
  * Resolves an argument to a schedule: a schedule file, a run directory that contains one, or a seed, which is simulated
@@ -36,8 +34,8 @@ export async function resolveSchedule(given: string, args: Args): Promise<Schedu
 }
 
 async function recordedSchedule(given: string, args: Args): Promise<Schedule> {
-  if (/^\d+$/.test(given) && !existsSync(given)) {
-    const seeded = await scheduleOfSeed(Number(given), withSystem(args));
+  if (/^\d+$/.test(given) && !existsSync(given) && exactReplayer !== undefined) {
+    const seeded = await (await exactReplayer.load()).scheduleOfSeed(Number(given), withSystem(args));
     const { environment } = seeded.request;
     return { ...seeded, request: { ...seeded.request, environment: text(args, 'environment') ?? environment } };
   }
@@ -48,8 +46,8 @@ async function recordedSchedule(given: string, args: Args): Promise<Schedule> {
   const stored = await withExportedSystem(readSchedule(file), dirname(file));
   const schedule = { ...stored, request: replayRequest(stored.request, given, args) };
   requireKnownOperations(schedule, file);
-  // A simulated replay must keep its history.
-  if (isSimulated(schedule.request.environment)) return schedule;
+  // An exact replay must keep its history.
+  if (schedule.request.environment === exactReplayer?.environment) return schedule;
   const withLeaders = { ...schedule, actions: await actionsWithLeaders(stored, given) };
   const run = basename(file) === files.schedule ? await readRunRecord(dirname(file)) : undefined;
   return run?.ok ? endingWithRun(withLeaders, run.record) : withLeaders;
@@ -70,20 +68,12 @@ async function withExportedSystem(schedule: Schedule, directory: string): Promis
 
 /** The replay does not depend on a simulation, which may need programs that this host lacks. */
 async function actionsWithLeaders(schedule: Schedule, name: string): Promise<Schedule['actions']> {
+  if (schedule.request.environment !== exactReplayer?.environment) return schedule.actions;
   try {
-    return (await withObservedLeaders(schedule)).actions;
+    return (await (await exactReplayer.load()).withObservedLeaders(schedule)).actions;
   } catch (error) {
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
     warn(`only the first leader of '${name}' is known, because it cannot be simulated: ${error.message}`);
     return schedule.actions;
   }
-}
-
-async function scheduleOfSeed(seed: number, args: Args): Promise<Schedule> {
-  const request = seedRequests(args)(seed);
-  warnIgnoredForSeeds(args, plan(request));
-  const { schedule, verdict, infrastructureError } = await simulatedRun(request);
-  if (schedule === undefined && infrastructureError !== undefined) throw new EnvironmentError(infrastructureError);
-  if (schedule === undefined) throw new UsageError(`seed ${seed} produced no schedule: ${verdict.why}`);
-  return schedule;
 }

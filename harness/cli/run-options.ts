@@ -3,10 +3,10 @@ import { defaultSystem } from '../config/default-system.ts';
 import { type Network, networks } from '../config/request.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
-import { requestForBug } from '../extensions/simulation/scorecard/bug-request.ts';
 import { defaultEnvironmentFor, defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { whyNoWorkload } from '../run/planning/no-workload.ts';
 import { UsageError } from '../support/errors.ts';
+import { requestForBug } from './bug-request.ts';
 import { type Args, number, text, texts } from './command.ts';
 import { storeOption } from './store-option.ts';
 

@@ -1,5 +1,5 @@
 import type { System } from '../../system-under-test/contract/system.ts';
-import { simulated } from '../extensions/simulation/environment/descriptor.ts';
+import { extensions } from '../extensions/index.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { setting } from '../support/settings.ts';
 import { printable } from '../support/terminal.ts';
@@ -11,7 +11,14 @@ import { external } from './external/descriptor.ts';
 import { local } from './local/descriptor.ts';
 import { ssh } from './ssh/descriptor.ts';
 
-export const environments: readonly EnvironmentDescriptor[] = [local, docker, compose, ssh, external, simulated];
+export const environments: readonly EnvironmentDescriptor[] = [
+  local,
+  docker,
+  compose,
+  ssh,
+  external,
+  ...extensions.flatMap((extension) => extension.environments ?? []),
+];
 
 export const findEnvironment = (name: string | undefined): EnvironmentDescriptor | undefined =>
   environments.find((environment) => environment.name === name);
@@ -32,6 +39,9 @@ export const createEnvironment = (name: string): Promise<Environment> =>
 
 /** Whether the nodes, and their data, may exist before and after a run. */
 export const outlivesRun = (name: string | undefined): boolean => findEnvironment(name)?.nodes === 'existing';
+
+/** Whether a run takes no real time, and repeats exactly. */
+export const hasVirtualTime = (name: string | undefined): boolean => findEnvironment(name)?.nodes === 'virtual';
 
 /** The time that a cluster may take to become ready, and to recover from faults. */
 export const readyTimeoutMs = (system: System, name: string): number =>

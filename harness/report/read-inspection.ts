@@ -2,9 +2,9 @@ import type { History } from '../../checkers/history/history.ts';
 import type { Affected } from '../diagnosis/failure.ts';
 import { firstFailureOf } from '../diagnosis/found-failures.ts';
 import { observedParts } from '../diagnosis/node-spans.ts';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
 import type { Observations } from '../store/observations.ts';
 import type { StoredRequests } from '../store/violation-record.ts';
+import { virtualEnvironment } from '../store/virtual-time.ts';
 import type { Inspection } from './data/inspection.ts';
 import type { Report } from './data/report.ts';
 import { anchorsOf } from './logs/anchors.ts';
@@ -35,7 +35,7 @@ export async function readInspection(
   );
   const logs = await readLogs(directory, {
     startedAt: run?.startedAt,
-    isSimulated: isSimulated(run?.environment),
+    isSimulated: run?.environment === virtualEnvironment,
     // The logs of other hosts are fetched after the run.
     arrivals: observations?.host?.nodes === 'elsewhere' ? undefined : observations?.logs?.nodes,
     anchors,

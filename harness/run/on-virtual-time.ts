@@ -1,4 +1,3 @@
-import { outsideSimulation } from '../extensions/simulation/simulator/runtime/current.ts';
 import type { Time } from '../support/time.ts';
 import type { RunOptions } from './run-state.ts';
 
@@ -9,18 +8,19 @@ import type { RunOptions } from './run-state.ts';
  */
 export function separateFromHost(options: RunOptions, finished: AbortSignal): RunOptions {
   const { plan, environment, history, signal, stopEarly, onPhase, onEvent } = options;
-  if (!environment.isVirtualTime || plan.system.simulation !== undefined) return options;
+  const { outside } = environment;
+  if (outside === undefined || plan.system.simulation !== undefined) return options;
   return {
     ...options,
     signal: asEvent(signal, environment.time, finished),
     ...(stopEarly && { stopEarly: asEvent(stopEarly, environment.time, finished) }),
     history: {
-      append: (line) => outsideSimulation(() => history.append(line)),
-      close: () => outsideSimulation(() => history.close()),
+      append: (line) => outside(() => history.append(line)),
+      close: () => outside(() => history.close()),
       readBack: () => history.readBack(),
     },
-    onPhase: (name) => outsideSimulation(() => onPhase(name)),
-    ...(onEvent && { onEvent: (event) => outsideSimulation(() => onEvent(event)) }),
+    onPhase: (name) => outside(() => onPhase(name)),
+    ...(onEvent && { onEvent: (event) => outside(() => onEvent(event)) }),
   };
 }
 

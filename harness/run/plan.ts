@@ -22,12 +22,17 @@ import {
   withoutSecrets,
 } from '../config/secret-options.ts';
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
-import { environmentNamed, environments, outlivesRun, requireField } from '../environments/catalogue.ts';
+import {
+  environmentNamed,
+  environments,
+  hasVirtualTime,
+  outlivesRun,
+  requireField,
+} from '../environments/catalogue.ts';
 import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
 import { serviceProvider } from '../environments/services/provide.ts';
 import { crashPlanOf } from '../extensions/crash-points/run/crash-plan.ts';
 import { maelstromWorkload } from '../extensions/maelstrom/workloads/catalogue.ts';
-import { isSimulated } from '../extensions/simulation/environment/is-simulated.ts';
 import { defined } from '../support/defined.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
@@ -78,7 +83,7 @@ export function defaultsFor(system: string, workload = 'requests'): Partial<RunR
 
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
-  const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);
+  const system = systemNamed(request.system, hasVirtualTime(request.environment) ? simulatedSecret : undefined);
   requireSecrets(request, system, [request.workload, request.nemesis, ...request.bugs]);
   const named = system.maelstrom === undefined ? workloadNamed(request.workload) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
@@ -302,7 +307,7 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
   }
   requireField(environment, system);
   const routed = system.topology?.roles.find(({ hosts }) => hosts !== undefined);
-  if (routed !== undefined && !isSimulated(name))
+  if (routed !== undefined && !hasVirtualTime(name))
     throw new UsageError(
       `${defined(system.placeOf, 'the system comes from a definition')(['roles', routed.name, 'hosts'])}: in the environment ${name}, the nodes would call the real ${defined(routed.hosts, 'the role has hosts').join(', ')}; use ${setting('environment', 'simulated')}, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
     );

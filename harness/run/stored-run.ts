@@ -8,7 +8,6 @@ import { LogCapture } from '../environments/cluster/log-capture.ts';
 import { watchLogFiles } from '../environments/cluster/log-errors.ts';
 import { describeNetwork } from '../environments/cluster/network-choice.ts';
 import { FaultJournal } from '../environments/control/fault-journal.ts';
-import { StalledSimulation } from '../extensions/simulation/simulator/core/stalled.ts';
 import { writeReport } from '../report/write-report.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
@@ -22,7 +21,6 @@ import { removeTree } from '../support/locked-files.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
-import { repeatingLoop } from './attempts/endless-loop.ts';
 import { checkInterruptibly } from './attempts/interruptible-check.ts';
 import { RunProgress } from './attempts/run-progress.ts';
 import { Waits } from './attempts/waits.ts';
@@ -141,8 +139,10 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
 
 /** A start can be mostly work, such as copying a database, which fast timeouts cut short again and again. */
 async function untilLastAttempt(directory: string, work: StoredRunOptions): Promise<Outcome> {
+  const { repeatStalled } = environmentNamed(work.plan.environment);
   const attempt = (options: StoredRunOptions): Promise<Outcome> =>
-    repeatingLoop((earlierLoop) => inDirectory(directory, { ...options, earlierLoop }), work.signal);
+    repeatStalled?.((earlierLoop) => inDirectory(directory, { ...options, earlierLoop }), work.signal) ??
+    inDirectory(directory, options);
   const first = attempt(work);
   const { speed = 1 } = work.plan.request;
   // A single run, a replay and a trial keep the speed that they were asked for.
@@ -195,7 +195,7 @@ async function inDirectory(directory: string, given: Attempt): Promise<Outcome> 
   const work = { ...given, signal: AbortSignal.any([given.signal, full.signal]) };
   const outcome = await runWithWatch(directory, work, history).catch((error: unknown) => {
     // Another attempt may follow.
-    if (error instanceof StalledSimulation || error instanceof EnvironmentError) history.close();
+    if (error instanceof EnvironmentError) history.close();
     throw error;
   });
   return full.signal.aborted ? { ...outcome, infrastructureError: String(full.signal.reason) } : outcome;
@@ -248,7 +248,7 @@ async function execute(
   const environment = await createEnvironment(plan.environment);
   const ended = new AbortController();
   const work = runUnchecked({
-    plan: programs.plan,
+    plan: programs.planIn(environment),
     programs: () => programs.list,
     violationRecorder,
     redactor,

@@ -50,6 +50,9 @@ export const maelstromFiles = {
  */
 export const keptDataDirectory = '.data';
 
+/** It holds only files, so no reader of the store takes it for a directory of runs. */
+export const soaksDirectoryName = 'soaks';
+
 export const latest = 'latest';
 
 /** `20261120T093630.123Z`: sorts by time, and is safe in file names and shell commands. */

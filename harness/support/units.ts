@@ -53,3 +53,9 @@ export function shareOf(text: string, option: string): number {
   if (share < 1) return share;
   throw new UsageError(`${option}: expected a share below 100%, such as 5% or 0.05, found '${text}'`);
 }
+
+/** @throws UsageError */
+export function atLeastOne(value: number, what: string): number {
+  if (Number.isInteger(value) && value >= 1) return value;
+  throw new UsageError(`${what}: expected an integer of at least 1, got ${value}`);
+}

@@ -1,9 +1,8 @@
-import { outlivesRun } from '../../environments/catalogue.ts';
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime, outlivesRun } from '../../environments/catalogue.ts';
 import { type JobPlan, whyOneCopy } from '../../extensions/web-apps/jobs/jobs.ts';
 import type { Triage } from '../../findings/kept/triage.ts';
-import type { FirstAttempt, RunSummary } from '../../store/run-summary.ts';
 import { type Executor, hasViolation, keyOf, type RaceUnit, type RunResult, type RunUnit } from '../../run/jobs/job.ts';
+import type { FirstAttempt, RunSummary } from '../../store/run-summary.ts';
 
 export interface CampaignOptions {
   readonly executor: Pick<Executor, 'capacity' | 'run' | 'withdraw'>;
@@ -164,7 +163,7 @@ const unitOf = (
         request: plan.request,
         ...(campaign !== undefined && { campaign }),
         place,
-        ...(stopOnViolation && !isSimulated(plan.environment) && { stopOnViolation }),
+        ...(stopOnViolation && !hasVirtualTime(plan.environment) && { stopOnViolation }),
       };
 
 export const finishedRun = (plan: JobPlan, { startedAt, ...result }: RunResult): FinishedRun => ({

@@ -2,12 +2,11 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { soaksDirectoryName } from '../../extensions/simulation/soak/record.ts';
-import { files } from '../../store/names.ts';
-import { UsageError } from '../../support/errors.ts';
-import { runsIn, startsWithTime, subdirectories } from './merge-runs.ts';
-import { campaignDirectory, campaignsDirectoryName, readCampaigns } from '../record/record.ts';
 import { readSeedsRecords } from '../../extensions/simulation/seeds/seeds-record.ts';
+import { files, soaksDirectoryName } from '../../store/names.ts';
+import { UsageError } from '../../support/errors.ts';
+import { campaignDirectory, campaignsDirectoryName, readCampaigns } from '../record/record.ts';
+import { runsIn, startsWithTime, subdirectories } from './merge-runs.ts';
 
 /**
  * Each path is a store, an empty directory, or a directory of stores. The entries of one store, which is what `shards/*`

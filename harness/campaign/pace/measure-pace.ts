@@ -1,8 +1,9 @@
 /** The trials with which a search measures its system, before its first run. */
 
 import { maxFailoverMs } from '../../../nemesis/faults/succession.ts';
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime } from '../../environments/catalogue.ts';
 import { mayFailOver } from '../../run/availability/needs.ts';
+import type { Executor, RunUnit } from '../../run/jobs/job.ts';
 import { defaults, plan, type RunRequest } from '../../run/plan.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { defined } from '../../support/defined.ts';
@@ -14,7 +15,6 @@ import { type CampaignOverrides, plansOf } from '../planning/campaign-file.ts';
 import { matrixOf, setupOf } from '../planning/default-matrix.ts';
 import { searchedWorkloads } from '../planning/default-runs.ts';
 import { contextOf, type RunSetup } from '../planning/drawn-run.ts';
-import type { Executor, RunUnit } from '../../run/jobs/job.ts';
 import { chooseSpeed } from './choose-speed.ts';
 import { networkOf, type Pace, trialNodes } from './pace.ts';
 
@@ -31,7 +31,7 @@ function trialSetup(overrides: CampaignOverrides): RunSetup {
 /** The search was made for the default timeouts of the reference systems, and virtual time costs nothing. */
 export function needsTrial(overrides: CampaignOverrides): boolean {
   const { system, options, environment = defaults.environment } = trialSetup(overrides);
-  return !isSimulated(environment) && (system.simulation === undefined || Object.keys(options).length > 0);
+  return !hasVirtualTime(environment) && (system.simulation === undefined || Object.keys(options).length > 0);
 }
 
 interface PaceOptions {

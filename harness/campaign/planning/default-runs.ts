@@ -16,8 +16,7 @@ import { clusterSizes } from '../../../system-under-test/contract/nodes.ts';
 import { hasBuiltIn, type System } from '../../../system-under-test/contract/system.ts';
 import { hasStockPorts } from '../../config/networks.ts';
 import { systemNamed } from '../../config/systems.ts';
-import { outlivesRun } from '../../environments/catalogue.ts';
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime, outlivesRun } from '../../environments/catalogue.ts';
 import { hasElectingRole } from '../../run/availability/needs.ts';
 import { defaults } from '../../run/plan.ts';
 import { defined } from '../../support/defined.ts';
@@ -26,11 +25,11 @@ import { requiredOperations, workloadNamed, workloadNamesWith, workloadsFor } fr
 import { allowedOptions, allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 import type { Workload } from '../../workloads/workload.ts';
+import { fitToPace } from '../pace/fit.ts';
+import type { Pace } from '../pace/pace.ts';
 import type { CampaignOverrides, Matrix } from './campaign-file.ts';
 import { type DefaultRun, matrixOf, matrixRuns, matrixWorkloads, setupOf } from './default-matrix.ts';
 import { contextOf, type RunSetup } from './drawn-run.ts';
-import { fitToPace } from '../pace/fit.ts';
-import type { Pace } from '../pace/pace.ts';
 
 const scenariosPerRun = 7;
 /** To start a cluster, wait for its recovery and check the history. */
@@ -172,7 +171,7 @@ function secondsOf({ system, nodes, environment = defaults.environment }: RunSet
   // One node has no elections to wait for.
   if (nodes === 1 && system.topology === undefined) return 16;
   // A real server needs 10 to 20 s to start and to have each fault proven, and the walk should get most of the run.
-  const isRealServer = system.simulation === undefined && !isSimulated(environment);
+  const isRealServer = system.simulation === undefined && !hasVirtualTime(environment);
   return isRealServer && hasLeaderAndFollowers(system, nodes) ? 45 : 30;
 }
 
@@ -205,7 +204,7 @@ function resizeRuns(overrides: CampaignOverrides, workload: string): DefaultRun[
   const setup = { ...setupOf(overrides, workload, largest), canSkipFaults: true };
   if (!allowsFault(resizeName, contextOf(setup))) return [];
   // In real time, it goes on until it has been through its sizes. A simulation ends at its limit.
-  const limit = isSimulated(setup.environment) ? '40s' : '15s';
+  const limit = hasVirtualTime(setup.environment) ? '40s' : '15s';
   return [
     { ...setup, faults: [{ name: resizeName }], load: { concurrency: '3n', rate: basicRate, 'time-limit': limit } },
   ];

@@ -1,8 +1,10 @@
-import type { StoreUpdate } from '../../report/overview/updates.ts';
+import { extensions } from '../../extensions/index.ts';
+import type { StoreUpdate, StoreWatcher } from '../../report/overview/updates.ts';
 import { CampaignIndex } from './campaign-index.ts';
 import { LiveRuns } from './live-runs.ts';
 import { RunIndex } from './run-index.ts';
-import { SoakIndex } from './soak-index.ts';
+
+type Current = Pick<StoreUpdate, 'soaks' | 'live'>;
 
 /** Keeps the first response fast. */
 const maxRunsPerUpdate = 1_500;
@@ -15,16 +17,16 @@ export class StoreUpdates {
   readonly #server: string;
   readonly #runs: RunIndex;
   readonly #campaigns: CampaignIndex;
-  readonly #soaks: SoakIndex;
+  readonly #watchers: Promise<StoreWatcher[]>;
   readonly #live: LiveRuns;
-  #refreshing: Promise<StoreUpdate['live']> | undefined;
+  #refreshing: Promise<Current> | undefined;
 
   /** `server` identifies this instance among those that may serve one address over time. */
   constructor(store: string, server: string) {
     this.#server = server;
     this.#runs = new RunIndex(store);
     this.#campaigns = new CampaignIndex(store, this.#runs);
-    this.#soaks = new SoakIndex(store);
+    this.#watchers = Promise.all(extensions.flatMap((extension) => extension.watchStore?.(store) ?? []));
     this.#live = new LiveRuns(store);
   }
 
@@ -33,7 +35,7 @@ export class StoreUpdates {
     this.#refreshing ??= this.#refresh().finally(() => {
       this.#refreshing = undefined;
     });
-    const live = await this.#refreshing;
+    const current = await this.#refreshing;
     const { runs, gone } = this.#runs.since(server === this.#server ? version : 0);
     const batch = runs.slice(0, maxRunsPerUpdate);
     const all = batch.length === runs.length;
@@ -44,8 +46,7 @@ export class StoreUpdates {
       gone,
       behind: runs.length - batch.length + this.#runs.unread,
       campaigns: this.#campaigns.heads,
-      soaks: this.#soaks.views,
-      live,
+      ...current,
     };
   }
 
@@ -53,10 +54,10 @@ export class StoreUpdates {
     this.#live.close();
   }
 
-  async #refresh(): Promise<StoreUpdate['live']> {
+  async #refresh(): Promise<Current> {
     this.#runs.refresh();
     await this.#campaigns.refresh();
-    await this.#soaks.refresh();
-    return this.#live.poll(this.#runs.open);
+    const ofExtensions = await Promise.all((await this.#watchers).map((watcher) => watcher()));
+    return Object.assign({ soaks: [], live: await this.#live.poll(this.#runs.open) }, ...ofExtensions);
   }
 }

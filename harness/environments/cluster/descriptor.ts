@@ -1,6 +1,6 @@
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { RunPlan } from '../../config/request.ts';
-import type { Environment } from './environment.ts';
+import type { Crash, Environment } from './environment.ts';
 import type { UsedNetwork } from './network-choice.ts';
 
 export type Notify = (line: string) => void;
@@ -52,6 +52,13 @@ export interface EnvironmentDescriptor {
   cores?(): Promise<number>;
   /** The network that such a run gets, if there is a choice. @throws UsageError */
   expectedNetwork?(plan: Pick<RunPlan, 'system' | 'nodes' | 'request'>): Promise<UsedNetwork | undefined>;
+  /** Patches Node in this thread. Called before the config is loaded, which may keep references to Node's functions. */
+  patchNode?(system: string | undefined): Promise<void>;
+  /** Attempts a run again if a limit in real time has interrupted it. See `RunOptions.earlierLoop`. */
+  repeatStalled?<Result extends { readonly crashes: readonly Crash[] }>(
+    attempt: (earlierLoop: Crash | undefined) => Promise<Result>,
+    signal: AbortSignal,
+  ): Promise<Result>;
   create(notify: Notify): Promise<Environment>;
   /** For `doctor`: the programs that the environment needs. */
   checkTools?(): Promise<readonly DoctorCheck[]>;

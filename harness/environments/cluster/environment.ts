@@ -129,6 +129,10 @@ export interface Environment {
   start(plan: ClusterPlan, signal: AbortSignal): Promise<RunningCluster>;
   /** Advances virtual time until `work` settles. Absent in real-time environments. */
   drive?<T>(work: Promise<T>): Promise<T>;
+  /** Runs synchronous code with real time, randomness and I/O, which `drive` may have replaced. */
+  readonly outside?: <T>(work: () => T) => T;
+  /** Describes an endless loop among the crashes, unless the earlier attempt confirms it. */
+  unconfirmedLoop?(crashes: readonly Crash[], earlier: Crash | undefined): string | undefined;
 }
 
 export interface RunningCluster {

@@ -1,12 +1,12 @@
 import type { Argv } from 'yargs';
 import { type Command, logToStderr, requiredText, text } from '../../cli/command.ts';
 import { queueUrl, queueVariable } from '../../cli/execution.ts';
+import { threadsOf } from '../../cli/parallel-runs.ts';
 import { givenOptions } from '../../cli/run-options.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { durationMs } from '../../support/units.ts';
 import { threadProgram } from '../simulation/api/thread-program.ts';
-import { threadsOf } from '../simulation/cli/simulate.ts';
 import { digestOfSource } from '../web-apps/race/derive/record/source.ts';
 import { connect } from './connection.ts';
 import { Performer } from './performer.ts';

@@ -1,5 +1,7 @@
 /** Runs a system on virtual time, so that a seed repeats a run exactly. */
 import type { Extension } from '../extension.ts';
+import { simulated } from './environment/descriptor.ts';
+import { defaultRate } from './seeds/default-rate.ts';
 
 export const simulation: Extension = {
   commands: [
@@ -25,4 +27,14 @@ export const simulation: Extension = {
       load: async () => (await import('./cli/scorecard.ts')).scorecard,
     },
   ],
+  environments: [simulated],
+  exactReplayer: {
+    environment: simulated.name,
+    seedOptions: {
+      rate: { type: 'number', defaultDescription: `${defaultRate}, or 100 for the requests workload` },
+      swarm: { type: 'boolean', describe: 'the seeds come from simulate --swarm' },
+    },
+    load: async () => (await import('./cli/exact-replays.ts')).exactReplays,
+  },
+  watchStore: async (store) => (await import('./soak/soak-index.ts')).watchSoaks(store),
 };

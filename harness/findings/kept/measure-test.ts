@@ -3,7 +3,7 @@
 import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime } from '../../environments/catalogue.ts';
 import { listedFaults } from '../../run/recipe.ts';
 import { readRecipe, type StoredRecipe } from '../../store/recurrence.ts';
 import { readReproduction } from '../../store/reproduction.ts';
@@ -57,7 +57,7 @@ async function measureReplay(shrunk: FailedRun, options: MeasureOptions): Promis
   const { schedule } = shrunk;
   const { at, environment, nemesis } = schedule.request;
   const stored = await readReproduction(shrunk.directory);
-  const exact = Number(isSimulated(environment) || at !== undefined);
+  const exact = Number(hasVirtualTime(environment) || at !== undefined);
   const sampler = new Sampler(schedule, { replayer, sought, before: stored ?? { failed: exact, replays: exact } });
   if (isFresh)
     await sampler.until(({ failed, replays }) => failed > 0 || isMeasured({ failed, replays }, schedule), signal);

@@ -1,4 +1,4 @@
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime } from '../../environments/catalogue.ts';
 import type { Recurrence } from '../../store/recurrence.ts';
 import { limitMs } from '../../store/schedule/times.ts';
 import { counted } from '../../support/format.ts';
@@ -9,7 +9,7 @@ import type { KeptReplay } from './kept-file.ts';
 type Replay = Pick<KeptReplay, 'rate' | 'schedule'>;
 
 /** A finding that needs more replays than this is too rare for a test. */
-export const maxReplays = ({ schedule }: Replay): number => (isSimulated(schedule.request.environment) ? 1000 : 100);
+export const maxReplays = ({ schedule }: Replay): number => (hasVirtualTime(schedule.request.environment) ? 1000 : 100);
 
 /** The number of clean replays which show that the finding is fixed. Undefined if that is more than `maxReplays`. */
 export function replaysNeeded(replay: Replay): number | undefined {
@@ -18,12 +18,12 @@ export function replaysNeeded(replay: Replay): number | undefined {
 }
 
 /** These cannot confirm the fix of a finding that is too rare. But the first is exact, so it may show a recurrence. */
-export const replaysOfRare = ({ schedule }: Replay): number => (isSimulated(schedule.request.environment) ? 20 : 0);
+export const replaysOfRare = ({ schedule }: Replay): number => (hasVirtualTime(schedule.request.environment) ? 20 : 0);
 
 /** What a finding that is too rare would need. The time leaves out the starts of the clusters. */
 export function describeNeed({ rate, schedule }: Replay): string {
   const needed = cleanReplaysNeeded(rate) ?? 0;
-  if (isSimulated(schedule.request.environment)) return counted(needed, 'replay');
+  if (hasVirtualTime(schedule.request.environment)) return counted(needed, 'replay');
   return `${counted(needed, 'replay')} and over ${describeSeconds((needed * limitMs(schedule)) / 1000)}`;
 }
 

@@ -4,10 +4,10 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Pacer } from '../../run/jobs/pacing.ts';
-import type { Executor, RunUnit } from '../../run/jobs/job.ts';
 import { withoutSecretOptions } from '../../config/secret-options.ts';
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime } from '../../environments/catalogue.ts';
+import type { Executor, RunUnit } from '../../run/jobs/job.ts';
+import { Pacer } from '../../run/jobs/pacing.ts';
 import { isSchedule, type Repeatable } from '../../run/recipe.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
@@ -77,7 +77,7 @@ export class ExecutorReplayer implements Replayer {
   async replay(subject: Repeatable, signal: AbortSignal): Promise<Attempt> {
     const { request } = subject;
     if (!isSchedule(subject))
-      return this.#run({ request, ...(!isSimulated(request.environment) && { stopOnViolation: true }) }, signal);
+      return this.#run({ request, ...(!hasVirtualTime(request.environment) && { stopOnViolation: true }) }, signal);
     // Synchronous, so that the next `untilRoom` counts this replay.
     const scratch = mkdtempSync(join(tmpdir(), 'faultline-shrink-'));
     try {
@@ -129,6 +129,6 @@ export class ExecutorReplayer implements Replayer {
 /** A simulation repeats exactly, so each further replay gets another seed, and with it another timing. So does a recipe. */
 export function variantOf<Subject extends Repeatable>(subject: Subject, replay: number): Subject {
   const { request } = subject;
-  if (!isSimulated(request.environment) && (isSchedule(subject) || 'keepsSeed' in subject)) return subject;
+  if (!hasVirtualTime(request.environment) && (isSchedule(subject) || 'keepsSeed' in subject)) return subject;
   return { ...subject, request: { ...request, seed: (request.seed + replay) % Number.MAX_SAFE_INTEGER } };
 }

@@ -5,11 +5,11 @@
 import type { Action } from '../../../nemesis/actions/action.ts';
 import { asBasicFault } from '../../../nemesis/actions/basic-fault.ts';
 import { withoutDurations } from '../../../nemesis/fault-length.ts';
-import { fewerClients, fewerNodes } from '../../extensions/simulation/shrinking/cluster-size.ts';
 import { isValidRequest, plan } from '../../run/plan.ts';
 import { withActionLeaders } from '../../store/schedule/action-leaders.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
 import { cutOut, limitMs, withoutProgressTest } from '../../store/schedule/times.ts';
+import { fewerClients, fewerNodes } from './cluster-size.ts';
 
 /**
  * `power` and `grace` turn power losses and graceful stops into plain kills. `nodes` names the first to be removed.

@@ -1,7 +1,7 @@
 /** The ways to make a failing run smaller on real processes: windows of time, kinds of fault, steps, nodes and load. */
 import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { simultaneousMs } from '../../diagnosis/fault-intervals.ts';
-import { hasNumberedNodes } from '../../extensions/simulation/shrinking/cluster-size.ts';
+import { hasNumberedNodes } from './cluster-size.ts';
 import { type KeptAction, minNodes, type Part, type Removed, type RunParts, sliceMs } from './parts.ts';
 
 export interface Removal {

@@ -1,8 +1,6 @@
 /** Shrinks the timed replay of a run, and measures the result. */
 
 import { join } from 'node:path';
-import { sizeOf } from '../../extensions/simulation/seeds/shrink-failure.ts';
-import { formatSize } from '../../extensions/simulation/seeds/shrink-seed.ts';
 import { isSchedule } from '../../run/recipe.ts';
 import { files } from '../../store/names.ts';
 import { writeReproduction } from '../../store/reproduction.ts';
@@ -19,6 +17,7 @@ import { momentsOfReplay } from './moments.ts';
 import { type Best, searchSmaller } from './reduce.ts';
 import { bestOf, maxMeasuringShare, type Result, secondsLeft, until, type Work } from './shrink-work.ts';
 import { shrinkableSchedule } from './shrinkable.ts';
+import { formatSize, sizeOf } from './shrunk-run.ts';
 
 /** A replay may be slower than the one that the estimate comes from. */
 const slack = 1.1;

@@ -3,8 +3,6 @@
 import { join } from 'node:path';
 import { factsOf } from '../../diagnosis/run-facts.ts';
 import { formatStory, withAllFaults } from '../../diagnosis/story.ts';
-import { sizeOf } from '../../extensions/simulation/seeds/shrink-failure.ts';
-import type { ShrinkStop, ShrunkRun } from '../../extensions/simulation/seeds/shrink-seed.ts';
 import { readRunHistory } from '../../report/read-run-history.ts';
 import { writeReport } from '../../report/write-report.ts';
 import { isSchedule } from '../../run/recipe.ts';
@@ -38,6 +36,8 @@ import {
   until,
   type Work,
 } from './shrink-work.ts';
+import type { ShrinkStop, ShrunkRun } from './shrunk-run.ts';
+import { sizeOf } from './shrunk-run.ts';
 
 export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' | 'error'>, Measurement {
   /** See `SearchResult.best`. */

@@ -1,5 +1,5 @@
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
 import type { RunRecord } from '../../store/run-record.ts';
+import { virtualEnvironment } from '../../store/virtual-time.ts';
 import type { Report } from './report.ts';
 
 export interface SuggestedCommand {
@@ -16,7 +16,7 @@ export function commandsOf({ run, replay, verdict }: Pick<Report, 'run' | 'repla
     return [{ what: isSlow(run) ? 'Run longer, at a higher rate' : 'Run longer', command: longer }, repeat];
   if (verdict?.verdict !== 'violation') return [repeat];
   const shrink = shrinkCommand(run.command);
-  if (isSimulated(run.environment) && shrink !== undefined)
+  if (run.environment === virtualEnvironment && shrink !== undefined)
     return [repeat, { what: 'Shrink it to the smallest run that still fails', command: shrink }];
   if (replay === undefined) return [repeat];
   const again = { what: 'Replay the same faults, up to ten times', command: [...replay, '--times', '10'] };

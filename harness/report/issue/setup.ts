@@ -1,7 +1,7 @@
 /** What was tested, and how it was started. */
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
+import { virtualEnvironment } from '../../store/virtual-time.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import type { IssueFacts } from '../data/issue-facts.ts';
 import type { Part } from './markdown.ts';
@@ -98,6 +98,6 @@ function startText({ node, occasion, words, environment, image, mounts = [] }: N
 }
 
 function whyNoStarts(environment: string): string {
-  if (isSimulated(environment)) return 'The nodes ran inside the simulator, without start commands.';
+  if (environment === virtualEnvironment) return 'The nodes ran inside the simulator, without start commands.';
   return `The start commands and the configuration are unknown in the environment ${environment}; please add them.`;
 }

@@ -24,6 +24,9 @@ export interface StoreUpdate {
   readonly live: readonly LiveRun[];
 }
 
+/** Reads what has changed among an extension's records, and resolves to its fields of the update. */
+export type StoreWatcher = () => Promise<Partial<StoreUpdate>>;
+
 export interface CampaignHead {
   readonly id: string;
   readonly startedAt: string;

@@ -2,17 +2,16 @@
 
 import { addAbortListener } from 'node:events';
 import { configPath } from '../../config/in-use.ts';
-import { outlivesRun } from '../../environments/catalogue.ts';
-import { isSimulated } from '../../extensions/simulation/environment/is-simulated.ts';
+import { hasVirtualTime, outlivesRun } from '../../environments/catalogue.ts';
 import type { Wait } from '../../run/attempts/waits.ts';
 import { argumentsOf } from '../../run/plan.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { Child } from './child-protocol.ts';
+import type { RunResult, RunUnit } from './job.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { abortReason, type RunCall, type RunReply, type RunStatus } from './serve-runs.ts';
-import type { RunResult, RunUnit } from './job.ts';
 
 type RunProcess = Child<RunCall, RunReply, RunStatus>;
 
@@ -47,7 +46,7 @@ async function execute(
   using watchdog = new RunWatchdog(() => child.exited.kill('SIGKILL'));
   child.onStatus = (status) => {
     // A simulation blocks its process by design.
-    if (!isSimulated(call.unit.request.environment)) watchdog.onStatus(status);
+    if (!hasVirtualTime(call.unit.request.environment)) watchdog.onStatus(status);
     onWait?.(call.unit, status.wait);
   };
   using _ = addAbortListener(signal, () => child.abort(abortReason, { SIGINT: sigintDelayMs, SIGKILL: killAfterMs }));
@@ -96,7 +95,7 @@ export function runInChildProcess(
 /** A user's module may keep state from one run to the next, and a simulation patches Node. */
 function canShareProcess({ request: { system, workload, environment } }: RunUnit): boolean {
   const hasUserCode = isModulePath(system) || isModulePath(workload) || configPath() !== undefined;
-  return !hasUserCode && !outlivesRun(environment) && !isSimulated(environment);
+  return !hasUserCode && !outlivesRun(environment) && !hasVirtualTime(environment);
 }
 
 /** Reuses processes where that is safe. Loading and compiling the code takes half of the CPU time of a short run. */

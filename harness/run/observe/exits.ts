@@ -2,7 +2,6 @@ import type { Crash, RunningCluster } from '../../environments/cluster/environme
 import { exitMessage } from '../../environments/cluster/node-log.ts';
 import type { Observations } from '../../store/observations.ts';
 import { namesInterruptSignal } from '../../support/interrupt.ts';
-import { unconfirmedLoop } from '../attempts/endless-loop.ts';
 import type { RunState } from '../run-state.ts';
 
 export type Exits = Pick<Observations, 'crashes' | 'exitsUnderFaults'>;
@@ -14,7 +13,8 @@ export function observeExits(state: RunState, running: RunningCluster | undefine
   const all = intact?.crashes() ?? [];
   const crashes = options.signal.aborted ? withoutInterrupted(state, all) : all;
   observer.report('failed-start', failedStart(state, crashes));
-  if (!observer.has('failed-start')) observer.report('unconfirmed-loop', unconfirmedLoop(crashes, options.earlierLoop));
+  if (!observer.has('failed-start'))
+    observer.report('unconfirmed-loop', options.environment.unconfirmedLoop?.(crashes, options.earlierLoop));
   const exitsUnderFaults = (intact?.exitsUnderFaults?.() ?? []).filter(
     ({ how }) => !(options.signal.aborted && namesInterruptSignal(how)),
   );

@@ -2,15 +2,14 @@ import { nodeProgram, otherPrograms } from '../../config/programs/commands.ts';
 import { differingPrograms, fingerprintOf, type StartedProgram } from '../../config/programs/fingerprint.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import type { Notify } from '../../environments/cluster/descriptor.ts';
-import { outsideSimulation } from '../../extensions/simulation/simulator/runtime/current.ts';
+import type { Environment } from '../../environments/cluster/environment.ts';
 import type { Tested } from '../../store/run-record.ts';
 import type { RunPlan } from '../plan.ts';
 import { type ObservedCommand, observingCommands } from './observed-commands.ts';
 
 /** Fingerprints the programs of one run, each before it is first started. */
 export class TestedPrograms {
-  /** The run must use this plan, whose systems report their commands. */
-  readonly plan: RunPlan;
+  readonly #plan: RunPlan;
   readonly #notify: Notify;
   readonly #started: { readonly commands: readonly StartedProgram[]; readonly programs: readonly Tested[] }[] = [];
   readonly #seen = new Set<string>();
@@ -19,7 +18,7 @@ export class TestedPrograms {
 
   private constructor(plan: RunPlan, notify: Notify) {
     this.#notify = notify;
-    this.plan = observingCommands(plan, (observed) => outsideSimulation(() => this.#onCommand(observed)));
+    this.#plan = plan;
   }
 
   static async of(plan: RunPlan, notify: Notify): Promise<TestedPrograms> {
@@ -27,6 +26,11 @@ export class TestedPrograms {
     // The run itself reports a command that cannot be evaluated.
     tested.#add(await otherPrograms(plan.system).catch(() => []));
     return tested;
+  }
+
+  /** The run must use this plan, whose systems report their commands. */
+  planIn({ outside = (work) => work() }: Environment): RunPlan {
+    return observingCommands(this.#plan, (observed) => outside(() => this.#onCommand(observed)));
   }
 
   get list(): Tested[] {
@@ -55,7 +59,7 @@ export class TestedPrograms {
     if (this.#seen.has(key) || (system.simulation ?? processes.image) !== undefined) return;
     this.#seen.add(key);
     this.#add([
-      nodeProgram(command, processes, launch, environmentNamed(this.plan.environment).nodes === 'containers'),
+      nodeProgram(command, processes, launch, environmentNamed(this.#plan.environment).nodes === 'containers'),
     ]);
   }
 

@@ -1,4 +1,4 @@
-import { readyTimeoutMs } from '../../environments/catalogue.ts';
+import { environmentNamed, readyTimeoutMs } from '../../environments/catalogue.ts';
 import type { ClusterPlan, Environment, RunningCluster } from '../../environments/cluster/environment.ts';
 import { applyRowSecurity } from '../../extensions/web-apps/observer/row-security.ts';
 import { type OpenReaders, openReaders } from '../../extensions/web-apps/observer/state-readers.ts';
@@ -55,7 +55,8 @@ export class StartedSystem {
   /** Doubts about what was tested. Complete once the nodes have stopped. */
   get notes(): string[] {
     const { running } = this;
-    const isUnguarded = this.#wait.system.isGuarded && !['local', 'simulated'].includes(this.#environment);
+    const isUnguarded =
+      this.#wait.system.isGuarded && !['processes', 'virtual'].includes(environmentNamed(this.#environment).nodes);
     return [
       ...(running.notes?.() ?? []),
       ...(running.assertions?.().notes ?? []),

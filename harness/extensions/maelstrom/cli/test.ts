@@ -1,6 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { logToStderr, warn } from '../../../cli/command.ts';
+import { findEnvironment } from '../../../environments/catalogue.ts';
 import { runSummary } from '../../../report/run-text.ts';
 import { plan as planOf, type RunPlan, type RunRequest } from '../../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../../run/stored-run.ts';
@@ -13,8 +14,6 @@ import { freshSeed, now, requireWritable } from '../../../support/host.ts';
 import { onInterrupt } from '../../../support/interrupt.ts';
 import { adviseFor } from '../../../support/settings.ts';
 import { printable, wantsColour } from '../../../support/terminal.ts';
-import { isSimulated } from '../../simulation/environment/is-simulated.ts';
-import { patchNodeFor } from '../../simulation/seeds/prepare.ts';
 import { prettyEdn } from './edn.ts';
 import type { TestArguments } from './flags.ts';
 import { flagWarnings } from './ignored-flags.ts';
@@ -36,7 +35,7 @@ export async function runTests(given: TestArguments): Promise<number> {
   using _ = adviseFor({ system: request.system, workload: request.workload });
   for (const line of flagWarnings(given, request)) warn(line);
   const count = wholeNumber(given, 'test-count', 1)!;
-  if (isSimulated(request.environment)) await patchNodeFor(request.system);
+  await findEnvironment(request.environment)?.patchNode?.(request.system);
   const store = resolve(given.last('store')!);
   const interrupt = onInterrupt();
   try {

@@ -10,10 +10,10 @@ import type { ClusterPlan, Crash, RunningCluster } from '../../../environments/c
 import type { FollowLog } from '../../../environments/cluster/log-watch.ts';
 import { unlessUsed } from '../../../environments/cluster/misses.ts';
 import { exitMessage } from '../../../environments/cluster/node-log.ts';
+import { linkCapabilities } from '../../../environments/network/in-memory/link-capabilities.ts';
 import type { MessageCounts } from '../../../store/run-record.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { nsPerMs } from '../../../support/time.ts';
-import { linkCapabilities } from '../../simulation/simulator/core/link-capabilities.ts';
 import { emptyReply, errorCodes, RpcError, replyWithAnyFields } from '../workloads/protocol.ts';
 import { HeldInput } from './held-input.ts';
 import type { SentMessage } from './journal.ts';

@@ -1,5 +1,5 @@
+import { EventQueue, ScheduledEvent } from '../../../support/event-queue.ts';
 import { nsPerMs, type Time } from '../../../support/time.ts';
-import { EventQueue, ScheduledEvent } from '../../simulation/simulator/core/event-queue.ts';
 
 /** Runs callbacks in the order of their due times, with one timer. Node's timers order only those of equal delay. */
 export class DeliveryQueue {

@@ -1,8 +1,8 @@
 import { type LinkQuality, retransmissionMs } from '../../../../nemesis/cluster.ts';
+import type { LinkClock, NetworkLink, Packet } from '../../../environments/network/in-memory/link-set.ts';
+import { maxOutOfBandDelayMs } from '../../../environments/network/in-memory/link-set.ts';
 import type { MessageFate } from '../../../store/message-journal.ts';
 import type { Random } from '../../../support/random.ts';
-import type { LinkClock, NetworkLink, Packet } from '../../simulation/simulator/core/link-set.ts';
-import { maxOutOfBandDelayMs } from '../../simulation/simulator/core/simulated-link.ts';
 
 export interface MessageLinkContext {
   readonly time: LinkClock;

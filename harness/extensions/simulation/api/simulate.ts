@@ -1,18 +1,20 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { type RunOptions, settingsOf } from '../../../api/run.ts';
-import { LocalExecutor, threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { activateConfig, isInline } from '../../../config/in-use.ts';
 import type { LoadApi } from '../../../config/load.ts';
+import { LocalExecutor, threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { defaults, defaultsFor, type RunRequest } from '../../../run/plan.ts';
 import { UsageError } from '../../../support/errors.ts';
-import { patchNodeFor } from '../seeds/prepare.ts';
-import { atLeastOne, seedRange } from '../seeds/seeds.ts';
+import { atLeastOne } from '../../../support/units.ts';
+import { patchNodeFor } from '../environment/patch-node.ts';
+import { defaultRate } from '../seeds/default-rate.ts';
+import { seedRange } from '../seeds/seeds.ts';
 import { formatShrunkSeed } from '../seeds/shrink-seed.ts';
 import { Simulators } from '../seeds/simulators.ts';
 import { formatSeedsSummary } from '../seeds/summary.ts';
 import { swarmRequest } from '../seeds/swarm.ts';
-import { defaultRate, sweep } from '../seeds/sweep.ts';
+import { sweep } from '../seeds/sweep.ts';
 import { threadProgram } from './thread-program.ts';
 
 /** Options of `simulate`. They match the flags of `faultline simulate`, and the others are those of `run`. */

@@ -14,17 +14,17 @@ import {
 } from '../../../cli/command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../../cli/execution.ts';
 import { OutputFile } from '../../../cli/output-file.ts';
+import { threadsOf } from '../../../cli/parallel-runs.ts';
 import { requestTimeoutOption } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { referenceSystemNote } from '../../../config/default-system.ts';
-import { environmentNamed } from '../../../environments/catalogue.ts';
+import { environmentNamed, hasVirtualTime } from '../../../environments/catalogue.ts';
 import { defaults } from '../../../run/plan.ts';
 import { UsageError, unknownName } from '../../../support/errors.ts';
 import { exitCodes } from '../../../support/exit-codes.ts';
 import { onInterrupt } from '../../../support/interrupt.ts';
 import { wantsColour } from '../../../support/terminal.ts';
 import { threadProgram } from '../api/thread-program.ts';
-import { isSimulated } from '../environment/is-simulated.ts';
 import { cells, isGap, scorecardTable } from '../scorecard/format.ts';
 import { inSimulation } from '../scorecard/in-simulation.ts';
 import { type MeasureOptions, measureBug } from '../scorecard/measure.ts';
@@ -32,7 +32,6 @@ import { onProcesses } from '../scorecard/on-processes.ts';
 import { scorecardPage } from '../scorecard/page.ts';
 import type { Score } from '../scorecard/score.ts';
 import { blindOptions, blindPlans, scoreBlind } from './blind-scorecard.ts';
-import { threadsOf } from './simulate.ts';
 
 /**
  * `faultline scorecard`: tests the harness itself, by measuring which checker catches each planted bug and how fast.
@@ -85,7 +84,7 @@ export const scorecard: Command = {
     ];
     const checkpoint = await openCheckpoint(args, settings, () => [system.name]);
     await using executor = await openResumable(args, checkpoint, { jobs: threadsOf(args), threadProgram }, signal);
-    const runTrials = (isSimulated(environment) ? inSimulation : onProcesses)(executor, signal);
+    const runTrials = (hasVirtualTime(environment) ? inSimulation : onProcesses)(executor, signal);
     const isIncomplete = (): boolean => signal.aborted || executor.machineFailures.some(({ isFinal }) => isFinal);
     if (plans !== undefined) {
       const hasGap = await scoreBlind(bugs, plans, { runTrials, json, signal });

@@ -1,11 +1,6 @@
-import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { resultsOfSeeds } from '../seeds/ci-results.ts';
-import { writeShardRecord } from '../seeds/seeds-record.ts';
 import { parseShard, seedRangeOfShard } from '../../../campaign/planning/shard.ts';
-import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
-import type { Executor } from '../../../run/jobs/job.ts';
 import { CiReporter, ciOptions } from '../../../cli/ci-reporter.ts';
 import {
   type Args,
@@ -19,9 +14,12 @@ import {
 } from '../../../cli/command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../../cli/execution.ts';
 import { warnIgnoredForSeeds } from '../../../cli/ignored-settings.ts';
+import { threadsOf } from '../../../cli/parallel-runs.ts';
 import { choiceOptions, givenSettings, runRequest, withSystem } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { withoutSecrets } from '../../../config/secret-options.ts';
+import type { Executor } from '../../../run/jobs/job.ts';
+import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { defaults, plan, type RunRequest } from '../../../run/plan.ts';
 import { describeDiskError, namesDiskError } from '../../../support/disk-errors.ts';
 import { UsageError } from '../../../support/errors.ts';
@@ -30,21 +28,25 @@ import { counted } from '../../../support/format.ts';
 import { monotonicMs } from '../../../support/host.ts';
 import { onInterrupt } from '../../../support/interrupt.ts';
 import { printable } from '../../../support/terminal.ts';
+import { atLeastOne } from '../../../support/units.ts';
 import { threadProgram } from '../api/thread-program.ts';
+import { resultsOfSeeds } from '../seeds/ci-results.ts';
+import { defaultRate } from '../seeds/default-rate.ts';
 import type { SeedReport } from '../seeds/one-run.ts';
-import { atLeastOne, isViolation, seedRange } from '../seeds/seeds.ts';
+import { isViolation, seedRange } from '../seeds/seeds.ts';
+import { writeShardRecord } from '../seeds/seeds-record.ts';
 import { defaultShrinkLimits } from '../seeds/shrink-failure.ts';
 import { formatShrunkSeed } from '../seeds/shrink-seed.ts';
 import { Simulators } from '../seeds/simulators.ts';
 import { formatSeedsSummary } from '../seeds/summary.ts';
 import { swarmRequest } from '../seeds/swarm.ts';
-import { defaultRate, sweep } from '../seeds/sweep.ts';
+import { sweep } from '../seeds/sweep.ts';
 
 const progressEveryMs = 1000;
 
 /** `faultline simulate`: runs many seeds on virtual time, on all cores. */
 export const simulate: Command = {
-  simulates: true,
+  mayUseVirtualTime: true,
   options: (argv: Argv) =>
     executionOptions(ciOptions(choiceOptions(storeOption(argv))))
       .option('seeds', { type: 'string', describe: 'a range such as 1..1000, or one seed; with --for, the first seed' })
@@ -195,9 +197,6 @@ function titleOf(args: Args): string {
     .filter((part) => part !== undefined)
     .join(' ');
 }
-
-/** @throws UsageError */
-export const threadsOf = (args: Args): number => atLeastOne(number(args, 'jobs') ?? availableParallelism(), '--jobs');
 
 function countOf(args: Args, option: string): number | undefined {
   const given = number(args, option);

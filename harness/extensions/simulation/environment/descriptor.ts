@@ -1,8 +1,9 @@
 import type { EnvironmentDescriptor } from '../../../environments/cluster/descriptor.ts';
+import { virtualEnvironment } from '../../../store/virtual-time.ts';
 import { setting } from '../../../support/settings.ts';
 
 export const simulated: EnvironmentDescriptor = {
-  name: 'simulated',
+  name: virtualEnvironment,
   summary: 'virtual time; for Node programs',
   nodes: 'virtual',
   runsMaelstromNodes: true,
@@ -21,5 +22,7 @@ export const simulated: EnvironmentDescriptor = {
     }
   },
   checkTools: async () => (await import('../simulator/lockstep/doctor.ts')).checkLockstep(),
+  patchNode: async (system) => (await import('./patch-node.ts')).patchNodeFor(system),
+  repeatStalled: async (attempt, signal) => (await import('./endless-loop.ts')).repeatingLoop(attempt, signal),
   create: async () => (await import('./simulated.ts')).simulatedEnvironment(),
 };

@@ -10,14 +10,16 @@ import { DirectPerformer, type Performer } from '../../../client/performer.ts';
 import type { Transport } from '../../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../../environments/cluster/environment.ts';
 import { NodeControl } from '../../../environments/control/node-control.ts';
+import { linkCapabilities } from '../../../environments/network/in-memory/link-capabilities.ts';
 import type { ExitUnderFault } from '../../../store/observations.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { randomFrom } from '../../../support/random.ts';
 import type { DiskContents } from '../simulator/core/disk-contents.ts';
 import { drawMs, type LatencyProfile, latencyProfileOf } from '../simulator/core/latency-profile.ts';
-import { linkCapabilities } from '../simulator/core/link-capabilities.ts';
 import { SimulatedNetwork } from '../simulator/core/simulated-network.ts';
 import { epochMs, Simulation } from '../simulator/core/simulation.ts';
+import { outsideSimulation } from '../simulator/runtime/current.ts';
+import { unconfirmedLoop } from './endless-loop.ts';
 import { PauseGate } from './pause-gate.ts';
 import { SimulatedNode, type SimulatedNodeContext, type Wire } from './simulated-node.ts';
 import { SimulatedTransport } from './simulated-transport.ts';
@@ -38,6 +40,8 @@ export function simulatedEnvironment(wire: Wire = (value) => value, callbackTime
     time: simulation,
     isVirtualTime: true,
     drive: (work) => simulation.drive(work),
+    outside: outsideSimulation,
+    unconfirmedLoop,
     async start(plan, signal) {
       if (plan.system.maelstrom !== undefined) {
         const { startSimulatedNodes } = await simulation.waitFor(import('./maelstrom-nodes.ts'));

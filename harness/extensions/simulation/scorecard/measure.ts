@@ -2,11 +2,11 @@ import { faultNameIn } from '../../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../../nemesis/fault-list.ts';
 import { scenarioSummaries } from '../../../../nemesis/parse-nemesis.ts';
 import type { PlantedBug } from '../../../../system-under-test/contract/planted-bug.ts';
+import { requestForBug } from '../../../cli/bug-request.ts';
 import { systemNamed } from '../../../config/systems.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { workloadNamed } from '../../../workloads/catalogue.ts';
 import { allowedOptions, allowsFault } from '../../../workloads/exclusions.ts';
-import { requestForBug } from './bug-request.ts';
 import { isValidEvidence, type Score, scoreOf, type Trial } from './score.ts';
 
 /**

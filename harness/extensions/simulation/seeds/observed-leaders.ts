@@ -1,5 +1,4 @@
 import type { Schedule } from '../../../store/schedule/schedule.ts';
-import { isSimulated } from '../environment/is-simulated.ts';
 import { simulatedRun } from './one-run.ts';
 
 /**
@@ -15,7 +14,7 @@ export async function withObservedLeaders(schedule: Schedule): Promise<Schedule>
   const isDuringFaults = (ms: number): boolean => ms > 0 && ms < endedMs;
   const hasOnlyFirstLeader = !leaders.some(({ atMs, untilMs }) => isDuringFaults(atMs) || isDuringFaults(untilMs));
   const hasLaterActions = actions.some(({ atMs }) => atMs > firstAction.atMs);
-  if (!isSimulated(request.environment) || !hasOnlyFirstLeader || !hasLaterActions) return schedule;
+  if (!hasOnlyFirstLeader || !hasLaterActions) return schedule;
   const observed = (await simulatedRun(request, { schedule, verdictOnly: true, watchesLeader: true })).schedule;
   // The program has changed since, so its elections say nothing about the recorded ones.
   if (observed === undefined || observed.leaders[0]?.node !== firstLeader.node) return schedule;

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describeExpected } from '../../../diagnosis/expected-violation.ts';
 import type { Crash } from '../../../environments/cluster/environment.ts';
-import { loopAmong, repeatingLoop } from '../../../run/attempts/endless-loop.ts';
 import { plan, type RunRequest } from '../../../run/plan.ts';
 import { HistoryBuffer } from '../../../run/recording/history-buffer.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../../run/run.ts';
@@ -15,6 +14,7 @@ import type { Schedule } from '../../../store/schedule/schedule.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { monotonicMs } from '../../../support/host.ts';
 import { nsPerSecond } from '../../../support/time.ts';
+import { loopAmong, repeatingLoop } from '../environment/endless-loop.ts';
 import { simulatedEnvironment } from '../environment/simulated.ts';
 import { type Catch, catchesOf } from './catches.ts';
 import { type Divergence, divergenceOf, type Trace } from './divergence.ts';

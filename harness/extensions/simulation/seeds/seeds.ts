@@ -125,9 +125,3 @@ export function seedRange(given: string, what: string): { from: number; to: numb
   if (match !== null && from <= to && Number.isSafeInteger(to)) return { from, to };
   throw new UsageError(`${what}: expected a range such as 1..1000, or a single seed, got '${given}'`);
 }
-
-/** @throws UsageError */
-export function atLeastOne(value: number, what: string): number {
-  if (Number.isInteger(value) && value >= 1) return value;
-  throw new UsageError(`${what}: expected an integer of at least 1, got ${value}`);
-}

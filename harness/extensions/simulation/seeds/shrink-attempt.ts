@@ -1,11 +1,11 @@
 /** One run for shrinking. Its job and result are plain data, because they are sent between threads. */
 import { fieldsOf, recordsIn } from '../../../diagnosis/failures/fields.ts';
-import { loopAmong } from '../../../run/attempts/endless-loop.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { crashChecker } from '../../../run/verdict/witnesses.ts';
 import type { Diagnosis } from '../../../store/diagnosis.ts';
 import type { Schedule } from '../../../store/schedule/schedule.ts';
 import { nsPerMs, nsPerSecond } from '../../../support/time.ts';
+import { loopAmong } from '../environment/endless-loop.ts';
 import { catchesOf } from './catches.ts';
 import { historyDigest, seedOptions, simulatedRun } from './one-run.ts';
 

@@ -2,6 +2,7 @@ import { basicFaultOf } from '../../../../nemesis/actions/basic-fault.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { formatStory } from '../../../diagnosis/story.ts';
 import { recurrenceIn, type Sought } from '../../../findings/replay/same-violation.ts';
+import { type ScheduleSize, type ShrunkRun, sizeOf } from '../../../findings/replay/shrunk-run.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { crashChecker } from '../../../run/verdict/witnesses.ts';
 import type { OtherFailure } from '../../../store/diagnosis.ts';
@@ -15,30 +16,12 @@ import { primaryChecker } from './catches.ts';
 import { runsPrograms } from './one-run.ts';
 import { inThisThread, type Trial, type TrialJob, type TrialRunner } from './shrink-attempt.ts';
 
-export interface ScheduleSize {
-  /** The number of fault actions. The field name is part of the `--json` output. */
-  readonly actions: number;
-  readonly operations: number;
-}
-
 /** A failing run and the smallest run found that fails in the same way. */
-export interface ShrunkFailure {
+export interface ShrunkFailure extends Omit<ShrunkRun, 'replay' | 'infrastructureError' | 'notReproduced'> {
   /** The checker that finds a violation in both runs. */
   readonly checker: string;
-  readonly why: string;
-  /** The diagnosis of the smallest run: see `Diagnosis`. */
-  readonly headline: string;
-  readonly sentence: string;
-  /** The kinds of fault that replays have shown to be necessary, as a sentence. */
-  readonly cause?: string;
-  readonly from: ScheduleSize;
-  readonly to: ScheduleSize;
-  /** The number of runs that shrinking took. */
-  readonly runs: number;
   readonly stoppedEarly?: EarlyStop;
   readonly schedule: Schedule;
-  /** The story of the smallest run, line by line. */
-  readonly story: readonly string[];
   /** SHA-256 of the history of the smallest run, as `faultline replay` prints it. */
   readonly digest: string;
 }
@@ -154,8 +137,3 @@ async function causeOf(
 }
 
 const jobOf = (schedule: Schedule): TrialJob => ({ kind: 'trial', request: schedule.request, schedule });
-
-export const sizeOf = ({ actions, operations }: Schedule): ScheduleSize => ({
-  actions: actions.length,
-  operations: operations.length,
-});

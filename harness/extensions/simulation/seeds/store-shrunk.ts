@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { ShrunkRun } from '../../../findings/replay/shrunk-run.ts';
 import { plan } from '../../../run/plan.ts';
 import { runAndStore } from '../../../run/stored-run.ts';
 import { files } from '../../../store/names.ts';
@@ -8,12 +9,8 @@ import { requireWritable } from '../../../support/host.ts';
 import { historyDigest } from './one-run.ts';
 import type { ShrunkFailure } from './shrink-failure.ts';
 
-export interface StoredShrunk {
+export interface StoredShrunk extends Pick<ShrunkRun, 'infrastructureError' | 'notReproduced'> {
   readonly directory?: string;
-  /** The error that prevented storing the run. */
-  readonly infrastructureError?: string;
-  /** Present if the stored run did not fail again with the same history. */
-  readonly notReproduced?: true;
 }
 
 /** Runs the shrunk schedule again, as a stored run. */

@@ -3,19 +3,13 @@
 import type { Executor } from '../../../run/jobs/job.ts';
 import { plan } from '../../../run/plan.ts';
 import { monotonicMs } from '../../../support/host.ts';
+import { simulated } from '../environment/descriptor.ts';
 import { divergenceOf, type Trace } from './divergence.ts';
 import { type SeedReport, seedOptions, simulatedRun } from './one-run.ts';
-import { fetchPackages } from './prepare.ts';
 import { isShrinkable, type SeedsOptions, simulateSeeds } from './seeds.ts';
 import { type ShrunkSeed, shrinkSeed } from './shrink-seed.ts';
 import type { Simulators } from './simulators.ts';
 import { type SeedsSummary, summarise } from './summary.ts';
-
-/**
- * Default operations per second. Per CPU second, this rate finds planted bugs 3 to 20 times as often as the rate of 500
- * used on real processes. At 15, many runs miss their coverage requirements.
- */
-export const defaultRate = 50;
 
 export interface SweepOptions
   extends Pick<SeedsOptions, 'requestOf' | 'from' | 'to' | 'stopAfter' | 'signal' | 'onError'> {
@@ -47,7 +41,8 @@ export interface Sweep {
 export async function sweep(options: SweepOptions): Promise<Sweep> {
   const { requestOf, from, to, signal, store, notify = () => undefined } = options;
   const first = plan(requestOf(from)); // validates the request before any work starts
-  await fetchPackages(first, notify, signal);
+  // Otherwise, all threads would download the same package.
+  await simulated.prepare?.(first, notify, signal);
   const startMs = monotonicMs();
   const reports = await checkedReports(options, first.system.simulation === undefined);
   const wallSeconds = (monotonicMs() - startMs) / 1000 + (options.earlierSeconds ?? 0);

@@ -3,6 +3,7 @@
  * removed. Only a run can show whether the result still fails.
  */
 import type { Action } from '../../../../nemesis/actions/action.ts';
+import { fewerClients, fewerNodes } from '../../../findings/replay/cluster-size.ts';
 import type { Schedule, ScheduledOperation } from '../../../store/schedule/schedule.ts';
 import {
   cutOut,
@@ -14,7 +15,6 @@ import {
   withoutProgressTest,
 } from '../../../store/schedule/times.ts';
 import { workloadNamed } from '../../../workloads/catalogue.ts';
-import { fewerClients, fewerNodes } from './cluster-size.ts';
 
 export interface ShrinkPass {
   readonly name: string;

@@ -4,10 +4,8 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { readRecord, writeRecord } from '../../../campaign/record/record-file.ts';
 import { doubtSchema } from '../../../store/doubt-schema.ts';
+import { soaksDirectoryName } from '../../../store/names.ts';
 import { noTotals, totalsSchema } from '../seeds/totals.ts';
-
-/** It holds only files, so no reader of the store takes it for a directory of runs. */
-export const soaksDirectoryName = 'soaks';
 
 const command = z.array(z.string());
 const size = z.object({ actions: z.number(), operations: z.number() });

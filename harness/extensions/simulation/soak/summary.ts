@@ -1,11 +1,11 @@
 /** The result of a soak, for the terminal, `--json` and CI. */
 
+import { formatSize, shrunkHeading } from '../../../findings/replay/shrunk-run.ts';
 import type { CiCase, CiProblem, CiResults } from '../../../report/ci/results.ts';
 import { clockTime } from '../../../report/overview/soak.ts';
 import type { VerdictKind } from '../../../store/run-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { count, counted, shellCommand } from '../../../support/format.ts';
-import { formatSize, shrunkHeading } from '../seeds/shrink-seed.ts';
 import { isSuspectSeed } from '../seeds/summary.ts';
 import { judgeSeeds, noteLines, reachedBy } from '../seeds/totals.ts';
 import type { ListedSeed, SoakGroup, SoakRecord } from './record.ts';

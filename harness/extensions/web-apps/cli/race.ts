@@ -1,8 +1,6 @@
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { resultsOfError } from '../../../report/ci/results.ts';
 import { parseShard } from '../../../campaign/planning/shard.ts';
-import { requiredCode } from '../../fleets/admission.ts';
 import { CiReporter, ciOptions } from '../../../cli/ci-reporter.ts';
 import {
   type Args,
@@ -21,6 +19,7 @@ import { recordedFlags } from '../../../cli/replay-settings.ts';
 import { givenOptions } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { defaultSystem } from '../../../config/default-system.ts';
+import { resultsOfError } from '../../../report/ci/results.ts';
 import { defaultAcceptedFile } from '../../../store/accepted-file.ts';
 import { files } from '../../../store/names.ts';
 import { type RaceRecord, type RaceVerdict, readRaceRecord } from '../../../store/race-record.ts';
@@ -32,7 +31,8 @@ import { onInterrupt } from '../../../support/interrupt.ts';
 import { adviseFor } from '../../../support/settings.ts';
 import { StatusLine } from '../../../support/status-line.ts';
 import { printable } from '../../../support/terminal.ts';
-import { atLeastOne } from '../../simulation/seeds/seeds.ts';
+import { atLeastOne } from '../../../support/units.ts';
+import { requiredCode } from '../../fleets/admission.ts';
 import { jobOf, type RaceJob, whyOneCopy } from '../jobs/jobs.ts';
 import { RaceCommand } from '../jobs/race-command.ts';
 import { serveSession } from '../jobs/session-process.ts';

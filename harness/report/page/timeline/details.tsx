@@ -1,4 +1,4 @@
-import { isSimulated } from '../../../extensions/simulation/environment/is-simulated.ts';
+import { virtualEnvironment } from '../../../store/virtual-time.ts';
 import { duration, seconds } from '../../../support/format.ts';
 import { formatOperation } from '../../data/format.ts';
 import type { Inspection } from '../../data/inspection.ts';
@@ -15,7 +15,7 @@ interface DetailsProps {
 /** All recorded fields of one operation. */
 export function Details({ row, report: { run, verdict }, inspection }: DetailsProps) {
   const key = useTimelineState((place) => place.key);
-  const startMs = run === undefined || isSimulated(run.environment) ? Number.NaN : Date.parse(run.startedAt);
+  const startMs = run === undefined || run.environment === virtualEnvironment ? Number.NaN : Date.parse(run.startedAt);
   const showLog = (): void => {
     goTo({ log: row.node });
     document.getElementById('moment')?.scrollIntoView({ block: 'nearest' });

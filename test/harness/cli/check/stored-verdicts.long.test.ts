@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { requestForBug } from '../../../../harness/cli/bug-request.ts';
 import { readingOf } from '../../../../harness/cli/check/reading-options.ts';
-import { requestForBug } from '../../../../harness/extensions/simulation/scorecard/bug-request.ts';
 import { simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { followerOfRun } from '../../../../harness/run/follow/follow-workload.ts';
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';

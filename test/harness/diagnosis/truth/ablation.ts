@@ -1,6 +1,6 @@
 /** Judges the story of a simulated run by replays without some of its faults, and by its raw history. */
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
-import { requestForBug } from '../../../../harness/extensions/simulation/scorecard/bug-request.ts';
+import { requestForBug } from '../../../../harness/cli/bug-request.ts';
 import { simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { evidenceOf } from '../../../../harness/run/verdict/finding-kinds.ts';
 import type { Diagnosis } from '../../../../harness/store/diagnosis.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { requestForBug } from '../../../../harness/extensions/simulation/scorecard/bug-request.ts';
+import { requestForBug } from '../../../../harness/cli/bug-request.ts';
 import { withObservedLeaders } from '../../../../harness/extensions/simulation/seeds/observed-leaders.ts';
 import { simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { swarmRequest } from '../../../../harness/extensions/simulation/seeds/swarm.ts';

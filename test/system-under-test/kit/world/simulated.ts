@@ -1,7 +1,7 @@
 import { PauseGate } from '../../../../harness/extensions/simulation/environment/pause-gate.ts';
 import { DiskContents } from '../../../../harness/extensions/simulation/simulator/core/disk-contents.ts';
-import { EventQueue, ScheduledEvent } from '../../../../harness/extensions/simulation/simulator/core/event-queue.ts';
 import { SimulatedDisk } from '../../../../harness/extensions/simulation/simulator/core/simulated-disk.ts';
+import { EventQueue, ScheduledEvent } from '../../../../harness/support/event-queue.ts';
 import type { World } from '../../../../system-under-test/contract/world.ts';
 import { AdjustableClock, type HostClock } from '../../../../system-under-test/kit/world/clock.ts';
 import { seededRandom } from '../../../../system-under-test/kit/world/random.ts';

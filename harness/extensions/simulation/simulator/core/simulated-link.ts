@@ -1,12 +1,10 @@
 import { type LinkQuality, retransmissionMs } from '../../../../../nemesis/cluster.ts';
+import type { NetworkLink, Packet } from '../../../../environments/network/in-memory/link-set.ts';
+import { maxOutOfBandDelayMs } from '../../../../environments/network/in-memory/link-set.ts';
+import type { ScheduledEvent } from '../../../../support/event-queue.ts';
 import type { Random } from '../../../../support/random.ts';
-import type { ScheduledEvent } from './event-queue.ts';
 import { drawMs, type LatencyDistribution } from './latency-profile.ts';
-import type { NetworkLink, Packet } from './link-set.ts';
 import type { Simulation } from './simulation.ts';
-
-/** The maximum extra delay of a duplicated or reordered message. */
-export const maxOutOfBandDelayMs = 1000;
 
 const unshaped: LinkQuality = {};
 

@@ -1,6 +1,6 @@
+import { LinkSet } from '../../../../environments/network/in-memory/link-set.ts';
 import { randomFrom } from '../../../../support/random.ts';
 import type { LatencyProfile } from './latency-profile.ts';
-import { LinkSet } from './link-set.ts';
 import { SimulatedLink } from './simulated-link.ts';
 import type { Simulation } from './simulation.ts';
 

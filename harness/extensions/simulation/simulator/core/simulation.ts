@@ -1,5 +1,5 @@
+import { EventQueue, ScheduledEvent } from '../../../../support/event-queue.ts';
 import { nsPerMs, type Time } from '../../../../support/time.ts';
-import { EventQueue, ScheduledEvent } from './event-queue.ts';
 
 /** Every simulated wall clock starts at 2026-01-01 UTC. */
 export const epochMs = Date.UTC(2026, 0, 1);

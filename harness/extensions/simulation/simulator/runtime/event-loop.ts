@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../../../../system-under-test/contract/world.ts';
+import { EventQueue, ScheduledEvent } from '../../../../support/event-queue.ts';
 import { nsPerMs } from '../../../../support/time.ts';
-import { EventQueue, ScheduledEvent } from '../core/event-queue.ts';
 import type { Simulation } from '../core/simulation.ts';
 
 type Callback = () => void;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { simulatedRun } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { swarmRequest } from '../../../../../harness/extensions/simulation/seeds/swarm.ts';
-import { fewerNodes } from '../../../../../harness/extensions/simulation/shrinking/cluster-size.ts';
+import { fewerNodes } from '../../../../../harness/findings/replay/cluster-size.ts';
 import { plan } from '../../../../../harness/run/plan.ts';
 import { maelstromSystemName } from '../../../../../system-under-test/contract/maelstrom.ts';
 

@@ -6,10 +6,10 @@ import {
 import { SimulatedNode } from '../../../../../harness/extensions/simulation/environment/simulated-node.ts';
 import { simulatedRun } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { swarmRequest } from '../../../../../harness/extensions/simulation/seeds/swarm.ts';
-import { EventQueue, ScheduledEvent } from '../../../../../harness/extensions/simulation/simulator/core/event-queue.ts';
 import { latencyProfileOf } from '../../../../../harness/extensions/simulation/simulator/core/latency-profile.ts';
 import { SimulatedNetwork } from '../../../../../harness/extensions/simulation/simulator/core/simulated-network.ts';
 import { Simulation } from '../../../../../harness/extensions/simulation/simulator/core/simulation.ts';
+import { EventQueue, ScheduledEvent } from '../../../../../harness/support/event-queue.ts';
 import { randomFrom } from '../../../../../harness/support/random.ts';
 import { allLinks } from '../../../../../nemesis/faults/partition-shapes.ts';
 import { systems } from '../../../../../system-under-test/catalogue.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { requestForBug } from '../../../../../harness/extensions/simulation/scorecard/bug-request.ts';
+import { requestForBug } from '../../../../../harness/cli/bug-request.ts';
 import { simulatedRun } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { workloadNamed } from '../../../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../../../system-under-test/catalogue.ts';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { requestForBug } from '../../../../../harness/extensions/simulation/scorecard/bug-request.ts';
+import { requestForBug } from '../../../../../harness/cli/bug-request.ts';
 import { simulatedRun } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { shrinkFailure } from '../../../../../harness/extensions/simulation/seeds/shrink-failure.ts';
 import { shrink, shrinkQuickly } from '../../../../../harness/extensions/simulation/shrinking/shrink.ts';

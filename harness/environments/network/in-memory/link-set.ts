@@ -1,9 +1,11 @@
-import type { ActivityCounter, Link, LinkProbe, LinkQuality } from '../../../../../nemesis/cluster.ts';
-import type { Time } from '../../../../support/time.ts';
+import type { ActivityCounter, Link, LinkProbe, LinkQuality } from '../../../../nemesis/cluster.ts';
+import type { Time } from '../../../support/time.ts';
 
 const probeTimeoutMs = 300;
 /** Most duplicated and reordered messages arrive within this time. */
 const volleyMs = 200;
+/** The maximum extra delay of a duplicated or reordered message. */
+export const maxOutOfBandDelayMs = 1000;
 
 export interface Packet {
   readonly content: unknown;

@@ -1,6 +1,6 @@
-import type { PlantedBug } from '../../../../system-under-test/contract/planted-bug.ts';
-import { defaults, type RunRequest } from '../../../run/plan.ts';
-import { isSimulated } from '../environment/is-simulated.ts';
+import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
+import { hasVirtualTime } from '../environments/catalogue.ts';
+import { defaults, type RunRequest } from '../run/plan.ts';
 
 /**
  * Operations per virtual second: high enough to hit a window of tens of milliseconds, low enough to simulate quickly.
@@ -15,7 +15,7 @@ export const requestForBug = (
 ): Omit<RunRequest, 'seed'> => ({
   ...defaults,
   environment,
-  rate: isSimulated(environment) ? simulatedRate : defaults.rate,
+  rate: hasVirtualTime(environment) ? simulatedRate : defaults.rate,
   system,
   workload: bug.caughtBy.workload,
   nemesis: bug.caughtBy.nemesis,

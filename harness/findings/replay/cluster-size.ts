@@ -1,12 +1,11 @@
-import { renameNodes } from '../../../../nemesis/actions/action.ts';
-import { maelstromPrefix } from '../../../../system-under-test/contract/maelstrom.ts';
-import { simulatedSecret, systemNamed } from '../../../config/systems.ts';
-import { outlivesRun } from '../../../environments/catalogue.ts';
-import { plan } from '../../../run/plan.ts';
-import type { Schedule } from '../../../store/schedule/schedule.ts';
-import { defined } from '../../../support/defined.ts';
-import { exclusionOf } from '../../../workloads/exclusions.ts';
-import { isSimulated } from '../environment/is-simulated.ts';
+import { renameNodes } from '../../../nemesis/actions/action.ts';
+import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { simulatedSecret, systemNamed } from '../../config/systems.ts';
+import { hasVirtualTime, outlivesRun } from '../../environments/catalogue.ts';
+import { plan } from '../../run/plan.ts';
+import type { Schedule } from '../../store/schedule/schedule.ts';
+import { defined } from '../../support/defined.ts';
+import { exclusionOf } from '../../workloads/exclusions.ts';
 
 /** False if the system or the environment decides which nodes there are. */
 export function hasNumberedNodes({ request }: Schedule): boolean {
@@ -23,7 +22,7 @@ export function fewerNodes(schedule: Schedule, from: number, count: number): Sch
   const remaining = all.toSpliced(from, count);
   const [first] = leaders;
   if (remaining.length === 0 || (first !== undefined && !remaining.includes(first.node))) return undefined;
-  const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);
+  const system = systemNamed(request.system, hasVirtualTime(request.environment) ? simulatedSecret : undefined);
   if (exclusionOf({ kind: 'size', nodes: remaining.length }, { system }) !== undefined) return undefined;
   // Renumber without gaps: n1, n2, n4 become n1, n2, n3.
   const name = (node: string): string => defined(all[remaining.indexOf(node)], 'only remaining nodes are renamed');

@@ -1,7 +1,7 @@
 /** An endless loop is detected by a limit in real time, so one run alone does not prove it. */
-import type { Crash } from '../../environments/cluster/environment.ts';
-import { endlessLoop, retryStalled } from '../../extensions/simulation/simulator/core/stalled.ts';
-import { seconds } from '../../support/format.ts';
+import type { Crash } from '../../../environments/cluster/environment.ts';
+import { seconds } from '../../../support/format.ts';
+import { endlessLoop, retryStalled } from '../simulator/core/stalled.ts';
 
 export const loopAmong = (crashes: readonly Crash[]): Crash | undefined =>
   crashes.find(({ how }) => how === endlessLoop);

@@ -1,9 +1,8 @@
-import type { Cluster, LinkQualities, NodeName, ProcessState } from '../../../../../nemesis/cluster.ts';
+import type { Cluster, LinkQualities, NodeName, ProcessState } from '../../../../nemesis/cluster.ts';
 import type { LinkSet } from './link-set.ts';
-import type { Simulation } from './simulation.ts';
 
 export interface LinkContext {
-  readonly simulation: Pick<Simulation, 'atOnce'>;
+  readonly simulation: { atOnce<T>(act: () => T | Promise<T>): Promise<T> };
   readonly network: LinkSet;
   state(node: NodeName): ProcessState;
   /** False if the links carry byte streams, which cannot be duplicated or reordered. */

@@ -1,17 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { simulateSeed } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
-import { endlessLoop, StalledSimulation } from '../../../../harness/extensions/simulation/simulator/core/stalled.ts';
-import { defaults, plan, type RunRequest } from '../../../../harness/run/plan.ts';
-import { runAndStore } from '../../../../harness/run/stored-run.ts';
-import { temporaryStore } from '../../../support/command-line.ts';
+import { simulateSeed } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
+import { endlessLoop, StalledSimulation } from '../../../../../harness/extensions/simulation/simulator/core/stalled.ts';
+import { defaults, plan, type RunRequest } from '../../../../../harness/run/plan.ts';
+import { runAndStore } from '../../../../../harness/run/stored-run.ts';
+import { temporaryStore } from '../../../../support/command-line.ts';
 
 /** A number is the virtual time of an endless loop, in seconds. */
 type Attempt = number | 'clean' | 'stalled';
 let attempts: Attempt[] = [];
 
-vi.mock(import('../../../../harness/extensions/simulation/environment/simulated.ts'), async (original) => {
+vi.mock(import('../../../../../harness/extensions/simulation/environment/simulated.ts'), async (original) => {
   const real = await original();
   function simulatedEnvironment(): ReturnType<typeof real.simulatedEnvironment> {
     const environment = real.simulatedEnvironment();
