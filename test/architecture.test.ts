@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { environments } from '../harness/environments/catalogue.ts';
 import { servers } from '../harness/environments/services/catalogue.ts';
 import { layers } from './layers.ts';
+import { extensionNames } from './support/parts.ts';
 
 /** Checks the import layers, and that only listed files use real time, randomness and I/O. */
 const root = join(import.meta.dirname, '..');
@@ -11,36 +11,9 @@ const folders = ['checkers', 'nemesis', 'system-under-test', 'harness'] as const
 
 /** Packages that only these files may import, because they talk to processes and container engines. */
 const restrictedPackages: Record<string, RegExp> = {
-  execa:
-    /^harness\/(environments|tracer|simulator|processes|databases|campaign|cli|config|support|package|race\/derive)\//,
+  execa: /^harness\/(environments|extensions|campaign|findings|cli|config|support|package)\//,
   dockerode: /^harness\/environments\/(compose|docker|engine)\//,
 };
-
-/** Child processes start through execa, except in these files. Each gives its reason in a comment. */
-const withoutExeca = [
-  'harness/cli/faultline.js',
-  'harness/config/compose-command.ts',
-  'harness/config/process-tree.ts',
-  'harness/environments/compose/inside/service-process.ts',
-  'harness/environments/compose/project.ts',
-  'harness/environments/docker/inside/disk-tracer.ts',
-  'harness/environments/docker/inside/image-node.ts',
-  'harness/environments/docker/inside/loop-disk.ts',
-  'harness/environments/docker/inside/parts/processes.ts',
-  'harness/environments/docker/inside/written-files.ts',
-  'harness/environments/network/chains.ts',
-  'harness/environments/network/hosts/namespace.ts',
-  'harness/package/node/select.js',
-  'harness/extensions/simulation/simulator/runtime/builtins/refused-apis.ts',
-  'harness/extensions/simulation/simulator/runtime/threads/fork.ts',
-  'harness/support/available-memory.ts',
-  'harness/support/process-table.ts',
-  'harness/support/version.ts',
-  'harness/environments/tracer/disk/tracer-commands.ts',
-  'harness/environments/tracer/tracer.ts',
-  'harness/environments/tracer/can-trace.ts',
-  'system-under-test/plug-in/gateway/gateway.mjs',
-];
 
 /** The files that may use real time, randomness, files and sockets. All others receive them as arguments. */
 const impureFiles: readonly RegExp[] = [
@@ -48,22 +21,37 @@ const impureFiles: readonly RegExp[] = [
   // Reads the certificates that a definition names.
   /^system-under-test\/define\/define-system\.ts$/,
   // The process of a mock.
-  /^system-under-test\/define\/mock\/(journal|main|server|webhooks)\.ts$/,
+  /\/mock\/(journal|main|server|webhooks)\.ts$/,
   // A non-blocking check with resource limits needs the clock, memory gauges and threads. The algorithms in the rest of
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
-  /^harness\/(api|cli|config|package|report|serve)\//,
-  /^harness\/campaign\/(?!(combine|kept\/accepted-doubts)\.ts$)/,
-  /^harness\/store\/(?!(run-)?doubts\.ts$)/,
-  // The scheduler and the search receive their time. The order runner needs the wall clock to recognize timestamps in rows.
-  /^harness\/race\/(?!\w+\/(background|decide|execution|invariants|oracle|race-attempt|race-time|search|serial-orders|traffic)\.ts$)/,
-  /^harness\/(environments|tracer|simulator|processes|databases|network)\//,
-  /^harness\/cluster\/(?!durability\.ts$)/,
+  /^harness\/(api|campaign|cli|config|environments|extensions|findings|package|report|store|support)\//,
   /^harness\/client\/(connector|http-transport|open-connections|open-stream|websocket)\.ts$/,
-  /^harness\/run\/(follow\/|(observe\/host-gauges|trial\/trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$)/,
+  /^harness\/run\/follow\//,
+  /^harness\/run\/(.*\/)?(host-gauges|trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$/,
   /^harness\/run\/violation\/(held-data|start-log|violation-recorder)\.ts$/,
-  /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,
 ];
+
+/** The exceptions to `impureFiles`. */
+const pureFiles: readonly RegExp[] = [
+  /^harness\/(campaign|findings)\/(.*\/)?(combine|accepted-doubts)\.ts$/,
+  /^harness\/store\/(schedule\/|(run-)?doubts\.ts$)/,
+  /^harness\/environments\/cluster\/durability\.ts$/,
+  /^harness\/support\/(time|random|units|format|errors|exit-codes)\.ts$/,
+  /^harness\/extensions\/[\w-]+\/(checker|workloads)\//,
+  /^harness\/extensions\/crash-points\/run\//,
+  /^harness\/extensions\/in-process\//,
+  // The scheduler and the search receive their time. The order runner needs the wall clock to recognize timestamps in rows.
+  /\/web-apps\/race\/\w+\/(background|decide|execution|interleavings|invariants|oracle|race-attempt|race-time|serial-orders|traffic)\.ts$/,
+];
+
+const maxHarnessDirectories = 15;
+
+/** The core finds the extensions here, and each of them imports the core. So only this file may close a cycle. */
+const extensionList = 'harness/extensions/index.ts';
+
+/** Every command loads each extension's entry point, with all that it imports statically. */
+const maxLinesOfEntryPoint = 600;
 
 /** Any layer may import this file, so that one parser keeps the numbers of JSON exact. It imports nothing. */
 const sharedFile = 'checkers/history/tables/exact-number.ts';
@@ -115,12 +103,13 @@ describe('the architecture', () => {
   });
 
   test("only an environment's own directory compares its name", () => {
-    const names = environments.map(({ name }) => name).join('|');
+    const names = 'compose|docker|external|local|simulated|ssh';
+    const homeOf = (name?: string) => (name === 'simulated' ? 'extensions/simulation' : `environments/${name}`);
     const comparison = new RegExp(`(?:[!=]==|case) '(${names})'`, 'g');
     const strays = files
       .filter((file) => file.startsWith('harness/'))
       .flatMap((file) => [...read(file).matchAll(comparison)].map(([, name]) => ({ file, name })))
-      .filter(({ file, name }) => !file.startsWith(`harness/environments/${name}/`));
+      .filter(({ file, name }) => !file.startsWith(`harness/${homeOf(name)}/`));
     expect(strays).toEqual([]);
   });
 
@@ -142,11 +131,13 @@ describe('the architecture', () => {
 
   test('every entry has a layer, and every layer exists', () => {
     for (const [folder, row] of Object.entries(layers).filter(([folder, row]) => folder !== '.' && row !== '*'))
-      expect(readdirSync(join(root, folder)).sort(), folder).toEqual(row.split(/[ |]/).sort());
+      expect(readdirSync(join(root, folder)).sort(), folder).toEqual(row.split(/[ |&]/).sort());
   });
 
   test('only the listed files import each other in a cycle, even for types or lazily', () => {
-    const graph = files.map((file) => [file, resolved(file, imports(read(file)))] as const);
+    const graph = files
+      .filter((file) => file !== extensionList)
+      .map((file) => [file, resolved(file, imports(read(file)))] as const);
     expect(graph.flatMap(([, targets]) => targets).length).toBeGreaterThan(500);
     const cycles = cyclesIn(new Map(graph));
     const allows = (allowed: RegExp, cycle: readonly string[]) => cycle.every((file) => allowed.test(file));
@@ -156,7 +147,7 @@ describe('the architecture', () => {
 
   test('tests are in folders that mirror the source', () => {
     const tests = sources('test').filter((file) => file.endsWith('.test.ts') && !/^test\/(docs\/|[^/]+$)/.test(file));
-    const mirrored = (file: string) => dirname(file).split('/').slice(1, 3).join('/');
+    const mirrored = (file: string) => /^test\/((?:harness\/extensions|[^/]+)(?:\/[^/]+)?)/.exec(dirname(file))![1]!;
     expect(tests.filter((file) => !['', '.ts'].some((end) => existsSync(join(root, mirrored(file) + end))))).toEqual(
       [],
     );
@@ -175,7 +166,8 @@ describe('the architecture', () => {
     const scripts = folders.flatMap((folder) => sources(folder, /\.(tsx?|m?js)$/));
     const starts =
       /^import (?!type )[^;]*'(node:)?child_process'|(await import|require|getBuiltinModule)\('(node:)?child_process'/m;
-    expect(scripts.filter((file) => starts.test(read(file))).sort()).toEqual(withoutExeca);
+    const withoutExeca = scripts.filter((file) => starts.test(read(file)));
+    expect(withoutExeca).toContain('harness/cli/faultline.js');
     expect(withoutExeca.filter((file) => !read(file).includes('// Not execa: '))).toEqual([]);
   });
 
@@ -189,6 +181,33 @@ describe('the architecture', () => {
 
   test('only the listed files use real time, randomness, files and sockets', () => {
     expect(files.flatMap((file) => leaks(file, read(file)))).toEqual([]);
+    expect([...impureFiles, ...pureFiles].filter((rule) => !files.some((file) => rule.test(file)))).toEqual([]);
+  });
+
+  test('harness has few directories', () => {
+    expect(readdirSync(join(root, 'harness')).length).toBeLessThanOrEqual(maxHarnessDirectories);
+  });
+});
+
+describe('the extensions', () => {
+  test('are reached only through their list, and by each other through their entry points', () => {
+    expect(files.flatMap((file) => crossings(file, read(file)))).toEqual([]);
+  });
+
+  test.each(extensionNames)('%s has a README, and a line in a list', (name) => {
+    expect(existsSync(join(root, `harness/extensions/${name}/README.md`))).toBe(true);
+    expect(read('harness/extensions/list.ts') + read('harness/extensions/api.ts')).toContain(`'./${name}/`);
+  });
+
+  const entryPoints = files.filter((file) => /^harness\/extensions\/[^/]+\/index\.ts$/.test(file));
+
+  test.each(entryPoints)('%s loads little, and not the list', (entryPoint) => {
+    const loaded = new Set([entryPoint]);
+    // The loop also visits the files that it adds.
+    for (const file of loaded) for (const target of resolved(file, staticImports(read(file)))) loaded.add(target);
+    expect(loaded).not.toContain(extensionList);
+    const lines = [...loaded].flatMap((file) => read(file).split('\n')).length;
+    expect(lines, [...loaded].join('\n')).toBeLessThanOrEqual(maxLinesOfEntryPoint);
   });
 });
 
@@ -203,6 +222,24 @@ describe('these tests can fail', () => {
     ['harness/run/run.ts', './load.ts', 0],
   ])('%s importing %s is wrong %i times', (file, path, count) => {
     expect(wrongImports(file, `import type { X } from '${path}';`)).toHaveLength(count);
+  });
+
+  test.each([
+    ['harness/run/run.ts', "import { x } from '../extensions/index.ts';", 0],
+    ['harness/run/run.ts', "import type { X } from '../extensions/extension.ts';", 0],
+    ['harness/run/run.ts', "import { x } from '../extensions/extension.ts';", 1],
+    ['harness/run/run.ts', "import { x } from '../extensions/list.ts';", 1],
+    ['harness/run/run.ts', "import type { X } from '../extensions/one/index.ts';", 1],
+    ['harness/run/run.ts', "await import('../extensions/one/file.ts');", 1],
+    ['harness/run/run.ts', "new URL('../extensions/one/program.ts', import.meta.url);", 1],
+    ['harness/run/run.ts', "export * from '../extensions/api.ts';", 1],
+    ['harness/api/index.ts', "export * from '../extensions/api.ts';", 0],
+    ['harness/extensions/one/file.ts', "import { x } from './other/file.ts';", 0],
+    ['harness/extensions/one/file.ts', "import { x } from '../two/index.ts';", 0],
+    ['harness/extensions/one/file.ts', "import { x } from '../two/file.ts';", 1],
+    ['harness/extensions/extension.ts', "import type { X } from './one/index.ts';", 1],
+  ])('in %s, %s crosses a boundary %i times', (file, source, count) => {
+    expect(crossings(file, source)).toHaveLength(count);
   });
 
   test('a cycle is found, with every file that is part of it', () => {
@@ -243,8 +280,31 @@ const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 const imports = (source: string): string[] =>
   [...source.matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g)].map((match) => match[1]!);
 
+/** With `verbatimModuleSyntax`, only `import type` and `export type` load nothing. */
+const staticImports = (source: string): string[] =>
+  [...source.matchAll(/^(?:import|export) (?!type )(?:[^;']* from )?'([^']+)';/gm)].map((match) => match[1]!);
+
 const resolved = (file: string, paths: readonly string[]): string[] =>
   paths.filter((path) => path.startsWith('.')).map((path) => join(dirname(file), path));
+
+const extensionOf = (file: string): string | undefined => /^harness\/extensions\/([^/]+)\//.exec(file)?.[1];
+
+/** The imports that would break if an extension's directory and its lines in the lists were deleted. */
+function crossings(file: string, source: string): string[] {
+  const isAllowed = (target: string): boolean => {
+    const extension = extensionOf(target);
+    if (/^harness\/extensions\/(api|list)\.ts$/.test(file)) return true;
+    if (extension !== undefined && extensionOf(file) !== undefined)
+      return extension === extensionOf(file) || target === `harness/extensions/${extension}/index.ts`;
+    if (target === 'harness/extensions/extension.ts') return !resolved(file, staticImports(source)).includes(target);
+    if (target === 'harness/extensions/api.ts') return file.startsWith('harness/api/');
+    return target === extensionList || (file === extensionList && extension === undefined);
+  };
+  const programs = [...source.matchAll(/new URL\('([^']+)'/g)].map((match) => match[1]!);
+  return resolved(file, [...imports(source), ...programs])
+    .filter((target) => target.startsWith('harness/extensions/') && !isAllowed(target))
+    .map((target) => `${file} imports ${target}`);
+}
 
 /** An import is checked in the deepest directory that contains both files. */
 function wrongImports(file: string, source: string): string[] {
@@ -253,12 +313,18 @@ function wrongImports(file: string, source: string): string[] {
     const to = target.split('/');
     const depth = from.findIndex((part, at) => part !== to[at]);
     const row = layers[from.slice(0, depth).join('/') || '.']?.split(' ');
-    const rank = (entry: string) => row!.findIndex((layer) => layer.split('|').includes(entry));
-    return row !== undefined && depth >= 0 && rank(to[depth]!) <= rank(from[depth]!);
+    const rank = (entry: string) => row!.findIndex((layer) => layer.split(/[|&]/).includes(entry));
+    if (row === undefined || depth < 0) return false;
+    const [importer, imported] = [rank(from[depth]!), rank(to[depth]!)];
+    return imported < importer || (imported === importer && !row[importer]?.includes('&'));
   };
   const code = source.replaceAll(/\/\*[\s\S]*?\*\//g, '');
+  // `crossings` checks how the harness reaches its extensions.
+  const isExempt = (target: string): boolean =>
+    target === sharedFile ||
+    (from[0] === 'harness' && from[1] !== 'extensions' && target.startsWith('harness/extensions/'));
   return resolved(file, imports(code))
-    .filter((target) => target !== sharedFile && isWrong(target))
+    .filter((target) => !isExempt(target) && isWrong(target))
     .map((target) => `${file} imports ${target}`);
 }
 
@@ -289,7 +355,8 @@ function wrongPackages(file: string, source: string): string[] {
 }
 
 function leaks(file: string, source: string): string[] {
-  if (impureFiles.some((door) => door.test(file))) return [];
+  const matches = (rule: RegExp): boolean => rule.test(file);
+  if (impureFiles.some(matches) && !pureFiles.some(matches)) return [];
   const code = source.replaceAll(/\/\*[\s\S]*?\*\//g, '').replaceAll(/(^|[^:])\/\/.*$/gm, '$1');
   return banned.filter(({ pattern }) => pattern.test(code)).map(({ what }) => `${file} uses ${what}`);
 }

@@ -37,7 +37,7 @@ describe('the base', () => {
     git('reset', '--hard', first);
     commit({ a: '' });
     commit({ b: '' });
-    expect(findChanges({ root, passed: [] })).toMatchObject({ paths: ['a', 'b'], commits: 4 });
+    expect(findChanges({ root, passed: [] })).toMatchObject({ paths: ['a', 'b'] });
   });
 
   test('is the newest ancestor that has passed', () => {

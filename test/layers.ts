@@ -1,11 +1,11 @@
 /**
  * The layers of the source, from top to bottom. Within a folder, an entry may import only the entries after it; entries
- * joined by `|` may not import each other.
+ * joined by `|` may not import each other, and entries joined by `&` may. `*` says that no entry imports another.
  */
 export const layers: Readonly<Record<string, string>> = {
   '.': 'harness checkers|nemesis|system-under-test',
   harness:
-    'package extensions cli api campaign findings run report environments diagnosis store config client workloads support',
+    'package extensions cli api campaign&findings run report environments diagnosis store config client workloads support',
   'harness/environments/services':
     'track.ts services proxy catalogue.ts mysql|postgres|redis descriptor.ts existing-dialect.ts sql tracking drivers statements',
   'harness/extensions/simulation/simulator': 'clients programs lockstep runtime core',

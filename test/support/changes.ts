@@ -10,8 +10,6 @@ export interface Changes {
   readonly base: string;
   /** Includes deleted, uncommitted and untracked files, and both names of a renamed one. */
   readonly paths: readonly string[];
-  /** The number of commits up to HEAD. */
-  readonly commits: number;
 }
 
 interface ChangesOptions {
@@ -36,11 +34,9 @@ export function findChanges({ root, since, passed = passedHere() }: ChangesOptio
     }
   };
   if (commonAncestor('HEAD') === undefined) return 'this is not a git repository with a commit';
-  const history = git('rev-list', 'HEAD');
   const changes = (commit: string, why: string): Changes => ({
     base: `${commit.slice(0, 8)} (${why})`,
     paths: changedSince(commit),
-    commits: history.length,
   });
 
   if (since) {
@@ -51,18 +47,12 @@ export function findChanges({ root, since, passed = passedHere() }: ChangesOptio
   // A clean clone of main is at origin/main. That is the commit to check, and not one that was checked.
   const upstream = commonAncestor('origin/main');
   const isUpstreamOlder = upstream !== undefined && changedSince(upstream).length > 0;
-  for (const commit of history) {
+  for (const commit of git('rev-list', 'HEAD')) {
     if (passed.includes(commit)) return changes(commit, 'passed .ci/run on this machine');
     if (isUpstreamOlder && commit === upstream) return changes(commit, 'origin/main');
   }
   return 'no earlier commit is known to be checked; to name one, set FAULTLINE_BASE, for example to HEAD';
 }
-
-/** The files that git tracks or would track, without the deleted ones. */
-export const filesIn = (root: string): string[] =>
-  gitIn(root, ['ls-files', '--cached', '--others', '--exclude-standard', '-z']).filter((path) =>
-    existsSync(`${root}/${path}`),
-  );
 
 const passedHere = (): string[] => (existsSync(passedCommits) ? readdirSync(passedCommits) : []);
 

@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Files in real time that take a minute or more, by the durations that `.ci/run` prints. */
 const longest = [
-  'package/applications',
+  'package/applications.third-party',
   'docs/tutorial',
   'race/suite',
   'jobs/suite',
@@ -16,6 +16,7 @@ const longest = [
   'safety/private-files',
   'environments/docker',
   'package/package',
+  'package/without-extensions',
   'tracking/sql',
   'store/stored-examples',
   'plug-in/etcd',
@@ -24,13 +25,13 @@ const longest = [
   'run/speed',
   'run/late-recovery',
   'kept/commands',
-  'crash/command',
+  'crash-points/search/command',
   'replay/command',
   'compose/project',
-  'plug-in/databases',
+  'plug-in/databases.third-party',
   'race/command',
   'tracer/servers',
-  'runtime/contract-versions',
+  'runtime/contract-versions.third-party',
 ];
 
 /** A clean clone has no recorded durations, and Vitest then starts the largest files first, which are not the longest. */

@@ -1,83 +1,63 @@
 /** Chooses the slow tests for the words of a command, and for `changed` from the changed files. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { partsAffectedBy } from './affected-parts.ts';
-import { type Changes, filesIn, findChanges } from './changes.ts';
-import { ciParts, filesOf, isInPart, isRealTime, partNames, partOf, slowFiles } from './parts.ts';
-import { References } from './references.ts';
-
-const root = join(import.meta.dirname, '../..');
+import { affectedBy, everything } from './affected-tests.ts';
+import { type Changes, findChanges } from './changes.ts';
+import { filesOf, partNames, partOf, root, slowFiles } from './parts.ts';
 
 export interface Selection {
   readonly files: ReadonlySet<string>;
+  /** Those of the files that run with their nightly tests. */
+  readonly whole: ReadonlySet<string>;
   /** Lines that say why these files were chosen. */
   readonly reasons: readonly string[];
-  /** Why the other files of `ciParts` were not. */
-  readonly whyOmitted: string;
 }
+
+/** More changed tests than this come from a move or a renaming, and their nightly tests would take too long. */
+const maxWholeFiles = 5;
 
 export function selectionOf(words: readonly string[]): Selection {
-  const named = words.filter((word) => word !== 'changed').flatMap(filesOf);
-  if (!words.includes('changed')) return { files: new Set(named), reasons: [], whyOmitted: 'not named' };
-  const changed = selectChanged(findChanges({ root, since: process.env.FAULTLINE_BASE }));
-  return { ...changed, files: new Set([...named, ...changed.files]) };
+  const selections = words.map((word): Selection => {
+    if (word === 'changed') return selectChanged(findChanges({ root, since: process.env.FAULTLINE_BASE }));
+    const files = new Set(filesOf(word));
+    return { files, whole: word === 'ci' ? new Set() : files, reasons: [] };
+  });
+  return {
+    files: new Set(selections.flatMap(({ files }) => [...files])),
+    whole: new Set(selections.flatMap(({ whole }) => [...whole])),
+    reasons: selections.flatMap(({ reasons }) => reasons),
+  };
 }
-
-export const referencesOfClone = (): References =>
-  new References(filesIn(root), (file) => readFileSync(join(root, file), 'utf8'));
 
 /** `changes` is a string if they are unknown, and then says why. */
-export function selectChanged(changes: Changes | string, references?: References): Selection {
-  const ofCi = slowFiles.filter((file) => ciParts.some((part) => isInPart(file, part)));
-  const whyOmitted = 'no changed file affects them';
+export function selectChanged(changes: Changes | string): Selection {
   if (typeof changes === 'string')
-    return { files: new Set(ofCi), reasons: [`everything, because ${changes}`], whyOmitted };
+    return { files: new Set(everything.files()), whole: new Set(), reasons: [`everything, because ${changes}`] };
 
-  const { base, paths, commits } = changes;
-  const files = new Set(slowFiles.filter((file) => paths.includes(file)));
-  const reasons = [`${counted(paths.length, 'file')} changed since ${base}`];
-  const add = (more: readonly string[], reason: string): void => {
-    for (const file of more) files.add(file);
-    reasons.push(reason);
+  const { base, paths } = changes;
+  const changedTests = slowFiles.filter((file) => paths.includes(file));
+  const whole = changedTests.length <= maxWholeFiles ? changedTests : [];
+  const causes = [...Map.groupBy(paths, affectedBy)];
+  return {
+    files: new Set([
+      ...whole,
+      ...everything.files().filter((file) => changedTests.includes(file)),
+      ...causes.flatMap(([affected]) => affected.files()),
+    ]),
+    whole: new Set(whole),
+    reasons: [
+      `${counted(paths.length, 'file')} changed since ${base}, of which ${changedTests.length} are slow tests`,
+      ...causes.map(([{ name }, changed]) => `${name}, for ${listed(changed)}`),
+    ],
   };
-  const filesOfPart = (part: string): string[] => slowFiles.filter((file) => isInPart(file, part));
-
-  const unnamed = paths.filter((path) => partsAffectedBy(path) === undefined);
-  if (unnamed.length > 0) add(ofCi, `everything, because no rule limits the effect of ${listed(unnamed)}`);
-  for (const part of partNames) {
-    const causes = paths.filter((path) => partsAffectedBy(path)?.includes(part));
-    const isNew = filesOfPart(part).some((file) => !files.has(file));
-    if (causes.length > 0 && isNew) add(filesOfPart(part), `${part}, for ${listed(causes)}`);
-  }
-
-  const others = ofCi.filter((file) => !files.has(file));
-  if (others.length === 0) return { files, reasons, whyOmitted };
-  const users = usersOf(paths, others, references ?? referencesOfClone());
-  if (users.length > 0) add(users, `${counted(users.length, 'other file')}, for importing or naming a changed file`);
-
-  // The rules can miss a dependency. Consecutive commits take every part in turn, so such a defect does not last.
-  for (const part of ciParts.filter((_, at) => at === commits % ciParts.length))
-    if (filesOfPart(part).some((file) => !files.has(file)))
-      add(filesOfPart(part), `${part}, whose turn it is at commit number ${commits}`);
-  return { files, reasons, whyOmitted };
 }
 
-/** A test in real time reaches nearly all sources through the CLI, so only its direct imports count. */
-const usersOf = (paths: readonly string[], tests: readonly string[], references: References): string[] =>
-  tests.filter((test) => {
-    const used = references.usedBy(test, { throughSources: !isRealTime(test) });
-    return paths.some((path) => used.has(path));
-  });
-
-export function describeSelection({ files, reasons, whyOmitted }: Selection): string {
+export function describeSelection({ files, whole, reasons }: Selection): string {
   const omissions = partNames.flatMap((part) => {
     const own = slowFiles.filter((file) => partOf(file) === part);
     const omitted = own.filter((file) => !files.has(file));
-    const why = ciParts.includes(part) ? whyOmitted : 'they run at night, or by name';
-    return omitted.length === 0 ? [] : [`${part}, ${omitted.length} of ${counted(own.length, 'file')}: ${why}`];
+    return omitted.length === 0 ? [] : [`${part}, ${omitted.length} of ${counted(own.length, 'file')}`];
   });
   return [
-    `slow tests: ${files.size} of ${slowFiles.length} files`,
+    `slow tests: ${files.size} of ${slowFiles.length} files, ${whole.size} with their nightly tests`,
     ...reasons.map((reason) => `  ${reason}`),
     ...(omissions.length > 0 ? ['left out:'] : []),
     ...omissions.map((omission) => `  ${omission}`),

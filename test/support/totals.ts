@@ -4,17 +4,21 @@ import { relative } from 'node:path';
 import type { JsonAssertionResult, JsonTestResults } from 'vitest/node';
 import { durationsPath } from './file-durations.ts';
 
-const reports: JsonTestResults[] = globSync('node_modules/.cache/test-results/*.json').map((path) =>
-  JSON.parse(readFileSync(path, 'utf8')),
+const files = globSync('node_modules/.cache/test-results/*.json').flatMap((path) => {
+  const { testResults }: JsonTestResults = JSON.parse(readFileSync(path, 'utf8'));
+  return testResults.map((file) => ({
+    ...file,
+    name: relative('.', file.name),
+    isWhole: path.endsWith('-whole.json'),
+  }));
+});
+const ofWholeFiles = new Set(
+  files.filter(({ isWhole }) => isWhole).flatMap(({ assertionResults }) => assertionResults),
 );
-const files = reports
-  .flatMap(({ testResults }) => testResults)
-  .map((file) => ({ ...file, name: relative('.', file.name) }));
 const tests = files.flatMap(({ assertionResults }) => assertionResults);
 const isSkipped = ({ status }: JsonAssertionResult): boolean => status === 'skipped';
 const isNightly = ({ tags }: JsonAssertionResult): boolean => tags.includes('nightly');
-const omitsNightly = tests.filter(isNightly).every(isSkipped);
-const isLeftOut = (test: JsonAssertionResult): boolean => omitsNightly && isNightly(test);
+const isLeftOut = (test: JsonAssertionResult): boolean => isSkipped(test) && isNightly(test) && !ofWholeFiles.has(test);
 const count = (status: string): number => tests.filter((test) => test.status === status).length;
 
 if (existsSync(durationsPath)) {

@@ -34,35 +34,34 @@ const withNodes = [...withRuns, 'system'];
  */
 const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   // Scripts and arguments of other programs.
-  [
-    /\/(ssh\/script|inside)\/|^harness\/(package\/|network\/chains|databases\/\w+\/descriptor|cli\/init\/(?!init|cluster))/,
-    [],
-  ],
+  [/\/(ssh\/script|inside|package)\/|\/network\/chains|\/services\/\w+\/descriptor|\/init\/(?!init|cluster)/, []],
   // A template and a style sheet.
-  [/\/(starting-config|race\/styles)\.ts$/, []],
+  [/\/(starting-config|web-apps\/report\/styles)\.ts$/, []],
   // These describe the command that they name.
   [/^harness\/cli\/(advice|bugs|commands|help|lists?|systems)\.ts|\/starting-file\.ts$/, []],
+  [/^harness\/extensions\/[\w-]+\/index\.ts/, []],
   // These repeat flags that the user gave.
   [/^harness\/cli\/(ignored-settings|repeated-options)\.ts/, ['run']],
   [/^harness\/cli\/(check\/|history-path)|^checkers\/history\//, ['check']],
   // Only a history from another tool lacks invocations.
   [/^checkers\/(linearizability\/linearizability|transactions\/transactions)\.ts/, ['check']],
-  [/^harness\/cli\/maelstrom\//, ['maelstrom']],
-  [/^harness\/cli\/init\//, ['init']],
+  [/\/maelstrom\/cli\//, ['maelstrom']],
+  [/\/init\//, ['init']],
   [/^harness\/cli\/export-issue/, ['export']],
   [/^harness\/cli\/keep-run/, ['keep']],
   [/^harness\/cli\/run-options/, ['run', 'crash', 'simulate', 'replay']],
-  [/^harness\/(cli\/soak|campaign\/(simulate|soak)\/|report\/overview\/page\/soaks)/, ['simulate']],
-  [/^harness\/(cli\/crash|campaign\/crash\/)/, ['crash']],
-  [/^harness\/(config\/crash-point|run\/crash\/crash-plan)/, ['run', 'crash']],
-  [/^harness\/(race\/derive\/|campaign\/races\/race-command)/, ['race']],
-  [/^harness\/(campaign\/scorecard\/|cli\/blind-scorecard)/, ['scorecard']],
+  [/\/simulation\/(cli\/(blind-)?scorecard|scorecard\/)/, ['scorecard']],
+  [/\/simulation\/(cli|seeds|soak)\/|\/overview\/page\/soaks/, ['simulate']],
+  [/\/config\/crash-point|\/crash-points\/run\//, ['run', 'crash']],
+  [/\/crash-points\//, ['crash']],
+  [/\/web-apps\/(cli\/|race\/derive\/|jobs\/race-command)/, ['race']],
   [/^harness\/campaign\/(planning|campaign-file|reached|untested)/, ['campaign']],
-  [/^harness\/(cli\/execution|campaign\/(queue|work)\/)/, withJobs],
+  [/\/fleets\/worker-command/, ['worker']],
+  [/^harness\/(cli\/execution|campaign\/work\/|extensions\/fleets\/)/, withJobs],
   [/^harness\/cli\/(resolve-schedule|replay-rate|replay-shrink)/, ['replay']],
-  [/^harness\/(cli\/)?system-check/, ['system']],
-  [/^harness\/serve\//, ['serve']],
-  [/^harness\/(environments\/(compose|docker|ssh)|databases)\//, withNodes.filter((name) => name !== 'simulate')],
+  [/^harness\/(cli|run)\/system-check/, ['system']],
+  [/^harness\/cli\/serve\//, ['serve']],
+  [/^harness\/environments\/(compose|docker|services|ssh)\//, withNodes.filter((name) => name !== 'simulate')],
   ...[...flags.keys()].map((name) => [new RegExp(`^harness/cli/${name}\\.ts`), [name]] as const),
 ];
 

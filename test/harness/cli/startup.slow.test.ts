@@ -44,7 +44,7 @@ test('a check of four lines loads few files, little code and no slow built-in mo
 });
 
 test.each([
-  'harness-processes-supervisor.js',
+  'harness-environments-processes-supervisor.js',
   'harness-cli-client-process.js',
   'harness-environments-docker-inside-main.js',
   'system-under-test-reference-raft-kv-main.js',
