@@ -28,6 +28,9 @@ const ownNames = (): readonly string[] => [
 export const systemNamed = (name: string, runSecret?: string): System =>
   hideDeclaredValues(findSystem(name, runSecret));
 
+/** For reading what a system declares. It has no secret of its own, so its file is compiled only once. */
+export const declaredSystem = (name: string): System => systemNamed(name, simulatedSecret);
+
 function findSystem(name: string, runSecret: string | undefined): System {
   const known = native[name];
   if (known !== undefined) return known;

@@ -4,7 +4,7 @@ import { fields } from '../../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
 import { defaultSystem } from '../../config/default-system.ts';
 import { networks } from '../../config/request.ts';
-import { systemNamed } from '../../config/systems.ts';
+import { declaredSystem } from '../../config/systems.ts';
 import { jobOf, type RaceJob } from '../../extensions/web-apps/jobs/jobs.ts';
 import { planRaces, raceDefaults } from '../../extensions/web-apps/race/plan.ts';
 import {
@@ -208,7 +208,7 @@ function cellsOf(given: Matrix, overrides: CampaignOverrides): Omit<RunRequest, 
   };
   return (only === undefined ? (given.systems ?? [defaults.system]) : [only]).flatMap((system) =>
     (given.workloads ?? defaultWorkloads(system, setup)).flatMap((workload) =>
-      (given.nemeses ?? defaultNemeses({ ...setup, system: systemNamed(system), workload })).map((nemesis) => ({
+      (given.nemeses ?? defaultNemeses({ ...setup, system: declaredSystem(system), workload })).map((nemesis) => ({
         system,
         workload,
         nemesis,
@@ -234,7 +234,7 @@ export const readCampaignFile = (path: string): readonly Matrix[] =>
 export function defaultWorkloads(system: string, settings: WorkloadSettings = {}): readonly string[] {
   if (system.startsWith(maelstromPrefix))
     throw new UsageError(`${system}: expected a campaign file that names its workload, as in 'workloads: broadcast'`);
-  const offered = workloadsFor(systemNamed(system), settings).map(({ name }) => name);
+  const offered = workloadsFor(declaredSystem(system), settings).map(({ name }) => name);
   const usual = standardWorkloads.filter((name) => offered.includes(name));
   return usual.length > 0 ? usual : offered;
 }

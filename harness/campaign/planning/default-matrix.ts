@@ -2,7 +2,7 @@
 import { skewedLeaderKind } from '../../../nemesis/faults/skewed-leader.ts';
 import { staleLeaderKind } from '../../../nemesis/faults/stale-leader.ts';
 import { chosenSize, requestedSize } from '../../../system-under-test/contract/nodes.ts';
-import { systemNamed } from '../../config/systems.ts';
+import { declaredSystem } from '../../config/systems.ts';
 import {
   failoverSeconds,
   hasElectingRole,
@@ -81,7 +81,7 @@ export function matrixOf(run: DefaultRun, { system = defaults.system, settings =
 /** A run with the user's settings, on about `wantedNodes` nodes unless those set the size. */
 export function setupOf(overrides: CampaignOverrides, workload: string, wantedNodes: number): RunSetup {
   const { system: name = defaults.system, environment, isolation, progressWithin, settings = {} } = overrides;
-  const system = withProgressBound(systemNamed(name), progressWithin);
+  const system = withProgressBound(declaredSystem(name), progressWithin);
   const nodes = requestedSize(system.processes, settings.nodes ?? chosenSize(system.processes, wantedNodes));
   return { system, environment, isolation, workload, nodes, options: settings.options ?? {}, canSkipFaults: false };
 }

@@ -15,7 +15,7 @@ import { optInFaults } from '../../../system-under-test/contract/known-limit.ts'
 import { clusterSizes } from '../../../system-under-test/contract/nodes.ts';
 import { hasBuiltIn, type System } from '../../../system-under-test/contract/system.ts';
 import { hasStockPorts } from '../../config/networks.ts';
-import { systemNamed } from '../../config/systems.ts';
+import { declaredSystem } from '../../config/systems.ts';
 import { hasVirtualTime, outlivesRun } from '../../environments/catalogue.ts';
 import { hasElectingRole } from '../../run/availability/needs.ts';
 import { defaults } from '../../run/plan.ts';
@@ -39,7 +39,7 @@ const overheadMs = 4000;
 export function isSearchable(overrides: CampaignOverrides): boolean {
   const { system: name = defaults.system, environment, settings } = overrides;
   if (settings?.nemeses !== undefined || outlivesRun(environment)) return false;
-  const { application, maelstrom } = systemNamed(name);
+  const { application, maelstrom } = declaredSystem(name);
   return (application ?? maelstrom) === undefined && matrixWorkloads(overrides).length > 0;
 }
 
@@ -87,7 +87,7 @@ interface SearchRun extends DefaultRun {
 
 function* drawRuns(overrides: CampaignOverrides, seed: number): Generator<SearchRun, never> {
   const { system: name = defaults.system, settings = {} } = overrides;
-  const system = systemNamed(name);
+  const system = declaredSystem(name);
   const workloads = searchedWorkloads(overrides);
   const basic = workloads.filter((workload) => basicWorkloads.includes(workload));
   const deal = decks(seed);
@@ -200,7 +200,7 @@ function sizesOf(system: System): number[] {
 
 /** Empty if the cluster cannot change its size. The run has the most nodes, so that it has the most sizes. */
 function resizeRuns(overrides: CampaignOverrides, workload: string): DefaultRun[] {
-  const largest = Math.max(...sizesOf(systemNamed(overrides.system ?? defaults.system)));
+  const largest = Math.max(...sizesOf(declaredSystem(overrides.system ?? defaults.system)));
   const setup = { ...setupOf(overrides, workload, largest), canSkipFaults: true };
   if (!allowsFault(resizeName, contextOf(setup))) return [];
   // In real time, it goes on until it has been through its sizes. A simulation ends at its limit.
@@ -215,7 +215,7 @@ const fixedPeriod = 16;
 
 /** The runs of the matrix that keep a leader away for longer than a walk does. */
 function leaderRuns(overrides: CampaignOverrides): DefaultRun[] {
-  const sizes = sizesOf(systemNamed(overrides.system ?? defaults.system));
+  const sizes = sizesOf(declaredSystem(overrides.system ?? defaults.system));
   const exposing = searchedWorkloads(overrides).filter((name) => workloadNamed(name).traits?.exposesStaleLeader);
   const workloads = [...new Set([...matrixWorkloads(overrides), ...exposing])];
   const widened = { ...overrides, settings: { ...overrides.settings, workloads } };
@@ -264,7 +264,7 @@ const variations = ['wr', 'write-skew', 'long-fork', 'sessions', 'pn-counter', '
 export function searchedWorkloads(overrides: CampaignOverrides): string[] {
   const { system: name = defaults.system, settings, isolation } = overrides;
   if (settings?.workloads !== undefined) return settings.workloads;
-  const system = systemNamed(name);
+  const system = declaredSystem(name);
   const offered = workloadsFor(system, { options: settings?.options, isolation });
   const withTransactions = Object.keys(aborts).filter((name) => offered.some((workload) => workload.name === name));
   const transactions =

@@ -3,18 +3,18 @@
 import { walkName } from '../../../nemesis/fault-list.ts';
 import { faultKinds } from '../../../nemesis/faults/catalogue.ts';
 import { resizeName } from '../../../nemesis/faults/resize.ts';
-import { systemNamed } from '../../config/systems.ts';
+import { declaredSystem } from '../../config/systems.ts';
 import { defaults } from '../../run/plan.ts';
 import type { SkippedFault } from '../../store/run-record.ts';
 import { setting } from '../../support/settings.ts';
 import { knownWorkloads, requiredOperations, supportedWorkloads } from '../../workloads/catalogue.ts';
 import { allowsFault, exclusionOf, type RunContext } from '../../workloads/exclusions.ts';
+import { isBlind } from '../pace/pace.ts';
+import type { CampaignScope } from '../record/record.ts';
 import type { CampaignOverrides } from './campaign-file.ts';
 import { setupOf } from './default-matrix.ts';
 import { searchedWorkloads, walkFaults } from './default-runs.ts';
 import { contextOf } from './drawn-run.ts';
-import { isBlind } from '../pace/pace.ts';
-import type { CampaignScope } from '../record/record.ts';
 
 const leaderFaults = faultKinds.filter(({ searchTimeLimit }) => searchTimeLimit).map(({ name }) => name);
 
@@ -29,7 +29,7 @@ export function scopeOfSearch(overrides: CampaignOverrides): CampaignScope {
   const searched = searchedWorkloads(overrides).map((workload) =>
     contextOf({ ...setupOf(overrides, workload, defaults.nodes), canSkipFaults: true }),
   );
-  const common = { system: systemNamed(name), options: settings.options, isolation };
+  const common = { system: declaredSystem(name), options: settings.options, isolation };
   return {
     allowed: Object.fromEntries(
       searched.map((context) => [context.workload?.name, walkFaults.filter((fault) => allowsFault(fault, context))]),
