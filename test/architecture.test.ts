@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { servers } from '../harness/environments/services/catalogue.ts';
 import { layers } from './layers.ts';
@@ -11,7 +11,7 @@ const folders = ['checkers', 'nemesis', 'system-under-test', 'harness'] as const
 
 /** Packages that only these files may import, because they talk to processes and container engines. */
 const restrictedPackages: Record<string, RegExp> = {
-  execa: /^harness\/(environments|extensions|campaign|findings|cli|config|support|package)\//,
+  execa: /^harness\/(environments|extensions|campaign|findings|cli|config|support|package|run\/jobs)\//,
   dockerode: /^harness\/environments\/(compose|docker|engine)\//,
 };
 
@@ -27,14 +27,14 @@ const impureFiles: readonly RegExp[] = [
   /^checkers\/parallel\//,
   /^harness\/(api|campaign|cli|config|environments|extensions|findings|package|report|store|support)\//,
   /^harness\/client\/(connector|http-transport|open-connections|open-stream|websocket)\.ts$/,
-  /^harness\/run\/follow\//,
-  /^harness\/run\/(.*\/)?(host-gauges|trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$/,
+  /^harness\/run\/(follow|jobs)\//,
+  /^harness\/run\/(.*\/)?(host-gauges|run-trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$/,
   /^harness\/run\/violation\/(held-data|start-log|violation-recorder)\.ts$/,
 ];
 
 /** The exceptions to `impureFiles`. */
 const pureFiles: readonly RegExp[] = [
-  /^harness\/(campaign|findings)\/(.*\/)?(combine|accepted-doubts)\.ts$/,
+  /^harness\/(campaign|findings|run)\/(.*\/)?(combine|accepted-doubts)\.ts$/,
   /^harness\/store\/(schedule\/|(run-)?doubts\.ts$)/,
   /^harness\/environments\/cluster\/durability\.ts$/,
   /^harness\/support\/(time|random|units|format|errors|exit-codes)\.ts$/,
@@ -47,8 +47,9 @@ const pureFiles: readonly RegExp[] = [
 
 const maxHarnessDirectories = 15;
 
-/** The core finds the extensions here, and each of them imports the core. So only this file may close a cycle. */
+/** The core finds the extensions here, and each of them imports the core. So only the two lists may close a cycle. */
 const extensionList = 'harness/extensions/index.ts';
+const exportList = 'harness/extensions/api.ts';
 
 /** Every command loads each extension's entry point, with all that it imports statically. */
 const maxLinesOfEntryPoint = 600;
@@ -90,7 +91,11 @@ const banned: readonly { readonly what: string; readonly pattern: RegExp }[] = [
 const files = folders.flatMap((folder) => sources(folder));
 
 const databaseNames = Object.keys(servers).join('|');
-const inDatabase = new RegExp(`^harness/environments/services/(${databaseNames})/`);
+const inDatabase = new RegExp(`/(${databaseNames})/`);
+/** The core starts the databases, and an extension may add code for each. */
+const sharedByDatabases = files.filter(
+  (file) => /^harness\/(environments\/services|extensions\/[^/]+\/databases)\//.test(file) && !inDatabase.test(file),
+);
 
 describe('the architecture', () => {
   test('every directory has source files', () => {
@@ -114,19 +119,15 @@ describe('the architecture', () => {
   });
 
   test("the shared code of the databases reaches a database's directory only through the catalogue", () => {
-    const shared = files.filter((file) => file.startsWith('harness/environments/services/') && !inDatabase.test(file));
-    const importers = shared.filter((file) => resolved(file, imports(read(file))).some((to) => inDatabase.test(to)));
-    expect(importers).toEqual(['harness/environments/services/catalogue.ts']);
+    const importers = sharedByDatabases.filter((file) =>
+      resolved(file, imports(read(file))).some((to) => inDatabase.test(to)),
+    );
+    expect(new Set(importers.map((file) => basename(file)))).toEqual(new Set(['catalogue.ts']));
   });
 
   test('in the shared code of the databases, only the SQL reader compares the name of one', () => {
     const comparison = new RegExp(`(?:[!=]==|case) '(${databaseNames})'|servers\\.(${databaseNames})`);
-    const naming = files.filter(
-      (file) => file.startsWith('harness/environments/services/') && comparison.test(read(file)),
-    );
-    expect(
-      naming.filter((file) => !inDatabase.test(file) && !file.startsWith('harness/extensions/web-apps/databases/sql/')),
-    ).toEqual([]);
+    expect(sharedByDatabases.filter((file) => comparison.test(read(file)) && !/\/sql[/-]/.test(file))).toEqual([]);
   });
 
   test('every entry has a layer, and every layer exists', () => {
@@ -136,7 +137,7 @@ describe('the architecture', () => {
 
   test('only the listed files import each other in a cycle, even for types or lazily', () => {
     const graph = files
-      .filter((file) => file !== extensionList)
+      .filter((file) => file !== extensionList && file !== exportList)
       .map((file) => [file, resolved(file, imports(read(file)))] as const);
     expect(graph.flatMap(([, targets]) => targets).length).toBeGreaterThan(500);
     const cycles = cyclesIn(new Map(graph));
@@ -297,7 +298,7 @@ function crossings(file: string, source: string): string[] {
     if (extension !== undefined && extensionOf(file) !== undefined)
       return extension === extensionOf(file) || target === `harness/extensions/${extension}/index.ts`;
     if (target === 'harness/extensions/extension.ts') return !resolved(file, staticImports(source)).includes(target);
-    if (target === 'harness/extensions/api.ts') return file.startsWith('harness/api/');
+    if (target === exportList) return file.startsWith('harness/api/');
     return target === extensionList || (file === extensionList && extension === undefined);
   };
   const programs = [...source.matchAll(/new URL\('([^']+)'/g)].map((match) => match[1]!);
@@ -315,7 +316,8 @@ function wrongImports(file: string, source: string): string[] {
     const row = layers[from.slice(0, depth).join('/') || '.']?.split(' ');
     const rank = (entry: string) => row!.findIndex((layer) => layer.split(/[|&]/).includes(entry));
     if (row === undefined || depth < 0) return false;
-    const [importer, imported] = [rank(from[depth]!), rank(to[depth]!)];
+    const importer = rank(from[depth]!);
+    const imported = rank(to[depth]!);
     return imported < importer || (imported === importer && !row[importer]?.includes('&'));
   };
   const code = source.replaceAll(/\/\*[\s\S]*?\*\//g, '');

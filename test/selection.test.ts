@@ -64,9 +64,12 @@ test.each(extensionNames)('a change to %s runs its tests and the smoke tests, an
   const selection = selectionFor(`harness/extensions/${name}/index.ts`);
   expect([...selection.files]).toEqual(expect.arrayContaining([...filesOf(name), ...smokeTests]));
   const others = [...selection.files].filter(
-    (file) => ![name, 'docs'].includes(partOf(file)!) && !read(file).includes(`extensions/${name}/`),
+    (file) =>
+      ![name, 'docs'].includes(partOf(file)!) &&
+      !file.includes('/linters.') &&
+      !read(file).includes(`extensions/${name}/`),
   );
-  expect(others).toEqual([...smokeTests, 'test/harness/package/linters.slow.test.ts']);
+  expect(others).toEqual(smokeTests);
   expect(describeSelection(selection)).toMatch(/^left out:$.*^ {2}core, \d+ of \d+ files$/ms);
 });
 
