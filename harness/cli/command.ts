@@ -24,6 +24,11 @@ export interface CommandEntry {
   readonly ignoresConfig?: true;
   /** Commands are imported on demand, which keeps `--help` fast. */
   readonly load: () => Promise<Command>;
+  /** The command parses the words after its name itself. `load` then serves only its help. */
+  readonly ownSyntax?: {
+    hasVerdict(words: readonly string[]): boolean;
+    run(words: readonly string[]): Promise<number>;
+  };
 }
 
 /** A CLI command. `run` resolves to the exit code. */

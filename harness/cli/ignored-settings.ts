@@ -2,7 +2,6 @@
 
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
-import { unusedOptions } from '../extensions/maelstrom/cli/ignored-flags.ts';
 import type { RunPlan } from '../run/plan.ts';
 import { counted } from '../support/format.ts';
 import { concurrency } from '../support/units.ts';
@@ -29,11 +28,11 @@ export function warnIgnoredSettings(args: Args, plan: RunPlan): void {
     warn(
       `--option does not change running nodes: with --environment ${environment}, it applies only to clients and hooks`,
     );
-  if (kind !== 'processes' || system.maelstrom !== undefined)
+  if (kind !== 'processes' || system.stdio !== undefined)
     warnIgnored(args, ['network'], 'it applies only to servers on local processes');
-  if (system.maelstrom !== undefined) {
-    warnIgnored(args, ['base-port'], 'Maelstrom nodes have no ports');
-    for (const [name, why] of unusedOptions(request))
+  if (system.stdio !== undefined) {
+    warnIgnored(args, ['base-port'], `${system.stdio.protocol} nodes have no ports`);
+    for (const [name, why] of system.stdio.unusedOptions(request.workload))
       if (Object.hasOwn(givenOptions(args), name)) warn(`--option ${name} is ignored: ${why}`);
   } else if (!['processes', 'containers'].includes(kind) && plan.compose === undefined)
     warnIgnored(args, ['base-port'], `faultline assigns no ports with --environment ${environment}`);

@@ -39,7 +39,7 @@ const exit = new Exit(reportError);
 const given = process.argv.slice(2);
 const width = process.stdout.columns || 80;
 try {
-  exit.finish(await (isMaelstromRun() ? runMaelstrom() : runCommand()));
+  exit.finish(await (runWithOwnSyntax() ?? runCommand()));
 } catch (error) {
   const isParseError = error instanceof ParseError;
   exit.fail(isParseError ? await (await import('./advice.ts')).explainUsageError(given, error.message) : error);
@@ -108,16 +108,15 @@ async function runCommand(): Promise<number> {
   return exitCodes.pass;
 }
 
-/** Maelstrom's command line has its own syntax, so yargs only prints its help. */
-function isMaelstromRun(): boolean {
-  const own = given.includes('--') ? given.slice(0, given.indexOf('--')) : given;
-  return given[0] === 'maelstrom' && !own.some((word) => ['--help', '-h', '--version'].includes(word));
-}
-
-async function runMaelstrom(): Promise<number> {
-  exit.exitCodeIsVerdict = given[1] === 'test';
-  using _ = adviseFor({ command: 'maelstrom' });
-  return await (await import('../extensions/maelstrom/cli/maelstrom.ts')).runMaelstrom(given.slice(1));
+/** Undefined if yargs must parse the command line, or print a help. */
+function runWithOwnSyntax(): Promise<number> | undefined {
+  const [command = '', ...words] = given;
+  const syntax = commands.find(({ usage }) => usage.split(' ')[0] === command)?.ownSyntax;
+  const own = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
+  if (syntax === undefined || own.some((word) => ['--help', '-h', '--version'].includes(word))) return undefined;
+  exit.exitCodeIsVerdict = syntax.hasVerdict(words);
+  const advice = adviseFor({ command });
+  return syntax.run(words).finally(() => advice[Symbol.dispose]());
 }
 
 function versionLine(): string {

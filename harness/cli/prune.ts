@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { removeBrokenMaelstromLinks } from '../store/maelstrom-links.ts';
+import { extensions } from '../extensions/index.ts';
 import { finishRemoving, type OldPass, oldPasses, removeRuns } from '../store/old-passes.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -36,7 +36,7 @@ export const prune: Command = {
     // Finish any confirmed deletion that was interrupted earlier.
     if (!isDryRun) {
       finishRemoving(store);
-      removeBrokenMaelstromLinks(store);
+      for (const { tidyStore } of extensions) await tidyStore?.(store);
     }
     process.stdout.write(formatRuns(runs, olderThan));
     if (isDryRun || runs.length === 0) return exitCodes.pass;
@@ -45,7 +45,7 @@ export const prune: Command = {
       return exitCodes.pass;
     }
     removeRuns(store, runs);
-    removeBrokenMaelstromLinks(store);
+    for (const { tidyStore } of extensions) await tidyStore?.(store);
     process.stdout.write(`deleted ${counted(runs.length, 'run')}\n`);
     return exitCodes.pass;
   },

@@ -94,8 +94,10 @@ function subjectOrError(name: string, settings: CheckSettings): Subject | UsageE
 
 /** @throws UsageError if the system cannot be checked with these settings */
 function subjectOf(system: System, settings: CheckSettings): Subject {
-  if (system.maelstrom !== undefined)
-    throw new UsageError(`check takes a system file; to try ${system.name}, use faultline maelstrom test`);
+  if (system.stdio !== undefined)
+    throw new UsageError(
+      `check takes a system file; to try ${system.name}, use faultline ${system.stdio.protocol.toLowerCase()} test`,
+    );
   if (system.placeOf === undefined)
     throw new UsageError(`system '${system.name}' is built in; check takes a system of your own`);
   const checked = inEnvironment(system, settings.environment ?? defaultEnvironmentFor(system));

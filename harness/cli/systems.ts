@@ -1,13 +1,10 @@
 import { systems as referenceSystems } from '../../system-under-test/catalogue.ts';
-import type { MaelstromProgram } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Topology } from '../../system-under-test/contract/topology.ts';
 import { pluggedIn } from '../config/built-in-systems.ts';
 import { systemNamed, systemNames } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
-import { maelstromWorkloads } from '../extensions/maelstrom/workloads/catalogue.ts';
-import { requiredOperations, workloads, workloadsFor } from '../workloads/catalogue.ts';
-import type { Workload } from '../workloads/workload.ts';
+import { requiredOperations, stdioWorkloads, workloads, workloadsFor } from '../workloads/catalogue.ts';
 import { columns, truncatedColumns } from './columns.ts';
 import { describeOptions, type Listing, type OptionDescription, optionRow } from './lists.ts';
 
@@ -68,7 +65,7 @@ function describeSystem(nameOrPath: string): SystemDescription {
     summary: system.summary,
     environments: environmentsOf(system),
     ...(maySimulate(system, groupOf(nameOrPath)) && { simulatedIfNode: true }),
-    workloads: (system.maelstrom ? maelstromWorkloadsOf(system.maelstrom) : workloadsFor(system)).map(
+    workloads: (system.stdio ? [...stdioWorkloads().values()].map((create) => create({})) : workloadsFor(system)).map(
       ({ name, summary }) => ({ name, summary }),
     ),
     ...(onRequest.length > 0 && { onRequest }),
@@ -77,9 +74,6 @@ function describeSystem(nameOrPath: string): SystemDescription {
     ...(system.topology && describeRoles(system.topology)),
   };
 }
-
-const maelstromWorkloadsOf = ({ settings }: MaelstromProgram): Workload[] =>
-  Object.values(maelstromWorkloads).map((create) => create(settings));
 
 const describeRoles = ({
   roles,
@@ -117,8 +111,8 @@ const environmentsOf = (system: System): string[] =>
   environments.filter(({ offers, field }) => offers?.(system) ?? system[field!] !== undefined).map(({ name }) => name);
 
 /** Of the third-party systems, only those that come entirely from npm are Node programs. */
-const maySimulate = ({ processes, simulation, maelstrom }: System, group: Group): boolean =>
-  maelstrom !== undefined ||
+const maySimulate = ({ processes, simulation, stdio }: System, group: Group): boolean =>
+  stdio !== undefined ||
   (simulation === undefined &&
     processes !== undefined &&
     processes.image === undefined &&

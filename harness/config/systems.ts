@@ -4,7 +4,6 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { systems as native } from '../../system-under-test/catalogue.ts';
-import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { ClientDefinition } from '../../system-under-test/define/client-side.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
@@ -15,8 +14,8 @@ import { readTextFile } from '../support/text-file.ts';
 import { builtInSystems, pluggedIn } from './built-in-systems.ts';
 import { clientsByProgram } from './client-program.ts';
 import { configInUse, configPath, ownSystems } from './in-use.ts';
-import { maelstromSystem } from './maelstrom-system.ts';
 import { hideDeclaredValues } from './secret-options.ts';
+import { stdioSystemsOf } from './stdio-systems.ts';
 
 export const systemNames = (): readonly string[] => [...builtInSystems, ...ownNames()];
 
@@ -38,7 +37,8 @@ function findSystem(name: string, runSecret: string | undefined): System {
   if (own !== undefined) return own;
   const file = pluggedIn.get(name) ?? configInUse().systemFiles?.get(name);
   if (file !== undefined) return systemIn(relative('', file), runSecret);
-  if (name.startsWith(maelstromPrefix)) return maelstromSystem(name);
+  const ofCommand = stdioSystemsOf(name)?.systemNamed(name);
+  if (ofCommand !== undefined) return ofCommand;
   if (isModulePath(name)) return systemOfModule(name);
   if (isSystemPath(name)) return systemIn(name, runSecret);
   if (existsSync(`${name}.yaml`)) throw new UsageError(`unknown system '${name}': did you mean the file ${name}.yaml?`);
@@ -47,7 +47,7 @@ function findSystem(name: string, runSecret: string | undefined): System {
 
 /** The user's file that `systemNamed` loads, if it exists. A system that is built in, or defined in a config, has none. */
 export function systemFileOf(name: string): string | undefined {
-  if (builtInSystems.includes(name) || name.startsWith(maelstromPrefix)) return undefined;
+  if (builtInSystems.includes(name) || stdioSystemsOf(name) !== undefined) return undefined;
   const path = configInUse().systemFiles?.get(name) ?? (isModulePath(name) || isSystemPath(name) ? name : '');
   return existsSync(path) ? path : undefined;
 }
@@ -136,7 +136,7 @@ const required = ['name', 'summary', 'operations', 'options', 'bugs', 'health'] 
 
 /** Whether the path names a config, and not a module that exports a system. */
 export function isConfigFile(path: string): boolean {
-  if (!isModulePath(path) || path.startsWith(maelstromPrefix)) return false;
+  if (!isModulePath(path) || stdioSystemsOf(path) !== undefined) return false;
   if (/\.config\.\w+$/.test(path)) return true;
   try {
     return !required.some((part) => part in Object(defaultExportOf(path, 'system file')));

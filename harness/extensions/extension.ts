@@ -1,10 +1,12 @@
 /** All that an extension can add to the core. */
 
-import type { CommandEntry, GroupTitle } from '../cli/command.ts';
-import type { ProjectDrafter } from '../cli/init/init.ts';
-import type { WireProtocols } from '../environments/services/wire-protocols.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
+import type { Args, CommandEntry, GroupTitle } from '../cli/command.ts';
 import type { ExactReplayer } from '../cli/exact-replayer.ts';
+import type { ProjectDrafter } from '../cli/init/init.ts';
 import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
+import type { StdioNetwork } from '../environments/cluster/stdio.ts';
+import type { WireProtocols } from '../environments/services/wire-protocols.ts';
 import type { StoreWatcher } from '../report/overview/updates.ts';
 
 /**
@@ -19,4 +21,19 @@ export interface Extension {
   readonly exactReplayer?: ExactReplayer;
   /** For `faultline serve`: follows the extension's records in a store. */
   watchStore?(store: string): Promise<StoreWatcher>;
+  readonly stdioSystems?: StdioSystems;
+  /** For `check` without a model or a workload: the model that a history file needs, if its place shows that. */
+  modelFor?(file: string, args: Args): Promise<string | undefined>;
+  /** For `prune`: removes what the extension keeps in a store for runs that no longer exist. */
+  tidyStore?(store: string): Promise<void>;
+}
+
+/** Systems with `System.stdio`. The name of one is `prefix`, followed by the command of its nodes. */
+export interface StdioSystems {
+  readonly prefix: string;
+  /** @throws UsageError */
+  commandIn(name: string): readonly string[];
+  /** @throws UsageError */
+  systemNamed(name: string): System;
+  network(): Promise<StdioNetwork>;
 }

@@ -32,12 +32,11 @@ import {
 import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
 import { serviceProvider } from '../environments/services/provide.ts';
 import { crashPlanOf } from '../extensions/crash-points/run/crash-plan.ts';
-import { maelstromWorkload } from '../extensions/maelstrom/workloads/catalogue.ts';
 import { defined } from '../support/defined.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
 import { concurrency, durationMs } from '../support/units.ts';
-import { workloadNamed, workloads } from '../workloads/catalogue.ts';
+import { stdioWorkloads, workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
 import { checkExcludedFaults } from '../workloads/known-limits.ts';
@@ -49,7 +48,7 @@ import { atSpeed, requireSpeed } from './planning/at-speed.ts';
 export type { RunPlan, RunRequest };
 
 /** These need no proxy for each link. */
-const maxMaelstromNodes = 100;
+const maxStdioNodes = 100;
 /** Times are nanoseconds in doubles, which are exact for 104 days, and a load may last twice its time limit. */
 export const maxTimeLimitMs = 50 * 24 * 3_600_000;
 /** Operations per second; far more than one harness can record. */
@@ -85,7 +84,7 @@ export function defaultsFor(system: string, workload = 'requests'): Partial<RunR
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, hasVirtualTime(request.environment) ? simulatedSecret : undefined);
   requireSecrets(request, system, [request.workload, request.nemesis, ...request.bugs]);
-  const named = system.maelstrom === undefined ? workloadNamed(request.workload) : undefined;
+  const named = system.stdio === undefined ? workloadNamed(request.workload) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
   requireSpeed(request, system);
   const fitted = named && fitToSystem(atSpeed(system, request.speed), named, workloadOptions);
@@ -108,14 +107,12 @@ export function plan(request: RunRequest): RunPlan {
     system: served,
   };
   const scope = resolved.compose !== undefined && resolved.compose.olderData === undefined ? '' : prefix;
-  const { topology, maelstrom } = configured;
-  const workload =
-    fitted ??
-    maelstromWorkload(request.workload, defined(maelstrom, 'a system without a workload has Maelstrom nodes').settings);
+  const { topology, stdio } = configured;
+  const workload = fitted ?? stdioWorkload(request.workload, configured, options);
   const nodes = nodeNames(configured, environment.nodeCount?.(system) ?? requestedNodes(request, system));
   checkNemesis(request, workload, configured, nodes);
   const seed = wholeNumber(request.seed, '--seed', 0, Number.MAX_SAFE_INTEGER);
-  if (!(request.rate > 0 && Number.isFinite(request.rate)) && !(maelstrom && request.rate === 0))
+  if (!(request.rate > 0 && Number.isFinite(request.rate)) && !(stdio && request.rate === 0))
     throw new UsageError(`--rate: '${request.rate}' must be greater than 0`);
   if (request.rate > maxRate)
     throw new UsageError(`--rate: expected at most ${maxRate} (the limit on the rate), found ${request.rate}`);
@@ -155,6 +152,12 @@ export function plan(request: RunRequest): RunPlan {
         }
       : {}),
   };
+}
+
+function stdioWorkload(name: string, { stdio }: System, options: RunPlan['options']): Workload {
+  const create = stdioWorkloads().get(name);
+  if (create !== undefined) return create(options);
+  throw unknownName(`${stdio?.protocol} workload`, name, [...stdioWorkloads().keys()]);
 }
 
 /** `names` are the other public parts of the request. */
@@ -283,27 +286,26 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
 }
 
 /** The system file may set a maximum, or list its sizes. */
-function requestedNodes({ nodes }: RunRequest, { processes, maelstrom }: System): number {
-  const max = maelstrom === undefined ? maxClusterSize : maxMaelstromNodes;
+function requestedNodes({ nodes }: RunRequest, { processes, stdio }: System): number {
+  const max = stdio === undefined ? maxClusterSize : maxStdioNodes;
   if (nodes > max)
     throw new UsageError(`--nodes: ${nodes} must be a whole number from 1 to ${max} (the limit on nodes)`);
   return requestedSize(processes, wholeNumber(nodes, '--nodes', 1, max));
 }
 
-function nodeNames({ topology, maelstrom }: System, size: number): readonly string[] {
+function nodeNames({ topology, stdio }: System, size: number): readonly string[] {
   if (topology !== undefined) return managedNodes(topology);
-  const given = maelstrom?.settings.nodeNames;
-  if (given !== undefined && given.length < size)
-    throw new UsageError(`--option node-names: expected ${size} names, one for each node, found ${given.length}`);
-  return given?.slice(0, size) ?? Array.from({ length: size }, (_, i) => `n${maelstrom ? i : i + 1}`);
+  return stdio?.nodeNames(size) ?? Array.from({ length: size }, (_, i) => `n${i + 1}`);
 }
 
 function checkEnvironment(environment: EnvironmentDescriptor, system: System): void {
-  const { name, field, runsMaelstromNodes } = environment;
-  if (system.maelstrom !== undefined) {
-    if (runsMaelstromNodes) return;
-    const expected = environments.filter((other) => other.runsMaelstromNodes).map((other) => other.name);
-    throw new UsageError(`--environment: expected ${expected.join(' or ')} for Maelstrom nodes, found '${name}'`);
+  const { name, field, hostsStdioNodes } = environment;
+  if (system.stdio !== undefined) {
+    if (hostsStdioNodes) return;
+    const expected = environments.filter((other) => other.hostsStdioNodes).map((other) => other.name);
+    throw new UsageError(
+      `--environment: expected ${expected.join(' or ')} for ${system.stdio.protocol} nodes, found '${name}'`,
+    );
   }
   requireField(environment, system);
   const routed = system.topology?.roles.find(({ hosts }) => hosts !== undefined);

@@ -332,7 +332,7 @@ function clusterPlan(run: RunOptions): ClusterPlan {
     spares: sparesOf(plan, schedule),
     network: networkRequestOf(run),
     needsDatagrams: needsDatagrams(plan.nemesis, system),
-    protocol: workload.maelstrom,
+    protocol: workload.protocol,
     crash: plan.crash,
     // A schedule may have been edited.
     usedCapabilities: schedule === undefined ? capabilitiesUsedBy(plan.nemesis) : undefined,

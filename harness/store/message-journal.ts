@@ -1,4 +1,4 @@
-/** The format of `messages.jsonl`, which lists the messages of a run with Maelstrom nodes. */
+/** The format of `messages.jsonl`, which lists the messages of a run whose network is the harness. */
 
 /** `cut`: dropped by a partition. `lost`: dropped by a lossy link. `down`: its receiver was not running. */
 export type MessageFate = 'delivered' | 'cut' | 'lost' | 'down' | 'in-flight';
@@ -25,3 +25,8 @@ export interface JournalEntry {
 }
 
 export const maxJournalText = 400;
+
+/** The senders and receivers that are not nodes. Clients are named `c0`, `c1` and so on. */
+export const isClientName = (name: string): boolean => /^c\d+$/.test(name);
+export const serviceNames = ['lin-kv', 'seq-kv', 'lww-kv', 'lin-tso'] as const;
+export const isServiceName = (name: string): boolean => (serviceNames as readonly string[]).includes(name);

@@ -14,3 +14,9 @@ export function firstLineOf(path: string): string | undefined {
     if (file !== undefined) closeSync(file);
   }
 }
+
+/** True for a script that names no interpreter, which the kernel cannot execute. */
+export function needsShell(path: string): boolean {
+  const line = firstLineOf(path);
+  return line !== undefined && !/^#!\s*\S/.test(line);
+}

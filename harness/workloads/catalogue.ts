@@ -1,8 +1,6 @@
-import { defaultMaelstromSettings } from '../../system-under-test/contract/maelstrom.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import { offersOperation, type System } from '../../system-under-test/contract/system.ts';
-import { maelstromWorkloads } from '../extensions/maelstrom/workloads/catalogue.ts';
-import { defined } from '../support/defined.ts';
+import * as ofExtensions from '../extensions/workloads.ts';
 import { unknownName } from '../support/errors.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { workloads } from './built-in.ts';
@@ -33,14 +31,21 @@ export const knownWorkloads = (): readonly Workload[] => [
   ...userWorkloads,
 ];
 
+/** Gets the system's options. The checkers must not depend on them, because `check` has none. */
+export type StdioWorkload = (options: Readonly<Record<string, string>>) => Workload;
+
+/** The workloads for systems with `System.stdio`, by name. */
+export const stdioWorkloads = (): ReadonlyMap<string, StdioWorkload> =>
+  new Map(Object.values<Readonly<Record<string, StdioWorkload>>>(ofExtensions).flatMap((own) => Object.entries(own)));
+
 /** Looks up a workload by name, or loads it from the module at that path. @throws UsageError */
 export function workloadNamed(name: string): Workload {
   if (isModulePath(name)) return loadWorkloadFile(name);
   const found = knownWorkloads().find((workload) => workload.name === name);
   const names = knownWorkloads().map((workload) => workload.name);
   if (found !== undefined) return found;
-  if (Object.hasOwn(maelstromWorkloads, name))
-    return defined(maelstromWorkloads[name], 'the workload is listed')(defaultMaelstromSettings);
+  const create = stdioWorkloads().get(name);
+  if (create !== undefined) return create({});
   throw unknownName('workload', name, names);
 }
 

@@ -53,8 +53,8 @@ export function hasLeaderAndFollowers({ health, simulation, processes }: System,
 const unless = (holds: boolean, reason: string): string | undefined => (holds ? undefined : reason);
 
 function whyInapplicable(need: FaultKind['needs'], { system, workload, cluster }: Subject): string | undefined {
-  if (system.maelstrom !== undefined && !['processes', 'partitioning', 'linkQualities'].includes(need))
-    return 'Maelstrom nodes usually keep their data in memory, and read no clocks';
+  if (system.stdio !== undefined && !['processes', 'partitioning', 'linkQualities'].includes(need))
+    return `${system.stdio.protocol} nodes usually keep their data in memory, and read no clocks`;
   switch (need) {
     case 'partitioning':
     case 'linkQualities':
@@ -139,7 +139,7 @@ export function obstacleToFastClocks(
   if (hosting === 'virtual') return 'a simulation already skips all waits';
   if (hosting === 'existing') return 'faultline does not start the processes of an existing cluster';
   if (outside !== undefined) return `the outside service ${outside} stays on real time`;
-  if (system.maelstrom !== undefined) return 'Maelstrom nodes run without the tracer';
+  if (system.stdio !== undefined) return `${system.stdio.protocol} nodes run without the tracer`;
   if (system.signsRequests) return 'requests are signed with the real time';
   const hasDeadlines = system.application !== undefined || Object.hasOwn(system.operations, 'job-submit');
   return hasDeadlines ? 'the deadlines of invariants and jobs stay on real time' : undefined;

@@ -50,7 +50,7 @@ export function finalRequirement(workload: Workload, f: string): 'each' | 'per k
   if (workload.object === 'request') return 'none';
   if (workload.finalMayFail?.includes(f) || (workload.finalIsLoad && has(f))) return 'none';
   // Only Maelstrom's convergent workloads depend on final reads. Elsewhere, a missing key or a conflict is an error.
-  if (workload.maelstrom !== undefined) return f === 'read' && !has('cas') ? 'each' : 'none';
+  if (workload.protocol !== undefined) return f === 'read' && !has('cas') ? 'each' : 'none';
   // The queue delivers the element again.
   if (f === 'acknowledge' && has('dequeue')) return 'none';
   // One node that returns the whole log is enough, and every attempt to write to a feed has a new value.

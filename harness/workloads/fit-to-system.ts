@@ -14,7 +14,7 @@ export function fitToSystem(
   workload: Workload,
   options: Readonly<Record<string, string>> = {},
 ): Workload {
-  if (workload.maelstrom !== undefined)
+  if (workload.protocol !== undefined)
     throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected the system maelstrom:PATH`);
   if (workload === requestsWorkload) {
     if (system.application !== undefined) return withRequestsOf(workload, system.application);

@@ -50,7 +50,7 @@ export function atIsolation(workload: Workload, name: string | undefined): Workl
 function checkedBy(workload: Workload, level: Isolation, checkers: Workload['checkers']): Workload {
   if (forbids(level, 'G1c-realtime')) return { ...workload, checkers };
   // Maelstrom accepts nodes that do not replicate at these levels, and a user's workload can declare that too.
-  const onlyNotes = workload.maelstrom !== undefined || (workload.isOwn === true && workload.unchecked !== undefined);
+  const onlyNotes = workload.protocol !== undefined || (workload.isOwn === true && workload.unchecked !== undefined);
   return {
     ...workload,
     ...(!onlyNotes && { settleMs: Math.max(convergenceMs, workload.settleMs ?? 0) }),

@@ -24,8 +24,8 @@ export const weakSetCheckers = (_: Workload, reads: WeakReads): Checker[] => [
   ...(reads === 'sequential' ? [readYourWrites(), monotonicReads(), causalReverse()] : []),
 ];
 
-const weakReadCheckersOf = ({ isOwn, maelstrom, traits }: Workload) =>
-  isOwn || maelstrom !== undefined ? undefined : traits?.weakReadCheckers;
+const weakReadCheckersOf = ({ isOwn, protocol, traits }: Workload) =>
+  isOwn || protocol !== undefined ? undefined : traits?.weakReadCheckers;
 
 /** Whether `atReads` replaces the workload's checkers. */
 export const hasWeakChecks = (workload: Workload, reads: ReadGuarantee | undefined): boolean =>

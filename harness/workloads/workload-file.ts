@@ -112,7 +112,7 @@ const rules: Readonly<Record<Field, Rule>> = {
   valueBytes: positive,
   settleMs: delay,
   options: record,
-  maelstrom: record,
+  protocol: record,
   alwaysSettles: flag,
   clients: ["'in-process' or 'processes'", (value) => value === 'in-process' || value === 'processes'],
 };

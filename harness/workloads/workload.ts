@@ -4,8 +4,8 @@ import type { Anomaly } from '../../checkers/transactions/isolation.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
-import type { MaelstromProtocol } from '../extensions/maelstrom/workloads/rpc.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
+import type { MessageProtocol } from './message-protocol.ts';
 import type { Situation } from './situations/situation.ts';
 
 export interface Generators {
@@ -129,8 +129,8 @@ export interface Workload {
   readonly isOwn?: true;
   /** Only for built-in workloads. A user's copy does not inherit them. @internal */
   readonly traits?: WorkloadTraits;
-  /** The messages of a workload for Maelstrom nodes. @internal */
-  readonly maelstrom?: MaelstromProtocol;
+  /** The messages of a workload for a system with `System.stdio`. @internal */
+  readonly protocol?: MessageProtocol;
   /** Returns the checkers for the history. */
   checkers(): readonly Checker[];
 }

@@ -116,7 +116,7 @@ export interface NodeProcesses {
   readonly sizes?: readonly number[];
 }
 
-/** Of any cluster but one of Maelstrom nodes. */
+/** Of any cluster but one with `System.stdio`. */
 export const maxClusterSize = 9;
 
 type Sized = Pick<NodeProcesses, 'maxNodes' | 'sizes'> | undefined;

@@ -9,7 +9,6 @@ import type { JobGuarantees } from './jobs.ts';
 import type { KnownLimit, OptInFault } from './known-limit.ts';
 import type { Leases } from './leases.ts';
 import type { ListingGuarantees } from './listings.ts';
-import type { MaelstromProgram } from './maelstrom.ts';
 import type { Members } from './members.ts';
 import type { NodeProcesses, ProgramCommand } from './nodes.ts';
 import type { NodeContext, Perform } from './operation.ts';
@@ -19,6 +18,7 @@ import type { Race, RaceClient } from './race.ts';
 import type { RequestIds } from './request-ids.ts';
 import type { Simulation } from './simulation.ts';
 import type { SavedSecrets, StartSteps } from './start-steps.ts';
+import type { StdioProgram } from './stdio.ts';
 import type { Endpoint, Topology } from './topology.ts';
 import type { WatchGuarantees } from './watch.ts';
 
@@ -101,8 +101,8 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly topology?: Topology;
   /** Absent for systems that run as processes only. */
   readonly simulation?: Simulation;
-  /** Present if its nodes speak Maelstrom's protocol. The workload then defines the requests, not `operations`. */
-  readonly maelstrom?: MaelstromProgram;
+  /** Present if its nodes have no ports. The workload then defines the requests, not `operations`. */
+  readonly stdio?: StdioProgram;
   /** An already running cluster, for the `external` environment. */
   readonly external?: External;
   /** For the environments of the same names. */

@@ -79,7 +79,10 @@ const inSource = (): Record<string, number> => ({
   'HTTP response nesting': constant('system-under-test/contract/nesting.ts', 'maxNesting'),
   'client program line': constant('harness/config/client-program.ts', 'maxLineBytes'),
   'line from a Maelstrom node': constant('harness/extensions/maelstrom/environment/node-output.ts', 'maxLineLength'),
-  'unread input of a Maelstrom node': constant('harness/environments/local/maelstrom-nodes.ts', 'maxUnreadBytes'),
+  'unread input of a Maelstrom node': constant(
+    'harness/extensions/maelstrom/environment/local-host.ts',
+    'maxUnreadBytes',
+  ),
   'log size': logLimit.maxBytes,
   'log head': logLimit.headBytes,
   'log tail': logLimit.tailBytes,

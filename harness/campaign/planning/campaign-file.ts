@@ -1,5 +1,5 @@
+import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { z } from 'zod';
-import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { fields } from '../../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
 import { defaultSystem } from '../../config/default-system.ts';
@@ -232,7 +232,7 @@ export const readCampaignFile = (path: string): readonly Matrix[] =>
 
 /** The standard workloads that the system supports, or all of its workloads if it supports none of them. */
 export function defaultWorkloads(system: string, settings: WorkloadSettings = {}): readonly string[] {
-  if (system.startsWith(maelstromPrefix))
+  if (stdioSystemsOf(system) !== undefined)
     throw new UsageError(`${system}: expected a campaign file that names its workload, as in 'workloads: broadcast'`);
   const offered = workloadsFor(declaredSystem(system), settings).map(({ name }) => name);
   const usual = standardWorkloads.filter((name) => offered.includes(name));
@@ -242,8 +242,8 @@ export function defaultWorkloads(system: string, settings: WorkloadSettings = {}
 /** The usual faults, each for a run of its own. */
 export function defaultNemeses(setup: RunSetup): readonly string[] {
   const context = contextOf(setup);
-  // `all` would kill Maelstrom nodes, which usually keep their data in memory.
-  const all = setup.system.maelstrom === undefined ? ['all'] : [];
+  // `all` would kill such nodes, which usually keep their data in memory.
+  const all = setup.system.stdio === undefined ? ['all'] : [];
   return ['none', ...standardFaults, ...all].filter((fault) => allowsFault(fault, context));
 }
 

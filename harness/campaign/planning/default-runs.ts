@@ -39,8 +39,8 @@ const overheadMs = 4000;
 export function isSearchable(overrides: CampaignOverrides): boolean {
   const { system: name = defaults.system, environment, settings } = overrides;
   if (settings?.nemeses !== undefined || outlivesRun(environment)) return false;
-  const { application, maelstrom } = declaredSystem(name);
-  return (application ?? maelstrom) === undefined && matrixWorkloads(overrides).length > 0;
+  const { application, stdio } = declaredSystem(name);
+  return (application ?? stdio) === undefined && matrixWorkloads(overrides).length > 0;
 }
 
 /** The harness and its clients take about as much CPU time as three nodes. */

@@ -32,12 +32,12 @@ export interface PlannedContext extends RunContext {
 
 export function contextOf(setup: RunSetup): PlannedContext {
   const { system, options, isolation, canSkipFaults } = setup;
-  const { topology, processes, maelstrom } = system;
+  const { topology, processes, stdio } = system;
   const { nodes: hosting, field, hasLinks } = environmentNamed(setup.environment ?? defaultEnvironmentFor(system));
   const size = topology ? managedNodes(topology).length : requestedSize(processes, setup.nodes);
   let linkEnds = topology ? new Set(routesOf(topology, true).flatMap(({ from, to }) => [from, to])).size : size;
   if (hasLinks && field && system[field]) linkEnds = hasLinks(system, options) ? Math.max(2, linkEnds) : 0;
-  const workload = maelstrom === undefined ? workloadNamed(setup.workload) : undefined;
+  const workload = stdio === undefined ? workloadNamed(setup.workload) : undefined;
   return { system, workload, options, isolation, cluster: { hosting, size, linkEnds, canSkipFaults } };
 }
 

@@ -1,10 +1,10 @@
 /** Identifies code in words for a message. Results are combined only if their code has the same words. */
+
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execaSync } from 'execa';
-import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { configInUse, configPath } from '../../config/in-use.ts';
-import { commandIn } from '../../config/maelstrom-system.ts';
+import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { UsageError } from '../../support/errors.ts';
 import { packaged, root } from '../../support/installation.ts';
 import { faultlineVersion } from '../../support/version.ts';
@@ -55,7 +55,7 @@ export interface Project {
 
 /** For `codeVersion`. */
 export const projectBehind = (systems: readonly string[]): Project =>
-  projectWith(filesBehind(systems), filesBehind(systems.filter((name) => !name.startsWith(maelstromPrefix))));
+  projectWith(filesBehind(systems), filesBehind(systems.filter((name) => stdioSystemsOf(name) === undefined)));
 
 /** For `configCode`. */
 export const configProject = (): Project => projectWith(configFiles(), configFiles());
@@ -72,11 +72,9 @@ function configFiles(): string[] {
   return path === undefined ? [] : [resolve(path), ...(configInUse().systemFiles?.values() ?? [])];
 }
 
-/** A Maelstrom program's arguments may be files too, such as the script of an interpreter. */
+/** A command's arguments may be files too, such as the script of an interpreter. */
 function filesIn(name: string): string[] {
-  const words = name.startsWith(maelstromPrefix)
-    ? commandIn(name.slice(maelstromPrefix.length))
-    : [name].filter((one) => /[/\\.]/.test(one));
+  const words = stdioSystemsOf(name)?.commandIn(name) ?? [name].filter((one) => /[/\\.]/.test(one));
   return words.map((word) => resolve(word)).filter((path) => existsSync(path));
 }
 

@@ -1,6 +1,7 @@
 import type { Argv } from 'yargs';
 import { monotonicMs } from '../../../checkers/parallel/runtime.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
+import { extensions } from '../../extensions/index.ts';
 import type { CiCase } from '../../report/ci/results.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
@@ -22,7 +23,6 @@ import type { FollowRequest } from './follow.ts';
 import { followOptions } from './follow-options.ts';
 import { hintsFor } from './hints.ts';
 import { warnIgnoredChecks } from './ignored-flags.ts';
-import { withInferredModel } from './maelstrom-store.ts';
 import { modelOptions } from './model-options.ts';
 import { formatCheckedFile } from './print.ts';
 import { type PropertyCheck, propertyCheckOf } from './property-check.ts';
@@ -117,7 +117,7 @@ async function plansOf(files: readonly string[], args: Args): Promise<FilePlan[]
   const byModel = new Map<string | undefined, PropertyCheck | undefined>();
   const plans: FilePlan[] = [];
   for (const file of files) {
-    const fileArgs = withInferredModel(args, file);
+    const fileArgs = await withInferredModel(args, file);
     const model = text(fileArgs, 'model');
     if (!byModel.has(model)) byModel.set(model, await propertyCheckOf(fileArgs));
     const property = byModel.get(model);
@@ -147,7 +147,7 @@ async function follow(given: Args): Promise<number> {
   const [file, ...more] = texts(given, 'file');
   if (file === undefined || more.length > 0) throw new UsageError('--follow takes one file at a time');
   if (file === standardInput) throw new UsageError('--follow needs a file, not standard input');
-  const args = withInferredModel(given, file);
+  const args = await withInferredModel(given, file);
   const property = await propertyCheckOf(args);
   if (text(args, 'report') !== undefined) throw new UsageError('--report cannot be combined with --follow');
   if (text(args, 'junit') !== undefined || text(args, 'summary') !== undefined)
@@ -222,4 +222,13 @@ async function requestOf(file: string, property: PropertyCheck | undefined, args
   const printsAllKeys = flag(args, 'per-key') || text(args, 'report') !== undefined || property === undefined;
   const explain = args.explain !== false && (printsAllKeys ? 'all' : 'verdict');
   return { file: displayPath(file), path, reading: readingOf(args, property), properties, explain };
+}
+
+async function withInferredModel(args: Args, file: string): Promise<Args> {
+  if ((text(args, 'model') ?? text(args, 'workload')) !== undefined) return args;
+  for (const { modelFor } of extensions) {
+    const model = await modelFor?.(file, args);
+    if (model !== undefined) return { ...args, model };
+  }
+  return args;
 }

@@ -10,10 +10,10 @@ export const nodeProgram = (
   isInContainer: boolean,
 ): StartedProgram => ({ words: [program, ...args], environment, directory: folder, dataDirectory, isInContainer });
 
-/** The programs that need no `NodeLaunch`: those of clients and of Maelstrom nodes. */
-export async function otherPrograms({ clientCommand, maelstrom }: System): Promise<StartedProgram[]> {
+/** The programs that need no `NodeLaunch`: those of clients and `System.stdio`. */
+export async function otherPrograms({ clientCommand, stdio }: System): Promise<StartedProgram[]> {
   return [
     ...(clientCommand === undefined ? [] : [await clientCommand()]),
-    ...(maelstrom === undefined ? [] : [{ words: [maelstrom.path, ...maelstrom.arguments] }]),
+    ...(stdio === undefined ? [] : [{ words: [stdio.path, ...stdio.arguments] }]),
   ];
 }

@@ -25,7 +25,7 @@ export interface EnvironmentDescriptor {
   readonly nodes: 'processes' | 'containers' | 'existing' | 'virtual';
   /** The field of a system that describes its cluster. Absent if nodes are started from `start` or `roles`. */
   readonly field?: keyof System;
-  readonly runsMaelstromNodes?: true;
+  readonly hostsStdioNodes?: true;
   /** It supports `ClusterPlan.intercept`, which races need. */
   readonly intercepts?: true;
   /** The system's own commands inject all faults, so the harness has no proxies, and `system check` does not apply. */

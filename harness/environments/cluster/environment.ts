@@ -19,11 +19,11 @@ import type { SystemReference } from '../../config/systems.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import type { CrashPlan } from '../../extensions/crash-points/point-syntax.ts';
-import type { MaelstromProtocol } from '../../extensions/maelstrom/workloads/rpc.ts';
 import type { ExitUnderFault, LogSearch } from '../../store/observations.ts';
 import type { MessageCounts } from '../../store/run-record.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
 import type { Time } from '../../support/time.ts';
+import type { MessageProtocol } from '../../workloads/message-protocol.ts';
 import type { AssertionReport } from './assertions/tally.ts';
 import type { CrashControl } from './crash-control.ts';
 import type { FollowLog } from './log-watch.ts';
@@ -37,8 +37,8 @@ export interface ClusterPlan {
   readonly reference?: SystemReference;
   /** Present in the `compose` environment. */
   readonly compose?: ResolvedCompose | undefined;
-  /** Present if the nodes speak Maelstrom's protocol. */
-  readonly protocol?: MaelstromProtocol | undefined;
+  /** Present for a system with `System.stdio`. */
+  readonly protocol?: MessageProtocol | undefined;
   /** For local processes. Without it, they get proxies, unless they need namespaces. */
   readonly network?: NetworkRequest | undefined;
   /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */

@@ -95,7 +95,7 @@ export class LogScanner {
       pattern: new RegExp(text),
       count: 0,
     }));
-    const isPluggedIn = (system.simulation ?? system.maelstrom) === undefined;
+    const isPluggedIn = (system.simulation ?? system.stdio) === undefined;
     this.#patterns = system.logErrors?.map((pattern) => new RegExp(pattern)) ?? (isPluggedIn ? usualErrors : []);
   }
 

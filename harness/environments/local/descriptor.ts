@@ -5,15 +5,15 @@ export const local: EnvironmentDescriptor = {
   summary: 'processes',
   intercepts: true,
   nodes: 'processes',
-  runsMaelstromNodes: true,
-  offers: ({ processes, maelstrom }) => (processes ?? maelstrom) !== undefined && processes?.image === undefined,
+  hostsStdioNodes: true,
+  offers: ({ processes, stdio }) => (processes ?? stdio) !== undefined && processes?.image === undefined,
   create: async (notify) => (await import('./local.ts')).localEnvironment({ notify }),
   checkTools: async () => [
     await (await import('./tracer-choice.ts')).checkTracer(),
     await (await import('./choose-network.ts')).checkNamespaces(),
   ],
   async expectedNetwork({ system, nodes, request }) {
-    if (system.maelstrom !== undefined || nodes.length < 2) return undefined;
+    if (system.stdio !== undefined || nodes.length < 2) return undefined;
     return (await import('./choose-network.ts')).chooseNetwork({
       system,
       nodes,

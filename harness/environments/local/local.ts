@@ -14,6 +14,7 @@ import { mockNotes, unrecordedCall } from '../../../system-under-test/define/moc
 import type { Address } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
+import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import type { CrashPoints } from '../../extensions/crash-points/nodes/crash-control.ts';
 import type { ExitUnderFault } from '../../store/observations.ts';
@@ -68,10 +69,8 @@ async function start(
 ): Promise<RunningCluster> {
   if (process.platform === 'win32')
     throw new EnvironmentError('the local environment needs signals that Windows lacks: use WSL, Linux or macOS');
-  if (plan.system.maelstrom !== undefined) {
-    const { startLocalNodes } = await import('./maelstrom-nodes.ts');
-    return startLocalNodes(plan, time, signal);
-  }
+  const stdio = plan.system.stdio && stdioSystemsOf(plan.system.name);
+  if (stdio !== undefined) return (await stdio.network()).startLocally(plan, time, signal);
   await assertPortsAvailable(plan);
   const network = await chooseNetwork(plan);
   // Only proxies need the tracer to bring traffic to them.

@@ -1,14 +1,16 @@
 /** Decides which units may go through a queue. A job selects among code that the worker has, and supplies none. */
 
 import { z } from 'zod';
-import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { builtInCode } from '../../campaign/work/code-version.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { hiddenValue, withoutSecrets } from '../../config/secret-options.ts';
+import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
 import { codeOf, configCodes, outdated, usesConfig } from '../../extensions/fleets/fleet-code.ts';
 import { whyOneCopy } from '../../extensions/web-apps/jobs/jobs.ts';
+import type { UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
 import { clusterOf, plan, type RunRequest } from '../../run/plan.ts';
 import { acceptedFinding } from '../../store/race-record.ts';
 import { defined } from '../../support/defined.ts';
@@ -16,9 +18,7 @@ import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
-import { builtInCode } from '../../campaign/work/code-version.ts';
 import { type SealedUnit, withJobSecrets } from './job-secrets.ts';
-import type { UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
 
 /** In the others, a run would act on a cluster that workers share. */
 const queued = environments.filter(({ nodes }) => nodes !== 'existing').map(({ name }) => name);
@@ -198,9 +198,9 @@ function requireCode(code: string, own: readonly string[]): void {
 
 /** @throws UsageError if `plan` would treat the system or the workload as a file or a program */
 export function requireNoPaths({ system, workload }: Pick<RunRequest, 'system' | 'workload'>): void {
-  if (system.startsWith(maelstromPrefix))
+  if (stdioSystemsOf(system) !== undefined)
     throw new UsageError(
-      `workers do not run Maelstrom programs, found '${system}'; for several machines, use faultline campaign --shard or faultline simulate --shard`,
+      `workers do not run a command that a job names, found '${system}'; for several machines, use faultline campaign --shard or faultline simulate --shard`,
     );
   if (/[/\\.]/.test(system))
     throw new UsageError(

@@ -1,6 +1,7 @@
 /** A kept finding names files relative to its project, so that it tests the checkout that it is in. */
+
 import { isAbsolute, relative, resolve, sep } from 'node:path';
-import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { isSystemPath } from '../../config/systems.ts';
 import { plan } from '../../run/plan.ts';
 import type { Recipe } from '../../run/recipe.ts';
@@ -8,11 +9,11 @@ import { Redactor } from '../../run/recording/redactor.ts';
 import { UsageError } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 
-/** Stands for the project's directory, inside an option or the command of a Maelstrom node. */
+/** Stands for the project's directory, inside an option or a command in a system's name. */
 const placeholder = '{{project}}';
 
 const namesFile = (name: string): boolean =>
-  !name.startsWith(maelstromPrefix) && (isModulePath(name) || isSystemPath(name));
+  stdioSystemsOf(name) === undefined && (isModulePath(name) || isSystemPath(name));
 
 const hasAbsolutePath = (text: string): boolean => /(?:^|[\s=:,"']|\.\.)\/(?!\/)[^\s/]+\//.test(text);
 

@@ -1,5 +1,5 @@
 import { renameNodes } from '../../../nemesis/actions/action.ts';
-import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { hasVirtualTime, outlivesRun } from '../../environments/catalogue.ts';
 import { plan } from '../../run/plan.ts';
@@ -16,7 +16,7 @@ export function hasNumberedNodes({ request }: Schedule): boolean {
 /** Removes nodes. Operations that were sent to a removed node go to a remaining one. */
 export function fewerNodes(schedule: Schedule, from: number, count: number): Schedule | undefined {
   const { request, leaders, elections, actions, operations } = schedule;
-  const all = request.system.startsWith(maelstromPrefix)
+  const all = stdioSystemsOf(request.system)
     ? plan(request).nodes
     : Array.from({ length: request.nodes }, (_, at) => `n${at + 1}`);
   const remaining = all.toSpliced(from, count);

@@ -2,7 +2,7 @@
  * The layout of a message diagram. Its vertical axis counts events instead of time: without latency, a whole exchange
  * happens at one instant, and the messages of a violation may be many seconds apart.
  */
-import { isClientName, isServiceName } from '../../../system-under-test/contract/maelstrom.ts';
+import { isClientName, isServiceName } from '../../store/message-journal.ts';
 import type { Message, Messages } from './messages.ts';
 import { lowerBound } from './operations.ts';
 

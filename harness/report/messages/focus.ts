@@ -1,5 +1,5 @@
 /** Selects the few messages that explain a violation. */
-import { isClientName } from '../../../system-under-test/contract/maelstrom.ts';
+import { isClientName } from '../../store/message-journal.ts';
 import { isDropped, type Message, payloadOf } from '../data/messages.ts';
 import { none, type Row, rowOf, rowOfIndex } from '../data/operations.ts';
 import type { Report } from '../data/report.ts';

@@ -11,7 +11,7 @@ import { choose, defaultFaultSettings, parseNemesis, withParts } from '../../../
 import { faultSettingsFor } from '../../config/fault-settings.ts';
 import { findEnvironment } from '../../environments/catalogue.ts';
 import type { RunningCluster } from '../../environments/cluster/environment.ts';
-import { byName, type SkipReason } from '../../environments/cluster/tracing.ts';
+import { byName } from '../../environments/cluster/tracing.ts';
 import type { SkippedFault } from '../../store/run-record.ts';
 import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -109,7 +109,7 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   if (kind === undefined) return { name, reason, remedy: 'use a cluster that the scenario supports' };
   if (['partitioning', 'linkQualities'].includes(kind.needs) && linkEndsIn(cluster).length < 2)
     return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
-  const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);
+  const known = running.whySkipped?.(name);
   if (known !== undefined) return { name, reason: known.reason, remedy: known.remedy };
   return { name, reason, remedy: usualRemedy(name, plan.environment) };
 }
@@ -120,14 +120,6 @@ export function usualRemedy(name: string, environment: string): string {
     findEnvironment(environment)?.remedies?.[name] ??
     defined(faultKindNamed(name), 'the fault is in the catalogue').remedy;
   return typeof remedy === 'string' ? remedy : remedy(setting);
-}
-
-/** These nodes are not traced, and do not run in containers. */
-function skippedForMaelstrom(name: string): SkipReason | undefined {
-  if (name === 'clock')
-    return { reason: 'Maelstrom nodes have it only in simulation', remedy: 'simulate a Node.js program' };
-  if (!['power', 'disk', 'slow-disk', 'stuck-disk', 'slow-cpu'].includes(name)) return undefined;
-  return { reason: 'Maelstrom nodes do not support it', remedy: 'test the program as a server, with a system file' };
 }
 
 function tooLong({ name, timing }: Fault, { timeLimitMs }: RunPlan): SkippedFault | undefined {
@@ -154,14 +146,14 @@ export function withoutLeader({ nemesis }: RunPlan, selection: FaultSelection): 
 }
 
 /**
- * The faults that found nothing to act on, and that the run need not prove: the user did not name them, or the nodes are
- * Maelstrom's, some of whose workloads are correctly solved without messages.
+ * The faults that found nothing to act on, and that the run need not prove: the user did not name them, or the system has
+ * `stdio`, some of whose workloads are correctly solved without messages.
  */
 export function inapplicableFaults(
   { nemesis, request, system }: RunPlan,
   report: NemesisReport | undefined,
 ): SkippedFault[] {
-  if (faultNameIn(nemesis) !== 'all' && !request.hasDrawnFaults && system.maelstrom === undefined) return [];
+  if (faultNameIn(nemesis) !== 'all' && !request.hasDrawnFaults && system.stdio === undefined) return [];
   return (report?.faults ?? []).flatMap(({ name, evidence }) => {
     const injections = evidence.map(({ inject }) => inject);
     const example = injections.findLast(({ miss }) => miss?.kind === 'inapplicable');

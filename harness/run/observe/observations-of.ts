@@ -116,7 +116,7 @@ function guaranteesOf({ options, progressBound, observer }: RunState): Guarantee
     logErrors: system.logErrors,
     allowDoubts: system.allowDoubts,
     invariants: system.application?.invariants.map(({ name }) => name),
-    limits: system.maelstrom?.settings.limits,
+    limits: system.stdio?.limits,
   };
 }
 

@@ -19,7 +19,7 @@ export async function findOldData(plan: RunPlan, clients: Clients, node: string)
   const { system, workload, environment, crash } = plan;
   // Other nodes start on new disks, or get keys with a new prefix.
   const isLocalProgram =
-    environmentNamed(environment).nodes === 'processes' && (system.simulation ?? system.maelstrom) === undefined;
+    environmentNamed(environment).nodes === 'processes' && (system.simulation ?? system.stdio) === undefined;
   // A user's generator may have side effects, and reads would shift the crash points.
   if (!isLocalProgram || workload.isOwn || workload.object === 'request' || crash !== undefined) return undefined;
   for (const operation of firstReads(plan, clients.nodes)) {

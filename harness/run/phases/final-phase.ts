@@ -73,7 +73,7 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
     using _ = state.waitFor('earlier requests to be sent again', maxAfterFaultsMs);
     await clients.repeats.afterFaults();
   }
-  const mayLag = plan.system.simulation === undefined && (clients.nodes.length > 1 || plan.system.maelstrom);
+  const mayLag = plan.system.simulation === undefined && (clients.nodes.length > 1 || plan.system.stdio);
   if (settleMs !== undefined && (mayLag || plan.workload.alwaysSettles)) {
     using _ = state.waitFor('the replicas to settle', settleMs);
     await sleep(time, settleMs, state.options.signal);

@@ -20,7 +20,7 @@ export async function writeOldKeys(state: RunState): Promise<void> {
   const { activeClients: clients, timeoutAfterLoad: recoveryTimeout, nowNs: startNs } = state;
   const { isOwn, leaseMs, object } = plan.workload;
   // A write may need its lock.
-  if (isOwn || leaseMs !== undefined || plan.system.maelstrom !== undefined) return;
+  if (isOwn || leaseMs !== undefined || plan.system.stdio !== undefined) return;
   const old = [...state.keys.firstWrites.values()].filter(({ time }) => time < state.recorder.lastNoteNs);
   const step = Math.ceil(old.length / maxKeys);
   const { services, expectation } = clients.serviceLog;

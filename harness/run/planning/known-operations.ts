@@ -9,7 +9,7 @@ export function requireKnownOperations({ request, operations }: Schedule, file: 
   const isKnown = (f: string): boolean =>
     workload.operations.includes(f) ||
     // These lists include operations that need not succeed.
-    ((system.maelstrom !== undefined || workload.object === 'feed') &&
+    ((system.stdio !== undefined || workload.object === 'feed') &&
       workload.checkers().some(({ operations }) => operations?.includes(f))) ||
     Object.hasOwn(system.operations, operationName({ ...workload, f }));
   const index = operations.findIndex(({ f }) => !isKnown(f));

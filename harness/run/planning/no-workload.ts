@@ -5,7 +5,7 @@ import { exclusionOf } from '../../workloads/exclusions.ts';
 /** Explains what to do with a system that supports no built-in workload. Undefined for any other system. */
 export function whyNoWorkload(name: string): string | undefined {
   const system = systemNamed(name);
-  if (system.maelstrom !== undefined || workloadsFor(system).length > 0) return undefined;
+  if (system.stdio !== undefined || workloadsFor(system).length > 0) return undefined;
   const [exclusion] = supportedWorkloads(system).flatMap(
     (workload) => exclusionOf({ kind: 'workload', workload }, { system }) ?? [],
   );

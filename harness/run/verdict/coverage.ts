@@ -142,9 +142,9 @@ const describeErrors = ({ count, example }: FrequentError): string =>
 
 /** Maelstrom's workloads include operations that never succeed by design, such as the crash of a client. */
 export const mayFailIn =
-  ({ occasional = [], optional = [], finalMayFail = [], maelstrom }: Workload) =>
+  ({ occasional = [], optional = [], finalMayFail = [], protocol }: Workload) =>
   (f: string): boolean =>
-    maelstrom !== undefined ||
+    protocol !== undefined ||
     [occasional, optional, finalMayFail].flat().some((name) => [name, asTransaction({ f: name }).f].includes(f));
 
 /** Finds the operations of the load that the workload does not declare and that always fail, as misspelled ones do. */

@@ -14,7 +14,7 @@ export function minCountsOf({ system, workload, rate, timeLimitMs, crash }: RunP
   if (crash !== undefined) return { ok: workload.object === 'request' ? 1 : minOkOverall, duringFault: 0 };
   // A request may be refused for good reasons, such as a show that is sold out.
   if (workload.object === 'request') return { ok: 1, duringFault: minOkDuringFault };
-  if (system.maelstrom === undefined) return undefined;
+  if (system.stdio === undefined) return undefined;
   const perKind = (rate * timeLimitMs) / 1000 / workload.operations.length;
   const within = (count: number, max: number): number => Math.max(1, Math.min(max, Math.floor(count)));
   return { ok: within(minShare * perKind, minOkOverall), duringFault: within(rate / 10, minOkDuringFault) };

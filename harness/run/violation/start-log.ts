@@ -22,8 +22,8 @@ export class StartLog {
 
   get starts(): NodeStart[] {
     const { system, nodes } = this.plan;
-    if (system.maelstrom !== undefined) {
-      const words = [system.maelstrom.path, ...system.maelstrom.arguments];
+    if (system.stdio !== undefined) {
+      const words = [system.stdio.path, ...system.stdio.arguments];
       return [{ node: 'every node', words, environment: {}, files: {} }];
     }
     return [...this.#starts.values()].sort((a, b) => nodes.indexOf(a.node) - nodes.indexOf(b.node));

@@ -3,8 +3,8 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { maelstromSystemName } from '../../../harness/extensions/maelstrom/settings.ts';
 import { parseSchedule } from '../../../harness/store/schedule-file.ts';
-import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { nightly, nightlyFor } from '../../support/nightly.ts';
 import { notesProject, notesServer, writeProject } from '../../support/project.ts';

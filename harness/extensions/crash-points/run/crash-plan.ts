@@ -21,8 +21,10 @@ export const pointOf = ({ at }: RunRequest): string => defined(at, 'a run with c
 export function crashPlanOf(request: RunRequest, system: System, nodes: readonly string[]): CrashPlan {
   if (environmentNamed(request.environment).nodes !== 'processes')
     throw new UsageError(`--environment: crash points need local processes, found '${request.environment}'`);
-  if (system.maelstrom !== undefined)
-    throw new UsageError('Maelstrom nodes have no crash points: test the program as a server, with a system file');
+  if (system.stdio !== undefined)
+    throw new UsageError(
+      `${system.stdio.protocol} nodes have no crash points: test the program as a server, with a system file`,
+    );
   const crash = parseCrashPlan(request.nemesis, pointOf(request));
   const actions = Object.keys(system.admin ?? {});
   for (const { phase, on } of crash.targets) {

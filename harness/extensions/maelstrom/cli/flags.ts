@@ -1,7 +1,7 @@
 /** Maelstrom's flags, read by `parseArgs`. yargs would convert and reorder the arguments that are meant for the node. */
 import { parseArgs } from 'node:util';
-import { latencyDistributions, topologies } from '../../../../system-under-test/contract/maelstrom.ts';
 import { UsageError, unknownName } from '../../../support/errors.ts';
+import { latencyDistributions, topologies } from '../settings.ts';
 
 interface Flag {
   readonly describe: string;

@@ -1,35 +1,18 @@
 /** Finds the flags of `maelstrom test` that have no effect on a run. */
+
 import { splitFaults } from '../../../../nemesis/fault-list.ts';
 import type { RunRequest } from '../../../config/request.ts';
+import { unusedOptions } from '../settings.ts';
 import { hasOwnTiming } from './faults.ts';
 import { compatibilityFlags, type TestArguments, testFlags } from './flags.ts';
 
 type FlagName = keyof typeof testFlags;
 type Ignored = readonly [name: FlagName, why: string];
 
-/** The workloads that use each of these settings. */
-const usedBy: readonly (readonly [FlagName, RegExp])[] = [
-  ['topology', /^broadcast$/],
-  ['consistency-models', /^txn-/],
-  ['max-txn-length', /^txn-/],
-  ['key-count', /^(txn-|kafka$)/],
-  ['max-writes-per-key', /^(txn-|kafka$)/],
-  ['rest', /^(txn-|kafka$|broadcast$|g-|pn-)/],
-];
-
 const repeatable: readonly FlagName[] = ['node', 'nodes', 'nodes-file'];
 
-/** The settings that this run does not use, whether or not they were given. */
-export function unusedOptions({ workload, options }: RunRequest): Ignored[] {
-  const unused = usedBy
-    .filter(([, users]) => !users.test(workload))
-    .map(([name]): Ignored => [name, `workload '${workload}' does not use it`]);
-  if (Number(options.latency ?? 0) === 0) unused.push(['latency-dist', 'the latency is 0']);
-  return unused;
-}
-
 export function flagWarnings(given: TestArguments, request: RunRequest): string[] {
-  const unused = unusedOptions(request);
+  const unused: Ignored[] = unusedOptions(request.workload, Number(request.options.latency ?? 0));
   for (const name of Object.keys(compatibilityFlags) as FlagName[])
     unused.push([name, 'it is accepted only for compatibility']);
   if (given.has('node-count')) for (const name of repeatable) unused.push([name, '--node-count overrides it']);

@@ -3,7 +3,7 @@ import { UsageError } from '../../../support/errors.ts';
 import { exitCodes } from '../../../support/exit-codes.ts';
 import { parseFlags, serveFlags, testFlags } from './flags.ts';
 
-/** Declares the flags for `--help`. main.ts passes all other command lines to `runMaelstrom`. */
+/** Declares the flags for `--help`. All other command lines go to `runMaelstrom`. */
 export const maelstrom: Command = {
   options: (argv) =>
     Object.entries({ ...testFlags, ...serveFlags }).reduce(

@@ -2,13 +2,13 @@
 
 import { implies } from '../../../../checkers/transactions/isolation.ts';
 import { splitFaults } from '../../../../nemesis/fault-list.ts';
-import { maelstromSystemName } from '../../../../system-under-test/contract/maelstrom.ts';
-import { maelstromSystem } from '../../../config/maelstrom-system.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { readTextFile } from '../../../support/text-file.ts';
 import { durationMs, lacksUnit } from '../../../support/units.ts';
 import { levelNamed } from '../../../workloads/isolation.ts';
+import { maelstromSystemName } from '../settings.ts';
+import { maelstromSystem } from '../system.ts';
 import { nemesisFor } from './faults.ts';
 import { type TestArguments, testFlags } from './flags.ts';
 

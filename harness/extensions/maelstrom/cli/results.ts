@@ -2,7 +2,6 @@
 
 import type { History } from '../../../../checkers/history/history.ts';
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
-import { defaultMaelstromSettings, type MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import type { StoredRun } from '../../../run/stored-run.ts';
 import { limitsChecker, withinLimits } from '../../../run/verdict/figures.ts';
 import { isWitness } from '../../../run/verdict/finding-kinds.ts';
@@ -15,6 +14,7 @@ import {
   type VerdictRecord,
 } from '../../../store/run-record.ts';
 import { type ExitOutcome, mostSevere } from '../../../support/exit-codes.ts';
+import { defaultMaelstromSettings, type MaelstromSettings } from '../settings.ts';
 import { type Edn, type EdnMap, float, keyword } from './edn.ts';
 import { workloadFields } from './workload-results.ts';
 

@@ -5,7 +5,6 @@ import { findEnvironment } from '../../../environments/catalogue.ts';
 import { runSummary } from '../../../report/run-text.ts';
 import { plan as planOf, type RunPlan, type RunRequest } from '../../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../../run/stored-run.ts';
-import { linkAsMaelstrom } from '../../../store/maelstrom-links.ts';
 import { maelstromFiles } from '../../../store/names.ts';
 import { defined } from '../../../support/defined.ts';
 import { UsageError } from '../../../support/errors.ts';
@@ -20,6 +19,7 @@ import { flagWarnings } from './ignored-flags.ts';
 import { requestOf, wholeNumber } from './request.ts';
 import { resultsOf } from './results.ts';
 import { historyOf, linkNodeLogs, logEntry, writeHistories } from './store-files.ts';
+import { linkAsMaelstrom } from './store-links.ts';
 
 /** Scripts search for these lines. */
 const lastLines: Readonly<Record<ExitOutcome, string>> = {
@@ -76,7 +76,7 @@ async function publish(store: string, plan: RunPlan, run: StoredRun, logsJson: b
   const { map, outcome, remarks } = resultsOf(run, {
     history,
     stats,
-    limits: defined(plan.system.maelstrom, 'the plan is that of a Maelstrom test').settings.limits,
+    limits: defined(plan.system.stdio, 'the plan is that of a Maelstrom test').limits,
   });
   const results = prettyEdn(map);
   const ending = printable([...remarks, lastLines[outcome]].join('\n'));

@@ -2,7 +2,6 @@
 
 import type { Cluster, NodeName } from '../../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../../system-under-test/contract/health.ts';
-import { isClientName, isServiceName, type MessageBody } from '../../../../system-under-test/contract/maelstrom.ts';
 import { didNotHappen, type Operation } from '../../../../system-under-test/contract/operation.ts';
 import { outcomeOf, type Performer } from '../../../client/performer.ts';
 import { failedReply, type Transport } from '../../../client/transport.ts';
@@ -10,15 +9,19 @@ import type { ClusterPlan, Crash, RunningCluster } from '../../../environments/c
 import type { FollowLog } from '../../../environments/cluster/log-watch.ts';
 import { unlessUsed } from '../../../environments/cluster/misses.ts';
 import { exitMessage } from '../../../environments/cluster/node-log.ts';
+import type { NodeEvents, NodeHost } from '../../../environments/cluster/stdio.ts';
+import type { SkipReason } from '../../../environments/cluster/tracing.ts';
 import { linkCapabilities } from '../../../environments/network/in-memory/link-capabilities.ts';
+import { isClientName, isServiceName } from '../../../store/message-journal.ts';
 import type { MessageCounts } from '../../../store/run-record.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { nsPerMs } from '../../../support/time.ts';
+import type { MessageBody } from '../../../workloads/message-protocol.ts';
+import { settingsOf } from '../system.ts';
 import { emptyReply, errorCodes, RpcError, replyWithAnyFields } from '../workloads/protocol.ts';
 import { HeldInput } from './held-input.ts';
 import type { SentMessage } from './journal.ts';
 import { excerpt, type Message, messageOf, textWithId } from './message.ts';
-import type { NodeEvents, NodeHost } from './node-host.ts';
 import { NodeOutput } from './node-output.ts';
 import { Router } from './router.ts';
 import { RpcClient } from './rpc-client.ts';
@@ -64,6 +67,7 @@ export class MaelstromCluster implements RunningCluster {
     this.#services = createServices(plan.seed);
     this.#router = new Router(plan, {
       ...host,
+      settings: settingsOf(plan.options),
       accepts: (message) => this.#accepts(message),
       deliver: (message) => this.#deliver(message),
     });
@@ -134,6 +138,14 @@ export class MaelstromCluster implements RunningCluster {
 
   get followLog(): FollowLog | undefined {
     return this.#host.followLog;
+  }
+
+  /** These nodes are not traced, and do not run in containers. */
+  whySkipped(fault: string): SkipReason | undefined {
+    if (fault === 'clock')
+      return { reason: 'Maelstrom nodes have it only in simulation', remedy: 'simulate a Node.js program' };
+    if (!['power', 'disk', 'slow-disk', 'stuck-disk', 'slow-cpu'].includes(fault)) return undefined;
+    return { reason: 'Maelstrom nodes do not support it', remedy: 'test the program as a server, with a system file' };
   }
 
   crashes(): readonly Crash[] {

@@ -1,5 +1,5 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
-import type { NodeHost } from './node-host.ts';
+import type { NodeHost } from '../../../environments/cluster/stdio.ts';
 
 /** A node may need its peers to finish `init`, so their messages are not held for longer than this. */
 const maxHoldMs = 5000;

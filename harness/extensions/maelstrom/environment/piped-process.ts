@@ -1,13 +1,14 @@
 /** Starts a node as Java's `ProcessBuilder` does for Maelstrom. */
+
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, realpathSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { delimiter, join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { execa, execaSync } from 'execa';
-import type { MaelstromProgram } from '../../../../system-under-test/contract/maelstrom.ts';
+import type { StdioProgram } from '../../../../system-under-test/contract/stdio.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
-import { firstLineOf } from '../../../support/first-line.ts';
+import { firstLineOf, needsShell } from '../../../support/first-line.ts';
 
 export interface PipedProcess {
   readonly child: ChildProcess;
@@ -16,19 +17,13 @@ export interface PipedProcess {
   readonly stderr: Readable;
 }
 
-/** True for a script that names no interpreter, which the kernel cannot execute. */
-export function needsShell(path: string): boolean {
-  const line = firstLineOf(path);
-  return line !== undefined && !/^#!\s*\S/.test(line);
-}
-
 /**
  * The process gets its own process group, so that Ctrl-C reaches only the harness.
  *
  * @throws EnvironmentError if `directory` cannot hold named pipes
  */
 export function startPiped(
-  { path, arguments: args }: Omit<MaelstromProgram, 'settings'>,
+  { path, arguments: args }: Pick<StdioProgram, 'path' | 'arguments'>,
   directory: string,
   environment: Readonly<Record<string, string>>,
 ): PipedProcess {

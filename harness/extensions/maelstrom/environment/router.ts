@@ -1,27 +1,21 @@
 import { join } from 'node:path';
 import type { Link } from '../../../../nemesis/cluster.ts';
-import { isClientName, type MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import type { ClusterPlan } from '../../../environments/cluster/environment.ts';
+import type { Timing } from '../../../environments/cluster/stdio.ts';
 import { LinkSet } from '../../../environments/network/in-memory/link-set.ts';
 import type { MessageFate } from '../../../store/message-journal.ts';
+import { isClientName } from '../../../store/message-journal.ts';
 import { files } from '../../../store/names.ts';
 import type { MessageCounts } from '../../../store/run-record.ts';
 import { exponential, type Random, randomFrom } from '../../../support/random.ts';
-import { nsPerMs, type Time } from '../../../support/time.ts';
+import { nsPerMs } from '../../../support/time.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { JournalWriter, type SentMessage } from './journal.ts';
 import type { Message } from './message.ts';
 import { MessageLink } from './message-link.ts';
 
-/** What differs between real and virtual time. */
-export interface Timing {
-  readonly time: Time;
-  /** Calls `arrive` after the delay, in the order of arrival times. */
-  schedule(delayMs: number, arrive: () => void): void;
-  /** The time that the host takes to pass on a message, where that is simulated. */
-  overheadMs(from: string, to: string): number;
-}
-
 export interface RouterContext extends Timing {
+  readonly settings: MaelstromSettings;
   /** False if the receiver cannot take the message now. */
   accepts(message: Message): boolean;
   deliver(message: SentMessage): void;
@@ -44,9 +38,8 @@ export class Router {
   #nextId = 0;
   #isClosed = false;
 
-  constructor({ system, seed, runDirectory }: ClusterPlan, context: RouterContext) {
-    const { settings } = system.maelstrom!;
-    const { time, schedule, overheadMs } = context;
+  constructor({ seed, runDirectory }: ClusterPlan, context: RouterContext) {
+    const { settings, time, schedule, overheadMs } = context;
     this.#context = context;
     this.#logs = settings.logs;
     this.#journal = runDirectory === '' ? undefined : new JournalWriter(join(runDirectory, files.messages));

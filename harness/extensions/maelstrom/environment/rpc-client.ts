@@ -1,8 +1,7 @@
-import type { MessageBody } from '../../../../system-under-test/contract/maelstrom.ts';
 import { OperationError } from '../../../../system-under-test/contract/operation.ts';
 import type { Time } from '../../../support/time.ts';
+import type { MessageBody, ReplySchema } from '../../../workloads/message-protocol.ts';
 import { errorCodes, RpcError } from '../workloads/protocol.ts';
-import type { ReplySchema } from '../workloads/rpc.ts';
 import { excerpt, type Message, messageOf, replyBodyOf } from './message.ts';
 
 interface PendingRequest {

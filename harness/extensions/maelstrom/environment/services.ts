@@ -1,6 +1,7 @@
 /** The storage and timestamp services that Maelstrom nodes can send requests to. */
+
 import { equalJson, isList, type Json } from '../../../../system-under-test/contract/json.ts';
-import type { serviceNames } from '../../../../system-under-test/contract/maelstrom.ts';
+import type { serviceNames } from '../../../store/message-journal.ts';
 import { integer, type Random, randomFrom } from '../../../support/random.ts';
 import { errorCodes } from '../workloads/protocol.ts';
 import { type Body, excerpt, jsonText } from './message.ts';

@@ -1,6 +1,7 @@
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
-import { unknownName } from '../../../support/errors.ts';
+import type { StdioWorkload } from '../../../workloads/catalogue.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { MaelstromSettings } from '../settings.ts';
+import { settingsOf } from '../system.ts';
 import { gCounter, pnCounter } from './counters.ts';
 import { echo } from './echo.ts';
 import { kafka } from './kafka.ts';
@@ -9,8 +10,7 @@ import { broadcast, gSet } from './sets.ts';
 import { txnListAppend, txnRwRegister } from './txn.ts';
 import { uniqueIds } from './unique-ids.ts';
 
-/** Maelstrom's workloads. Their checkers must not depend on the settings, because `check` uses the defaults. */
-export const maelstromWorkloads: Readonly<Record<string, (settings: MaelstromSettings) => Workload>> = {
+const bySettings: Readonly<Record<string, (settings: MaelstromSettings) => Workload>> = {
   echo,
   'unique-ids': uniqueIds,
   broadcast,
@@ -23,8 +23,9 @@ export const maelstromWorkloads: Readonly<Record<string, (settings: MaelstromSet
   'txn-rw-register': txnRwRegister,
 };
 
-/** @throws UsageError */
-export function maelstromWorkload(name: string, settings: MaelstromSettings): Workload {
-  if (Object.hasOwn(maelstromWorkloads, name)) return maelstromWorkloads[name]!(settings);
-  throw unknownName('Maelstrom workload', name, Object.keys(maelstromWorkloads));
-}
+export const maelstromWorkloads = Object.fromEntries(
+  Object.entries(bySettings).map(([name, create]): [string, StdioWorkload] => [
+    name,
+    (options) => create(settingsOf(options)),
+  ]),
+);

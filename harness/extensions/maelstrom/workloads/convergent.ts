@@ -1,6 +1,6 @@
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import { finalReads } from '../../../workloads/final-reads.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { maelstromDefaults } from './settings.ts';
 
 /** Settings of the workloads with one eventually consistent object: after a rest, every node is read. */

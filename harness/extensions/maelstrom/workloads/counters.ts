@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import { integer } from '../../../support/random.ts';
 import { each } from '../../../workloads/generator/combinators.ts';
 import { pnCounterWorkload } from '../../../workloads/pn-counter.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { convergent } from './convergent.ts';
 import { indefinite } from './fields.ts';
 import { emptyReply, readOnly, replyWith } from './protocol.ts';
@@ -24,7 +24,7 @@ const counter =
         return value < 5 ? { f: 'add', value } : { f: 'read' };
       }),
     checkers: pnCounterWorkload.checkers,
-    maelstrom: {
+    protocol: {
       client:
         () =>
         async ({ f, value = null }, rpc) => {

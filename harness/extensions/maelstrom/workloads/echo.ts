@@ -16,7 +16,7 @@ export const echo = (): Workload => ({
   load: () => each((_, { random }) => ({ f: 'echo', value: `Please echo ${integer(random, 0, 128)}` })),
   final: () => list([]),
   checkers: () => [echoes()],
-  maelstrom: {
+  protocol: {
     client:
       () =>
       async ({ value = null }, rpc) => ({ result: (await rpc({ type: 'echo', echo: value }, reply)).echo }),

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import type { Json } from '../../../../system-under-test/contract/json.ts';
 import { OperationError, type Seen } from '../../../../system-under-test/contract/operation.ts';
 import type { Completed } from '../../../workloads/generator/generator.ts';
+import type { MessageProtocol, Rpc } from '../../../workloads/message-protocol.ts';
 import { anyValue } from './fields.ts';
 import { emptyReply, readOnly, replyWith } from './protocol.ts';
-import type { MaelstromProtocol, Rpc } from './rpc.ts';
 
 type Offsets = Readonly<Record<string, number>>;
 type Records = Readonly<Record<string, readonly (readonly [offset: number, element: Json])[]>>;
@@ -36,7 +36,7 @@ export function offsetsSeenBy({ operation: { f }, type, value }: Completed): [ke
  * A producer and consumer. It records operations in the format of the `kafka` checker. `ends` receives, for each key that
  * was sent to, the offset after the highest acknowledged one.
  */
-export function kafkaClient(ends: Map<string, number>): ReturnType<MaelstromProtocol['client']> {
+export function kafkaClient(ends: Map<string, number>): ReturnType<MessageProtocol['client']> {
   /** For each assigned key, the offset at which the next poll starts. */
   let positions = new Map<string, number>();
 

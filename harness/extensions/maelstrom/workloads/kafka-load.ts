@@ -1,7 +1,7 @@
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import { nsPerSecond } from '../../../support/time.ts';
 import type { ClientOperation, Generator } from '../../../workloads/generator/generator.ts';
 import { transactions } from '../../../workloads/generator/transactions.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { offsetsSeenBy, pollOperation } from './kafka-client.ts';
 
 const assignChance = 1 / 64;

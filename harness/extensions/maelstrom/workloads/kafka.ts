@@ -1,6 +1,6 @@
 import { maelstromKafka } from '../../../../checkers/properties/queues/kafka.ts';
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { kafkaClient } from './kafka-client.ts';
 import { finalPolls } from './kafka-final-polls.ts';
 import { kafkaLoad } from './kafka-load.ts';
@@ -23,6 +23,6 @@ export function kafka(settings: MaelstromSettings): Workload {
       return polls;
     },
     checkers: () => [maelstromKafka()],
-    maelstrom: { client: () => kafkaClient(ends) },
+    protocol: { client: () => kafkaClient(ends) },
   };
 }

@@ -1,4 +1,4 @@
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
+import type { MaelstromSettings } from '../settings.ts';
 
 /** Keys are numbers, so the second load of a run gets its own range. All keys fit into 32 bits. */
 export const firstKeyOf = (series: string | undefined): number => (series ? 1_000_000_000 : 0);

@@ -1,15 +1,15 @@
 import type { Value } from '../../../../checkers/history/operation.ts';
 import { linearizable } from '../../../../checkers/index.ts';
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import type { Operation, Seen } from '../../../../system-under-test/contract/operation.ts';
 import { integer, type Random } from '../../../support/random.ts';
 import { perKey } from '../../../workloads/generator/combinators.ts';
 import type { ClientOperation, Generator } from '../../../workloads/generator/generator.ts';
+import type { Rpc } from '../../../workloads/message-protocol.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { anyValue } from './fields.ts';
 import { linKvFinalReads } from './lin-kv-final-reads.ts';
 import { emptyReply, errorCodes, RpcError, readOnly, replyWith } from './protocol.ts';
-import type { Rpc } from './rpc.ts';
 import { maelstromDefaults } from './settings.ts';
 
 const activeKeys = 2;
@@ -26,7 +26,7 @@ export const linKv = ({ latencyMs }: MaelstromSettings): Workload => ({
   load: () => perKey({ active: activeKeys, operationsPerKey, start: (key) => register(key, null, 0) }),
   final: (nodes, keys) => linKvFinalReads(nodes, keys),
   checkers: () => [linearizable('cas-register', { vacuous: 'pass' })],
-  maelstrom: { client: () => perform },
+  protocol: { client: () => perform },
 });
 
 const readReply = replyWith({ value: anyValue });

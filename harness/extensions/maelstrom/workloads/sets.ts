@@ -1,7 +1,7 @@
 import { gSet as everyElement, broadcast as everyMessage } from '../../../../checkers/properties/sets/set-full.ts';
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { convergent } from './convergent.ts';
 import { anyList, indefinite } from './fields.ts';
 import { emptyReply, readOnly, replyWith } from './protocol.ts';
@@ -17,7 +17,7 @@ export const broadcast = (settings: MaelstromSettings): Workload => ({
   operations: ['broadcast', 'read'],
   load: () => addsAndReads('broadcast', 0),
   checkers: () => [everyMessage()],
-  maelstrom: {
+  protocol: {
     setUp: (nodes) => ({ type: 'topology', topology: topologyOf(settings.topology, nodes) }),
     client:
       () =>
@@ -36,7 +36,7 @@ export const gSet = (settings: MaelstromSettings): Workload => ({
   operations: ['add', 'read'],
   load: () => addsAndReads('add', 0),
   checkers: () => [everyElement()],
-  maelstrom: {
+  protocol: {
     client:
       () =>
       async ({ f, value = null }, rpc) => {

@@ -1,4 +1,4 @@
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
+import type { MaelstromSettings } from '../settings.ts';
 
 /** The indexes of a node's neighbors, in Maelstrom's order. Indexes beyond the first or last node are dropped later. */
 type Neighbors = (at: number, size: number) => readonly number[];

@@ -2,16 +2,16 @@ import { z } from 'zod';
 import type { Value } from '../../../../checkers/history/operation.ts';
 import { isolated } from '../../../../checkers/transactions/checker.ts';
 import type { Json } from '../../../../system-under-test/contract/json.ts';
-import type { MaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import { OperationError } from '../../../../system-under-test/contract/operation.ts';
 import { insist, phases } from '../../../workloads/generator/combinators.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { type TransactionShape, transactions } from '../../../workloads/generator/transactions.ts';
+import type { MessageProtocol } from '../../../workloads/message-protocol.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { anyValue } from './fields.ts';
 import { batchesOf, firstKeyOf, keysPerRequest } from './keys.ts';
 import { replyWith } from './protocol.ts';
-import type { MaelstromProtocol } from './rpc.ts';
 import { maelstromDefaults } from './settings.ts';
 
 type Step = readonly [f: string, key: Json, value: Json];
@@ -45,7 +45,7 @@ const transactional = ({ restMs }: MaelstromSettings, write: TransactionShape['w
   ...maelstromDefaults,
   operations: ['txn'],
   settleMs: restMs,
-  maelstrom: protocol(write),
+  protocol: protocol(write),
 });
 
 const randomTransactions = (
@@ -104,7 +104,7 @@ function alterationOf(
   return undefined;
 }
 
-const protocol = (write: TransactionShape['write']): MaelstromProtocol => ({
+const protocol = (write: TransactionShape['write']): MessageProtocol => ({
   client: () => async (operation, rpc) => {
     const request = operation.value as readonly Step[];
     const steps = (await rpc({ type: 'txn', txn: request }, reply)).txn ?? [];

@@ -11,5 +11,5 @@ export const uniqueIds = (): Workload => ({
   ...uniqueIdsWorkload,
   ...maelstromDefaults,
   final: () => list([]),
-  maelstrom: { client: () => async (_, rpc) => ({ value: (await rpc({ type: 'generate' }, reply)).id }) },
+  protocol: { client: () => async (_, rpc) => ({ value: (await rpc({ type: 'generate' }, reply)).id }) },
 });

@@ -6,7 +6,7 @@ export const simulated: EnvironmentDescriptor = {
   name: virtualEnvironment,
   summary: 'virtual time; for Node programs',
   nodes: 'virtual',
-  runsMaelstromNodes: true,
+  hostsStdioNodes: true,
   offers: ({ simulation }) => simulation !== undefined,
   whyNoLogs: ({ simulation }) =>
     simulation && `a simulated reference system writes no log; use ${setting('environment', 'local')}`,

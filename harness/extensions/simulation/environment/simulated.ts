@@ -8,6 +8,7 @@ import type { Cluster, NodeName } from '../../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../../system-under-test/contract/health.ts';
 import { DirectPerformer, type Performer } from '../../../client/performer.ts';
 import type { Transport } from '../../../client/transport.ts';
+import { stdioSystemsOf } from '../../../config/stdio-systems.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../../environments/cluster/environment.ts';
 import { NodeControl } from '../../../environments/control/node-control.ts';
 import { linkCapabilities } from '../../../environments/network/in-memory/link-capabilities.ts';
@@ -43,9 +44,11 @@ export function simulatedEnvironment(wire: Wire = (value) => value, callbackTime
     outside: outsideSimulation,
     unconfirmedLoop,
     async start(plan, signal) {
-      if (plan.system.maelstrom !== undefined) {
-        const { startSimulatedNodes } = await simulation.waitFor(import('./maelstrom-nodes.ts'));
-        return startSimulatedNodes(plan, { simulation, callbackTimeoutMs }, signal);
+      const stdio = plan.system.stdio && stdioSystemsOf(plan.system.name);
+      if (stdio !== undefined) {
+        const loading = Promise.all([import('./stdio-nodes.ts'), stdio.network()]);
+        const [{ startStdioNodes }, network] = await simulation.waitFor(loading);
+        return startStdioNodes(plan, network, { simulation, callbackTimeoutMs }, signal);
       }
       if (plan.system.simulation === undefined) {
         const { startPrograms } = await simulation.waitFor(import('./start-programs.ts'));

@@ -19,9 +19,9 @@ export function drawFaults(random: Random, context: PlannedContext): FaultSpec[]
 }
 
 function fittedToProgram({ name, variant: drawn }: FaultSpec, { system, cluster }: PlannedContext): FaultSpec {
-  const { topology, health, maelstrom } = system;
+  const { topology, health, stdio } = system;
   const { variantForProgram } = defined(faultKindNamed(name), 'a swarm draws only known faults');
-  const variant = variantForProgram && !maelstrom ? variantForProgram(drawn, topology !== undefined) : drawn;
+  const variant = variantForProgram && !stdio ? variantForProgram(drawn, topology !== undefined) : drawn;
   const lacksTarget = variant === 'minority' ? cluster.size < 3 : variant?.startsWith('leader') && !health.hasLeader;
   return lacksTarget ? { name } : { name, variant };
 }

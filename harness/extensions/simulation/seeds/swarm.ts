@@ -63,7 +63,7 @@ export function swarmRequest(settings: SwarmSettings, seed: number): RunRequest 
 
 /** A user's program also gets the workloads of the user's config. @throws UsageError if there is none */
 function swarmWorkloads(system: System, { options, isolation }: SwarmSettings): string[] {
-  if (system.maelstrom !== undefined) throw new UsageError('--swarm: a Maelstrom node needs --workload');
+  if (system.stdio !== undefined) throw new UsageError(`--swarm: a ${system.stdio.protocol} node needs --workload`);
   const builtIn = supportedWorkloads(system);
   const isSupported = (workload: Workload): boolean =>
     workloads.includes(workload)
@@ -81,13 +81,13 @@ function swarmWorkloads(system: System, { options, isolation }: SwarmSettings): 
 
 const sizeWeights = {
   reference: { 3: 8, 5: 8, 4: 1, 7: 2 },
-  maelstrom: { 2: 2, 3: 8, 5: 8, 7: 2 },
+  stdio: { 2: 2, 3: 8, 5: 8, 7: 2 },
   program: { 3: 12, 5: 6, 4: 1 },
 };
 
 function drawSize(random: Random, system: System, fixed: number | undefined): number {
-  const { simulation, maelstrom, topology, processes } = system;
-  const usual = sizeWeights[simulation ? 'reference' : maelstrom ? 'maelstrom' : 'program'];
+  const { simulation, stdio, topology, processes } = system;
+  const usual = sizeWeights[simulation ? 'reference' : stdio ? 'stdio' : 'program'];
   const sizes = clusterSizes(processes);
   const weights = sizes === undefined ? usual : Object.fromEntries(sizes.map((size) => [size, 1]));
   const wanted = fixed ?? Number(pickWeighted<string>(random, weights));

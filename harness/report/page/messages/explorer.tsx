@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import { isClientName } from '../../../../system-under-test/contract/maelstrom.ts';
+import { isClientName } from '../../../store/message-journal.ts';
 import { count, counted } from '../../../support/format.ts';
 import type { Messages } from '../../data/messages.ts';
 import type { Report } from '../../data/report.ts';

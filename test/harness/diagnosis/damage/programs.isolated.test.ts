@@ -1,7 +1,7 @@
 import { test } from 'vitest';
+import { maelstromSystemName } from '../../../../harness/extensions/maelstrom/settings.ts';
 import { maelstromWorkloads } from '../../../../harness/extensions/maelstrom/workloads/catalogue.ts';
 import type { RunRequest } from '../../../../harness/run/plan.ts';
-import { maelstromSystemName } from '../../../../system-under-test/contract/maelstrom.ts';
 import { simulate } from '../../environments/simulation.ts';
 import { explainDamaged } from './explain-damaged.ts';
 

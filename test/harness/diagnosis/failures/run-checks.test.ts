@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import type { Checker } from '../../../../checkers/checker.ts';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
 import { runCheckExplainers } from '../../../../harness/diagnosis/failures/run-checks.ts';
+import { defaultMaelstromSettings } from '../../../../harness/extensions/maelstrom/settings.ts';
 import { stalled } from '../../../../harness/run/drivers/progress-test.ts';
 import { withinLimits } from '../../../../harness/run/verdict/figures.ts';
 import { replicaCheckers } from '../../../../harness/run/verdict/replicas.ts';
 import { makesProgress, stayedUp, wellFormed, witness } from '../../../../harness/run/verdict/witnesses.ts';
 import { findingRecord } from '../../../../harness/store/run-record.ts';
-import { defaultMaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import { eventsOf } from '../../../checkers/history/events.ts';
 import { unlimited } from '../../../checkers/properties/check-helpers.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
+import { defaultMaelstromSettings } from '../../../../harness/extensions/maelstrom/settings.ts';
 import { figuresOf, withinLimits } from '../../../../harness/run/verdict/figures.ts';
-import { defaultMaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 import { eventsOf, type Short } from '../../../checkers/history/events.ts';
 import { unlimited } from '../../../checkers/properties/check-helpers.ts';
 

@@ -5,7 +5,7 @@ import { resultsOf, Stats } from '../../../../../harness/extensions/maelstrom/cl
 import {
   defaultMaelstromSettings,
   type MaelstromSettings,
-} from '../../../../../system-under-test/contract/maelstrom.ts';
+} from '../../../../../harness/extensions/maelstrom/settings.ts';
 import type { VerdictChanges } from '../../../store/sample-run.ts';
 import { sampleRun, sampleVerdict } from '../../../store/sample-run.ts';
 

@@ -2,14 +2,12 @@ import { expect, test } from 'vitest';
 import { MaelstromCluster } from '../../../../../harness/extensions/maelstrom/environment/cluster.ts';
 import { Simulation } from '../../../../../harness/extensions/simulation/simulator/core/simulation.ts';
 import { sleep } from '../../../../../harness/support/time.ts';
-import { defaultMaelstromSettings } from '../../../../../system-under-test/contract/maelstrom.ts';
 
 /** One node that answers `init`, on a host whose backlog the test controls. */
 async function started() {
   const time = new Simulation();
   const host = { isBehind: true, printed: [] as string[] };
-  const system = { maelstrom: { settings: defaultMaelstromSettings } };
-  const plan = { system, nodes: ['n0'], seed: 1, runDirectory: '', protocol: { client: () => undefined } };
+  const plan = { options: {}, nodes: ['n0'], seed: 1, runDirectory: '', protocol: { client: () => undefined } };
   const cluster = new MaelstromCluster(
     plan as never,
     ({ onOutput }) =>

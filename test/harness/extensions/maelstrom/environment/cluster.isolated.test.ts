@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { maelstromSystemName } from '../../../../../harness/extensions/maelstrom/settings.ts';
 import { simulatedRun } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { swarmRequest } from '../../../../../harness/extensions/simulation/seeds/swarm.ts';
 import { fewerNodes } from '../../../../../harness/findings/replay/cluster-size.ts';
 import { plan } from '../../../../../harness/run/plan.ts';
-import { maelstromSystemName } from '../../../../../system-under-test/contract/maelstrom.ts';
 
 const request = (mistake: string, more = {}) => ({
   system: maelstromSystemName('test/testdata/maelstrom/mistakes.mjs', [mistake]),

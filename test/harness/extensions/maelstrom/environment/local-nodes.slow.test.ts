@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { maelstromSystemName } from '../../../../../system-under-test/contract/maelstrom.ts';
+import { maelstromSystemName } from '../../../../../harness/extensions/maelstrom/settings.ts';
 import { faultline, isAlive, start, summaryOfRun, temporaryStore } from '../../../../support/command-line.ts';
 
 const store = temporaryStore();

@@ -5,15 +5,15 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { DeliveryQueue } from '../../../../../harness/extensions/maelstrom/environment/delivery-queue.ts';
 import { messageOf } from '../../../../../harness/extensions/maelstrom/environment/message.ts';
 import { Router } from '../../../../../harness/extensions/maelstrom/environment/router.ts';
+import { defaultMaelstromSettings } from '../../../../../harness/extensions/maelstrom/settings.ts';
 import { Simulation } from '../../../../../harness/extensions/simulation/simulator/core/simulation.ts';
 import { sleep } from '../../../../../harness/support/time.ts';
-import { defaultMaelstromSettings } from '../../../../../system-under-test/contract/maelstrom.ts';
 
 function network(settings = {}, runDirectory = '') {
   const time = new Simulation();
   const arrived: { number: number; ms: number }[] = [];
-  const system = { maelstrom: { settings: { ...defaultMaelstromSettings, ...settings } } };
-  const router = new Router({ system, seed: 1, runDirectory } as never, {
+  const router = new Router({ seed: 1, runDirectory } as never, {
+    settings: { ...defaultMaelstromSettings, ...settings },
     time,
     schedule: new DeliveryQueue(time).schedule,
     overheadMs: () => 0,

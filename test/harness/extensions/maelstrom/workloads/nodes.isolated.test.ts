@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { maelstromSystemName } from '../../../../../harness/extensions/maelstrom/settings.ts';
 import { type SimulationOptions, simulatedRun } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { runSummary } from '../../../../../harness/report/run-text.ts';
 import { defaults, type RunRequest } from '../../../../../harness/run/plan.ts';
-import { maelstromSystemName } from '../../../../../system-under-test/contract/maelstrom.ts';
 
 /** Runs the workload's test node on virtual time. */
 function run(workload: string, args: string[], request: Partial<RunRequest> = {}, options: SimulationOptions = {}) {

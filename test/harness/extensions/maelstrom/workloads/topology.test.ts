@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { topologies } from '../../../../../harness/extensions/maelstrom/settings.ts';
 import { topologyOf } from '../../../../../harness/extensions/maelstrom/workloads/topology.ts';
-import { topologies } from '../../../../../system-under-test/contract/maelstrom.ts';
 
 test.each([
   ['grid', 'db eca b ae bd'],

@@ -1,18 +1,16 @@
-/** Maelstrom nodes that are Node.js scripts, on virtual time. */
+/** Hosts the nodes of a system with `System.stdio`, which must be a Node.js script, on virtual time. */
+
 import { basename, join } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
-import type { MaelstromProgram } from '../../../../system-under-test/contract/maelstrom.ts';
+import type { StdioProgram } from '../../../../system-under-test/contract/stdio.ts';
 import type { ClusterPlan, RunningCluster } from '../../../environments/cluster/environment.ts';
-import { startOrStop } from '../../../environments/cluster/start-or-stop.ts';
+import type { NodeEvents, NodeHost, StdioNetwork } from '../../../environments/cluster/stdio.ts';
 import { files } from '../../../store/names.ts';
 import { defined } from '../../../support/defined.ts';
-import { firstLineOf } from '../../../support/first-line.ts';
+import { firstLineOf, needsShell } from '../../../support/first-line.ts';
 import { randomFrom } from '../../../support/random.ts';
 import { printable } from '../../../support/terminal.ts';
 import { sleep } from '../../../support/time.ts';
-import { MaelstromCluster } from '../../maelstrom/environment/cluster.ts';
-import type { NodeEvents, NodeHost } from '../../maelstrom/environment/node-host.ts';
-import { needsShell } from '../../maelstrom/environment/piped-process.ts';
 import { latencyProfileOf } from '../simulator/core/latency-profile.ts';
 import type { Simulation } from '../simulator/core/simulation.ts';
 import { ProgramLog } from '../simulator/programs/program-log.ts';
@@ -31,20 +29,21 @@ import { Runtime, type RuntimeOptions } from '../simulator/runtime/runtime.ts';
 const overhead = { minMs: 0.1, maxMs: 0.6 };
 
 /** @throws Refusal if the program is not a Node.js script; EnvironmentError if a node does not start */
-export async function startSimulatedNodes(
+export async function startStdioNodes(
   plan: ClusterPlan,
+  network: StdioNetwork,
   options: Omit<RuntimeOptions, 'seed'>,
   signal: AbortSignal,
 ): Promise<RunningCluster> {
-  const command = commandOf(defined(plan.system.maelstrom, 'these nodes belong to a Maelstrom system'));
+  const command = commandOf(defined(plan.system.stdio, 'the system has such nodes'));
   const runtime = new Runtime({ ...options, seed: plan.seed });
   await sleep(options.simulation, 0); // continue inside the runtime
   const context = { simulation: options.simulation, runtime, command };
-  return startOrStop(new MaelstromCluster(plan, (events) => simulatedHost(plan, context, events)), signal);
+  return network.start(plan, (events) => simulatedHost(plan, context, events), signal);
 }
 
 /** The command that the script's `#!` line stands for. `--bin` may also be Node itself, with the script as an argument. */
-function commandOf({ path, arguments: args }: MaelstromProgram): NodeCommand {
+function commandOf({ path, arguments: args }: StdioProgram): NodeCommand {
   const line = firstLineOf(path);
   const words =
     line === undefined ? [path] : [...(needsShell(path) ? ['sh'] : line.slice(2).trim().split(/\s+/)), path];
@@ -70,8 +69,7 @@ function simulatedHost(plan: ClusterPlan, { simulation, runtime, command }: Host
   function createNode(name: NodeName): ProgramNode {
     const directory = `/faultline/${name}`;
     const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
-    if (defined(system.maelstrom, 'these nodes belong to a Maelstrom system').settings.logs.stderr)
-      log.onText = (text) => print(`${name}: ${text.trimEnd()}`);
+    if (system.stdio?.printsStderr) log.onText = (text) => print(`${name}: ${text.trimEnd()}`);
     return new ProgramNode(name, {
       simulation,
       runtime,

@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { files } from '../../store/names.ts';
-import { UsageError } from '../../support/errors.ts';
-import { type Args, logToStderr, text } from '../command.ts';
-import { historyPath } from '../history-path.ts';
-import { maelstromAliases } from './property-check.ts';
+import { maelstromAliases } from '../../../cli/check/property-check.ts';
+import { type Args, logToStderr, text } from '../../../cli/command.ts';
+import { historyPath } from '../../../cli/history-path.ts';
+import { files } from '../../../store/names.ts';
+import { UsageError } from '../../../support/errors.ts';
 
 /** The model for each Maelstrom workload that has one. */
 const models: ReadonlyMap<string, string> = new Map([
@@ -13,18 +13,17 @@ const models: ReadonlyMap<string, string> = new Map([
   ['kafka', 'maelstrom-kafka'],
 ]);
 
-/** Adds `--model` if it is missing and the file is in a Maelstrom store, and logs the choice. */
-export function withInferredModel(args: Args, file: string): Args {
-  if ((text(args, 'model') ?? text(args, 'workload')) !== undefined) return args;
+/** The model for a file in a Maelstrom store. Logs the choice. */
+export function inferredModel(file: string, args: Args): string | undefined {
   const workload = workloadOf(file, text(args, 'store')!) ?? '';
   const model = models.get(workload);
-  if (model === undefined) return args;
+  if (model === undefined) return undefined;
   const isolation =
     workload.startsWith('txn-') && text(args, 'isolation') === undefined
       ? '; if the test had --consistency-models, pass that level as --isolation'
       : '';
   logToStderr(`${file}: using --model ${model} for Maelstrom's ${workload} workload${isolation}`);
-  return { ...args, model };
+  return model;
 }
 
 /** Maelstrom writes to `store/WORKLOAD/TIMESTAMP/`. A faultline run names its own workload. */

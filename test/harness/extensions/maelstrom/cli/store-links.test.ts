@@ -11,11 +11,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { runsIn } from '../../../harness/campaign/merge/merge-runs.ts';
-import { createRunDirectory, writeRunRecord } from '../../../harness/store/layout.ts';
-import { linkAsMaelstrom, removeBrokenMaelstromLinks } from '../../../harness/store/maelstrom-links.ts';
-import { storedRuns } from '../../../harness/store/stored-runs.ts';
-import { sampleRun } from './sample-run.ts';
+import { runsIn } from '../../../../../harness/campaign/merge/merge-runs.ts';
+import {
+  linkAsMaelstrom,
+  removeBrokenMaelstromLinks,
+} from '../../../../../harness/extensions/maelstrom/cli/store-links.ts';
+import { createRunDirectory, writeRunRecord } from '../../../../../harness/store/layout.ts';
+import { storedRuns } from '../../../../../harness/store/stored-runs.ts';
+import { sampleRun } from '../../../store/sample-run.ts';
 
 function newStore() {
   const store = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-links-')));

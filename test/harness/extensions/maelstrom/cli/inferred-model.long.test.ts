@@ -1,8 +1,8 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { CommandHost } from '../../../support/command-host.ts';
-import { temporaryStore } from '../../../support/command-line.ts';
+import { CommandHost } from '../../../../support/command-host.ts';
+import { temporaryStore } from '../../../../support/command-line.ts';
 
 const root = temporaryStore();
 const host = new CommandHost();

@@ -10,9 +10,9 @@
 import { existsSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { mkdir, symlink } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import { replaceLink } from './latest.ts';
-import { compactTime, fileName, latest } from './names.ts';
-import type { RunRecord } from './run-record.ts';
+import { replaceLink } from '../../../store/latest.ts';
+import { compactTime, fileName, latest } from '../../../store/names.ts';
+import type { RunRecord } from '../../../store/run-record.ts';
 
 /** Never throws, for the reasons of `replaceLink`. */
 export async function linkAsMaelstrom(

@@ -2,21 +2,22 @@
 
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { brief } from '../../system-under-test/contract/json.ts';
+import { brief } from '../../../system-under-test/contract/json.ts';
+import type { OptionDeclaration } from '../../../system-under-test/contract/options.ts';
+import type { StdioProgram } from '../../../system-under-test/contract/stdio.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { isClientName, isServiceName } from '../../store/message-journal.ts';
+import { UsageError } from '../../support/errors.ts';
+import { firstLineOf } from '../../support/first-line.ts';
+import { shellCommand } from '../../support/format.ts';
 import {
   defaultMaelstromSettings,
-  isClientName,
-  isServiceName,
   latencyDistributions,
   type MaelstromSettings,
   maelstromPrefix,
   topologies,
-} from '../../system-under-test/contract/maelstrom.ts';
-import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
-import { UsageError } from '../support/errors.ts';
-import { firstLineOf } from '../support/first-line.ts';
-import { shellCommand } from '../support/format.ts';
+  unusedOptions,
+} from './settings.ts';
 
 const defaults = defaultMaelstromSettings;
 const amount = { pattern: /^\d{1,9}(\.\d+)?$/, expected: 'a number of at least 0' };
@@ -61,7 +62,8 @@ const options = {
   'log-net-recv': { summary: 'print messages as they are received', ...toggle },
 } as const satisfies Record<string, OptionDeclaration>;
 
-function settingsOf(given: Readonly<Record<string, string>>): MaelstromSettings {
+/** @throws UsageError */
+export function settingsOf(given: Readonly<Record<string, string>>): MaelstromSettings {
   const text = (name: keyof typeof options): string => given[name] ?? options[name].default;
   const limitOf = (name: keyof typeof options): number | undefined =>
     text(name) === 'none' ? undefined : Number(text(name));
@@ -96,9 +98,24 @@ function checkedNames(names: readonly string[]): readonly string[] {
 
 /** `name` starts with `maelstromPrefix`. @throws UsageError */
 export function maelstromSystem(name: string): System {
-  const [given, ...args] = commandIn(name.slice(maelstromPrefix.length));
+  const [given, ...args] = commandIn(name);
   const path = resolve(given);
   checkExecutable(given, path);
+  const programWith = ({ logs, limits, nodeNames, latencyMs }: MaelstromSettings): StdioProgram => ({
+    protocol: 'Maelstrom',
+    path,
+    arguments: args,
+    printsStderr: logs.stderr,
+    limits,
+    nodeNames(size) {
+      if (nodeNames !== undefined && nodeNames.length < size)
+        throw new UsageError(
+          `--option node-names: expected ${size} names, one for each node, found ${nodeNames.length}`,
+        );
+      return nodeNames?.slice(0, size) ?? Array.from({ length: size }, (_, at) => `n${at}`);
+    },
+    unusedOptions: (workload) => unusedOptions(workload, latencyMs),
+  });
   const system: System = {
     name: maelstromPrefix + basename(path),
     summary: "a program that speaks Maelstrom's protocol",
@@ -107,13 +124,14 @@ export function maelstromSystem(name: string): System {
     bugs: [],
     // The cluster knows which nodes have replied to `init`.
     health: { status: async ({ node }) => ({ id: node }) },
-    maelstrom: { path, arguments: args, settings: defaults },
-    configured: (given) => ({ ...system, maelstrom: { path, arguments: args, settings: settingsOf(given) } }),
+    stdio: programWith(defaults),
+    configured: (given) => ({ ...system, stdio: programWith(settingsOf(given)) }),
   };
   return system;
 }
 
-export function commandIn(text: string): readonly [path: string, ...args: string[]] {
+export function commandIn(name: string): readonly [path: string, ...args: string[]] {
+  const text = name.slice(maelstromPrefix.length);
   if (text !== '' && !text.startsWith('[')) return [text];
   try {
     const words: unknown[] = JSON.parse(text);
@@ -122,7 +140,7 @@ export function commandIn(text: string): readonly [path: string, ...args: string
     // Reported below.
   }
   throw new UsageError(
-    `--system: expected ${maelstromPrefix}PATH or ${maelstromPrefix}["PATH","ARGUMENT"], found '${maelstromPrefix}${text}'`,
+    `--system: expected ${maelstromPrefix}PATH or ${maelstromPrefix}["PATH","ARGUMENT"], found '${name}'`,
   );
 }
 

@@ -1,8 +1,10 @@
-/** How a workload's operations become messages to Maelstrom nodes. The package ships these types, but not Zod's. */
-import type { MessageBody } from '../../../../system-under-test/contract/maelstrom.ts';
-import type { Operation, Seen } from '../../../../system-under-test/contract/operation.ts';
+/** How a workload's operations become messages; see `System.stdio`. The package ships these types, but not Zod's. */
+import type { Json } from '../../system-under-test/contract/json.ts';
+import type { Operation, Seen } from '../../system-under-test/contract/operation.ts';
 
-export interface MaelstromProtocol {
+export type MessageBody = { readonly type: string } & { readonly [field: string]: Json };
+
+export interface MessageProtocol {
   /** A request that each node gets after `init`, also when it restarts. Its reply has no fields. */
   setUp?(nodes: readonly string[]): MessageBody;
   /** Creates one client, which may keep state. It is replaced after an indeterminate operation. */

@@ -6,25 +6,23 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import type { NodeName } from '../../../nemesis/cluster.ts';
-import { MaelstromCluster } from '../../extensions/maelstrom/environment/cluster.ts';
-import { DeliveryQueue } from '../../extensions/maelstrom/environment/delivery-queue.ts';
-import type { NodeEvents, NodeHost } from '../../extensions/maelstrom/environment/node-host.ts';
-import { needsShell, type PipedProcess, startPiped } from '../../extensions/maelstrom/environment/piped-process.ts';
-import { files } from '../../store/names.ts';
-import { defined } from '../../support/defined.ts';
-import { firstLineOf } from '../../support/first-line.ts';
-import { environmentMarkerOf, ProcessScanner } from '../../support/process-scan.ts';
-import { printable } from '../../support/terminal.ts';
-import { sleep, type Time } from '../../support/time.ts';
-import type { ClusterPlan, RunningCluster } from '../cluster/environment.ts';
-import { limitedLogStream } from '../cluster/log-limit.ts';
-import { logTail } from '../cluster/node-log.ts';
-import { startOrStop } from '../cluster/start-or-stop.ts';
-import { hasExited } from '../processes/child.ts';
-import { liveDirectoryOf, livePath, markData, removeData } from '../processes/live-registry.ts';
-import { NodeProcess } from '../processes/node-process.ts';
-import { SupervisorHandle } from '../processes/supervisor-handle.ts';
+import type { NodeName } from '../../../../nemesis/cluster.ts';
+import type { ClusterPlan } from '../../../environments/cluster/environment.ts';
+import { limitedLogStream } from '../../../environments/cluster/log-limit.ts';
+import { logTail } from '../../../environments/cluster/node-log.ts';
+import type { NodeEvents, NodeHost } from '../../../environments/cluster/stdio.ts';
+import { hasExited } from '../../../environments/processes/child.ts';
+import { liveDirectoryOf, livePath, markData, removeData } from '../../../environments/processes/live-registry.ts';
+import { NodeProcess } from '../../../environments/processes/node-process.ts';
+import { SupervisorHandle } from '../../../environments/processes/supervisor-handle.ts';
+import { files } from '../../../store/names.ts';
+import { defined } from '../../../support/defined.ts';
+import { firstLineOf, needsShell } from '../../../support/first-line.ts';
+import { environmentMarkerOf, ProcessScanner } from '../../../support/process-scan.ts';
+import { printable } from '../../../support/terminal.ts';
+import { sleep, type Time } from '../../../support/time.ts';
+import { DeliveryQueue } from './delivery-queue.ts';
+import { type PipedProcess, startPiped } from './piped-process.ts';
 
 /** A node that is paused, or does not read, loses further messages. */
 const maxUnreadBytes = 64 * 2 ** 20;
@@ -34,17 +32,14 @@ const fullPipeLength = 60 * 1024;
 const drainMs = 50;
 const flushWaitMs = 1000;
 
-export const startLocalNodes = (plan: ClusterPlan, time: Time, signal: AbortSignal): Promise<RunningCluster> =>
-  startOrStop(new MaelstromCluster(plan, (events) => localHost(plan, time, events)), signal);
-
 const shellHint = (path: string): string =>
   firstLineOf(path)?.startsWith('\uFEFF#!')
     ? `${basename(path)} was run with /bin/sh, because a byte order mark precedes '#!': save it as UTF-8 without one`
     : `${basename(path)} was run with /bin/sh, because it has no first line such as #!/usr/bin/env python3`;
 
-function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost {
-  const program = defined(plan.system.maelstrom, 'these nodes belong to a Maelstrom system');
-  const { path, arguments: args, settings } = program;
+export function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost {
+  const program = defined(plan.system.stdio, 'these nodes belong to a Maelstrom system');
+  const { path, arguments: args, printsStderr } = program;
   const cluster = `run-${randomUUID()}`;
   const scanner = new ProcessScanner(cluster);
   const queue = new DeliveryQueue(time);
@@ -90,7 +85,7 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
     });
     const log = limitedLogStream(logPath);
     stderr.once('close', () => log.end()).pipe(log.on('error', () => stderr.resume()));
-    if (settings.logs.stderr) createInterface({ input: stderr }).on('line', (line) => print(`${name}: ${line}`));
+    if (printsStderr) createInterface({ input: stderr }).on('line', (line) => print(`${name}: ${line}`));
     spawnListeners.get(name)?.();
     flush();
     return child;

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { plan } from '../../../harness/run/plan.ts';
-import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
+import { maelstromSystemName } from '../../../../harness/extensions/maelstrom/settings.ts';
+import { plan } from '../../../../harness/run/plan.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'faultline-maelstrom-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -32,7 +32,7 @@ describe('a Maelstrom system', () => {
   it('keeps its arguments as they are, and names its nodes from n0', () => {
     const args = ['a b', '$(c)', '"', ''];
     const { system, nodes } = planned({ args, nodes: 25, options: { latency: '0', availability: 'total' } });
-    expect(system.maelstrom).toMatchObject({ arguments: args, settings: { limits: { availability: 1 } } });
+    expect(system.stdio).toMatchObject({ arguments: args, limits: { availability: 1 } });
     expect([nodes[0], nodes.at(-1)]).toEqual(['n0', 'n24']);
     expect(planned({ options: { 'node-names': 'a,b' } }).nodes).toEqual(['a', 'b']);
   });

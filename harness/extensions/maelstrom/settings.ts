@@ -1,18 +1,11 @@
-/** Nodes that speak Maelstrom's protocol: JSON messages, one per line, on standard input and output. */
-import type { Json } from './json.ts';
+/** The names and the settings of Maelstrom systems. */
+import type { StdioProgram } from '../../../system-under-test/contract/stdio.ts';
 
 /** The prefix of such a system's name: `maelstrom:PATH`, or `maelstrom:["PATH","ARGUMENT",...]`. */
 export const maelstromPrefix = 'maelstrom:';
 
 export const maelstromSystemName = (path: string, args: readonly string[]): string =>
   maelstromPrefix + (args.length === 0 && !path.startsWith('[') ? path : JSON.stringify([path, ...args]));
-
-export interface MaelstromProgram {
-  /** Absolute. */
-  readonly path: string;
-  readonly arguments: readonly string[];
-  readonly settings: MaelstromSettings;
-}
 
 export const topologies = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
 export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const;
@@ -32,15 +25,7 @@ export interface MaelstromSettings {
   readonly nodeNames: readonly string[] | undefined;
   /** What is also printed to the harness's standard error. */
   readonly logs: { readonly stderr: boolean; readonly send: boolean; readonly receive: boolean };
-  /** A run that misses one of these limits is a violation. */
-  readonly limits: {
-    /** The minimum fraction of operations that succeed. */
-    readonly availability: number | undefined;
-    /** The maximum number of messages between servers per operation. */
-    readonly messagesPerOp: number | undefined;
-    readonly medianStableLatencyMs: number | undefined;
-    readonly maxStableLatencyMs: number | undefined;
-  };
+  readonly limits: StdioProgram['limits'];
 }
 
 export const defaultMaelstromSettings: MaelstromSettings = {
@@ -61,10 +46,22 @@ export const defaultMaelstromSettings: MaelstromSettings = {
   },
 };
 
-export type MessageBody = { readonly type: string } & { readonly [field: string]: Json };
+/** The workloads that use each of these settings. */
+const usedBy = [
+  ['topology', /^broadcast$/],
+  ['consistency-models', /^txn-/],
+  ['max-txn-length', /^txn-/],
+  ['key-count', /^(txn-|kafka$)/],
+  ['max-writes-per-key', /^(txn-|kafka$)/],
+  ['rest', /^(txn-|kafka$|broadcast$|g-|pn-)/],
+] as const;
 
-export const serviceNames = ['lin-kv', 'seq-kv', 'lww-kv', 'lin-tso'] as const;
-export const isServiceName = (name: string): boolean => (serviceNames as readonly string[]).includes(name);
+type Unused = readonly [name: (typeof usedBy)[number][0] | 'latency-dist', why: string];
 
-/** Clients are named `c0`, `c1` and so on. */
-export const isClientName = (name: string): boolean => /^c\d+$/.test(name);
+/** The settings that a run does not use, whether or not they were given. */
+export function unusedOptions(workload: string, latencyMs: number): Unused[] {
+  const unused = usedBy
+    .filter(([, users]) => !users.test(workload))
+    .map(([name]): Unused => [name, `workload '${workload}' does not use it`]);
+  return latencyMs === 0 ? [...unused, ['latency-dist', 'the latency is 0']] : unused;
+}

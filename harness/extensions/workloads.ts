@@ -1,0 +1,5 @@
+/**
+ * The workloads that extensions add to the catalogue. They are not in `Extension`, because planning needs them at once,
+ * and commands such as `--help` must not load them.
+ */
+export { maelstromWorkloads } from './maelstrom/workloads/catalogue.ts';
