@@ -22,17 +22,6 @@ export type {
   MembersDefinition,
   StartStep,
 } from '../../system-under-test/define/actions/definition.ts';
-export type {
-  AppRequest,
-  AppResponse,
-  InvariantDefinition,
-  InvariantTools,
-  RaceDefinition,
-  RequestDefinition,
-  RequestTools,
-  SetupRequest,
-} from '../../system-under-test/define/application/definition.ts';
-export { defineSystem } from '../../system-under-test/define/define-system.ts';
 export type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 export type {
   ApplicationDefinition,
@@ -52,10 +41,21 @@ export type {
 export { didNotHappen } from '../../system-under-test/define/did-not-happen.ts';
 export type { MockRouteDefinition } from '../../system-under-test/define/mock/definition.ts';
 export type { Call, CallContext, DefinedOperations } from '../../system-under-test/define/operations.ts';
+export type {
+  AppRequest,
+  AppResponse,
+  InvariantDefinition,
+  InvariantTools,
+  RaceDefinition,
+  RequestDefinition,
+  RequestTools,
+  SetupRequest,
+} from '../../system-under-test/define/setup/definition.ts';
 export { RedlockClient } from '../../system-under-test/reference/redlock/client.ts';
 export { type ClientProgramOptions, clientProgram } from '../config/client-program.ts';
 export { type CampaignConfig, type Config, defineConfig, defineWorkload } from '../config/config.ts';
 export { defineFault } from '../config/define-fault.ts';
+export { defineSystem } from '../config/define-system.ts';
 export type { DefinedFault, FaultContext, FaultDefinition, FaultNode } from '../config/fault-definition.ts';
 export * from '../extensions/api.ts';
 export { builtInWorkload } from '../workloads/built-in-workload.ts';

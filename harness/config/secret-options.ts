@@ -1,8 +1,8 @@
 /** An option may hold a credential. No stored run and no printed command has its value, so a replay asks for it. */
 
 import type { System } from '../../system-under-test/contract/system.ts';
-import { isCredential, secretPathOf } from '../../system-under-test/define/application/secret-names.ts';
 import { masked, SecretValues } from '../../system-under-test/define/secret-values.ts';
+import { isCredential, secretPathOf } from '../../system-under-test/define/setup/secret-names.ts';
 import { hasInheritedSecret, inheritedSecrets } from './inherited-secrets.ts';
 import { secretsInVariable } from './secret-shapes.ts';
 

@@ -13,6 +13,7 @@ import { defaultExportOf, isModulePath } from '../support/module-file.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { builtInSystems, pluggedIn } from './built-in-systems.ts';
 import { clientsByProgram } from './client-program.ts';
+import { systemFields } from './define-system.ts';
 import { configInUse, configPath, ownSystems } from './in-use.ts';
 import { hideDeclaredValues } from './secret-options.ts';
 import { stdioSystemsOf } from './stdio-systems.ts';
@@ -117,6 +118,7 @@ function systemIn(path: string, runSecret = freshSecret()): System {
     const source = JSON.stringify([runSecret, folder, path, text]);
     if (lastSimulated?.source === source) return lastSimulated.system;
     const system = yamlSystem(parsed(text, path), {
+      added: systemFields,
       folder,
       secretOf: (name) => process.env[name],
       runSecret,

@@ -3,6 +3,13 @@ import type { Json } from './json.ts';
 
 export type Row = Readonly<Record<string, Json>>;
 
+/** By column. */
+export type NamedRow = Readonly<Record<string, string | number | boolean | null>>;
+/** By table. */
+export type NamedRows = Readonly<Record<string, readonly NamedRow[]>>;
+/** By role. */
+export type RaceRows = Readonly<Record<string, NamedRows>>;
+
 /** A connection to the database of a `service` role. It does not pass through the proxies, and it only reads. */
 export interface Database {
   /**

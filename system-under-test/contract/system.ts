@@ -14,7 +14,6 @@ import type { NodeProcesses, ProgramCommand } from './nodes.ts';
 import type { NodeContext, Perform } from './operation.ts';
 import type { OptionDeclaration } from './options.ts';
 import type { PlantedBug } from './planted-bug.ts';
-import type { Race, RaceClient } from './race.ts';
 import type { RequestIds } from './request-ids.ts';
 import type { Simulation } from './simulation.ts';
 import type { SavedSecrets, StartSteps } from './start-steps.ts';
@@ -75,8 +74,6 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly allowedWrites?: readonly string[];
   /** How long a client waits for a response. Default: the timeout of the workload. */
   readonly requestTimeoutMs?: number;
-  /** In races, how long work without a hook must send no statement to count as ended. */
-  readonly silenceMs?: number;
   /** How many times as fast as real time its clocks are in this run. Absent for 1. @internal */
   readonly speed?: number;
   /** Its requests carry a signed time, which the nodes compare with their own. @internal */
@@ -92,8 +89,6 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly watch?: WatchGuarantees;
   /** Present if it declares `requests`. It holds the state of one run. */
   readonly application?: Application;
-  readonly races?: readonly Race[];
-  readonly raceClient?: () => RaceClient;
   readonly health: Health;
   /** Absent if the system does not define how to start its nodes. */
   readonly processes?: NodeProcesses;

@@ -10,7 +10,6 @@ import type { System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
 import { compileMembers } from './actions/members.ts';
 import { compileStartSteps, hasStartSteps, savedSecretNames } from './actions/start-steps.ts';
-import { compileApplication } from './application/application.ts';
 import { Compiler } from './compiler.ts';
 import type { Setting } from './defined-operation.ts';
 import { compileProcesses, type Globals, withStartSettings } from './defined-processes.ts';
@@ -20,7 +19,9 @@ import { type Redact, redactOperations } from './redact-operations.ts';
 import { echoProbe, healthWithRoles } from './roles.ts';
 import { RunSecrets } from './run-secrets.ts';
 import { hidingPasswords } from './services.ts';
+import { compileSetup, newScope, requireDistinctNames, withSetup } from './setup/setup.ts';
 import type { Source } from './source.ts';
+import { hasLoad, type SystemFields } from './system-fields.ts';
 import { type Definition, declaredTopology } from './validate-definition.ts';
 
 /** The parts of a system that work through its clients, which are functions in TypeScript and requests in YAML. */
@@ -28,6 +29,7 @@ export type ClientParts = Pick<System, 'operations' | 'health'> & Partial<Omit<S
 
 /** What a definition takes from its surroundings. */
 export interface Surroundings {
+  readonly added: readonly SystemFields[];
   readonly secrets: Readonly<Record<string, string>>;
   /** Templates of the credentials that sign every request. */
   readonly sign?: Signing | undefined;
@@ -40,10 +42,10 @@ export interface Surroundings {
 export function assemble(
   given: Definition,
   source: Source,
-  { secrets: givenSecrets, textOf, sign, clientsReadClock }: Surroundings,
+  { added, secrets: givenSecrets, textOf, sign, clientsReadClock }: Surroundings,
   compileClients: (compiler: Compiler) => (setting: Setting, globals: Globals, redact: Redact) => ClientParts,
 ): System {
-  const definition = withStartSettings(given);
+  const definition = { ...withStartSettings(given), hasLoad: hasLoad(given, added) };
   const {
     name,
     summary,
@@ -73,11 +75,12 @@ export function assemble(
   const stepsFor = compileStartSteps(definition, declared?.roles.map((role) => role.name) ?? [], beforeSteps);
   const hasSteps = hasStartSteps(definition);
   const tls = tlsOf(definition, source, textOf);
-  const applicationFor = compileApplication(definition, compiler);
+  requireDistinctNames({ setup: definition.setup }, compiler);
+  const setUp = compileSetup(compiler, definition);
+  const addedFor = added.map((fields) => fields.compile(definition, compiler, setUp));
   const membersFor = compileMembers(definition, compiler);
   const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
-  const silenceMs = parseDurationMs(definition.silence);
   const leases = withUnknowns(definition.leases, definition.operations);
   const { reads, logErrors, logEvents, allowDoubts, excludeFaults = [], ownOperations = {} } = definition;
   const knownLimits = excludeFaults.map((fault) => ({
@@ -104,7 +107,9 @@ export function assemble(
       redact: secrets.redact,
     };
     const clients = hidingPasswords({ ...own, ...hiding }, definition.roles, givenSecrets);
-    const { operations, setUp, ...application } = applicationFor(globals, setting.scope, redact);
+    const emptyScope = () => newScope(globals, setting.scope, redact);
+    const scope = emptyScope();
+    const parts: Partial<System> = Object.assign({}, ...addedFor.map((partsFor) => partsFor(scope, emptyScope)));
     const health = topology === undefined ? clients.health : healthWithRoles(clients.health, topology);
     const system: System = {
       name,
@@ -112,14 +117,9 @@ export function assemble(
       options,
       bugs: [],
       ...clients,
-      operations: { ...withQuietRelease(clients.operations, leases), ...operations },
-      ...application,
-      ...(setUp && {
-        async setUp(context) {
-          await clients.setUp?.(context);
-          await setUp(context);
-        },
-      }),
+      ...parts,
+      operations: { ...withQuietRelease(clients.operations, leases), ...parts.operations },
+      ...withSetup(clients.setUp, definition, setUp, scope),
       ...(processes && { processes }),
       health: { ...health, ...(progress && { progress }) },
       ...(topology && { topology, ...echoProbe }),
@@ -137,7 +137,6 @@ export function assemble(
       ...tls,
       ...(isolation && { isolation: typeof isolation === 'function' ? isolation(setting.options) : isolation }),
       ...(requestTimeoutMs !== undefined && { requestTimeoutMs }),
-      ...(silenceMs !== undefined && { silenceMs }),
       ...(membersFor && { members: membersFor({ globals, redact }) }),
       ...(adminFor && { admin: adminFor({ globals, redact }) }),
       ...((ownOperations.delete ?? ownOperations['compare-and-delete']) !== undefined && { hasOwnDelete: true }),

@@ -7,53 +7,28 @@ import type { Awaitable } from './awaitable.ts';
 import { clientSide } from './client-side.ts';
 import type { ClientSlot } from './client-slot.ts';
 import type { Setting } from './defined-operation.ts';
-import type { DefinedSystem } from './defined-system.ts';
-import type { ApplicationDefinition, ExternalNodes, SystemDefinition } from './definition.ts';
+import type { ExternalNodes, SystemDefinition } from './definition.ts';
 import { echoProbe } from './roles.ts';
 import type { Field, Source } from './source.ts';
+import { type SystemFields, shapeOf } from './system-fields.ts';
 import { hasOwnClient, validDefinition } from './validate-definition.ts';
 
-/**
- * Defines a system to test: how its nodes start, how clients connect, and which operations they support.
- *
- * @throws TypeError if the definition is invalid
- *
- * @example
- * import { defineConfig, defineSystem } from 'faultline';
- *
- * const store = defineSystem({
- *   name: 'my-store',
- *   start: ({ host, port, directory }) => ['./server', '--bind', host, '--port', port, '--data', directory],
- *   connect: ({ host, port }) => `http://${host}:${port}`,
- *   operations: {
- *     read: async (url, { key }) => JSON.parse(await (await fetch(`${url}/${key}`)).text()),
- *     write: async (url, { key, value }) => {
- *       const { ok, status } = await fetch(`${url}/${key}`, { method: 'PUT', body: JSON.stringify(value) });
- *       if (!ok) throw new Error(`status ${status}`);
- *     },
- *   },
- * });
- *
- * export default defineConfig({ systems: [store] });
- */
-export function defineSystem<Client, Role extends string = string>(
-  given: SystemDefinition<Client, Role> | ApplicationDefinition<Role, Client>,
-): DefinedSystem {
-  const definition = given as SystemDefinition<Client>;
-  const source = sourceOf(definition?.name);
+/** Builds a system from a definition in TypeScript. @throws TypeError if the definition is invalid */
+export function definedSystem<Client>(definition: SystemDefinition<Client>, added: readonly SystemFields[]): System {
+  const source = sourceOf(definition?.name, added);
   const clients = () => (setting: Setting) => clientsOf(definition, setting);
   const textOf = (path: string): string => readFileSync(resolve(definition.directory ?? '', path), 'utf8');
   return assemble(
-    validDefinition(definition, source),
+    validDefinition(definition, source, added),
     source,
-    { secrets: {}, textOf, clientsReadClock: 'unknown' },
+    { added, secrets: {}, textOf, clientsReadClock: 'unknown' },
     clients,
-  ) as unknown as DefinedSystem;
+  );
 }
 
-const sourceOf = (name: string): Source => ({
-  placeOf: (field) => [name, ...definitionFieldOf(field)].join('.'),
-  describeField: (field) => `'${definitionFieldOf(field).join('.')}' in the definition of system '${name}'`,
+const sourceOf = (name: string, added: readonly SystemFields[]): Source => ({
+  placeOf: (field) => [name, ...definitionFieldOf(field, added)].join('.'),
+  describeField: (field) => `'${definitionFieldOf(field, added).join('.')}' in the definition of system '${name}'`,
   error: (field, what, options) => new TypeError(`defineSystem, '${name}': ${field.join('.')}: ${what}`, options),
 });
 
@@ -86,7 +61,7 @@ function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Settin
  * Maps a field path of a YAML system file to its counterpart in a TypeScript definition, where each part is one
  * function.
  */
-const definitionFieldOf = (field: Field): Field => {
+const definitionFieldOf = (field: Field, added: readonly SystemFields[]): Field => {
   const [part, operation] = field;
   if (part === 'start' && operation === 'direct') return ['direct'];
   if (field.at(-1) === 'readyWithin' && (field.length === 1 || part === 'start')) return ['readyWithinMs'];
@@ -95,9 +70,7 @@ const definitionFieldOf = (field: Field): Field => {
   if (
     [
       'roles',
-      'requests',
-      'invariants',
-      'races',
+      ...Object.keys(shapeOf(added, 'inCode')),
       'members',
       'admin',
       'progress',

@@ -10,10 +10,10 @@ import type { allowableDoubts } from '../contract/system.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
 import type { ActionTarget, AdminDefinition, MembersDefinition, StartStep } from './actions/definition.ts';
-import type { InvariantDefinition, RaceDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
 import type { Awaitable } from './awaitable.ts';
 import type { MockRouteDefinition } from './mock/definition.ts';
 import type { DefinedOperations, OwnOperation } from './operations.ts';
+import type { InvariantDefinition, RaceDefinition, RequestDefinition, SetupRequest } from './setup/definition.ts';
 
 /** The argument of `start`, which describes the node to start. */
 export interface Launch {

@@ -3,14 +3,15 @@ import { hookNames } from '../contract/external.ts';
 import type { Topology } from '../contract/topology.ts';
 import { actionFieldsWithFunctions, type ValidActions } from './actions/fields.ts';
 import { startStepFieldsWithFunctions, type ValidStartSteps } from './actions/step-fields.ts';
-import { applicationFieldsWithFunctions, type ValidApplication } from './application/fields.ts';
 import { commonFields, roleFields, user } from './common-fields.ts';
 import type { ClientField, ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
 import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
 import { requireService } from './services.ts';
+import { setupFields, type ValidSetup } from './setup/fields.ts';
 import { fields as mapping, parse, type Source } from './source.ts';
 import { portNames, sizes, startSchema, tlsSchema, type ValidStart, type ValidTls } from './start-fields.ts';
+import { hasLoad, type SystemFields, shapeOf } from './system-fields.ts';
 import { warnOnce } from './warn-once.ts';
 
 const code = <Name extends keyof RoleDefinition>() =>
@@ -28,19 +29,21 @@ const role = mapping({
   ...startStepFieldsWithFunctions,
 });
 
-const definitionSchema = z.object({
-  ...commonFields,
-  ...applicationFieldsWithFunctions,
-  ...actionFieldsWithFunctions,
-  ...startStepFieldsWithFunctions,
-  start: z.union([startSchema, code<'start'>()]).optional(),
-  ports: z.union([portNames, z.number()]).optional(),
-  direct: z.boolean().optional(),
-  user,
-  sizes,
-  tls: tlsSchema,
-  roles: z.record(z.string(), role).optional(),
-});
+const definitionSchema = (added: readonly SystemFields[]) =>
+  z.object({
+    ...commonFields,
+    ...setupFields,
+    ...shapeOf(added, 'inCode'),
+    ...actionFieldsWithFunctions,
+    ...startStepFieldsWithFunctions,
+    start: z.union([startSchema, code<'start'>()]).optional(),
+    ports: z.union([portNames, z.number()]).optional(),
+    direct: z.boolean().optional(),
+    user,
+    sizes,
+    tls: tlsSchema,
+    roles: z.record(z.string(), role).optional(),
+  });
 
 export type ValidRole = z.output<typeof role>;
 
@@ -48,7 +51,7 @@ export type ValidRole = z.output<typeof role>;
 export type Definition = Omit<
   SystemDefinition<unknown>,
   | ClientField
-  | keyof ValidApplication
+  | keyof ValidSetup
   | keyof ValidActions
   | keyof ValidStartSteps
   | 'summary'
@@ -59,7 +62,7 @@ export type Definition = Omit<
 > &
   ValidActions &
   ValidStartSteps &
-  ValidApplication & {
+  ValidSetup & {
     readonly operations?: object;
     readonly ownOperations?: Readonly<Record<string, unknown>>;
     readonly summary: string;
@@ -144,7 +147,11 @@ export const hasOwnClient = <Client>({
 const withoutStart = ['roles', 'compose', 'ssh', 'external'];
 
 /** Validates at run time, for callers without type checking. @throws TypeError */
-export function validDefinition<Client>(definition: SystemDefinition<Client>, source: Source): Definition {
+export function validDefinition<Client>(
+  definition: SystemDefinition<Client>,
+  source: Source,
+  added: readonly SystemFields[],
+): Definition {
   const given = definition as unknown as Readonly<Record<string, unknown>>;
   const system = typeof given?.name === 'string' ? `defineSystem, '${given.name}'` : 'defineSystem';
   for (const field of Object.keys(fields) as (keyof typeof fields)[]) {
@@ -157,12 +164,7 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
     )
       continue;
     // An application needs no client of its own.
-    if (
-      (field === 'connect' || field === 'operations') &&
-      (given?.requests ?? given?.races) !== undefined &&
-      !hasOwnClient(definition)
-    )
-      continue;
+    if ((field === 'connect' || field === 'operations') && hasLoad(given, added) && !hasOwnClient(definition)) continue;
     if (typeof given?.[field] !== kinds[field] || given[field] === null)
       throw new TypeError(`${system}: '${field}' must be ${fields[field]}`);
   }
@@ -196,7 +198,7 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
       );
   }
   const { summary = 'defined in TypeScript' } = definition;
-  return { ...definition, summary, ...parse(source, definitionSchema, definition) } as Definition;
+  return { ...definition, summary, ...parse(source, definitionSchema(added), definition) } as Definition;
 }
 
 const notWithRoles = [

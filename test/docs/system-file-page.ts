@@ -1,6 +1,8 @@
 /** Generates docs/reference/system-file.md from the JSON Schema of system files. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { systemFields } from '../../harness/config/define-system.ts';
 import { durationPattern } from '../../system-under-test/contract/duration.ts';
 import { systemFileSchema } from '../../system-under-test/define/yaml/format.ts';
 import { code, generatedPage, splitDescription, table } from './markdown.ts';
@@ -117,5 +119,5 @@ export const systemFilePage = (): string =>
     ].join('\n'),
     'For completion and validation in your editor, start the file with this line:',
     '```yaml\n# yaml-language-server: $schema=node_modules/faultline/system-under-test/plug-in/binding.schema.json\n```',
-    ...fieldSections(z.toJSONSchema(systemFileSchema, { io: 'input' }) as unknown as Schema),
+    ...fieldSections(z.toJSONSchema(systemFileSchema(systemFields), { io: 'input' }) as unknown as Schema),
   ]);

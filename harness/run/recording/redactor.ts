@@ -2,12 +2,12 @@ import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import { withoutPasswords } from '../../../system-under-test/contract/service.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
+import { masked, matchAt, SecretValues, type Span } from '../../../system-under-test/define/secret-values.ts';
 import {
   isCredential,
   namedCredentialsIn,
   secretPathOf,
-} from '../../../system-under-test/define/application/secret-names.ts';
-import { masked, matchAt, SecretValues, type Span } from '../../../system-under-test/define/secret-values.ts';
+} from '../../../system-under-test/define/setup/secret-names.ts';
 import type { Exchange } from '../../client/exchange.ts';
 import { inheritedSecrets, secretsInEnvironment } from '../../config/inherited-secrets.ts';
 import { declaredValues, knownSecrets, secretsIn } from '../../config/secret-options.ts';

@@ -1,8 +1,8 @@
 import type { AdminCommand } from '../../contract/admin.ts';
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { Topology } from '../../contract/topology.ts';
-import { isApplication } from '../application/fields.ts';
 import type { Compiler } from '../compiler.ts';
+import { isApplication } from '../setup/fields.ts';
 import type { Definition } from '../validate-definition.ts';
 import { type ActionSetting, compileAction } from './action.ts';
 

@@ -9,7 +9,6 @@ import { streamFormats } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import { actionFields } from '../actions/fields.ts';
 import { startStepFields } from '../actions/step-fields.ts';
-import { applicationFields } from '../application/fields.ts';
 import {
   commonFields,
   digestNeedsApplied,
@@ -20,8 +19,10 @@ import {
   template,
 } from '../common-fields.ts';
 import { canBeServed, type OperationName, operationForms } from '../operation-forms.ts';
+import { setupFields } from '../setup/fields.ts';
 import { fields } from '../source.ts';
 import { readyWithin, startSchema, tlsSchema } from '../start-fields.ts';
+import { type SystemFields, shapeOf } from '../system-fields.ts';
 
 const outcomes = ['ok', 'failed', 'unknown', 'next', 'again'] as const;
 
@@ -138,7 +139,7 @@ const option = fields({
     .describe('other values that the default campaign and swarms use'),
 });
 
-export const systemFileSchema = fields({
+const firstFields = {
   $schema: z.string().optional().describe('path of the JSON Schema, for editors'),
   name: z
     .string()
@@ -207,7 +208,10 @@ export const systemFileSchema = fields({
     .boolean()
     .optional()
     .describe('a recreated key may get a version that it had before, so clients recreate no key; default: false'),
-  ...applicationFields,
+  ...setupFields,
+};
+
+const lastFields = {
   status: fields({
     ...statusFields,
     onlyLeaderServes: z
@@ -270,17 +274,20 @@ export const systemFileSchema = fields({
       'operations not listed under operations, by name; requests can use key and value, and the result of ok is recorded',
     ),
   answers: rules.default([]).describe('rules for responses that match no rule of the operation'),
-});
+};
+
+export const systemFileSchema = (added: readonly SystemFields[]) =>
+  fields({ ...firstFields, ...shapeOf(added, 'inFile'), ...lastFields });
 
 /** `secrets.run` is generated for each run, unless the file lists an environment variable of that name. */
 export const usesRunSecret = (declared: SystemFile): boolean =>
   !declared.secrets.includes('run') && /\bsecrets\.run\b/.test(JSON.stringify(declared));
 
-export type SystemFile = z.output<typeof systemFileSchema>;
+export type SystemFile = z.output<ReturnType<typeof systemFileSchema>>;
 export type WatchFields = z.output<typeof watch>;
 export type Rule = z.output<typeof rule>;
 export type Step = z.output<typeof step>;
 
 /** The JSON Schema that editors use to complete and validate system files. */
-export const jsonSchema = (): Json =>
-  z.toJSONSchema(systemFileSchema, { io: 'input', reused: 'ref' }) as unknown as Json;
+export const jsonSchema = (added: readonly SystemFields[]): Json =>
+  z.toJSONSchema(systemFileSchema(added), { io: 'input', reused: 'ref' }) as unknown as Json;

@@ -19,6 +19,7 @@ import { type OperationName, parseResult } from '../operation-forms.ts';
 import type { Redact } from '../redact-operations.ts';
 import { Redirects } from '../redirects.ts';
 import { scoped, unscoped } from '../scoped.ts';
+import { loadFieldsOf, type SystemFields } from '../system-fields.ts';
 import type { Definition } from '../validate-definition.ts';
 import { type CompiledFile, compileFile, readsVersions } from './compiled-file.ts';
 import { type SystemFile, systemFileSchema, usesRunSecret } from './format.ts';
@@ -29,6 +30,7 @@ import { NumericStrings } from './numeric-strings.ts';
 import { type VersionedPerform, Versions } from './versions.ts';
 
 export interface SystemFileContext {
+  readonly added: readonly SystemFields[];
   /** The absolute path of the file's directory. */
   readonly folder: string;
   /** The value of an environment variable. */
@@ -52,10 +54,10 @@ export interface ClientProgram {
  * @throws FileError for the first error in the file, or for a secret that is not set
  */
 export function yamlSystem(yaml: LocatedYaml, fileContext: SystemFileContext): System {
-  const { folder, secretOf, runSecret, textOf, clientsOf } = fileContext;
-  const declared = yaml.as(systemFileSchema);
-  if (declared.clients !== undefined) rejectHttpFields(yaml);
-  if (declared.sign !== undefined) rejectUnsignedFields(yaml, declared);
+  const { added, folder, secretOf, runSecret, textOf, clientsOf } = fileContext;
+  const declared = yaml.as(systemFileSchema(added));
+  if (declared.clients !== undefined) rejectHttpFields(yaml, loadFieldsOf(added));
+  if (declared.sign !== undefined) rejectUnsignedFields(yaml, declared, loadFieldsOf(added));
   const secrets = Object.fromEntries(
     declared.secrets.map((name, at) => {
       const value = secretOf(name);
@@ -66,7 +68,7 @@ export function yamlSystem(yaml: LocatedYaml, fileContext: SystemFileContext): S
   );
   if (usesRunSecret(declared)) secrets.run = runSecret;
   const file = { declared, folder, secrets, clientsOf };
-  const surroundings = { secrets, textOf, sign: declared.sign, clientsReadClock: clientsReadClock(declared) };
+  const surroundings = { added, secrets, textOf, sign: declared.sign, clientsReadClock: clientsReadClock(declared) };
   return assemble(definitionOf(yaml, declared, folder), yaml, surroundings, (compiler) => {
     const compiled = compileFile(yaml, declared, compiler);
     return (setting, globals, redact) => partsOf({ ...file, compiled }, setting, globals, redact);
@@ -105,11 +107,11 @@ interface LoadedFile {
   readonly clientsOf: SystemFileContext['clientsOf'];
 }
 
-const httpOnlyFields = ['requests', 'races', 'answers', 'serves', 'operations', 'ownOperations'];
+const httpOnlyFields = ['answers', 'serves', 'operations', 'ownOperations'];
 
 /** @throws FileError */
-function rejectHttpFields(yaml: LocatedYaml): void {
-  const given = httpOnlyFields.find((name) => Object.hasOwn(yaml.content as object, name));
+function rejectHttpFields(yaml: LocatedYaml, loadFields: readonly string[]): void {
+  const given = [...loadFields, ...httpOnlyFields].find((name) => Object.hasOwn(yaml.content as object, name));
   if (given !== undefined)
     throw yaml.error(
       [given],
@@ -118,8 +120,8 @@ function rejectHttpFields(yaml: LocatedYaml): void {
 }
 
 /** @throws FileError */
-function rejectUnsignedFields(yaml: LocatedYaml, { operations }: SystemFile): void {
-  const given = ['requests', 'races', 'serves'].find((name) => Object.hasOwn(yaml.content as object, name));
+function rejectUnsignedFields(yaml: LocatedYaml, { operations }: SystemFile, loadFields: readonly string[]): void {
+  const given = [...loadFields, 'serves'].find((name) => Object.hasOwn(yaml.content as object, name));
   const field = given === undefined ? operations['feed-watch'] && ['operations', 'feed-watch'] : [given];
   if (field !== undefined) throw yaml.error(field, "these requests cannot be signed; remove this field or 'sign'");
 }

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { readHistory } from '../../../checkers/history/format.ts';
 import { parseCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
 import { commands } from '../../../harness/cli/commands.ts';
+import { systemFields } from '../../../harness/config/define-system.ts';
 import { undecidedReasonsOf } from '../../../harness/report/data/undecided.ts';
 import { conclude } from '../../../harness/run/verdict/conclude.ts';
 import { finalCheckers } from '../../../harness/run/verdict/final-operations.ts';
@@ -141,10 +142,13 @@ describe('setting', () => {
 
 describe('fields', () => {
   const fields = new Set<string>();
-  JSON.stringify(z.toJSONSchema(systemFileSchema, { io: 'input', unrepresentable: 'any' }), (key, value) => {
-    if (key === 'properties') for (const name of Object.keys(value)) fields.add(name);
-    return value;
-  });
+  JSON.stringify(
+    z.toJSONSchema(systemFileSchema(systemFields), { io: 'input', unrepresentable: 'any' }),
+    (key, value) => {
+      if (key === 'properties') for (const name of Object.keys(value)) fields.add(name);
+      return value;
+    },
+  );
 
   /** What YAML lacks, with the files that name it. They print it only to the author of such code or data. */
   const elsewhere: Readonly<Record<string, RegExp>> = {

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { settingsOf } from '../../../harness/api/run.ts';
 import { expandCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
 import { isTimeout, withRequestTimeout } from '../../../harness/client/request-timeout.ts';
+import { defineSystem } from '../../../harness/config/define-system.ts';
 import { timeoutNotes } from '../../../harness/run/verdict/timeouts.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { sampleVerdict } from '../store/sample-run.ts';
 
 const systemWith = (requestTimeout: string) =>

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, expect, test } from 'vitest';
 import { HttpTransport } from '../../../harness/client/http-transport.ts';
 import { whyNotReady } from '../../../harness/client/why-not-ready.ts';
+import { defineSystem } from '../../../harness/config/define-system.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 import { bound } from '../../system-under-test/plug-in/bound.ts';
 

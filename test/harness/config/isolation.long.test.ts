@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { expandCampaign, maxCampaignRuns, parseCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
+import { defineSystem } from '../../../harness/config/define-system.ts';
 import { registerSystem } from '../../../harness/config/in-use.ts';
 import { simulatedRun } from '../../../harness/extensions/simulation/seeds/one-run.ts';
 import { swarmRequest } from '../../../harness/extensions/simulation/seeds/swarm.ts';
 import { argumentsOf, defaults, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { isolationOf } from '../../../harness/workloads/isolation.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 
 const request = (more: Partial<RunRequest>): RunRequest => ({
   ...defaults,

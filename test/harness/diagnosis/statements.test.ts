@@ -3,7 +3,7 @@ import { historyOf } from '../../../checkers/history/pairing.ts';
 import { diagnoseInvariant } from '../../../harness/diagnosis/invariant.ts';
 import { factsOf } from '../../../harness/diagnosis/run-facts.ts';
 import { withStoredStatements } from '../../../harness/diagnosis/statements.ts';
-import { Redaction } from '../../../system-under-test/define/application/redaction.ts';
+import { Redaction } from '../../../system-under-test/define/setup/redaction.ts';
 import { seatSoldTwice } from '../report/sample-invariants.ts';
 
 test('a cited request shows the redacted statements of its node and time', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { defineSystem } from '../../../harness/config/define-system.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { bound, head } from '../plug-in/bound.ts';
 
 const inYaml = (fields: object): System =>

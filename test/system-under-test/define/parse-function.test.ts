@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { missingField, namesIn } from '../../../system-under-test/define/application/field-paths.ts';
+import { missingField, namesIn } from '../../../harness/extensions/web-apps/system/field-paths.ts';
 import { program } from '../../../system-under-test/define/compiler.ts';
 
 test('$parse keeps two 64-bit ids apart, as in the JSON values of Redis', async () => {

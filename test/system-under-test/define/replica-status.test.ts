@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { defineSystem } from '../../../harness/config/define-system.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { storeFile, systemOf } from '../../harness/run/system-check/scripted-cluster.ts';
 
 async function statusOf(reported: object) {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { defineSystem } from '../../../harness/config/define-system.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { topologyOf } from '../../../system-under-test/define/roles.ts';
 
 const start = () => ['server'];

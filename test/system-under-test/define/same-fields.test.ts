@@ -1,9 +1,9 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import type { z } from 'zod';
+import { defineSystem, systemFields } from '../../../harness/config/define-system.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { StartStep } from '../../../system-under-test/define/actions/definition.ts';
 import type { BootstrapStep } from '../../../system-under-test/define/actions/step-fields.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import type { RoleDefinition, SystemDefinition } from '../../../system-under-test/define/definition.ts';
 import type { startSchema, ValidTls } from '../../../system-under-test/define/start-fields.ts';
 import { definitionFields } from '../../../system-under-test/define/validate-definition.ts';
@@ -38,7 +38,7 @@ const onlyInTypeScript = {
 };
 
 test('YAML and TypeScript have the same top-level fields', () => {
-  const yaml = Object.keys(systemFileSchema.shape);
+  const yaml = Object.keys(systemFileSchema(systemFields).shape);
   expect(yaml.filter((name) => !definitionFields.includes(name)).sort()).toEqual(Object.keys(onlyInYaml));
   expect(definitionFields.filter((name) => !yaml.includes(name)).sort()).toEqual(Object.keys(onlyInTypeScript));
 });

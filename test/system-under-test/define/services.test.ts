@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { defineSystem } from '../../../harness/config/define-system.ts';
 import { parseServiceUrl, passwordPrefix } from '../../../system-under-test/contract/service.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import type { RoleLaunch } from '../../../system-under-test/define/definition.ts';
 
 const app = { dependsOn: ['db'], command: ['app'] };

@@ -1,4 +1,5 @@
 import { clientsByProgram } from '../../../harness/config/client-program.ts';
+import { systemFields } from '../../../harness/config/define-system.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
 import { yamlSystem } from '../../../system-under-test/define/yaml/yaml-system.ts';
@@ -6,6 +7,7 @@ import { yamlSystem } from '../../../system-under-test/define/yaml/yaml-system.t
 /** Creates a system from the text of a plug-in file. */
 export const bound = (source: string, secrets: Readonly<Record<string, string>> = {}): System =>
   yamlSystem(LocatedYaml.parse(source, 'it.yaml'), {
+    added: systemFields,
     folder: '/',
     secretOf: (name) => secrets[name],
     runSecret: 'generated',

@@ -10,6 +10,7 @@ import { defined } from '../../../support/defined.ts';
 import { UsageError, unknownName } from '../../../support/errors.ts';
 import { durationMs } from '../../../support/units.ts';
 import { rules } from '../checker/tolerances.ts';
+import { racingOf } from '../system/race.ts';
 import type { DerivationPlan } from './derive/derived-races.ts';
 import { type RecordingRequest, sourceOf } from './derive/record/source.ts';
 import { storedRaces } from './derive/report/saved-races.ts';
@@ -58,10 +59,15 @@ export function planRaces({ nemesis, recording = {}, ...request }: RaceRequest, 
   requireRules(disable, '--disable');
   const cluster = clusterFor(settings);
   requireRestorable(cluster);
-  const { name, application, raceClient } = cluster.system;
+  const { name, application } = cluster.system;
   if (source.kind === 'requests' && application === undefined)
     throw new UsageError(`--from-requests: system '${name}' has no 'requests'`);
-  return { settings, cluster, tasks: [], audit: { source, ignore, accept, acceptAll, disable, client: raceClient!() } };
+  return {
+    settings,
+    cluster,
+    tasks: [],
+    audit: { source, ignore, accept, acceptAll, disable, client: racingOf(cluster.system)!.createClient() },
+  };
 }
 
 /** Repeats the orders of the stored findings. @throws UsageError */
@@ -124,7 +130,7 @@ function requireRestorable(cluster: RacePlan['cluster']): void {
 function planOf(settings: RaceSettings, names: readonly string[], derived: readonly RaceVerdict[] = []): RacePlan {
   const cluster = clusterFor(settings);
   const { name, topology } = cluster.system;
-  const races = derived.length > 0 ? storedRaces(cluster.system, derived) : (cluster.system.races ?? []);
+  const races = derived.length > 0 ? storedRaces(cluster.system, derived) : (racingOf(cluster.system)?.declared ?? []);
   if (races.length === 0)
     throw new UsageError(
       `system '${name}' has no 'races'; derive them with faultline race --record, --har or --from-requests, or list them as in docs/guide/races.md`,

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { planCampaign } from '../../../../harness/campaign/plan.ts';
+import { defineSystem } from '../../../../harness/config/define-system.ts';
 import { hasLeaderAndFollowers } from '../../../../harness/workloads/fault-obstacles.ts';
-import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import { notesProject, writeProject } from '../../../support/project.ts';
 import { simulate } from '../../environments/simulation.ts';
 

@@ -2,9 +2,9 @@ import { appendFileSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clientProgram } from '../../../../harness/config/client-program.ts';
+import { defineSystem } from '../../../../harness/config/define-system.ts';
 import { otherPrograms } from '../../../../harness/config/programs/commands.ts';
 import { differingPrograms, fingerprintOf } from '../../../../harness/config/programs/fingerprint.ts';
-import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import { systemIn } from '../../../../system-under-test/define/system-in.ts';
 import { writeProject } from '../../../support/project.ts';
 

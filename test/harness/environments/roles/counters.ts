@@ -1,4 +1,4 @@
-import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
+import { defineSystem } from '../../../../harness/config/define-system.ts';
 import type { RoleDefinition } from '../../../../system-under-test/define/definition.ts';
 
 async function add(url: string, key: string, delta: number, signal: AbortSignal): Promise<number> {

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { defineSystem } from '../../../../harness/config/define-system.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
 import { serviceProvider } from '../../../../harness/environments/services/provide.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
-import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import type { Defer } from '../../extensions/web-apps/databases/tracking/start-server.ts';
 
 export function scratchDirectory(defer: Defer): string {

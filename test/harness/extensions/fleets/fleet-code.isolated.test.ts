@@ -1,11 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { admit, offeredCode, requiredCode } from '../../../../harness/extensions/fleets/admission.ts';
 import { builtInCode, configCode } from '../../../../harness/campaign/work/code-version.ts';
 import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
-import type { Executor, RunUnit } from '../../../../harness/run/jobs/job.ts';
 import { activateConfig } from '../../../../harness/config/in-use.ts';
+import { admit, offeredCode, requiredCode } from '../../../../harness/extensions/fleets/admission.ts';
 import {
   digestOfferedCode,
   forQueue,
@@ -13,6 +12,7 @@ import {
   withOfferedCode,
 } from '../../../../harness/extensions/fleets/fleet-code.ts';
 import { jobIdOf } from '../../../../harness/extensions/fleets/protocol.ts';
+import type { Executor, RunUnit } from '../../../../harness/run/jobs/job.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import { writeProject } from '../../../support/project.ts';
 
@@ -47,7 +47,7 @@ test('a job goes only to a worker that has its programs, and only until they cha
   const directory = writeProject({ 'faultline.config.mjs': config, ...programs });
   const lines: string[] = [];
   const notify = (line: string): void => void lines.push(line);
-  const { defineSystem } = await import('../../../../system-under-test/define/define-system.ts');
+  const { defineSystem } = await import('../../../../harness/config/define-system.ts');
   await activateConfig(join(directory, 'faultline.config.mjs'), async () => ({ defineSystem }));
   await digestOfferedCode(notify);
   expect(existsSync((globalThis as unknown as { dataDirectory: string }).dataDirectory)).toBe(false);

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
+import { defineSystem } from '../../../../harness/config/define-system.ts';
 import type { RunningCluster } from '../../../../harness/environments/cluster/environment.ts';
 import { readyWithinField } from '../../../../harness/environments/cluster/ready-within.ts';
 import { explainFailedStart, notListeningNote } from '../../../../harness/run/phases/failed-start.ts';
 import { separateCopies } from '../../../../harness/run/phases/separate-copies.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
-import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import { bound } from '../../../system-under-test/plug-in/bound.ts';
 
 const fileWith = (fields: string): System => bound(`name: it\nsummary: s\n${fields}\n`);

@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { afterAll, expect, test } from 'vitest';
+import { defineSystem } from '../../../../harness/config/define-system.ts';
 import { runHostCommand, withTlsFiles } from '../../../../harness/environments/processes/host-command.ts';
 import type { OperatorContext } from '../../../../system-under-test/contract/operator.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import type { ActionDefinition } from '../../../../system-under-test/define/actions/definition.ts';
-import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 
 const store = temporaryStore();

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { systemFields } from '../../../../harness/config/define-system.ts';
 import { jsonSchema } from '../../../../system-under-test/define/yaml/format.ts';
 import { bound, head } from '../../plug-in/bound.ts';
 
@@ -7,7 +8,7 @@ const read = '  read:\n    request: { path: /x }\n';
 test('the published schema is the one that files are checked with', async () => {
   const file = '../../../../system-under-test/plug-in/binding.schema.json';
   // After a change of the format: npx vitest run test/system-under-test/define/yaml/format.test.ts -u
-  await expect(`${JSON.stringify(jsonSchema(), null, 2)}\n`).toMatchFileSnapshot(file);
+  await expect(`${JSON.stringify(jsonSchema(systemFields), null, 2)}\n`).toMatchFileSnapshot(file);
 });
 
 describe('errors in a file are reported with line, column and what was expected', () => {

@@ -1,5 +1,5 @@
 /** Replaces the rows of the tracked tables, at a cost that follows the difference to the rows that they had. */
-import type { NamedRow, NamedRows } from '../../../../../system-under-test/contract/race.ts';
+import type { NamedRow, NamedRows } from '../../../../../system-under-test/contract/role-state.ts';
 import { unknownName } from '../../../../support/errors.ts';
 import {
   type Buckets,

@@ -1,5 +1,5 @@
 /** All data of a database at one moment. Successive copies share what has not changed. */
-import type { NamedRow, NamedRows } from '../../../../../system-under-test/contract/race.ts';
+import type { NamedRow, NamedRows } from '../../../../../system-under-test/contract/role-state.ts';
 import type { Query } from '../statements/exchange.ts';
 
 /** The images of a table's rows, in groups. A group that two copies share is the same object. */

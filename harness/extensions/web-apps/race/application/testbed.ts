@@ -19,6 +19,7 @@ import { nowMs, sleep } from '../../../../support/time.ts';
 import { nameOf } from '../../checker/outcome.ts';
 import { protocolOf, StatementProxy } from '../../databases/proxy/statement-proxy.ts';
 import type { OpenReaders } from '../../observer/state-readers.ts';
+import { racingOf } from '../../system/race.ts';
 import { Contexts, contextHeader } from '../attribution/contexts.ts';
 import { withHooks } from '../attribution/hooked-system.ts';
 import { type Silence, silenceOf } from '../attribution/silence.ts';
@@ -74,7 +75,7 @@ export class Testbed {
   constructor(plan: TestbedPlan, signal: AbortSignal) {
     this.#signal = signal;
     this.hangMs = timeoutOfAtLeast(minHangMs, plan.system);
-    this.silence = silenceOf(plan.system.silenceMs);
+    this.silence = silenceOf(racingOf(plan.system)?.silenceMs);
     this.contexts = new Contexts(this.hangMs / 2);
     this.sources = new SourceLines(this.contexts, plan.system.processes?.folder);
     this.#plan = {

@@ -1,8 +1,8 @@
 /** Records requests, and explores the races between them. */
 
-import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../diagnosis/grammar.ts';
 import type { AcceptedFinding, DerivedRace, RaceSettings, RaceVerdict } from '../../../../store/race-record.ts';
+import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../system/race.ts';
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { asUndecided, type Decision, decide, type RaceTask } from '../search/decide.ts';
 import type { ResetHints, ResetLevel } from '../search/reset-policy.ts';

@@ -1,4 +1,4 @@
-import type { RaceAnswer, RaceRequest } from '../../../../../system-under-test/contract/race.ts';
+import type { RaceAnswer, RaceRequest } from '../../system/race.ts';
 import type { Testbed } from '../application/testbed.ts';
 import type { SearchShortcuts } from '../search/search-shortcuts.ts';
 import type { RaceTime } from '../traffic/race-time.ts';

@@ -1,5 +1,5 @@
-import type { RaceAnswer } from '../../../../../system-under-test/contract/race.ts';
 import type { Data } from '../../checker/outcome.ts';
+import type { RaceAnswer } from '../../system/race.ts';
 import type { WorkContext } from '../attribution/work-context.ts';
 import { type Step, withoutComments } from '../traffic/step.ts';
 import { ended, labelOf } from './follower.ts';

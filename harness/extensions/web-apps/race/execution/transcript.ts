@@ -1,8 +1,8 @@
 import type { Redactor } from '../../../../../system-under-test/contract/application.ts';
-import type { RaceAnswer } from '../../../../../system-under-test/contract/race.ts';
 import type { RaceLine } from '../../../../store/race-record.ts';
 import { defined } from '../../../../support/defined.ts';
 import type { Statement } from '../../databases/statements/exchange.ts';
+import type { RaceAnswer } from '../../system/race.ts';
 import { sourceFieldsOf } from '../sources/locations.ts';
 import type { Step } from '../traffic/step.ts';
 

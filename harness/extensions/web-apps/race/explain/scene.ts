@@ -1,9 +1,9 @@
 /** What an explanation is derived from, as plain data. */
 
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
 import type { RaceEvidence } from '../../../../store/race-record.ts';
 import type { Outcome, SerialOutcome } from '../../checker/outcome.ts';
 import type { Specification } from '../../checker/specification.ts';
+import type { Race } from '../../system/race.ts';
 import type { Executed } from '../search/order-runner.ts';
 import { lanesOf, nameOfLane } from '../verdict/evidence.ts';
 import { type Move, movesOf } from './moves.ts';

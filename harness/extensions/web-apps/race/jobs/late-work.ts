@@ -1,9 +1,9 @@
 /** Judges a serial order in which some work is late, against the one in which it runs at once. */
 
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding } from '../../../../store/race-record.ts';
 import { type Overwrite, overwritesIn } from '../../checker/overwrites.ts';
+import type { Race } from '../../system/race.ts';
 import { explainMismatch } from '../explain/explain.ts';
 import { type Reference, sceneOf } from '../explain/scene.ts';
 import type { Executed } from '../search/order-runner.ts';

@@ -1,6 +1,6 @@
 import type { Redactor, StateReaders } from '../../../../../system-under-test/contract/application.ts';
-import type { RaceAnswer } from '../../../../../system-under-test/contract/race.ts';
 import type { Webhook } from '../../../../../system-under-test/define/mock/routes.ts';
+import type { RaceAnswer } from '../../system/race.ts';
 import { Lane, type Origin } from '../execution/lane.ts';
 
 const maxAttempts = 3;

@@ -1,10 +1,10 @@
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../diagnosis/grammar.ts';
 import type { RaceOrder, RaceSettings, RaceVerdict } from '../../../../store/race-record.ts';
 import { EnvironmentError } from '../../../../support/errors.ts';
 import { count, counted } from '../../../../support/format.ts';
 import { setting } from '../../../../support/settings.ts';
 import { nowMs } from '../../../../support/time.ts';
+import type { Race } from '../../system/race.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { CutShort, Undecided, Undrained, Unrepeatable } from '../errors.ts';
 import { fullTitle } from '../verdict/fingerprint.ts';

@@ -1,7 +1,6 @@
 /** Executes the orders of one race, each from the same state. */
 
 import type { Invariant } from '../../../../../system-under-test/contract/application.ts';
-import type { PreparedRace, Race, RaceAnswer } from '../../../../../system-under-test/contract/race.ts';
 import { timeoutSetting } from '../../../../client/request-timeout.ts';
 import type { AssertionResult } from '../../../../environments/cluster/assertions/tally.ts';
 import type { Crash } from '../../../../environments/cluster/environment.ts';
@@ -9,6 +8,7 @@ import type { RaceOrder } from '../../../../store/race-record.ts';
 import { defined } from '../../../../support/defined.ts';
 import { isRead, type Outcome, type RaceResponse } from '../../checker/outcome.ts';
 import type { Turn } from '../../checker/overwrites.ts';
+import type { PreparedRace, Race, RaceAnswer } from '../../system/race.ts';
 import type { SystemData } from '../application/stored-state.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { LateStatements, NeedsNewProcesses, SkippedWork, Undecided, Undrained } from '../errors.ts';

@@ -1,4 +1,4 @@
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
+import type { Race } from '../../system/race.ts';
 import type { Testbed } from '../application/testbed.ts';
 import {
   CausedByIdRanges,

@@ -1,11 +1,11 @@
 /** Executes the serial orders of a race, which are its specification. */
 
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
 import { defined } from '../../../../support/defined.ts';
 import { sleep } from '../../../../support/time.ts';
 import { nameOf, type Outcome, type SerialOutcome, withoutChanges } from '../../checker/outcome.ts';
 import { Specification } from '../../checker/specification.ts';
 import { Tolerances } from '../../checker/tolerances.ts';
+import type { Race } from '../../system/race.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { CausedByIdRanges, LateStatements, NothingToRace, Undecided, Unrepeatable } from '../errors.ts';
 import { responseText } from '../execution/transcript.ts';

@@ -1,5 +1,5 @@
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
 import type { RaceEvidence } from '../../../../store/race-record.ts';
+import type { Race } from '../../system/race.ts';
 import type { Execution } from '../execution/execution.ts';
 import type { Lane } from '../execution/lane.ts';
 

@@ -1,6 +1,5 @@
 /** Puts what the checker found into the user's terms. */
 
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../diagnosis/grammar.ts';
 import type { AssertionResult } from '../../../../environments/cluster/assertions/tally.ts';
 import { exitMessage } from '../../../../environments/cluster/node-log.ts';
@@ -12,6 +11,7 @@ import type { Difference } from '../../checker/compare.ts';
 import { type Item, isFields } from '../../checker/items.ts';
 import type { Data, Fields, RaceResponse, SerialOutcome } from '../../checker/outcome.ts';
 import type { Mismatch, Remark } from '../../checker/specification.ts';
+import type { Race } from '../../system/race.ts';
 import { responseText } from '../execution/transcript.ts';
 import { type Explained, explainFailure, explainMismatch } from '../explain/explain.ts';
 import { type Reference, type Scene, sceneOf } from '../explain/scene.ts';

@@ -1,6 +1,5 @@
 /** Executes one order and decides on it. A finding counts only if it repeats, between serial executions that do. */
 
-import type { Race } from '../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding, RaceOrder } from '../../../../store/race-record.ts';
 import { defined } from '../../../../support/defined.ts';
@@ -8,6 +7,7 @@ import { nowMs, sleep } from '../../../../support/time.ts';
 import { nameOf } from '../../checker/outcome.ts';
 import { differingLogsOf } from '../../checker/specification.ts';
 import type { GuessName } from '../../checker/tolerances.ts';
+import type { Race } from '../../system/race.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { Undecided, Unrepeatable } from '../errors.ts';
 import { explainError } from '../explain/explain.ts';

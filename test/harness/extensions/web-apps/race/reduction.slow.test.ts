@@ -4,6 +4,7 @@ import { Testbed } from '../../../../../harness/extensions/web-apps/race/applica
 import type { Plan } from '../../../../../harness/extensions/web-apps/race/execution/follower.ts';
 import { SearchCounts, search } from '../../../../../harness/extensions/web-apps/race/search/interleavings.ts';
 import { type Executed, OrderRunner } from '../../../../../harness/extensions/web-apps/race/search/order-runner.ts';
+import { racingOf } from '../../../../../harness/extensions/web-apps/system/race.ts';
 import { clusterOf } from '../../../../../harness/run/plan.ts';
 import { temporaryStore } from '../../../../support/command-line.ts';
 import { nightly } from '../../../../support/nightly.ts';
@@ -50,7 +51,7 @@ async function compareSearches(group: Group, given: readonly object[], maxPreemp
   const totals = { outcomes: 0, all: 0, reduced: 0 };
   try {
     await testbed.start();
-    for (const [at, race] of cluster.system.races!.entries()) {
+    for (const [at, race] of racingOf(cluster.system)!.declared.entries()) {
       const runner = new OrderRunner({
         testbed,
         race,

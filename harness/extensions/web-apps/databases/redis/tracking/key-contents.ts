@@ -1,6 +1,6 @@
 /** The keys of Redis as the rows of one table. An image is the JSON of a named row. */
 import type { ChainableCommander, Redis } from 'ioredis';
-import type { NamedRow } from '../../../../../../system-under-test/contract/race.ts';
+import type { NamedRow } from '../../../../../../system-under-test/contract/role-state.ts';
 import type { AdminSession } from '../../tracking/admin-session.ts';
 import {
   type ContentAccess,

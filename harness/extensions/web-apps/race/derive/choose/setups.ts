@@ -1,5 +1,5 @@
 /** Shortens the requests before a finding to a setup for its regression test. */
-import type { RequestEntry } from '../../../../../../system-under-test/contract/race.ts';
+import type { RequestEntry } from '../../../system/race.ts';
 import { type SurveyedRequest, sharedRows } from '../replay/survey.ts';
 
 /** Shortest first: the requests whose responses are used, also those that wrote the same rows, and all. */

@@ -3,7 +3,7 @@
  * one, so a trial replay finds its name, and the recording gets the `Set-Cookie` header that the export has removed.
  */
 import type { StateReaders } from '../../../../../../system-under-test/contract/application.ts';
-import type { RaceClient, RequestEntry } from '../../../../../../system-under-test/contract/race.ts';
+import type { RaceClient, RequestEntry } from '../../../system/race.ts';
 import { recordedSecretsIn } from '../../recorded-secrets.ts';
 import { looksGenerated } from '../script/carried-values.ts';
 import { decoded } from '../script/routes.ts';

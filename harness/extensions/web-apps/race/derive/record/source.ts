@@ -1,10 +1,10 @@
 /** Where the requests of a recording come from. */
 import { createHash } from 'node:crypto';
 import type { StateReaders } from '../../../../../../system-under-test/contract/application.ts';
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import type { AcceptedFinding } from '../../../../../store/race-record.ts';
 import { UsageError } from '../../../../../support/errors.ts';
 import { readTextFile } from '../../../../../support/text-file.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import { Undecided } from '../../errors.ts';
 import type { DecideOptions } from '../../search/decide.ts';
 import { type CommandOptions, recordCommand } from '../tests/command.ts';

@@ -1,7 +1,7 @@
 /** Moves the application forward through a script, so that a race does not have to repeat all requests before it. */
 import type { StateReaders } from '../../../../../../system-under-test/contract/application.ts';
-import type { PreparedRace, Race, RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import { EnvironmentError } from '../../../../../support/errors.ts';
+import type { PreparedRace, Race, RaceClient } from '../../../system/race.ts';
 import type { SystemData } from '../../application/stored-state.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import { NothingToRace, Undecided } from '../../errors.ts';

@@ -1,6 +1,6 @@
 /** Finds where the replay of a recording did something other than the recording, so that it tested something else. */
 import { fieldsIn } from '../../../../../../system-under-test/contract/json.ts';
-import type { RaceAnswer } from '../../../../../../system-under-test/contract/race.ts';
+import type { RaceAnswer } from '../../../system/race.ts';
 import { looksGenerated } from '../script/carried-values.ts';
 import { hasErrors, type ScriptedRequest } from '../script/script.ts';
 

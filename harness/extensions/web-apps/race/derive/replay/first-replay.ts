@@ -1,9 +1,9 @@
 /** Records the requests, sends them again, and reports what could not be repeated. */
 
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import type { Crash } from '../../../../../environments/cluster/environment.ts';
 import { EnvironmentError } from '../../../../../support/errors.ts';
 import { counted } from '../../../../../support/format.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import { Undecided } from '../../errors.ts';
 import { variablePrefix } from '../../recorded-secrets.ts';
 import type { DecideOptions } from '../../search/decide.ts';

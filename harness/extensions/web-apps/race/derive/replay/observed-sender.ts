@@ -1,6 +1,7 @@
 /** Sends a recorded request, and collects its statements until its work has ended. */
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
+
 import { nowMs } from '../../../../../support/time.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import type { LateWork } from '../../search/search-shortcuts.ts';
 import type { Step } from '../../traffic/step.ts';

@@ -1,6 +1,6 @@
 /** Sends a script once, and notes what each request reads and writes. */
 
-import type { RaceAnswer, RaceClient } from '../../../../../../system-under-test/contract/race.ts';
+import type { RaceAnswer, RaceClient } from '../../../system/race.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import { responseText } from '../../execution/transcript.ts';
 import type { LateWork } from '../../search/search-shortcuts.ts';

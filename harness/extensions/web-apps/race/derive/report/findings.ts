@@ -1,8 +1,8 @@
 /** Confirms the findings of a recording's races, and reports each cause once. */
 
-import type { RaceEntry } from '../../../../../../system-under-test/contract/race.ts';
 import type { RaceEvidence, RaceFinding, RaceVerdict } from '../../../../../store/race-record.ts';
 import { readInAnyDialect } from '../../../report/sql-outline.ts';
+import type { RaceEntry } from '../../../system/race.ts';
 import { evidenceIn } from '../../verdict/evidence.ts';
 import { takenForLog } from '../../verdict/findings.ts';
 import { raceNameOf } from '../script/routes.ts';

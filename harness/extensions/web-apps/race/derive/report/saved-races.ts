@@ -2,13 +2,14 @@
 
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type { Race } from '../../../../../../system-under-test/contract/race.ts';
 import type { System } from '../../../../../../system-under-test/contract/system.ts';
 import { writeFileAtomic } from '../../../../../store/atomic-file.ts';
 import { files } from '../../../../../store/names.ts';
 import type { RaceVerdict } from '../../../../../store/race-record.ts';
 import { UsageError } from '../../../../../support/errors.ts';
 import { oneLine } from '../../../../../support/terminal.ts';
+import type { Race } from '../../../system/race.ts';
+import { racingOf } from '../../../system/race.ts';
 import { recordedSecretsOf, replayNeeds } from '../../recorded-secrets.ts';
 
 const secretsIn = (results: readonly RaceVerdict[]): string[] => [...recordedSecretsOf(results).keys()];
@@ -39,7 +40,7 @@ export async function saveRaces(directory: string, results: readonly RaceVerdict
 
 /** For a replay. @throws UsageError */
 export function storedRaces(system: System, results: readonly RaceVerdict[]): Race[] {
-  const client = system.raceClient?.();
+  const client = racingOf(system)?.createClient();
   if (client === undefined) return [];
   const secrets = secretsIn(results);
   const missing = secrets.filter((name) => !process.env[name]);

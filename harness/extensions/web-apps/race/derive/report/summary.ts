@@ -1,6 +1,5 @@
 /** Sums up the races of a recording in one result. */
 
-import type { Race, RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../../diagnosis/grammar.ts';
 import type {
   AcceptedFinding,
@@ -11,6 +10,7 @@ import type {
   RouteCoverage,
 } from '../../../../../store/race-record.ts';
 import { count, counted } from '../../../../../support/format.ts';
+import type { Race, RaceClient } from '../../../system/race.ts';
 import { pollTitle } from '../../jobs/work-log.ts';
 import { oneInstanceNote } from '../../search/reset-policy.ts';
 import { seriousLimits } from '../../verdict/limits.ts';

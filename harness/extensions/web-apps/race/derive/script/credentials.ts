@@ -1,11 +1,12 @@
 /** Replaces the credentials that no response issued, such as passwords and API keys, by references to secrets. */
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
-import { isCredential, isSecretName } from '../../../../../../system-under-test/define/application/secret-names.ts';
+
 import {
   isTrivial,
   minEmbeddedLength,
   SecretValues,
 } from '../../../../../../system-under-test/define/secret-values.ts';
+import { isCredential, isSecretName } from '../../../../../../system-under-test/define/setup/secret-names.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import { variablePrefix } from '../../recorded-secrets.ts';
 
 const prefix = 'RACE_';

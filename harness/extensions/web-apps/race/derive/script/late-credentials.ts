@@ -1,5 +1,5 @@
 /** A request is written before its statements show that one of its values is a credential. */
-import type { RaceClient, RaceEntry, RequestEntry } from '../../../../../../system-under-test/contract/race.ts';
+import type { RaceClient, RaceEntry, RequestEntry } from '../../../system/race.ts';
 import { Credentials } from './credentials.ts';
 
 /** Skips the templates. These characters need no encoding in a URL, a form or JSON. */

@@ -1,5 +1,5 @@
 /** Adds to a script the copies of its requests that another user sends. They are raced, but are no part of the replay. */
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import { isSafeMethod, type RecordedExchange } from '../record/recording.ts';
 import type { SurveyedRequest } from '../replay/survey.ts';
 import { routeOf } from './routes.ts';

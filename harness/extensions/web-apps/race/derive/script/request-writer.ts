@@ -2,13 +2,10 @@
 import type { HttpRequest } from '../../../../../../system-under-test/contract/http.ts';
 import { fieldsIn, type Json } from '../../../../../../system-under-test/contract/json.ts';
 import { isNestedTooDeeply } from '../../../../../../system-under-test/contract/nesting.ts';
-import type { RequestEntry } from '../../../../../../system-under-test/contract/race.ts';
-import {
-  namedCredentialsIn,
-  secretPathOf,
-} from '../../../../../../system-under-test/define/application/secret-names.ts';
 import type { Span } from '../../../../../../system-under-test/define/secret-values.ts';
+import { namedCredentialsIn, secretPathOf } from '../../../../../../system-under-test/define/setup/secret-names.ts';
 import { count } from '../../../../../support/format.ts';
+import type { RequestEntry } from '../../../system/race.ts';
 import { type CarriedValues, looksGenerated, minTokenLength, type Names, wordPatterns } from './carried-values.ts';
 import { type Credentials, namedValue } from './credentials.ts';
 import { decoded, isForm, jsonOf } from './routes.ts';

@@ -1,7 +1,7 @@
 /** Turns a recording into requests that can be sent again, although the application then generates other values. */
 
 import type { Json } from '../../../../../../system-under-test/contract/json.ts';
-import type { HttpExchange, RaceClient, RequestEntry } from '../../../../../../system-under-test/contract/race.ts';
+import type { HttpExchange, RaceClient, RequestEntry } from '../../../system/race.ts';
 import { isSafeMethod, type RecordedExchange } from '../record/recording.ts';
 import type { LateWrites } from '../replay/writes.ts';
 import type { State } from '../tests/states.ts';

@@ -1,8 +1,8 @@
 /** Finds where the credentials of a recorded request came from, and those of another user. */
 
 import type { Json } from '../../../../../../system-under-test/contract/json.ts';
-import type { NamedRow } from '../../../../../../system-under-test/contract/race.ts';
-import { isSecretName } from '../../../../../../system-under-test/define/application/secret-names.ts';
+import type { NamedRow } from '../../../../../../system-under-test/contract/role-state.ts';
+import { isSecretName } from '../../../../../../system-under-test/define/setup/secret-names.ts';
 import { defined } from '../../../../../support/defined.ts';
 import { isSafeMethod, type RecordedExchange } from '../record/recording.ts';
 import { minTokenLength } from './carried-values.ts';

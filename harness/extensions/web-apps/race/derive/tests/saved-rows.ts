@@ -1,6 +1,8 @@
 /** Chooses the rows that the saved entry of a finding carries. */
-import type { NamedRow, RaceClient, RaceRows } from '../../../../../../system-under-test/contract/race.ts';
-import { secretPathOf } from '../../../../../../system-under-test/define/application/secret-names.ts';
+
+import type { NamedRow, RaceRows } from '../../../../../../system-under-test/contract/role-state.ts';
+import { secretPathOf } from '../../../../../../system-under-test/define/setup/secret-names.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import type { SurveyedRequest } from '../replay/survey.ts';
 import { Credentials } from '../script/credentials.ts';

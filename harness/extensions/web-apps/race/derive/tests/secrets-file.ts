@@ -2,10 +2,10 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import type { RaceVerdict } from '../../../../../store/race-record.ts';
 import { shellCommand } from '../../../../../support/format.ts';
 import { userCache } from '../../../../../support/installation.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import { recordedSecretsOf } from '../../recorded-secrets.ts';
 
 /** It is outside the store, which gets served and uploaded. */

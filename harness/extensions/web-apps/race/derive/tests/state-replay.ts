@@ -1,8 +1,8 @@
 /** Replays each chosen request of a test suite from the data that it saw. */
 
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../../../diagnosis/grammar.ts';
 import { EnvironmentError } from '../../../../../support/errors.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import type { DecideOptions } from '../../search/decide.ts';
 import type { RecordedExchange } from '../record/recording.ts';
 import { type SurveyedRequest, Surveyor } from '../replay/survey.ts';

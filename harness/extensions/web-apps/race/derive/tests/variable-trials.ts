@@ -1,6 +1,7 @@
 /** Finds out by trial with which of the tests' variables the application does what it did in the tests. */
-import type { RaceClient } from '../../../../../../system-under-test/contract/race.ts';
+
 import type { Crash } from '../../../../../environments/cluster/environment.ts';
+import type { RaceClient } from '../../../system/race.ts';
 import type { Variables } from '../../application/race-variables.ts';
 import { Undecided } from '../../errors.ts';
 import { variablePrefix } from '../../recorded-secrets.ts';

@@ -5,12 +5,12 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
 import { useConfig } from '../../../../../../harness/api/use-config.ts';
+import { defineSystem } from '../../../../../../harness/config/define-system.ts';
 import { registerSystem } from '../../../../../../harness/config/in-use.ts';
 import { formatDivergence } from '../../../../../../harness/extensions/simulation/seeds/divergence.ts';
 import { simulateSeed } from '../../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { installPatches } from '../../../../../../harness/extensions/simulation/simulator/runtime/patches.ts';
 import { defaults } from '../../../../../../harness/run/plan.ts';
-import { defineSystem } from '../../../../../../system-under-test/define/define-system.ts';
 
 const { readFile: keptReadFile } = files;
 installPatches();

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { defineSystem } from '../../../../../../harness/config/define-system.ts';
 import { registerSystem } from '../../../../../../harness/config/in-use.ts';
 import { simulatedEnvironment } from '../../../../../../harness/extensions/simulation/environment/simulated.ts';
 import { simulatedRun } from '../../../../../../harness/extensions/simulation/seeds/one-run.ts';
@@ -8,7 +9,6 @@ import { defaults, plan, type RunRequest } from '../../../../../../harness/run/p
 import { runAndStore } from '../../../../../../harness/run/stored-run.ts';
 import { serialiseSchedule } from '../../../../../../harness/store/schedule/schedule.ts';
 import { parseSchedule } from '../../../../../../harness/store/schedule-file.ts';
-import { defineSystem } from '../../../../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../../../../support/command-line.ts';
 
 const store = temporaryStore();

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { defineSystem } from '../../../../../../harness/config/define-system.ts';
 import { simulatedRun } from '../../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { defaults, plan, type RunRequest } from '../../../../../../harness/run/plan.ts';
-import { defineSystem } from '../../../../../../system-under-test/define/define-system.ts';
 
 const request = (options: RunRequest['options'], nemesis = 'none'): RunRequest => ({
   ...defaults,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
+import { defineSystem } from '../../../../../../harness/config/define-system.ts';
 import { localEnvironment } from '../../../../../../harness/environments/local/local.ts';
 import type { Connection } from '../../../../../../harness/environments/services/drivers/connection.ts';
 import { serviceProvider } from '../../../../../../harness/environments/services/provide.ts';
@@ -11,7 +12,6 @@ import type { Json } from '../../../../../../system-under-test/contract/json.ts'
 import type { ServiceKind } from '../../../../../../system-under-test/contract/service.ts';
 import type { System } from '../../../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../../../system-under-test/contract/topology.ts';
-import { defineSystem } from '../../../../../../system-under-test/define/define-system.ts';
 
 /** Registers a cleanup. The last one must run first. */
 export type Defer = (cleanUp: () => void | Promise<void>) => void;

@@ -4,6 +4,7 @@ import { addMissingCookies } from '../../../../../../harness/extensions/web-apps
 import { Recording } from '../../../../../../harness/extensions/web-apps/race/derive/record/recording.ts';
 import { routeOf } from '../../../../../../harness/extensions/web-apps/race/derive/script/routes.ts';
 import { scriptOf } from '../../../../../../harness/extensions/web-apps/race/derive/script/script.ts';
+import { racingOf } from '../../../../../../harness/extensions/web-apps/system/race.ts';
 import { clusterOf } from '../../../../../../harness/run/plan.ts';
 import type { HttpRequest } from '../../../../../../system-under-test/contract/http.ts';
 
@@ -30,7 +31,7 @@ const form = (fields: string[][]) => ({
 });
 
 /** Records one conversation, and replays it against the responses of another. It must then send that one's requests. */
-async function expectReplay(recorded: Step[], later = recorded, client = system.raceClient!()) {
+async function expectReplay(recorded: Step[], later = recorded, client = racingOf(system)!.createClient()) {
   const recording = new Recording();
   for (const [request, { status = 200, headers = {}, body = {} } = {}] of recorded) {
     const { text, ...sent } = onTheWire(request);
@@ -224,7 +225,7 @@ test.each(['/events/game-night-', '/e/'])('a slug of only letters is carried fro
 
 test('a declared secret is not saved, wherever it is in a request', async () => {
   const secret = `hunter's "x"`;
-  const client = system.raceClient!();
+  const client = racingOf(system)!.createClient();
   client.addSecret('LOGIN', secret);
   const body = { note: `use ${secret} here`, json: JSON.stringify([secret]) };
   const steps: Step[] = [[{ path: `/?q=${encodeURIComponent(`a ${secret}`)}`, body }]];
@@ -246,7 +247,7 @@ test.each([
   const body = Buffer.alloc(0);
   for (const headers of [{}, { [header]: 'old12345=' }])
     recording.add('', { method: 'POST', path: '/', headers, body }, { status: 200, headers: {}, body }, 'browser');
-  const client = system.raceClient!();
+  const client = racingOf(system)!.createClient();
   const sent: unknown[] = [];
   const issuing = (token: string) => async (request: HttpRequest) => {
     sent.push(request.headers?.[header]);
@@ -269,7 +270,7 @@ test('a deeply nested body is replayed with its carried values', () => {
 test('a request with too many carried values is not sent', async () => {
   const body = Array.from({ length: 2001 }, (_, at) => `id${1e6 + at}`);
   const response = { status: 200, body };
-  const client = system.raceClient!();
+  const client = racingOf(system)!.createClient();
   const [, bulk] = scriptOf(
     [null, body].map((sent) => ({ request: { method: 'POST', path: '/', body: sent }, response })),
     client,
@@ -285,6 +286,8 @@ test('a multipart form is shown as its names and values, without a password', as
     path: '/',
     text: `${part('title', 'a b')}${part('password', 'hunter2222')}--B--\r\n`,
   };
-  const answer = await system.raceClient!().send(entry, async () => ({ status: 200, headers: {}, body: {} }) as never);
+  const answer = await racingOf(system)!
+    .createClient()
+    .send(entry, async () => ({ status: 200, headers: {}, body: {} }) as never);
   expect(answer.request).toBe('POST / title=a b password=***');
 });

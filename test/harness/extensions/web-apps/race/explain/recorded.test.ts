@@ -13,7 +13,7 @@ import {
 import type { Scene } from '../../../../../../harness/extensions/web-apps/race/explain/scene.ts';
 import { evidenceLines } from '../../../../../../harness/extensions/web-apps/report/evidence-text.ts';
 import { painter } from '../../../../../../harness/support/terminal.ts';
-import { Redaction } from '../../../../../../system-under-test/define/application/redaction.ts';
+import { Redaction } from '../../../../../../system-under-test/define/setup/redaction.ts';
 
 interface Recorded {
   readonly name: string;

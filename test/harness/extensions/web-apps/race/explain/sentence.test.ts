@@ -4,7 +4,7 @@ import { Specification } from '../../../../../../harness/extensions/web-apps/che
 import { rowsReply, success } from '../../../../../../harness/extensions/web-apps/databases/statements/summary.ts';
 import { explainMismatch } from '../../../../../../harness/extensions/web-apps/race/explain/explain.ts';
 import type { Move } from '../../../../../../harness/extensions/web-apps/race/explain/moves.ts';
-import { Redaction } from '../../../../../../system-under-test/define/application/redaction.ts';
+import { Redaction } from '../../../../../../system-under-test/define/setup/redaction.ts';
 
 const names = ['alice', 'bob'];
 const orders = [

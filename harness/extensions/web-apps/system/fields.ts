@@ -1,34 +1,21 @@
-/** The schemas of `setup`, `requests`, `invariants` and `races`. */
+/** The schemas of `requests`, `invariants` and `races`. */
+
 import { z } from 'zod';
-import { duration, expression, requestFields, template, templates } from '../common-fields.ts';
-import { fields } from '../source.ts';
-import type { InvariantTools, RequestTools } from './definition.ts';
-
-const name = z
-  .string()
-  .regex(/^[a-zA-Z][\w-]*$/, 'a name must start with a letter and contain only letters, digits, - and _');
-
-const client = template.optional().describe('the name of a client with its own cookies, such as alice');
-
-const httpFields = {
-  ...requestFields,
-  form: z
-    .record(z.string(), z.union([template, z.number(), z.boolean()]))
-    .optional()
-    .describe('sent as a URL-encoded form, instead of a body'),
+import { duration, expression, template } from '../../../../system-under-test/define/common-fields.ts';
+import type { InvariantTools, RequestTools } from '../../../../system-under-test/define/setup/definition.ts';
+import {
   client,
-};
-
-const variables = z
-  .record(name, z.json())
-  .optional()
-  .describe('values that the other fields can use by name, as in seat: "{{$randomInt(1, 50)}}"');
-
-const given = (object: object, names: readonly string[]): number =>
-  names.filter((field) => (object as Readonly<Record<string, unknown>>)[field] !== undefined).length;
-
-const hasOneBody = (request: object): boolean => given(request, ['body', 'text', 'form']) <= 1;
-const oneBody = 'expected either body or text or form, not several';
+  encodedSetupRequest,
+  encoding,
+  given,
+  hasOneBody,
+  httpFields,
+  name,
+  oneBody,
+  type ValidSetup,
+  variables,
+} from '../../../../system-under-test/define/setup/fields.ts';
+import { fields } from '../../../../system-under-test/define/source.ts';
 
 const reason = z.union([z.string(), z.literal(true)]).optional();
 
@@ -49,14 +36,6 @@ const settings = {
 };
 
 const templatedRequest = fields({ ...httpFields, variables, ...settings }).refine(hasOneBody, oneBody);
-
-const setupFields = {
-  name: name.optional().describe('a name by which later requests can use the response, as in {{NAME.body.id}}'),
-  ...httpFields,
-  variables,
-  status: z.int().min(400).max(599).optional().describe('an error status that does not end the run'),
-};
-const setupRequest = fields(setupFields).refine(hasOneBody, oneBody);
 
 const within = duration
   .optional()
@@ -116,8 +95,6 @@ const raceSettings = {
   answers: settings.answers,
 };
 
-const encoding = z.literal('latin1').optional().describe('each character of text is one byte, as for an upload');
-const raceSetupRequest = fields({ ...setupFields, encoding }).refine(hasOneBody, oneBody);
 const racingRequest = fields({ ...httpFields, encoding, variables, ...raceSettings }).refine(hasOneBody, oneBody);
 const racingFunction = fields({ send, client, ...raceSettings });
 const raceSize = 'expected two or three requests, or one to test with its jobs or with faults';
@@ -130,7 +107,10 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
       .record(z.string(), z.record(z.string(), z.array(row)))
       .optional()
       .describe("by role and table: the rows that the table has at the start, in place of the system's setup"),
-    setup: z.array(raceSetupRequest).default([]).describe("requests that are sent in order, after the system's setup"),
+    setup: z
+      .array(encodedSetupRequest)
+      .default([])
+      .describe("requests that are sent in order, after the system's setup"),
     concurrent: z.array(request).min(1, raceSize).max(3, raceSize).describe('the requests that race'),
     reads: z
       .array(request)
@@ -163,13 +143,6 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
 export const raceWithFunctions = raceOf(orFunction(racingRequest, racingFunction, 'send'));
 
 export const applicationFields = {
-  headers: templates.default({}).describe('HTTP headers that are sent with every request'),
-  setup: z
-    .array(setupRequest)
-    .default([])
-    .describe(
-      'requests that are sent once to the leader, in order, before clients start; status 409 means that it was done already',
-    ),
   requests: z
     .record(name, templatedRequest)
     .optional()
@@ -179,19 +152,13 @@ export const applicationFields = {
 };
 
 export const applicationFieldsWithFunctions = {
-  ...applicationFields,
   requests: z.record(name, orFunction(templatedRequest, functionRequest, 'send')).optional(),
   invariants: z.record(z.string().min(1), orFunction(declaredInvariant, functionInvariant, 'check')).optional(),
   races: z.record(name, raceWithFunctions).optional(),
 };
 
-export type ValidApplication = z.output<z.ZodObject<typeof applicationFieldsWithFunctions>>;
+export type ValidApplication = z.output<z.ZodObject<typeof applicationFieldsWithFunctions>> & ValidSetup;
 export type ValidRace = z.output<typeof raceWithFunctions>;
 export type ValidRequest = z.output<typeof templatedRequest | typeof functionRequest>;
 export type ValidInvariant = z.output<typeof declaredInvariant | typeof functionInvariant>;
 export type DeclaredInvariant = z.output<typeof declaredInvariant>;
-export type TemplatedRequest = Omit<z.output<typeof raceSetupRequest>, 'name' | 'status'>;
-
-/** The redirects of an application are results, such as that of a login, so they are never followed. */
-export const isApplication = ({ requests, races, setup }: ValidApplication): boolean =>
-  requests !== undefined || races !== undefined || setup.some(({ client }) => client !== undefined);

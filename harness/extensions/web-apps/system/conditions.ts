@@ -1,7 +1,7 @@
 /** The conditions of a declared invariant: `holds`, `none` and `unique`. */
-import { brief, type Json } from '../../contract/json.ts';
-import { type Compiler, type Context, functionsKey, program } from '../compiler.ts';
-import type { Field } from '../source.ts';
+import { brief, type Json } from '../../../../system-under-test/contract/json.ts';
+import { type Compiler, type Context, functionsKey, program } from '../../../../system-under-test/define/compiler.ts';
+import type { Field } from '../../../../system-under-test/define/source.ts';
 import { missingField, namesIn, type Path } from './field-paths.ts';
 import type { DeclaredInvariant } from './fields.ts';
 

@@ -11,7 +11,7 @@ const maxRecent = 8;
 
 export class Responses {
   /** The responses to the setup, by name. */
-  readonly setup: Record<string, AppResponse> = Object.create(null);
+  readonly setup: Record<string, AppResponse>;
   readonly #names: readonly string[];
   readonly #keepsAll: boolean;
   readonly #all = new Map<string, AppResponse[]>();
@@ -22,7 +22,8 @@ export class Responses {
   readonly #unknown = new Map<string, Map<number, Unanswered>>();
 
   /** `keepsAll`: an invariant may read them. */
-  constructor(names: readonly string[], keepsAll: boolean) {
+  constructor(names: readonly string[], keepsAll: boolean, setup: Responses['setup'] = Object.create(null)) {
+    this.setup = setup;
     this.#names = names;
     this.#keepsAll = keepsAll;
     for (const name of names) {

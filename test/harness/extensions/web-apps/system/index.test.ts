@@ -1,12 +1,13 @@
 import assert from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { defineSystem } from '../../../../harness/api/index.ts';
-import type { StateReaders } from '../../../../system-under-test/contract/application.ts';
-import type { HttpRequest, HttpResponse } from '../../../../system-under-test/contract/http.ts';
-import { NoResponse, type OperationContext } from '../../../../system-under-test/contract/operation.ts';
-import type { System } from '../../../../system-under-test/contract/system.ts';
-import { randomValues } from '../../../../system-under-test/define/application/random-values.ts';
+import { defineSystem } from '../../../../../harness/api/index.ts';
+import { racingOf } from '../../../../../harness/extensions/web-apps/system/race.ts';
+import type { StateReaders } from '../../../../../system-under-test/contract/application.ts';
+import type { HttpRequest, HttpResponse } from '../../../../../system-under-test/contract/http.ts';
+import { NoResponse, type OperationContext } from '../../../../../system-under-test/contract/operation.ts';
+import type { System } from '../../../../../system-under-test/contract/system.ts';
+import { randomValues } from '../../../../../system-under-test/define/setup/random-values.ts';
 
 const roles = {
   db: { service: 'postgres' },
@@ -285,7 +286,7 @@ test.each([
 describe('the response in a race', () => {
   async function answersTo(...responses: (HttpResponse | Error)[]) {
     const { system } = application({ races: { one: { concurrent: [book] } } });
-    const race = await system.races![0]!.setUp(() => assert.fail());
+    const race = await racingOf(system)!.declared[0]!.setUp(() => assert.fail());
     return Promise.all(
       responses.map((one) => race.send(0, async () => (one instanceof Error ? assert.fail(one) : one))),
     );

@@ -1,19 +1,20 @@
 /** Compiles the field `races`. */
 
-import { parseDurationMs } from '../../contract/duration.ts';
-import type { Json } from '../../contract/json.ts';
-import type { Race, RaceAnswer, RaceRows } from '../../contract/race.ts';
-import type { Compiler } from '../compiler.ts';
-import type { AppRequest, AppResponse } from './definition.ts';
+import { parseDurationMs } from '../../../../system-under-test/contract/duration.ts';
+import type { Json } from '../../../../system-under-test/contract/json.ts';
+import type { RaceRows } from '../../../../system-under-test/contract/role-state.ts';
+import type { Compiler } from '../../../../system-under-test/define/compiler.ts';
+import type { AppRequest, AppResponse } from '../../../../system-under-test/define/setup/definition.ts';
+import type { Http } from '../../../../system-under-test/define/setup/http-session.ts';
+import type { Names, RunScope } from '../../../../system-under-test/define/setup/request-template.ts';
+import { Responses } from '../../../../system-under-test/define/setup/responses.ts';
+import { compileSetup, type SetUp } from '../../../../system-under-test/define/setup/setup.ts';
+import type { SharedBodies } from '../../../../system-under-test/define/setup/shared-bodies.ts';
 import type { ValidApplication, ValidRace } from './fields.ts';
-import type { Http } from './http-session.ts';
 import type { CompiledInvariant } from './invariants.ts';
-import type { Names, RunScope } from './request-template.ts';
+import type { Race, RaceAnswer } from './race.ts';
 import { userOf } from './request-user.ts';
 import { type Attempt, type CompiledRequest, compileLoadRequest, errorText, isUnreadable } from './requests.ts';
-import { Responses } from './responses.ts';
-import { compileSetup, type SetUp } from './setup.ts';
-import type { SharedBodies } from './shared-bodies.ts';
 
 export interface SharedParts {
   readonly definition: ValidApplication;

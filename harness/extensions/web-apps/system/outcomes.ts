@@ -1,9 +1,9 @@
 /** Decides what a response means, and notices a request whose responses suggest a mistake. */
-import type { Compiler, Context } from '../compiler.ts';
-import type { Field } from '../source.ts';
-import type { AppResponse } from './definition.ts';
+import type { Compiler, Context } from '../../../../system-under-test/define/compiler.ts';
+import type { AppResponse } from '../../../../system-under-test/define/setup/definition.ts';
+import { isHtmlPage } from '../../../../system-under-test/define/setup/redaction.ts';
+import type { Field } from '../../../../system-under-test/define/source.ts';
 import type { ValidRequest } from './fields.ts';
-import { isHtmlPage } from './redaction.ts';
 
 export interface Outcome {
   readonly kind: 'ok' | 'failed' | 'unknown';

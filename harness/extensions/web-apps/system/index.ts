@@ -1,33 +1,34 @@
-/** Builds the parts of a `System` from `setup`, `requests`, `invariants` and `races`. */
-import type { RequestChoice } from '../../contract/application.ts';
-import { fieldsIn } from '../../contract/json.ts';
-import { type Operation, operationName, type Perform } from '../../contract/operation.ts';
-import type { System } from '../../contract/system.ts';
-import type { Compiler } from '../compiler.ts';
-import { Redirects } from '../redirects.ts';
-import { isApplication, type ValidApplication } from './fields.ts';
-import { HttpSession } from './http-session.ts';
+/** Builds the parts of a `System` from the fields `requests`, `invariants` and `races`, in YAML or TypeScript. */
+
+import type { RequestChoice } from '../../../../system-under-test/contract/application.ts';
+import { parseDurationMs } from '../../../../system-under-test/contract/duration.ts';
+import { fieldsIn } from '../../../../system-under-test/contract/json.ts';
+import { type Operation, operationName, type Perform } from '../../../../system-under-test/contract/operation.ts';
+import type { Compiler } from '../../../../system-under-test/define/compiler.ts';
+import { Responses } from '../../../../system-under-test/define/setup/responses.ts';
+import { requireDistinctNames, type SetUp } from '../../../../system-under-test/define/setup/setup.ts';
+import { SharedBodies } from '../../../../system-under-test/define/setup/shared-bodies.ts';
+import type { SystemFields } from '../../../../system-under-test/define/system-fields.ts';
+import { compileRace } from './compile-race.ts';
+import { applicationFields, applicationFieldsWithFunctions, type ValidApplication } from './fields.ts';
 import { compileInvariant, type ReadableRoles } from './invariants.ts';
+import type { Racing } from './race.ts';
 import { raceClient } from './race-client.ts';
-import { compileRace } from './races.ts';
-import { Redaction } from './redaction.ts';
-import type { RunScope } from './request-template.ts';
 import { type CompiledRequest, compileLoadRequest, LoadRequest } from './requests.ts';
-import { Responses } from './responses.ts';
-import { compileSetup } from './setup.ts';
-import { SharedBodies } from './shared-bodies.ts';
 
 type Roles = Readonly<Record<string, { readonly service?: string | undefined; readonly mock?: object | undefined }>>;
 
-type ApplicationParts = Pick<System, 'operations' | 'application' | 'races' | 'raceClient' | 'setUp'>;
+type Application = ValidApplication & { readonly roles?: Roles; readonly silence?: string };
 
-const reservedNames = 'options secrets cookies client rows status headers body calls responses unknown'.split(' ');
+export const applications: SystemFields = {
+  inFile: applicationFields,
+  inCode: applicationFieldsWithFunctions,
+  loadFields: ['requests', 'races'],
+  // The core has validated the fields with one of these schemas.
+  compile: (definition, compiler, setUp) => compile(definition as unknown as Application, compiler, setUp),
+};
 
-/** Compiles once. The result creates the state of a run. @throws the source's error */
-export function compileApplication(
-  definition: ValidApplication & { readonly roles?: Roles | undefined },
-  compiler: Compiler,
-): (globals: RunScope['globals'], prefix: string, redact: (text: string) => string) => ApplicationParts {
+function compile(definition: Application, compiler: Compiler, setUp: SetUp): ReturnType<SystemFields['compile']> {
   const { setup, requests = {}, invariants = {}, races, headers, roles = {} } = definition;
   const names = { setup: setup.flatMap(({ name }) => name ?? []), requests: Object.keys(requests), headers };
   requireDistinctNames(definition, compiler);
@@ -37,7 +38,6 @@ export function compileApplication(
       [definition.requests ? 'requests' : 'invariants'],
       "expected at least one entry in 'requests'",
     );
-  const setUp = compileSetup(compiler, definition);
   const compiledRequests = Object.entries(requests).map(([name, given]) =>
     compileLoadRequest(compiler, name, given, names),
   );
@@ -53,15 +53,14 @@ export function compileApplication(
   const shared = { definition, names, setUp, reads, invariants: compiledInvariants, bodies: new SharedBodies() };
   const compiledRaces = Object.entries(races ?? {}).map(([name, given]) => compileRace(compiler, name, given, shared));
 
-  return (globals, prefix, redact) => {
-    const newScope = (): RunScope => ({
-      globals,
-      prefix,
-      session: new HttpSession(),
-      redaction: new Redaction(redact),
-      responses: new Responses(names.requests, keepsResponses),
-    });
-    const scope = newScope();
+  return (ofSetup, emptyScope) => {
+    const newScope = () => ({ ...emptyScope(), responses: new Responses(names.requests, keepsResponses) });
+    const scope = { ...ofSetup, responses: new Responses(names.requests, keepsResponses, ofSetup.responses.setup) };
+    const racing: Racing = {
+      declared: compiledRaces.map((inRun) => inRun(newScope)),
+      silenceMs: parseDurationMs(definition.silence),
+      createClient: () => raceClient(shared, compiledRequests, newScope),
+    };
     const load = new Map(compiledRequests.map((request) => [request.name, new LoadRequest(request, scope)]));
     const operations = Array.from(load, ([f, request]): [string, Perform] => [
       operationName({ f, object: 'request' }),
@@ -69,12 +68,7 @@ export function compileApplication(
     ]);
     return {
       operations: Object.fromEntries(operations),
-      ...(setup.length > 0 && {
-        setUp: (context) =>
-          setUp(scope, isApplication(definition) ? context.http : (request) => new Redirects(context).send(request)),
-      }),
-      ...(races && { races: compiledRaces.map((inRun) => inRun(newScope)) }),
-      raceClient: () => raceClient(shared, compiledRequests, newScope),
+      racing,
       ...(load.size > 0 && {
         application: {
           requests: compiledRequests,
@@ -99,24 +93,6 @@ function readableRoles(roles: Roles): ReadableRoles {
     mock: Object.keys(roles).filter((name) => roles[name]!.mock !== undefined),
     routes: Object.values(roles).flatMap(({ mock }) => Object.keys(mock ?? {})),
   };
-}
-
-function requireDistinctNames(
-  { setup, requests = {} }: Pick<ValidApplication, 'setup' | 'requests'>,
-  compiler: Compiler,
-  parent: readonly string[] = [],
-): void {
-  const seen = new Set<string>();
-  const named = [
-    ...setup.flatMap(({ name }, at) => (name === undefined ? [] : [{ name, field: [...parent, 'setup', at, 'name'] }])),
-    ...Object.keys(requests).map((name) => ({ name, field: ['requests', name] })),
-  ];
-  for (const { name, field } of named) {
-    if (reservedNames.includes(name))
-      throw compiler.error(field, `'${name}' has another meaning in expressions; choose another name`);
-    if (seen.has(name)) throw compiler.error(field, `a request of the setup already has the name '${name}'`);
-    seen.add(name);
-  }
 }
 
 /** No request of a cycle could be the first. */

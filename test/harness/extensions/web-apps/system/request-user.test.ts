@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Redaction } from '../../../../system-under-test/define/application/redaction.ts';
-import type { RunScope } from '../../../../system-under-test/define/application/request-template.ts';
-import { userOf } from '../../../../system-under-test/define/application/request-user.ts';
+import { userOf } from '../../../../../harness/extensions/web-apps/system/request-user.ts';
+import { Redaction } from '../../../../../system-under-test/define/setup/redaction.ts';
+import type { RunScope } from '../../../../../system-under-test/define/setup/request-template.ts';
 
 const basic = (login: string) => ({ headers: { Authorization: `Basic ${btoa(login)}` } });
 const scope = {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Redaction } from '../../../../system-under-test/define/application/redaction.ts';
 import { SecretValues } from '../../../../system-under-test/define/secret-values.ts';
+import { Redaction } from '../../../../system-under-test/define/setup/redaction.ts';
 
 test.each([
   ['select * from users where name = $1 and hash = crypt($2)', ['alice', 'known'], '0 rows'],

@@ -1,16 +1,23 @@
 /** Requests of an application that `faultline race` runs against each other. */
-import type { Invariant, Redactor, StateReaders } from './application.ts';
-import type { HttpRequest, HttpResponse } from './http.ts';
-import type { Json } from './json.ts';
+
+import type { Invariant, Redactor, StateReaders } from '../../../../system-under-test/contract/application.ts';
+import type { HttpRequest, HttpResponse } from '../../../../system-under-test/contract/http.ts';
+import type { Json } from '../../../../system-under-test/contract/json.ts';
+import type { RaceRows } from '../../../../system-under-test/contract/role-state.ts';
+import type { System } from '../../../../system-under-test/contract/system.ts';
 
 type Http = StateReaders['http'];
 
-/** By column. */
-export type NamedRow = Readonly<Record<string, string | number | boolean | null>>;
-/** By table. */
-export type NamedRows = Readonly<Record<string, readonly NamedRow[]>>;
-/** By role. */
-export type RaceRows = Readonly<Record<string, NamedRows>>;
+/** What the races need from a system. A reference system has none of it. */
+export interface Racing {
+  readonly declared: readonly Race[];
+  /** How long work without a hook must send no statement to count as ended. */
+  readonly silenceMs: number | undefined;
+  createClient(): RaceClient;
+}
+
+/** `index.ts` adds it to every system that is defined in YAML or TypeScript. */
+export const racingOf = (system: System & { readonly racing?: Racing }): Racing | undefined => system.racing;
 
 export interface Race {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** Describes who sends a request, without showing a credential. */
-import { fieldsIn, type Json } from '../../contract/json.ts';
-import type { AppRequest } from './definition.ts';
-import type { RunScope } from './request-template.ts';
-import { isSecretName } from './secret-names.ts';
+import { fieldsIn, type Json } from '../../../../system-under-test/contract/json.ts';
+import type { AppRequest } from '../../../../system-under-test/define/setup/definition.ts';
+import type { RunScope } from '../../../../system-under-test/define/setup/request-template.ts';
+import { isSecretName } from '../../../../system-under-test/define/setup/secret-names.ts';
 
 /** Some APIs take a key in place of the name, with an empty or constant password. */
 const basicLogin = /^([\w.-]{1,15}|[\w.+-]+@[\w.-]+):(?!x-oauth-basic$|api_token$).{2}/;

@@ -1,16 +1,18 @@
 /** Performs one kind of request of the load. */
-import type { DeclaredRequest, RequestChoice } from '../../contract/application.ts';
-import type { Json } from '../../contract/json.ts';
-import { didNotHappen, type ErrorDetails, NoResponse, OperationError, type Seen } from '../../contract/operation.ts';
-import { type Compiler, EvaluationError, type Program } from '../compiler.ts';
-import type { Field } from '../source.ts';
-import { userCall } from '../uncaught-errors.ts';
-import type { AppRequest, AppResponse, RequestTools } from './definition.ts';
-import type { ValidRequest } from './fields.ts';
-import type { Http } from './http-session.ts';
-import { type Classify, compileRules, FailureStreak } from './outcomes.ts';
-import { randomValues } from './random-values.ts';
-import type { Redaction } from './redaction.ts';
+import type { DeclaredRequest, RequestChoice } from '../../../../system-under-test/contract/application.ts';
+import type { Json } from '../../../../system-under-test/contract/json.ts';
+import {
+  didNotHappen,
+  type ErrorDetails,
+  NoResponse,
+  OperationError,
+  type Seen,
+} from '../../../../system-under-test/contract/operation.ts';
+import { type Compiler, EvaluationError, type Program } from '../../../../system-under-test/define/compiler.ts';
+import type { AppRequest, AppResponse, RequestTools } from '../../../../system-under-test/define/setup/definition.ts';
+import type { Http } from '../../../../system-under-test/define/setup/http-session.ts';
+import { randomValues } from '../../../../system-under-test/define/setup/random-values.ts';
+import type { Redaction } from '../../../../system-under-test/define/setup/redaction.ts';
 import {
   type BuiltRequest,
   baseContext,
@@ -18,7 +20,11 @@ import {
   compileRequest,
   type Names,
   type RunScope,
-} from './request-template.ts';
+} from '../../../../system-under-test/define/setup/request-template.ts';
+import type { Field } from '../../../../system-under-test/define/source.ts';
+import { userCall } from '../../../../system-under-test/define/uncaught-errors.ts';
+import type { ValidRequest } from './fields.ts';
+import { type Classify, compileRules, FailureStreak } from './outcomes.ts';
 
 /** One attempt. `sent` and `exchanges` grow while it runs. */
 export interface Attempt {

@@ -1,12 +1,13 @@
 /** Compiles requests and races while the system runs, with the same code as those of its definition. */
-import type { HttpExchange, RaceClient } from '../../contract/race.ts';
-import { Compiler, namesInTemplates } from '../compiler.ts';
-import { parse, type Source } from '../source.ts';
-import type { AppResponse } from './definition.ts';
+
+import { Compiler, namesInTemplates } from '../../../../system-under-test/define/compiler.ts';
+import type { AppResponse } from '../../../../system-under-test/define/setup/definition.ts';
+import { encode, type Http } from '../../../../system-under-test/define/setup/http-session.ts';
+import type { RunScope } from '../../../../system-under-test/define/setup/request-template.ts';
+import { parse, type Source } from '../../../../system-under-test/define/source.ts';
+import { answerTo, compileRace, type SharedParts } from './compile-race.ts';
 import { raceWithFunctions } from './fields.ts';
-import { encode, type Http } from './http-session.ts';
-import { answerTo, compileRace, type SharedParts } from './races.ts';
-import type { RunScope } from './request-template.ts';
+import type { HttpExchange, RaceClient } from './race.ts';
 import { type Attempt, type CompiledRequest, compileLoadRequest } from './requests.ts';
 
 const source: Source = {

@@ -1,15 +1,25 @@
 /** Evaluates one invariant: reads the state, and judges it. */
-import type { Invariant, Observation, StateReaders } from '../../contract/application.ts';
-import { parseDurationMs } from '../../contract/duration.ts';
-import { brief, type Json } from '../../contract/json.ts';
-import { type Compiler, type Context, type Program, responseNames } from '../compiler.ts';
-import type { Field } from '../source.ts';
-import { userCall } from '../uncaught-errors.ts';
+import type { Invariant, Observation, StateReaders } from '../../../../system-under-test/contract/application.ts';
+import { parseDurationMs } from '../../../../system-under-test/contract/duration.ts';
+import { brief, type Json } from '../../../../system-under-test/contract/json.ts';
+import {
+  type Compiler,
+  type Context,
+  type Program,
+  responseNames,
+} from '../../../../system-under-test/define/compiler.ts';
+import type { AppRequest, AppResponse, InvariantTools } from '../../../../system-under-test/define/setup/definition.ts';
+import { randomValues } from '../../../../system-under-test/define/setup/random-values.ts';
+import {
+  baseContext,
+  compileRequest,
+  type Names,
+  type RunScope,
+} from '../../../../system-under-test/define/setup/request-template.ts';
+import type { Field } from '../../../../system-under-test/define/source.ts';
+import { userCall } from '../../../../system-under-test/define/uncaught-errors.ts';
 import { compileCondition, type Judgement, listOf, noneOf } from './conditions.ts';
-import type { AppRequest, AppResponse, InvariantTools } from './definition.ts';
 import type { DeclaredInvariant, ValidInvariant } from './fields.ts';
-import { randomValues } from './random-values.ts';
-import { baseContext, compileRequest, type Names, type RunScope } from './request-template.ts';
 
 /** The roles whose state can be read, by kind. */
 export interface ReadableRoles {

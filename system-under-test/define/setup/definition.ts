@@ -1,6 +1,5 @@
 /** The public types of `setup`, `requests`, `invariants` and `races`. */
-import type { RaceRows } from '../../contract/race.ts';
-import type { MockCall } from '../../contract/role-state.ts';
+import type { MockCall, RaceRows } from '../../contract/role-state.ts';
 
 type Awaitable<T> = T | PromiseLike<T>;
 
