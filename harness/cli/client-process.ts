@@ -40,7 +40,7 @@ process.on('message', (request: ClientProcessRequest) => {
 /** The code that reads config and system files takes longer to load than all the rest. */
 async function load(reference: SystemReference): Promise<System> {
   const { name, options, scope, bugs, config } = reference;
-  const builtIn = await loadReferenceSystem(name);
+  const builtIn = loadReferenceSystem(name);
   if (builtIn !== undefined) return builtIn.configured?.(options, scope, bugs) ?? builtIn;
   if (config !== undefined) await (await import('../api/use-config.ts')).useConfig(config);
   return (await import('../config/systems.ts')).systemBehind(reference);

@@ -1,6 +1,6 @@
-import { systems as referenceSystems } from '../../system-under-test/catalogue.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Topology } from '../../system-under-test/contract/topology.ts';
+import { isReference } from '../../system-under-test/load-one.ts';
 import { pluggedIn } from '../config/built-in-systems.ts';
 import { systemNamed, systemNames } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
@@ -103,7 +103,7 @@ const formatRole = (
   ].join('; ');
 
 function groupOf(nameOrPath: string): Group {
-  if (Object.hasOwn(referenceSystems, nameOrPath)) return 'reference';
+  if (isReference(nameOrPath)) return 'reference';
   return pluggedIn.has(nameOrPath) ? 'third-party' : 'own';
 }
 

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { systems } from '../../system-under-test/catalogue.ts';
+import { referenceNames } from '../../system-under-test/load-one.ts';
 import { root } from '../support/installation.ts';
 
 const directory = join(root, 'system-under-test/plug-in');
@@ -14,4 +14,4 @@ export const pluggedIn: ReadonlyMap<string, string> = new Map(
 );
 
 /** The names of the systems that are available without a user's file. */
-export const builtInSystems: readonly string[] = [...Object.keys(systems), ...pluggedIn.keys()];
+export const builtInSystems: readonly string[] = [...referenceNames, ...pluggedIn.keys()];

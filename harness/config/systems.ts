@@ -3,11 +3,12 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { systems as native } from '../../system-under-test/catalogue.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { ClientDefinition } from '../../system-under-test/define/client-side.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
 import { yamlSystem } from '../../system-under-test/define/yaml/yaml-system.ts';
+import { loadReferenceSystem } from '../../system-under-test/load-one.ts';
+import { raftKv } from '../../system-under-test/reference/raft-kv/system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf, isModulePath } from '../support/module-file.ts';
 import { readTextFile } from '../support/text-file.ts';
@@ -32,7 +33,8 @@ export const systemNamed = (name: string, runSecret?: string): System =>
 export const declaredSystem = (name: string): System => systemNamed(name, simulatedSecret);
 
 function findSystem(name: string, runSecret: string | undefined): System {
-  const known = native[name];
+  // Importing raft-kv also loads what the others share with the harness: `require` fails on a module that is being imported.
+  const known = name === raftKv.name ? raftKv : loadReferenceSystem(name);
   if (known !== undefined) return known;
   const own = ownSystems().find((system) => system.name === name);
   if (own !== undefined) return own;

@@ -5,7 +5,7 @@ import { runFaults } from '../../nemesis/nemesis.ts';
 import { choose, parseNemesis } from '../../nemesis/parse-nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
-import { systems } from '../../system-under-test/catalogue.ts';
+import { raftKv as system } from '../../system-under-test/reference/raft-kv/system.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
 import type { DoctorCheck } from '../environments/cluster/descriptor.ts';
 import type { Environment, RunningCluster } from '../environments/cluster/environment.ts';
@@ -15,7 +15,6 @@ import { nsPerMs, sleep } from '../support/time.ts';
 import { StartedSystem } from './phases/started-system.ts';
 
 const seed = 1;
-const system = defined(systems['raft-kv'], 'raft-kv is a built-in system');
 /** Long enough that no single fault is shortened. */
 const scheduleMs = 60_000;
 const writeEveryMs = 5;

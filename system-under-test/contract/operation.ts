@@ -142,6 +142,9 @@ export class OperationError extends Error implements ErrorDetails {
 export const didNotHappen = (message: string, details: ErrorDetails = {}): OperationError =>
   new OperationError(message, { ...details, didNotHappen: true });
 
+/** Not `instanceof`: if Vite runs the harness, a system that is loaded by name has its own copy of the class. */
+export const wasNotSent = (error: unknown): boolean => (error as Partial<NoResponse>).notSent === true;
+
 /** A request got no response. */
 export class NoResponse extends OperationError {
   /** No byte was sent, so this request had no effect. Earlier requests of the operation still may have. */

@@ -1,6 +1,7 @@
 /** Digests of the user's files and programs. They are taken at the start, and compared at the end and on `--resume`. */
 import { relative, sep } from 'node:path';
 import { z } from 'zod';
+import { isReference } from '../../../system-under-test/load-one.ts';
 import { digestOfFile } from '../../config/programs/files.ts';
 import { differingPrograms, fingerprintOf, type Program } from '../../config/programs/fingerprint.ts';
 import { isCode } from '../../config/programs/sources.ts';
@@ -10,7 +11,7 @@ import { attempt, isWithin } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { imageIdOf, localInputs } from './code-inputs.ts';
 import { builtInCode, type Project } from './code-version.ts';
-import { isReference, plannedImages, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
+import { plannedImages, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
 
 const part = z.object({ name: z.string(), digest: z.string() });
 const options = z.record(z.string(), z.string());

@@ -4,7 +4,6 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { systems as referenceSystems } from '../../../system-under-test/catalogue.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import { requestedSize } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
@@ -26,9 +25,6 @@ export const setupOf = ({ system, environment, nodes, options }: Setup): Setup =
   nodes,
   options,
 });
-
-/** The version of faultline identifies their programs. */
-export const isReference = (system: string): boolean => Object.hasOwn(referenceSystems, system);
 
 const host = '127.0.0.1';
 const maxWaitMs = 30_000;

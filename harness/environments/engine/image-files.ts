@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { systems } from '../../../system-under-test/catalogue.ts';
+import { loadReferenceSystem, referenceNames } from '../../../system-under-test/load-one.ts';
 import { root, runningBundle } from '../../support/installation.ts';
 
 /** The bundle of a clone goes where the package has its own. */
@@ -15,9 +15,8 @@ export const networkHelperProgram = pathInImage(fileURLToPath(new URL('../compos
 export const entrypointProgram = pathInImage(
   fileURLToPath(new URL('../compose/inside/entrypoint.ts', import.meta.url)),
 );
-export const nodePrograms = Object.values(systems).flatMap(({ processes }) =>
-  processes?.main === undefined ? [] : [pathInImage(processes.main)],
-);
+export const nodePrograms = (): string[] =>
+  referenceNames.flatMap((name) => loadReferenceSystem(name)?.processes?.main ?? []).map(pathInImage);
 
 /** What .dockerignore leaves for a plain `docker build`. */
 const sourceDirectories = ['checkers', 'harness', 'nemesis', 'system-under-test'];
@@ -39,7 +38,7 @@ const filesUnder = (directory: string): string[] =>
 function chunksOfPrograms(bundle: string): Map<string, Buffer> {
   const available = new Set(readdirSync(bundle));
   const names = new Set(
-    [hostProgram, networkHelperProgram, entrypointProgram, ...nodePrograms].map((path) => basename(path)),
+    [hostProgram, networkHelperProgram, entrypointProgram, ...nodePrograms()].map((path) => basename(path)),
   );
   const chunks = new Map<string, Buffer>();
   // The loop also visits the names that it adds.

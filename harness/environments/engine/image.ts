@@ -58,7 +58,7 @@ export async function buildImage(
           TRACER_FLAGS: [...commonFlags, ...tracerFlags].join(' '),
           HOST: hostProgram,
           NETWORK_HELPER: networkHelperProgram,
-          NODES: nodePrograms.join(' '),
+          NODES: nodePrograms().join(' '),
         },
         forcerm: true,
       },

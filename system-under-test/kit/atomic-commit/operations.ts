@@ -1,4 +1,4 @@
-import { NoResponse, type OperationContext, type Perform } from '../../contract/operation.ts';
+import { type OperationContext, type Perform, wasNotSent } from '../../contract/operation.ts';
 import { perform } from '../client/api-client.ts';
 import { originOf } from './transaction.ts';
 
@@ -12,7 +12,7 @@ const transact: Perform = async (operation, context) => {
   try {
     return await perform(operation, at(home, context));
   } catch (error) {
-    if (!(error instanceof NoResponse && error.notSent)) throw error;
+    if (!wasNotSent(error)) throw error;
     return perform(operation, context);
   }
 };

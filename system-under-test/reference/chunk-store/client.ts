@@ -1,5 +1,5 @@
 import { equalJson, isList, type Json } from '../../contract/json.ts';
-import { didNotHappen, type NodeContext, NoResponse, OperationError, type Perform } from '../../contract/operation.ts';
+import { didNotHappen, type NodeContext, OperationError, type Perform, wasNotSent } from '../../contract/operation.ts';
 import { callApi } from '../../kit/client/api-client.ts';
 import { type ChunkId, checksumOf, type PlacedChunk } from './chunks/chunk.ts';
 import { hostOf } from './chunks/volumes.ts';
@@ -143,8 +143,7 @@ export async function requestFromAny(
       return await callApi(context, name, args, { to: node, harmless });
     } catch (error) {
       const { didNotHappen: isDefinite, brokenContract, message } = error as OperationError;
-      const notSent = error instanceof NoResponse && error.notSent;
-      if (brokenContract || !(isDefinite || notSent || harmless)) throw error;
+      if (brokenContract || !(isDefinite || wasNotSent(error) || harmless)) throw error;
       refusal ||= message;
     }
   }

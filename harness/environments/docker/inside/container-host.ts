@@ -59,7 +59,7 @@ export class ContainerHost {
     const { dataDirectory, privileges } = role;
     mkdirSync(stateDirectory, { recursive: true });
     const log = new LogRelay(hostLogPath, process.stderr);
-    const system = await loadReferenceSystem(role.system);
+    const system = loadReferenceSystem(role.system);
     const image = role.image && new ImageNode(role.image.user, dataDirectory);
     const fakedClock = usesFakedClock(role) ? new FakedClock() : undefined;
     // In a user's image, the tracer models the whole disk.

@@ -1,6 +1,6 @@
 import type { Argv } from 'yargs';
-import { systems } from '../../../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../../../system-under-test/contract/planted-bug.ts';
+import { loadReferenceSystem, referenceNames } from '../../../../system-under-test/load-one.ts';
 import { commandCatching } from '../../../cli/bugs.ts';
 import {
   type Args,
@@ -59,8 +59,8 @@ export const scorecard: Command = {
       .option('page', { type: 'string', describe: 'also write an HTML report to this file' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per bug' }),
   async run(args) {
-    const system = systems[requiredText(args, 'system')];
-    if (system === undefined) throw unknownName('system', requiredText(args, 'system'), Object.keys(systems));
+    const system = loadReferenceSystem(requiredText(args, 'system'));
+    if (system === undefined) throw unknownName('system', requiredText(args, 'system'), referenceNames);
     const note = referenceSystemNote(system.name);
     if (note !== undefined) logToStderr(`note: ${note}`);
     const bugs = selectBugs(system.bugs, texts(args, 'bug'));

@@ -1,8 +1,8 @@
 /** Counts over any number of seeds, in constant space. */
 import { z } from 'zod';
-import { systems } from '../../../../system-under-test/catalogue.ts';
-import { addRun, classOf, combine, emptyTally, type JudgedRun, tallySchema } from '../../../run/jobs/combine.ts';
+import { loadReferenceSystem } from '../../../../system-under-test/load-one.ts';
 import { skippedFaultLines } from '../../../report/skipped-text.ts';
+import { addRun, classOf, combine, emptyTally, type JudgedRun, tallySchema } from '../../../run/jobs/combine.ts';
 import { skippedFaultSchema, type VerdictKind } from '../../../store/run-record.ts';
 import type { SeedReport } from './one-run.ts';
 
@@ -78,7 +78,7 @@ export function judgeSeeds(totals: Totals, isComplete: boolean): { verdict: Verd
 
 /** The number of seeds that reached each milestone of the system, rarest first. */
 export function reachedBy({ reached }: Totals, system: string): Record<string, number> {
-  const milestones = Object.keys(systems[system]?.simulation?.milestones ?? {});
+  const milestones = Object.keys(loadReferenceSystem(system)?.simulation?.milestones ?? {});
   return Object.fromEntries(
     milestones.map((name) => [name, reached[name] ?? 0] as const).sort(([, a], [, b]) => a - b),
   );
