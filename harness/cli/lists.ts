@@ -1,4 +1,4 @@
-import { models as modelCatalogue } from '../../checkers/index.ts';
+import { models as modelCatalogue } from '../../checkers/models/models.ts';
 import { properties } from '../../checkers/properties/catalogue.ts';
 import { isolationNamed, isolationNames } from '../../checkers/transactions/isolation.ts';
 import { faultSummaries, scenarioSummaries } from '../../nemesis/parse-nemesis.ts';

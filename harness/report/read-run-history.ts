@@ -1,13 +1,14 @@
 import { createReadStream } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
+import { OwnHistoryReader } from '../../checkers/history/chunk-reader.ts';
 import type { History } from '../../checkers/history/history.ts';
 import { HistoryBuilder } from '../../checkers/history/history-builder.ts';
 import { isNamedEvent } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import { migrateHistory } from '../store/migrate.ts';
 import { files } from '../store/names.ts';
-import { readHistoryFile } from '../store/read-history-file.ts';
+import { readPlainHistory } from '../store/read-plain-history.ts';
 
 export interface RunHistory {
   readonly history: History;
@@ -21,7 +22,10 @@ export interface RunHistory {
  */
 export async function readRunHistory(path: string): Promise<RunHistory> {
   try {
-    const read = readHistoryFile(path, { format: 'jsonl', keyed: false });
+    const read = readPlainHistory(
+      path,
+      (operationsExpected) => new OwnHistoryReader({ operationsExpected, keyed: false }),
+    );
     if (read.kind === 'history' && read.warnings.length === 0)
       return { history: migrateHistory(read.history, dirname(path)), problems: [] };
     return await readLeniently(path);

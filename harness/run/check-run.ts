@@ -1,7 +1,7 @@
 /** Runs the checkers on a finished run, and adds explanations to its verdict. */
 
 import { judge } from '../../checkers/checker.ts';
-import { readHistory } from '../../checkers/history/format.ts';
+import { readOwnHistory } from '../../checkers/history/chunk-reader.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
@@ -32,7 +32,7 @@ export function checkRun(
   statements: readonly RecordedStatement[] | undefined,
 ): VerdictRecord {
   const { history: file, plan, signal, nowMs, verdictOnly } = state.options;
-  const read = readHistory(file.readBack(), { format: 'jsonl' });
+  const read = readOwnHistory(file.readBack());
   if (read.kind !== 'history') throw new Error(`the recorded history is malformed: ${read.problems[0]?.what}`);
   const recordedRun = { ...records, history: read.history, workload: plan.workload };
   const limits = { ...checkLimits, ...(signal.aborted && { timeMs: interruptedCheckMs }), now: nowMs };

@@ -1,4 +1,4 @@
-import { linearizable } from '../../checkers/index.ts';
+import { linearizable } from '../../checkers/linearizability/checker.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';

@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { bank as conservesMoney } from '../../checkers/index.ts';
+import { bank as conservesMoney } from '../../checkers/properties/counters/bank.ts';
 import { integer } from '../support/random.ts';
 import { withAborts } from './aborts.ts';
 import { finalReads } from './final-reads.ts';

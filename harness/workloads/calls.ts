@@ -1,4 +1,4 @@
-import { calls as onceEach } from '../../checkers/index.ts';
+import { calls as onceEach } from '../../checkers/properties/applications/calls.ts';
 import { pick } from '../support/random.ts';
 import { insist } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';

@@ -1,4 +1,5 @@
-import { counterBounds, linearizable } from '../../checkers/index.ts';
+import { linearizable } from '../../checkers/linearizability/checker.ts';
+import { counterBounds } from '../../checkers/properties/counters/counter-bounds.ts';
 import { integer } from '../support/random.ts';
 import { withAdditionRaces } from './addition-contests.ts';
 import { finalReads } from './final-reads.ts';

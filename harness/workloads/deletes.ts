@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { deletedKeys } from '../../checkers/index.ts';
+import { deletedKeys } from '../../checkers/properties/sets/deleted-keys.ts';
 import { integer, pick, type Random } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';

@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { fencing, tokenOrder } from '../../checkers/index.ts';
+import { fencing } from '../../checkers/properties/locks/fencing.ts';
+import { tokenOrder } from '../../checkers/properties/locks/token-order.ts';
 import { adaptLock, resourceOf } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';
 import type { Context } from './generator/generator.ts';

@@ -1,4 +1,4 @@
-import { idempotency } from '../../checkers/index.ts';
+import { idempotency } from '../../checkers/properties/applications/idempotency.ts';
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';

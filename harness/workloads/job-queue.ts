@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { jobQueue } from '../../checkers/index.ts';
+import { jobQueue } from '../../checkers/properties/applications/job-queue.ts';
 import { parseDurationMs } from '../../system-under-test/contract/duration.ts';
 import { type JobGuarantees, jobGuaranteesError } from '../../system-under-test/contract/jobs.ts';
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';

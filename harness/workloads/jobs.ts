@@ -1,4 +1,4 @@
-import { jobs as countOnce } from '../../checkers/index.ts';
+import { jobs as countOnce } from '../../checkers/properties/applications/jobs.ts';
 import { integer, type Random } from '../support/random.ts';
 import { onEveryNode } from './final-reads.ts';
 import { insist } from './generator/combinators.ts';

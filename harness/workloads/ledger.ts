@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { oneChain } from '../../checkers/index.ts';
+import { oneChain } from '../../checkers/properties/applications/one-chain.ts';
 import { integer, pick, type Random } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';

@@ -1,4 +1,6 @@
-import { definiteHoldOverlap, linearizable, tokenOrder } from '../../checkers/index.ts';
+import { linearizable } from '../../checkers/linearizability/checker.ts';
+import { definiteHoldOverlap } from '../../checkers/properties/locks/definite-hold.ts';
+import { tokenOrder } from '../../checkers/properties/locks/token-order.ts';
 import type { Leases } from '../../system-under-test/contract/leases.ts';
 import { adaptLock } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';

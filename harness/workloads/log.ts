@@ -1,6 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { isList } from '../../checkers/history/tables/values.ts';
-import { log } from '../../checkers/index.ts';
+import { log } from '../../checkers/properties/queues/log.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import { overlapping } from './situations/overlaps.ts';

@@ -1,4 +1,4 @@
-import { isolated } from '../../checkers/index.ts';
+import { isolated } from '../../checkers/transactions/checker.ts';
 import { pick } from '../support/random.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';

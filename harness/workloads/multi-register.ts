@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { linearizable } from '../../checkers/index.ts';
+import { linearizable } from '../../checkers/linearizability/checker.ts';
 import { integer, pick } from '../support/random.ts';
 import { withAborts } from './aborts.ts';
 import { finalReads } from './final-reads.ts';

@@ -1,4 +1,4 @@
-import { placement as placed } from '../../checkers/index.ts';
+import { placement as placed } from '../../checkers/properties/applications/placement.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import { each } from './generator/combinators.ts';

@@ -1,4 +1,4 @@
-import { pnCounter } from '../../checkers/index.ts';
+import { pnCounter } from '../../checkers/properties/counters/pn-counter.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import { each, perKey } from './generator/combinators.ts';

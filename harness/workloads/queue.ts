@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { queue as judgeQueue, queueOrder } from '../../checkers/index.ts';
+import { queue as judgeQueue } from '../../checkers/properties/queues/queue.ts';
+import { queueOrder } from '../../checkers/properties/queues/queue-order.ts';
 import { defined } from '../support/defined.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { ClientOperation, Completed, Context, Generator } from './generator/generator.ts';

@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { linearizable } from '../../checkers/index.ts';
+import { linearizable } from '../../checkers/linearizability/checker.ts';
 import { defined } from '../support/defined.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';

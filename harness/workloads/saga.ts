@@ -1,4 +1,4 @@
-import { saga as endsAsWhole } from '../../checkers/index.ts';
+import { saga as endsAsWhole } from '../../checkers/properties/applications/saga.ts';
 import { integer } from '../support/random.ts';
 import { distributedTransactions } from './distributed-transactions.ts';
 import type { Workload } from './workload.ts';

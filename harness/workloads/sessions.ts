@@ -1,5 +1,10 @@
-import { monotonicReads, monotonicWrites, readYourWrites, writesFollowReads } from '../../checkers/index.ts';
 import { addedElements } from '../../checkers/properties/sessions/added-elements.ts';
+import {
+  monotonicReads,
+  monotonicWrites,
+  readYourWrites,
+  writesFollowReads,
+} from '../../checkers/properties/sessions/session-guarantees.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';

@@ -1,4 +1,5 @@
-import { causalReverse, setFull } from '../../checkers/index.ts';
+import { causalReverse } from '../../checkers/properties/sessions/causal-reverse.ts';
+import { setFull } from '../../checkers/properties/sets/set-full.ts';
 import { withAdditionRaces } from './addition-contests.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';

@@ -1,4 +1,4 @@
-import { consistentCut } from '../../checkers/index.ts';
+import { consistentCut } from '../../checkers/properties/applications/consistent-cut.ts';
 import { integer, pick } from '../support/random.ts';
 import { onEveryNode } from './final-reads.ts';
 import { insist, phases } from './generator/combinators.ts';

@@ -1,4 +1,4 @@
-import { tcc as allOrNothing } from '../../checkers/index.ts';
+import { tcc as allOrNothing } from '../../checkers/properties/applications/tcc.ts';
 import { integer } from '../support/random.ts';
 import { distributedTransactions } from './distributed-transactions.ts';
 import type { Workload } from './workload.ts';

@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { definiteHoldOverlap, lostUpdates } from '../../checkers/index.ts';
+import { definiteHoldOverlap } from '../../checkers/properties/locks/definite-hold.ts';
+import { lostUpdates } from '../../checkers/properties/locks/lost-updates.ts';
 import { nsPerMs } from '../support/time.ts';
 import { adaptLock, resourceOf } from './adapt-lock.ts';
 import { eachProcess } from './generator/combinators.ts';

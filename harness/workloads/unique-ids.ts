@@ -1,4 +1,4 @@
-import { uniqueIds } from '../../checkers/index.ts';
+import { uniqueIds } from '../../checkers/properties/counters/unique-ids.ts';
 import { each, insist } from './generator/combinators.ts';
 import { concurrent } from './situations/overlaps.ts';
 import type { Workload } from './workload.ts';

@@ -1,7 +1,10 @@
 /** Adapts the built-in workloads to a system whose reads may be stale. */
+
 import type { Checker } from '../../checkers/checker.ts';
-import { causalReverse, monotonicReads, readYourWrites, setFull } from '../../checkers/index.ts';
+import { causalReverse } from '../../checkers/properties/sessions/causal-reverse.ts';
+import { monotonicReads, readYourWrites } from '../../checkers/properties/sessions/session-guarantees.ts';
 import { orderedReads, writtenValues } from '../../checkers/properties/sessions/stale-registers.ts';
+import { setFull } from '../../checkers/properties/sets/set-full.ts';
 import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
 import { withLoadReadsFailed } from './load-reads.ts';
 import { convergenceMs } from './lost-keys.ts';

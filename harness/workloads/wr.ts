@@ -1,4 +1,4 @@
-import { isolated } from '../../checkers/index.ts';
+import { isolated } from '../../checkers/transactions/checker.ts';
 import { withAborts } from './aborts.ts';
 import { transactions } from './generator/transactions.ts';
 import { transactional } from './transactional.ts';

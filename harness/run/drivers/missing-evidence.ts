@@ -1,7 +1,7 @@
 /** Finds out during the load what a pass would still lack, so that the run can go on until it has that. */
 
 import assert from 'node:assert';
-import { readHistory } from '../../../checkers/history/format.ts';
+import { readOwnHistory } from '../../../checkers/history/chunk-reader.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { walkName } from '../../../nemesis/fault-list.ts';
 import { faultWindows } from '../../store/schedule/fault-windows.ts';
@@ -25,7 +25,7 @@ export function makeUpMsOf({ options: { plan, schedule }, isVirtualTime }: RunSt
 }
 
 function historySoFar({ options }: RunState): History {
-  const read = readHistory(options.history.readBack(), { format: 'jsonl' });
+  const read = readOwnHistory(options.history.readBack());
   assert(read.kind === 'history', 'the history of a run is well-formed');
   return read.history;
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert';
-import { readHistory } from '../../../checkers/history/format.ts';
+import { readOwnHistory } from '../../../checkers/history/chunk-reader.ts';
 import { OK } from '../../../checkers/history/history.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { nsPerMs } from '../../support/time.ts';
@@ -15,7 +15,7 @@ export function loadFigures(
   clients: number,
 ): Pick<TrialResult, 'maxRate' | 'latencyMs' | 'errorShare'> {
   if (file.length === 0) return {};
-  const read = readHistory(file, { format: 'jsonl' });
+  const read = readOwnHistory(file);
   assert(read.kind === 'history', 'the history of a trial is well-formed');
   const { invokedNs, completedNs, outcome, length } = read.history;
   const all = Array.from({ length }, (_, op) => ({

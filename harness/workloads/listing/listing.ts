@@ -1,6 +1,6 @@
 import { OK } from '../../../checkers/history/history.ts';
-import { listings } from '../../../checkers/index.ts';
 import { field, inputOf } from '../../../checkers/properties/common/operation-fields.ts';
+import { listings } from '../../../checkers/properties/listings/listings.ts';
 import { scanOperations } from '../../../checkers/properties/listings/scans.ts';
 import { hasBuiltIn } from '../../../system-under-test/contract/system.ts';
 import { abortOperation, asTransaction } from '../aborts.ts';

@@ -1,4 +1,4 @@
-import { watch } from '../../../checkers/index.ts';
+import { watch } from '../../../checkers/properties/watches/watch.ts';
 import { defaultWatchWithinMs, type WatchGuarantees } from '../../../system-under-test/contract/watch.ts';
 import type { Generators, Workload } from '../workload.ts';
 import { finalWrite } from './final-write.ts';

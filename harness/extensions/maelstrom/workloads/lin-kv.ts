@@ -1,5 +1,5 @@
 import type { Value } from '../../../../checkers/history/operation.ts';
-import { linearizable } from '../../../../checkers/index.ts';
+import { linearizable } from '../../../../checkers/linearizability/checker.ts';
 import type { Operation, Seen } from '../../../../system-under-test/contract/operation.ts';
 import { integer, type Random } from '../../../support/random.ts';
 import { perKey } from '../../../workloads/generator/combinators.ts';
