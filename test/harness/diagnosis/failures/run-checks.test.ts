@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import type { Checker } from '../../../../checkers/checker.ts';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
 import { runCheckExplainers } from '../../../../harness/diagnosis/failures/run-checks.ts';
-import { defaultMaelstromSettings } from '../../../../harness/extensions/maelstrom/settings.ts';
 import { stalled } from '../../../../harness/run/drivers/progress-test.ts';
 import { withinLimits } from '../../../../harness/run/verdict/figures.ts';
 import { replicaCheckers } from '../../../../harness/run/verdict/replicas.ts';
@@ -62,12 +61,11 @@ test('a malformed response is located in the history, and quoted if a node sent 
 });
 
 test('only a lack of availability affects operations', () => {
-  const { limits } = defaultMaelstromSettings;
   const figures = { availability: 0.5, messagesPerOp: { all: 9, servers: 7 } };
-  expect(explain(withinLimits({ ...limits, availability: 0.9 }, figures, true)[0]!).affected).toMatchObject([
+  expect(explain(withinLimits({ availability: 0.9 }, figures, true)[0]!).affected).toMatchObject([
     { operation: 2 },
   ]);
-  expect(explain(withinLimits({ ...limits, messagesPerOp: 3 }, figures, true)[0]!).affected).toEqual([]);
+  expect(explain(withinLimits({ messagesPerOp: 3 }, figures, true)[0]!).affected).toEqual([]);
 });
 
 test.each(Object.keys(runCheckExplainers))('a stored finding of %s without details shows its message', (checker) => {

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../../checkers/history/pairing.ts';
-import { defaultMaelstromSettings } from '../../../../harness/extensions/maelstrom/settings.ts';
 import { figuresOf, withinLimits } from '../../../../harness/run/verdict/figures.ts';
 import { eventsOf, type Short } from '../../../checkers/history/events.ts';
 import { unlimited } from '../../../checkers/properties/check-helpers.ts';
@@ -16,9 +15,8 @@ const history = historyOf(
 const messages = { clients: { sent: 8, received: 7 }, servers: { sent: 10, received: 2 } };
 const stableLatenciesMs = { 0: 0, 0.5: 40, 0.95: 70, 0.99: 80, 1: 90 };
 const figures = figuresOf(history, messages, [{}, { details: { stableLatenciesMs } }]);
-const none = defaultMaelstromSettings.limits;
-const verdictOf = (limits: Partial<typeof none>, measured = figures, isComplete = true) =>
-  withinLimits({ ...none, ...limits }, measured, isComplete)[0]?.check(history, unlimited).verdict;
+const verdictOf = (limits: Parameters<typeof withinLimits>[0], measured = figures, isComplete = true) =>
+  withinLimits(limits, measured, isComplete)[0]?.check(history, unlimited).verdict;
 
 test('divides successes and sent messages by all operations', () => {
   expect(figures).toEqual({ availability: 0.5, messagesPerOp: { all: 4.5, servers: 2.5 }, stableLatenciesMs });
