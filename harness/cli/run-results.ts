@@ -1,8 +1,8 @@
-import type { CiResults } from '../report/ci/results.ts';
 import { shortStory } from '../diagnosis/short-story.ts';
+import type { CiResults } from '../report/ci/results.ts';
 import { invariantDetails } from '../report/story-text.ts';
+import { replayCommand } from '../run/attempts/attempt.ts';
 import { commandOf, type RunPlan } from '../run/plan.ts';
-import { replayCommand } from '../run/stored-run.ts';
 import { endOf, type RunSummary } from '../store/run-summary.ts';
 import { shellCommand } from '../support/format.ts';
 import { now } from '../support/host.ts';

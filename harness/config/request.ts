@@ -1,6 +1,5 @@
 import type { Isolation } from '../../checkers/transactions/isolation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { CrashPlan } from '../extensions/crash-points/point-syntax.ts';
 import type { Workload } from '../workloads/workload.ts';
 import type { ResolvedCompose } from './compose-project.ts';
 import type { SystemReference } from './systems.ts';
@@ -53,8 +52,6 @@ export interface RunPlan {
   readonly workload: Workload;
   /** As written; `all` means every fault that is possible on the running cluster. */
   readonly nemesis: string;
-  /** Present if the request has `at`. */
-  readonly crash?: CrashPlan;
   readonly environment: string;
   /** The nodes that the run starts, or finds running. */
   readonly nodes: readonly string[];

@@ -1,6 +1,5 @@
 import type { History } from '../../checkers/history/history.ts';
 import { invariantsChecker } from '../../checkers/properties/applications/invariants.ts';
-import { afterCrashPoint } from '../extensions/crash-points/run/explain.ts';
 import { type Association, type Diagnosis, diagnosisRevision, type OtherFailure } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
 import { describeDifferingReplica } from './differing-replica.ts';
@@ -55,7 +54,7 @@ export function diagnoseOrThrow({ history, findings, facts }: FailedRun): Diagno
     ...(ofInvariant || diagnoseFailure(first, history, facts)),
     ...(otherFailures.length > 0 && { otherFailures }),
   };
-  return facts.crashed === undefined ? diagnosis : afterCrashPoint(diagnosis, failure, facts.crashed, history);
+  return facts.explain?.(diagnosis, failure, history) ?? diagnosis;
 }
 
 function diagnoseFailure({ failure, finding }: FoundFailure, history: History, facts: RunFacts): Diagnosis {

@@ -1,14 +1,17 @@
 import type { History } from '../../checkers/history/history.ts';
 import { faultEvents } from '../../checkers/history/named-events.ts';
-import type { CrashedRun } from '../extensions/crash-points/run/explain.ts';
+import type { Diagnosis } from '../store/diagnosis.ts';
 import type { Observations, StatusSample } from '../store/observations.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import { injectionsOf, type Note } from '../store/schedule/notes.ts';
 import type { FaultSchedule } from '../store/schedule/schedule.ts';
-import { defined } from '../support/defined.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
+import type { Failure } from './failure.ts';
 import { momentOf } from './operation-index.ts';
 import type { RecordedStatements } from './statements.ts';
+
+/** Adds what the run's driver knows about the cause of a failure. */
+export type Explainer = (diagnosis: Diagnosis, failure: Failure, history: History) => Diagnosis;
 
 /** The facts about a run other than its client operations. */
 export interface RunFacts {
@@ -30,22 +33,23 @@ export interface RunFacts {
   readonly crashes?: Observations['crashes'] | undefined;
   readonly processes?: Observations['processes'] | undefined;
   readonly repeatedRequests?: Observations['repeatedRequests'];
-  /** Only for a run with `--at`. */
-  readonly crashed?: CrashedRun;
+  readonly explain?: Explainer | undefined;
   /** Known only to the process that performed the run. */
   readonly statements?: RecordedStatements | undefined;
 }
 
 /** The stored parts of a run. An imported history has neither a record nor a schedule. */
 export interface StoredRunInfo {
-  readonly run: (Pick<RunRecord, 'nodes' | 'phases' | 'concurrency' | 'clientsUse'> & Partial<CrashedRun>) | undefined;
+  readonly run: Pick<RunRecord, 'nodes' | 'phases' | 'concurrency' | 'clientsUse'> | undefined;
+  /** See `explainerOf`. */
+  readonly explain?: Explainer | undefined;
   readonly schedule: FaultSchedule | undefined;
   readonly observations?:
     | Partial<Pick<Observations, 'statuses' | 'inspected' | 'crashes' | 'processes' | 'repeatedRequests'>>
     | undefined;
 }
 
-export function factsOf(history: History, { run, schedule, observations }: StoredRunInfo): RunFacts {
+export function factsOf(history: History, { run, schedule, observations, explain }: StoredRunInfo): RunFacts {
   const phases = run?.phases ?? [];
   const ended = phases.map(({ startNs, endNs }) => endNs ?? startNs);
   const span = {
@@ -65,9 +69,7 @@ export function factsOf(history: History, { run, schedule, observations }: Store
     crashes: observations?.crashes,
     processes: observations?.processes,
     repeatedRequests: observations?.repeatedRequests,
-    ...(run?.crash && {
-      crashed: { nemesis: defined(run.nemesis, 'a run with a crash point has a nemesis'), crash: run.crash },
-    }),
+    explain,
   };
 }
 

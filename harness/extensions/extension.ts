@@ -6,8 +6,13 @@ import type { ExactReplayer } from '../cli/exact-replayer.ts';
 import type { ProjectDrafter } from '../cli/init/init.ts';
 import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
 import type { StdioNetwork } from '../environments/cluster/stdio.ts';
+import type { RunPlan } from '../config/request.ts';
+import type { Explainer } from '../diagnosis/run-facts.ts';
 import type { WireProtocols } from '../environments/services/wire-protocols.ts';
 import type { StoreWatcher } from '../report/overview/updates.ts';
+import type { Driver } from '../run/driver.ts';
+import type { Observer } from '../run/observer.ts';
+import type { RunRecord } from '../store/run-record.ts';
 
 /**
  * Every command loads all of these objects. So the file that declares one imports little but types, and its members
@@ -21,6 +26,12 @@ export interface Extension {
   readonly exactReplayer?: ExactReplayer;
   /** For `faultline serve`: follows the extension's records in a store. */
   watchStore?(store: string): Promise<StoreWatcher>;
+  /** Replaces the driver of a run with this plan. It may reject with a `UsageError`. */
+  driver?(plan: RunPlan): Promise<Driver> | undefined;
+  /** New ones for each attempt at a run. */
+  observers?(plan: RunPlan): Promise<readonly Observer[]> | undefined;
+  /** `Driver.explain`, for a stored run that its driver has driven. */
+  explainer?(run: RunRecord): Promise<Explainer> | undefined;
   readonly stdioSystems?: StdioSystems;
   /** For `check` without a model or a workload: the model that a history file needs, if its place shows that. */
   modelFor?(file: string, args: Args): Promise<string | undefined>;

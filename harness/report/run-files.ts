@@ -15,6 +15,7 @@ import { bandsOf } from './data/bands.ts';
 import { type FeedView, linkedOperations } from './data/feed.ts';
 import type { Report } from './data/report.ts';
 import { withDiagnosis } from './diagnosed.ts';
+import { explainerOf } from './explainer.ts';
 import { feedViewsOf } from './feed/views.ts';
 import { readIssueFacts } from './issue/read-facts.ts';
 import { describeIsolationLevels } from './levels.ts';
@@ -33,6 +34,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
   const read = await readRunHistory(join(directory, files.history));
   problems.push(...read.problems);
   const { verdict, ...more } = withDiagnosis(read.history, storedVerdict, {
+    explain: await explainerOf(run),
     run,
     observations,
     schedule: await readActions(directory),
@@ -66,7 +68,11 @@ export async function readDiagnosedRun(
   if (verdict?.verdict !== 'violation') return { run, diagnosis: undefined };
   const { history } = await readRunHistory(join(directory, files.history));
   const stored = { run, schedule: await readActions(directory), observations: await observationsIn(directory) };
-  const failed = { history, findings: verdict.findings, facts: factsOf(history, stored) };
+  const failed = {
+    history,
+    findings: verdict.findings,
+    facts: factsOf(history, { ...stored, explain: await explainerOf(run) }),
+  };
   return { run, diagnosis: currentDiagnosis(verdict.diagnosis, failed) };
 }
 

@@ -1,6 +1,6 @@
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import { runCheckExplainers } from '../diagnosis/failures/run-checks.ts';
-import { formatPoint, listsPoints } from '../extensions/crash-points/point-syntax.ts';
+import { formatPoint } from '../store/crash-record.ts';
 import { invariantsIn } from '../store/invariants.ts';
 import type {
   FaultRecord,
@@ -75,7 +75,7 @@ function fullSummary({ run, verdict, reportPath, shrink, isBrief }: SummaryParts
   const parts = [
     outcomeLines({ run, verdict, reportPath }, paint),
     (verdict?.diagnosis?.crashTrace ?? []).map(printable),
-    run.crash !== undefined && listsPoints(run.crash.at) ? run.crash.points.map(formatPoint) : [],
+    run.crash?.crashes.length === 0 ? run.crash.points.map(formatPoint) : [],
     invariantLines(invariantsIn(verdict?.findings ?? []), paint),
     fitsScreen ? limited([...briefFindingLines(verdict), ...notes]) : [...otherFindingLines(verdict), ...notes],
     verdict?.verdict === 'undecided'

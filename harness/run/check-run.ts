@@ -7,15 +7,20 @@ import { factsOf } from '../diagnosis/run-facts.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import { formatStory } from '../diagnosis/story.ts';
 import { suspectStory } from '../diagnosis/suspect-story.ts';
+import type { Crash } from '../environments/cluster/environment.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
 import { type Doubt, doubtRules, isSuspect } from '../store/doubts.ts';
-import { type Finding, findingRecord, type VerdictRecord } from '../store/run-record.ts';
+import type { Observations } from '../store/observations.ts';
+import { type Finding, findingRecord, type RunRecord, type VerdictRecord } from '../store/run-record.ts';
 import { injectionsOf } from '../store/schedule/notes.ts';
+import type { Schedule } from '../store/schedule/schedule.ts';
 import { describeCaughtError } from '../support/terminal.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
-import { faultsIn } from './recording/record-run.ts';
+import { withNetwork } from './planning/network.ts';
+import { faultsIn, recordOf } from './recording/record-run.ts';
 import type { RunState } from './run-state.ts';
+import { crashesIn, infrastructureErrorIn } from './verdict/crashes.ts';
 import { evidenceOf } from './verdict/finding-kinds.ts';
 import { latenciesOf } from './verdict/latencies.ts';
 import type { RecordedRun } from './verdict/recorded-run.ts';
@@ -25,8 +30,41 @@ import { verdictOf } from './verdict/verdict.ts';
 export const checkLimits = { timeMs: 60_000, memoryBytes: 2 * 2 ** 30 };
 const interruptedCheckMs = 2000;
 
+export interface RunOutcome {
+  readonly record: RunRecord;
+  readonly verdict: VerdictRecord;
+  /** The recorded schedule. Undefined if the load never started. */
+  readonly schedule: Schedule | undefined;
+  readonly observations: Observations;
+  readonly crashes: readonly Crash[];
+  /** A failure of the environment or host, not of the system under test. */
+  readonly infrastructureError?: string;
+}
+
+/** A run whose nodes have stopped. Nothing in it is redacted yet. */
+export interface UncheckedRun extends Pick<RunOutcome, 'observations'> {
+  readonly state: RunState;
+  readonly statements: readonly RecordedStatement[] | undefined;
+}
+
+export function outcomeOf({ state, observations: observed, statements }: UncheckedRun): RunOutcome {
+  const { recording, tested, redactor, interrupted } = state;
+  const servers = state.isVirtualTime && tested.length > 0 && { servers: tested };
+  const security = state.options.driver.replayed?.bypassesRowSecurity && { bypassesRowSecurity: true as const };
+  const schedule = recording && { ...withNetwork(recording.schedule, state), ...servers, ...security };
+  // An interrupt may also arrive during an earlier attempt at this check.
+  const interrupt = interrupted === undefined ? [] : [{ kind: 'interrupted' as const, what: interrupted }];
+  const observations = redactor.record({ ...observed, incidents: [...observed.incidents, ...interrupt] });
+  const record = redactor.record(recordOf(state));
+  // It also quotes values from the history.
+  const verdict = redactor.record(checkRun(state, { run: record, observations, schedule }, statements));
+  const outcome = { record, verdict, schedule, observations, crashes: crashesIn(observations) };
+  const infrastructureError = infrastructureErrorIn(observations);
+  return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError };
+}
+
 /** The history is read back from its file, so that `faultline check` later sees the same evidence. */
-export function checkRun(
+function checkRun(
   state: RunState,
   records: Omit<RecordedRun, 'history' | 'workload'>,
   statements: readonly RecordedStatement[] | undefined,
@@ -69,7 +107,7 @@ function analysisOf(
   const facts = factsOf(history, recordedRun);
   const redactor = state.options.plan.system.application?.redactor;
   const statements = redactor && all && { all, redactor };
-  const found = diagnose({ history, findings, facts: { ...facts, statements } });
+  const found = diagnose({ history, findings, facts: { ...facts, statements, explain: state.options.driver.explain } });
   try {
     const expected = expectation(state, findings);
     const diagnosis = found && { ...found, ...(expected && { expected }) };

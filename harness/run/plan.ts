@@ -31,7 +31,6 @@ import {
 } from '../environments/catalogue.ts';
 import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
 import { serviceProvider } from '../environments/services/provide.ts';
-import { crashPlanOf } from '../extensions/crash-points/run/crash-plan.ts';
 import { defined } from '../support/defined.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
@@ -129,7 +128,6 @@ export function plan(request: RunRequest): RunPlan {
     workload: withGuaranteesOf(timed, options, atIsolation(workload, isolation)),
     ...(isolation === undefined ? {} : { isolation }),
     nemesis: request.nemesis,
-    ...(request.at !== undefined && { crash: crashPlanOf(request, configured, nodes) }),
     environment: request.environment,
     nodes,
     concurrency: Math.min(requested, workload.concurrencyMax ?? requested),

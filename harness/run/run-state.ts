@@ -3,23 +3,23 @@ import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
 import type { TracedCalls } from '../config/traced-calls.ts';
-import type { ChangedFile, Crash, Environment } from '../environments/cluster/environment.ts';
+import type { ChangedFile, Crash, Environment, RunningCluster } from '../environments/cluster/environment.ts';
 import type { UsedNetwork } from '../environments/cluster/network-choice.ts';
-import type { InvariantChecks } from '../extensions/web-apps/observer/invariant-checks.ts';
 import type { CrashRecord } from '../store/crash-record.ts';
 import type { Guarantees, LogSearch } from '../store/observations.ts';
-import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
+import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, Tested } from '../store/run-record.ts';
 import type { ScheduleRecording } from '../store/schedule/recording.ts';
-import type { RoleTracker } from '../store/schedule/role-tracker.ts';
-import type { Schedule } from '../store/schedule/schedule.ts';
 import { defined } from '../support/defined.ts';
 import type { Waits } from './attempts/waits.ts';
 import type { Clients } from './clients/clients.ts';
 import { UsedKeys } from './clients/used-keys.ts';
+import type { Driver } from './driver.ts';
 import type { LoadThrottle } from './drivers/load-throttle.ts';
-import type { VariedLoad } from './drivers/varied-load.ts';
+import type { ProgressTestResult } from './drivers/progress-test.ts';
+import { noFaults } from './drivers/select-faults.ts';
 import type { HostGauges } from './observe/host-monitor.ts';
-import { Observer } from './observe/observation-log.ts';
+import { ObservationLog } from './observe/observation-log.ts';
+import type { Observer } from './observer.ts';
 import type { RecoveryTimeout } from './phases/recovery-timeout.ts';
 import type { StartedSystem } from './phases/started-system.ts';
 import type { RunPlan } from './plan.ts';
@@ -30,30 +30,26 @@ import type { ViolationRecorder } from './violation/violation-recorder.ts';
 /** The inputs and host services that a run needs. */
 export interface RunOptions {
   readonly plan: RunPlan;
-  /** Replaces the load and faults that the plan and seed would generate. */
-  readonly schedule?: Schedule;
-  /** Replaces the load and the faults. */
-  readonly trial?: (state: RunState, started: StartedSystem) => Promise<void>;
-  /** The command that repeats this run. By default, it is derived from the plan. */
-  readonly command?: readonly string[];
+  readonly driver: Driver;
+  readonly observers: readonly Observer[];
+  /** The parts of the record that the run cannot know. By default, `command` is derived from the plan. */
+  readonly origin: Pick<RunRecord, 'faultline' | 'commit' | 'campaign'> & {
+    readonly startedAt: Date;
+    readonly command?: readonly string[] | undefined;
+  };
   readonly environment: Environment;
   readonly runDirectory: string;
   readonly storeDirectory: string;
-  readonly basePort?: number;
+  readonly basePort?: number | undefined;
   readonly history: HistorySink & { close(): void; readBack(): Uint8Array };
   /** Records the faults that would outlive the harness. */
   readonly journal?: Journal;
-  readonly startedAt: Date;
-  readonly faultline: RunRecord['faultline'];
-  readonly commit?: string | undefined;
   /** The programs that have been started so far. */
   readonly programs?: () => readonly Tested[];
   /** That of the `StartLog` which observes the plan's commands. */
   readonly redactor?: Redactor;
   /** Absent for a run that is not stored. */
   readonly violationRecorder?: ViolationRecorder;
-  /** See `RunRecord.campaign`. */
-  readonly campaign?: string;
   /** Interrupts the run, which then stops as soon as possible. */
   readonly signal: AbortSignal;
   /** Skips the diagnosis and latencies. Used by shrinking, which executes hundreds of runs. */
@@ -81,9 +77,11 @@ export interface RunOptions {
   readonly nowMs: () => number;
   readonly loopLag: () => RunRecord['loopLag'];
   /** Absent if the host cannot affect the run, as on virtual time. */
-  readonly hostGauges?: HostGauges;
-  /** Starts watching the nodes' log files. The function that it returns searches them. Real time only. */
-  readonly watchLogs?: () => () => LogSearch;
+  readonly realHost?: {
+    readonly gauges: HostGauges;
+    /** Starts watching the nodes' log files. The function that it returns searches them. */
+    watchLogs(): () => LogSearch;
+  };
   /** Receives what the run is waiting for. */
   readonly waits?: Waits | undefined;
   /** Called when a phase starts. */
@@ -100,25 +98,28 @@ export interface PlannedFaults {
   readonly steps: readonly ScheduleStep[];
 }
 
-/** The parts of a run in progress, and the contents of its record. What the verdict needs besides goes to `observer`. */
+/** The parts of a run in progress, and the contents of its record. What the verdict also needs goes to `observations`. */
 export class RunState {
   /** The plan changes if the cluster has `definitions`. */
   options: RunOptions;
   readonly recorder: Recorder;
-  readonly observer = new Observer();
+  readonly observations = new ObservationLog();
   readonly redactor: Redactor;
   readonly keys: UsedKeys;
 
+  /** Set once the nodes have started. See `running` and `started`. */
+  cluster: RunningCluster | undefined;
+  system: StartedSystem | undefined;
+  /** Set by a driver that selects faults. */
+  possibleFaults = noFaults;
+  /** Those of them that the ready cluster can have. */
+  faults = noFaults;
   clients: Clients | undefined;
-  /** Only for the requests of an application. */
-  invariants: InvariantChecks | undefined;
   /** Set when the load starts. */
   recording: ScheduleRecording | undefined;
-  /** Only for a replay on real processes. */
-  roles: RoleTracker | undefined;
-  variedLoad: VariedLoad | undefined;
+  progressTest: ProgressTestResult | undefined;
   throttle: LoadThrottle | undefined;
-  /** Only in real time, once the cluster is ready. A crash point has its own waits. */
+  /** Only in real time, once the cluster is ready. A scripted driver has its own waits. */
   recoveryTimeout: RecoveryTimeout | undefined;
   /** Set if the load ended because the cluster stopped serving: the kinds of operation that had stopped. */
   unserved: readonly string[] | undefined;
@@ -127,7 +128,6 @@ export class RunState {
 
   readonly phases: { name: string; startNs: number; endNs?: number }[] = [];
   plannedFaults: PlannedFaults = { names: [], steps: [] };
-  skippedFaults: readonly SkippedFault[] = [];
   nemesis: NemesisReport | undefined;
   /** Only for a run with `--at`. */
   crashPoint: CrashRecord | undefined;
@@ -155,13 +155,21 @@ export class RunState {
     const fromNs = this.nowNs;
     const { health } = this.options.plan.system;
     response.then(
-      (status) => this.observer.statusLog.record(health, node, status, { fromNs, toNs: this.nowNs }),
+      (status) => this.observations.statusLog.record(health, node, status, { fromNs, toNs: this.nowNs }),
       () => undefined,
     );
   };
 
   get isVirtualTime(): boolean {
     return this.options.environment.isVirtualTime;
+  }
+
+  get running(): RunningCluster {
+    return this.started.running;
+  }
+
+  get started(): StartedSystem {
+    return defined(this.system, 'the nodes start first');
   }
 
   get activeClients(): Clients {
@@ -177,7 +185,7 @@ export class RunState {
   }
 
   get stopsAtCrash(): boolean {
-    return this.options.stopsAtCrash ?? this.options.schedule?.stopsAtCrash ?? false;
+    return this.options.stopsAtCrash ?? this.options.driver.ending?.stopsAtCrash ?? false;
   }
 
   /** The bounds of the reference systems leave no room for a real host, or for clients that give up early. */
@@ -195,7 +203,7 @@ export class RunState {
 
   /** The remaining phases are skipped. */
   get endsEarly(): boolean {
-    return this.options.signal.aborted || this.observer.has('stopped-early');
+    return this.options.signal.aborted || this.observations.has('stopped-early');
   }
 
   /** For the operations after the load. Undefined for a reference system, whose bound holds only on virtual time. */
@@ -216,7 +224,7 @@ export class RunState {
   /** Ends the current phase and starts the next. */
   phase(name: string): void {
     // No sample of the host may span two phases.
-    const startNs = this.observer.host?.endSample() ?? this.nowNs;
+    const startNs = this.observations.host?.endSample() ?? this.nowNs;
     this.#endPhase(startNs);
     this.phases.push({ name, startNs });
     this.recorder.phase = name;

@@ -66,3 +66,11 @@ export const crashRecordSchema = z.object({
 export type ObservedPoint = z.infer<typeof observedPoint>;
 export type CrashEvent = z.infer<typeof crashEvent>;
 export type CrashRecord = z.infer<typeof crashRecordSchema>;
+
+export const formatPoint = ({
+  phase,
+  on,
+  moment,
+  step,
+}: Pick<ObservedPoint, 'phase' | 'on' | 'moment' | 'step'>): string =>
+  `${phase}${on === undefined ? '' : ` on ${on}`}: ${moment} the ${step}`;

@@ -34,8 +34,7 @@ export function interruptAll(reason: string): boolean {
   return listeners.size > 0;
 }
 
-/** Whether the description of an exit, such as `terminated with SIGINT`, names one of the signals that interrupt a command. */
-export const namesInterruptSignal = (exit: string): boolean => signals.some((name) => exit.includes(name));
+export const isInterruptSignal = (name: string): boolean => signals.some((signal) => signal === name);
 
 export const wasHungUp = (): boolean => isHungUp;
 

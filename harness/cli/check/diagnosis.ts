@@ -5,6 +5,7 @@ import { fallbackDiagnosis } from '../../diagnosis/fallback.ts';
 import { diagnoseInvariant } from '../../diagnosis/invariant.ts';
 import { factsOf, lastNs } from '../../diagnosis/run-facts.ts';
 import { withStoredStatements } from '../../diagnosis/statements.ts';
+import { explainerOf } from '../../report/explainer.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
@@ -41,6 +42,7 @@ async function diagnoseFile(
       : diagnoseInvariant(history, factsOf(history, { run: undefined, schedule: undefined }));
   const facts = factsOf(history, {
     run: run.record,
+    explain: await explainerOf(run.record),
     schedule: await readActions(directory),
     observations: await observationsIn(directory),
   });

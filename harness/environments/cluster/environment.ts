@@ -18,14 +18,12 @@ import type { Definitions } from '../../config/definition-file.ts';
 import type { SystemReference } from '../../config/systems.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
-import type { CrashPlan } from '../../extensions/crash-points/point-syntax.ts';
 import type { ExitUnderFault, LogSearch } from '../../store/observations.ts';
 import type { MessageCounts } from '../../store/run-record.ts';
 import type { NodeStart } from '../../store/violation-record.ts';
 import type { Time } from '../../support/time.ts';
 import type { MessageProtocol } from '../../workloads/message-protocol.ts';
 import type { AssertionReport } from './assertions/tally.ts';
-import type { CrashControl } from './crash-control.ts';
 import type { FollowLog } from './log-watch.ts';
 import type { NetworkRequest, UsedNetwork } from './network-choice.ts';
 import type { NodeLog } from './node-log.ts';
@@ -49,8 +47,6 @@ export interface ClusterPlan {
   readonly usedCapabilities?: readonly CapabilityName[] | undefined;
   /** What the run's faults need from a tracer, in an environment that has no other means. */
   readonly traced?: TracedCalls;
-  /** The run needs `RunningCluster.crashPoints`. */
-  readonly crash?: CrashPlan | undefined;
   /** The run needs `Cluster.fileDamage`. */
   readonly damagesFiles?: boolean;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
@@ -76,14 +72,19 @@ export interface ClusterPlan {
   /** Where `NodeProcesses.npmPackage` is installed. Set by the environment. */
   readonly npmPackage?: NpmPackage;
   readonly upgraded?: UpgradePlan;
-  /** Takes over the data directory of a node that has stopped. The path must be under the temporary directory. */
-  readonly holdData?: ((node: string, path: string) => void) | undefined;
-  /** Copies data that is about to be removed with its container. Never rejects, and has a time limit. */
-  readonly copyData?: ((list: (signal: AbortSignal) => Promise<readonly DataArchive[]>) => Promise<void>) | undefined;
+  readonly heldData?: DataHolder | undefined;
   /** Called whenever a process of a node starts or exits, for whatever reason. */
   readonly onProcess?: ((node: string, event: 'start' | 'exit', how?: string) => void) | undefined;
   /** For environments whose nodes outlive the harness. */
   readonly journal?: Journal | undefined;
+}
+
+/** Keeps the data of the nodes after they have stopped. */
+export interface DataHolder {
+  /** Takes over the data directory of a node. The path must be under the temporary directory. */
+  hold(node: string, path: string): void;
+  /** Copies data that is about to be removed with its container. Never rejects, and has a time limit. */
+  copy(list: (signal: AbortSignal) => Promise<readonly DataArchive[]>): Promise<void>;
 }
 
 /** A file outside the nodes' directories that was written or removed. */
@@ -143,7 +144,6 @@ export interface RunningCluster {
   readonly cluster: Cluster;
   /** Present for local processes, unless there is only one on the machine's network. */
   readonly network?: UsedNetwork | undefined;
-  readonly crashPoints?: CrashControl | undefined;
   /**
    * Creates the executor of one client's operations. The client closes it when it retires. If clients run in separate
    * processes, `worker` selects the process. `process` is the client's number in the history.

@@ -418,7 +418,7 @@ class ComposeCluster implements RunningCluster {
 
   async #copyVolumes(): Promise<void> {
     const inspections = new Map(this.#compose.nodes.map(({ name }) => [name, this.#nodes.get(name).inspection]));
-    await this.#plan.copyData?.((signal) => volumeArchives(this.#engine, inspections, signal));
+    await this.#plan.heldData?.copy((signal) => volumeArchives(this.#engine, inspections, signal));
   }
 
   #addressOf(node: NodeName): Address | undefined {

@@ -264,7 +264,7 @@ export class DockerCluster implements RunningCluster {
     await Promise.all([this.#control.close(), this.#clients.workload.end()]);
     // Kill the nodes first, so that their complete logs are relayed before the containers are removed.
     await this.#hosts.killNodes();
-    await plan.copyData?.((signal) => {
+    await plan.heldData?.copy((signal) => {
       const started = plan.nodes.filter((node) => this.#addresses.hasRouteTo(node));
       return Promise.all(started.map((node) => this.#hosts.dataArchiveOf(node, signal)));
     });

@@ -141,7 +141,7 @@ export function assemble({
     faultsAtExit: (node) => {
       const faults = control.membershipFaults(node);
       if (disks.damaged?.recordExit(node) || disks.hasFlippedLog(node)) faults.push({ kind: 'damaged-files' });
-      if (traced?.crashPoints?.allowsExits) faults.push({ kind: 'missing-peers' });
+      if (traced?.operator?.allowsExits) faults.push({ kind: 'missing-peers' });
       return faults;
     },
   });

@@ -1,5 +1,6 @@
 /** Chooses how local nodes reach each other. */
 
+import type { OperatedPlan } from './disk-operator.ts';
 import { needsGuard } from '../../config/guarded-systems.ts';
 import { hasStockPorts, whyNotDirect, whyNotNamespaces } from '../../config/networks.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -16,17 +17,17 @@ export interface LocalNetwork extends UsedNetwork {
   readonly tools?: NamespaceTools;
 }
 
-type Plan = Pick<ClusterPlan, 'system' | 'nodes' | 'crash' | 'network' | 'basePort'>;
+type Plan = Pick<ClusterPlan, 'system' | 'nodes' | 'network' | 'basePort'> & OperatedPlan;
 
 /** @throws UsageError if the requested network is impossible */
 export async function chooseNetwork(plan: Plan): Promise<LocalNetwork> {
-  const { system, nodes, crash, network: { name, isOptional, prefersNamespaces } = {} } = plan;
+  const { system, nodes, diskOperator, network: { name, isOptional, prefersNamespaces } = {} } = plan;
   if (hasStockPorts(system)) return forStockPorts(plan);
   if (name === 'direct' && whyNotDirect(system) !== undefined)
     throw new UsageError(`--network direct: system '${system.name}' needs proxies, because ${whyNotDirect(system)}`);
   if (name === 'direct' || name === 'proxies') return { name };
-  // A crash at one point involves no link.
-  const needsNoHosts = !prefersNamespaces || nodes.length < 2 || crash !== undefined;
+  // The faults of a disk operator involve no link.
+  const needsNoHosts = !prefersNamespaces || nodes.length < 2 || diskOperator !== undefined;
   if (name === undefined && needsNoHosts && !(await needsHostAsGuard(plan))) return { name: 'proxies' };
   const unfit = nodes.length > maxHosts ? `it has more than ${maxHosts} nodes` : whyNotNamespaces(system);
   const tools = unfit === undefined ? await findNamespaceTools() : { why: unfit };
@@ -39,8 +40,8 @@ export async function chooseNetwork(plan: Plan): Promise<LocalNetwork> {
 }
 
 /** Without the tracer, only a namespace keeps a single node from the machine's servers. */
-const needsHostAsGuard = async ({ system, nodes, crash }: Plan): Promise<boolean> =>
-  nodes.length === 1 && crash === undefined && needsGuard(system) && (await guardObstacle()) !== undefined;
+const needsHostAsGuard = async ({ system, nodes, diskOperator }: Plan): Promise<boolean> =>
+  nodes.length === 1 && diskOperator === undefined && needsGuard(system) && (await guardObstacle()) !== undefined;
 
 async function forStockPorts({ system, network, basePort }: Plan): Promise<LocalNetwork> {
   const need = `every node of '${system.name}' has the same ports, which needs network namespaces`;

@@ -16,7 +16,6 @@ import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
-import type { CrashPoints } from '../../extensions/crash-points/nodes/crash-control.ts';
 import type { ExitUnderFault } from '../../store/observations.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
@@ -162,7 +161,7 @@ export class LocalCluster implements RunningCluster {
       links,
       exits,
       steps: control.steps,
-      crashPoints: this.crashPoints,
+      operator: this.#parts.traced?.operator,
       signal: this.#stopping.signal,
       isReady,
       afterOnceRole: () => this.#assertContained(),
@@ -221,7 +220,7 @@ export class LocalCluster implements RunningCluster {
     await services.dropDatabases();
     supervisor.removeRegistryEntry();
     this.#lastJournals = this.#journals;
-    for (const node of this.#plan.nodes) this.#plan.holdData?.(node, data.of(node));
+    for (const node of this.#plan.nodes) this.#plan.heldData?.hold(node, data.of(node));
     data.removeUnlessKept();
   }
 
@@ -232,10 +231,6 @@ export class LocalCluster implements RunningCluster {
 
   get dataDirectory(): string {
     return this.#parts.data.root;
-  }
-
-  get crashPoints(): CrashPoints | undefined {
-    return this.#parts.traced?.crashPoints;
   }
 
   address(node: NodeName): Address | undefined {

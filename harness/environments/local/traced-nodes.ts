@@ -4,7 +4,6 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HitObserver, NodeName } from '../../../nemesis/cluster.ts';
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
-import { CrashPoints } from '../../extensions/crash-points/nodes/crash-control.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { compileCache } from '../../support/installation.ts';
@@ -17,13 +16,14 @@ import { FileUses } from '../tracer/file-uses.ts';
 import { type FileView, isOnNoDisk } from '../tracer/file-view.ts';
 import { TracedDisks } from '../tracer/traced-disks.ts';
 import { type Interceptor, type Screen, Tracer } from '../tracer/tracer.ts';
+import type { DiskOperator, OperatedPlan } from './disk-operator.ts';
 import { TracedClocks } from './parts/clocks.ts';
 import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
 import { traceableNodes } from './tracer-choice.ts';
 
 export interface TracedNodesOptions {
   readonly program: string;
-  readonly plan: ClusterPlan;
+  readonly plan: ClusterPlan & OperatedPlan;
   readonly time: Time;
   /** Has a directory for each node. */
   readonly dataDirectory: string;
@@ -37,7 +37,7 @@ export class TracedNodes {
   readonly disks: TracedDisks | undefined;
   readonly network: TracedNetwork | undefined;
   readonly uses: FileUses | undefined;
-  readonly crashPoints: CrashPoints | undefined;
+  readonly operator: DiskOperator | undefined;
   readonly #program: string;
   readonly #traceable: readonly NodeName[];
   readonly #directoryOf: (node: NodeName) => string;
@@ -55,7 +55,7 @@ export class TracedNodes {
     this.#traceable = traceableNodes(plan);
     this.network = traced.network ? new TracedNetwork(plan, this.#traceable, network) : undefined;
     const ownPaths = [realpathSync(plan.runDirectory), compileCache, this.#directoryOf('.assertions')];
-    // A run with crash points traces the disks without a fault that asks for it.
+    // A disk operator traces the disks without a fault that asks for it.
     if (traced.fileUses || (traced.storage && plan.system.processes?.fixedPorts !== undefined))
       this.uses = new FileUses({
         directories: [root, ...plan.nodes.map(this.#directoryOf)],
@@ -70,7 +70,6 @@ export class TracedNodes {
         nodes: plan.nodes.filter((node) => !mocks.includes(node)),
         seed: plan.seed,
         tracesReads: traced.reads,
-        hasCrashPoints: plan.crash !== undefined,
         ownPaths,
         elsewhere: uses && { view, uses },
         mayHoldData: async (path) => {
@@ -80,14 +79,7 @@ export class TracedNodes {
         directoryOf: this.#directoryOf,
         processOf,
       });
-    this.crashPoints =
-      plan.crash &&
-      new CrashPoints({
-        plan,
-        time,
-        disks: defined(this.disks, 'a run with crash points traces the disks'),
-        processOf,
-      });
+    this.operator = this.disks && plan.diskOperator?.attach({ plan, time, disks: this.disks, processOf });
   }
 
   /** Resolves to the launcher of the node's next process. */
@@ -150,7 +142,7 @@ export class TracedNodes {
 
   get notes(): string[] {
     const ofStall = this.#stall === undefined ? [] : [this.#stall];
-    return [...ofStall, ...this.clocks.notes, ...(this.disks?.notes ?? []), ...(this.crashPoints?.notes ?? [])];
+    return [...ofStall, ...this.clocks.notes, ...(this.disks?.notes ?? []), ...(this.operator?.notes ?? [])];
   }
 
   get hits(): HitObserver {

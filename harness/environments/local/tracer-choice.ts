@@ -13,6 +13,7 @@ import type { ClusterPlan } from '../cluster/environment.ts';
 import { notInAll, type SkipReason, withoutFastClocks } from '../cluster/tracing.ts';
 import { imageOf } from '../services/server-command.ts';
 import { buildTracer, platformObstacle } from '../tracer/build.ts';
+import type { OperatedPlan } from './disk-operator.ts';
 
 export interface TracerChoice {
   /** Absent if the nodes are not traced. */
@@ -48,7 +49,7 @@ const tryBuild = (): Promise<TracerChoice> =>
   );
 
 /** @throws UsageError if the run needs the tracer and cannot have it */
-export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
+export async function tracerFor(plan: ClusterPlan & OperatedPlan): Promise<TracerChoice> {
   const { traced, system } = plan;
   if (!traced?.clock && !traced?.storage && !traced?.network && !traced?.fileUses)
     return { obstacle: platformObstacle() };
@@ -57,7 +58,7 @@ export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };
   if (choice.obstacle === undefined || traced.isOptional) return choice;
   if (traced.fast !== undefined) throw withoutFastClocks(choice.obstacle);
-  if (plan.crash !== undefined) throw new UsageError(`crash points need the tracer, but ${choice.obstacle}`);
+  if (plan.diskOperator) throw new UsageError(`${plan.diskOperator.purpose} need the tracer, but ${choice.obstacle}`);
   throw new UsageError(
     `${givenSetting('nemesis')}: on local processes, this fault needs the tracer, but ${choice.obstacle}; ${alternative()}`,
   );

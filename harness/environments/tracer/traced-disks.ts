@@ -50,7 +50,6 @@ export interface TracedDisksOptions {
   readonly nodes: readonly NodeName[];
   readonly seed: number;
   readonly tracesReads: boolean;
-  readonly hasCrashPoints?: boolean;
   /** The starts of the paths that the harness has made the nodes write. */
   readonly ownPaths: readonly string[];
   /** Without it, only their directories are the nodes' disks. */
@@ -82,15 +81,12 @@ export class TracedDisks {
   readonly #unmodeled = new Map<NodeName, Miss>();
 
   constructor(options: TracedDisksOptions) {
-    const { nodes, seed, tracesReads, hasCrashPoints, directoryOf, processOf } = options;
+    const { nodes, seed, tracesReads, directoryOf, processOf } = options;
     this.#options = options;
     this.#tracesReads = tracesReads;
     this.#processOf = processOf;
     this.#disks = new Map(
-      nodes.map((node) => [
-        node,
-        new TracedDisk(directoryOf(node), tracesReads, hasCrashPoints, this.#surroundingsOf(node)),
-      ]),
+      nodes.map((node) => [node, new TracedDisk(directoryOf(node), tracesReads, this.#surroundingsOf(node))]),
     );
     this.#random = new Map(nodes.map((node) => [node, randomFrom(seed, `power ${node}`)]));
   }

@@ -16,4 +16,8 @@ export const crashPoints: Extension = {
       load: async () => (await import('./command.ts')).crash,
     },
   ],
+  driver: (plan) =>
+    plan.request.at === undefined ? undefined : import('./run/driver.ts').then(({ crashDriver }) => crashDriver(plan)),
+  explainer: ({ nemesis, crash }) =>
+    crash && import('./run/explain.ts').then(({ explainerOf }) => explainerOf({ nemesis, crash })),
 };

@@ -12,7 +12,7 @@ import { atLeastOne } from '../../support/units.ts';
 import { workloadsFor } from '../../workloads/catalogue.ts';
 import { allowsFault } from '../../workloads/exclusions.ts';
 import { type CrashFault, crashFaults, listPoints } from './point-syntax.ts';
-import { replicasOf, replicatedNodes } from './run/crash-plan.ts';
+import { crashPlanOf, replicasOf, replicatedNodes } from './run/crash-plan.ts';
 import type { SearchSettings } from './search/choose-runs.ts';
 
 const crashDefaults = { nodes: 3, rate: 200, timeLimit: '3s' };
@@ -61,6 +61,7 @@ export function searchSettingsOf(given: Args, seed: number): SearchSettings {
     at: listPoints,
   };
   const { system, nodes, options } = plan(request);
+  crashPlanOf(request, system, nodes); // rejects a system that has no crash points
   // The command itself asks for crashes, but not for power losses.
   const usualFaults = allowsFault('power', { system, options }) ? defaultFaults : 'kill';
   const shard = text(args, 'shard');

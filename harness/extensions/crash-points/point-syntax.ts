@@ -1,6 +1,7 @@
 /** The syntax of `--at`, which names the file operation at which a node crashes. */
 
 import { losses } from '../../config/losses.ts';
+import { formatPoint } from '../../store/crash-record.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 
 const effects = ['kill', 'error', ...losses] as const;
@@ -51,9 +52,6 @@ const adminPrefix = 'admin ';
 export const adminPhase = (action: string): string => adminPrefix + action;
 export const adminActionOf = (phase: string): string | undefined =>
   phase.startsWith(adminPrefix) ? phase.slice(adminPrefix.length) : undefined;
-
-export const formatPoint = ({ phase, on, moment, step }: CrashPoint): string =>
-  `${phase}${on === undefined ? '' : ` on ${on}`}: ${moment} the ${step}`;
 
 const separator = ' then ';
 export const lateMinority = 'a minority restarts late';

@@ -4,10 +4,12 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
+import { runsIn } from '../../campaign/merge/merge-runs.ts';
 import { configArguments } from '../../config/in-use.ts';
 import { createRaceDirectory, storeRaces } from '../../extensions/web-apps/race/run-races.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
-import { replayCommand } from '../../run/stored-run.ts';
+import { replayCommand } from '../../run/attempts/attempt.ts';
+import type { RunResult } from '../../run/jobs/job.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
@@ -20,10 +22,8 @@ import { defined } from '../../support/defined.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { runsIn } from '../../campaign/merge/merge-runs.ts';
 import { requireNoPaths } from './admission.ts';
 import { maxEvidence, packedFiles, packFiles, unpackFiles } from './evidence-files.ts';
-import type { RunResult } from '../../run/jobs/job.ts';
 
 const evidenceSchema = packedFiles.extend({
   /** The run's directory within a store. Its group has two dashes, so it is not `latest` or `campaigns`. */

@@ -18,4 +18,7 @@ export const webApps: Extension = {
   ],
   drafter: async () => (await import('./init/init.ts')).drafter,
   wireProtocols: async () => (await import('./databases/index.ts')).wireProtocols,
+  observers: (plan) =>
+    (plan.system.topology ?? plan.system.application) &&
+    import('./observer/observers.ts').then(({ observersOf }) => observersOf(plan)),
 };

@@ -8,7 +8,6 @@ import { type RequestIdSource, requestIdsOf } from '../../client/request-ids.ts'
 import { TimeLimit } from '../../client/time-limit.ts';
 import { watcherOf } from '../../client/watcher.ts';
 import type { RunningCluster } from '../../environments/cluster/environment.ts';
-import { IdleGate } from '../../extensions/web-apps/observer/idle-gate.ts';
 import type { OutcomeCounts } from '../../store/run-record.ts';
 import { defined } from '../../support/defined.ts';
 import { randomFrom } from '../../support/random.ts';
@@ -20,6 +19,7 @@ import { isOwnChecker } from '../../workloads/own-checkers.ts';
 import { isAnswered } from '../../workloads/requests.ts';
 import { isFailure } from '../availability/failures.ts';
 import { expectationOf, ServiceLog } from '../availability/service-log.ts';
+import type { Observer } from '../observer.ts';
 import type { NodeAttempts } from '../phases/stayed-down.ts';
 import type { RunPlan } from '../plan.ts';
 import type { Recorder } from '../recording/recorder.ts';
@@ -66,7 +66,9 @@ export interface ClientsOptions {
   readonly redactor: Redactor;
   readonly time: Time;
   readonly exchangeLog?: ExchangeLog | undefined;
-  readonly isReplay?: boolean;
+  readonly isReplay: boolean;
+  readonly repeatsDuringLoad: boolean;
+  readonly wrapOperation: Observer['perform'];
   /** Interrupts the clients. */
   readonly signal: AbortSignal;
   /** Called when an operation is invoked, with the node that it is sent to first. */
@@ -95,8 +97,6 @@ export class Clients {
   readonly #protocolErrors: ProtocolError[] = [];
   /** Responses that the system definition cannot interpret, by operation name. */
   readonly misread = new MisreadResponses();
-  /** Can hold back the requests of an application. */
-  readonly gate = new IdleGate();
   readonly serviceLog: ServiceLog;
   readonly #writes = { invoked: 0, completed: 0 };
   /** For each node that has served its own clients: when the last successful operation started. */
@@ -127,7 +127,7 @@ export class Clients {
     this.#hasOwnCheckers = options.plan.workload.checkers().some(isOwnChecker);
     this.nodes = clientNodes(options.plan.system.topology, options.plan.nodes);
     this.#processes = Array.from({ length: options.plan.concurrency }, (_, worker) => worker);
-    const { plan, time, signal } = options;
+    const { plan, time, signal, repeatsDuringLoad } = options;
     this.serviceLog = new ServiceLog(
       expectationOf({
         isOneServer: plan.system.health.servedBy !== undefined,
@@ -141,7 +141,15 @@ export class Clients {
     const memoryMs = idMemoryMs(plan);
     this.#idMemoryMs = memoryMs;
     if (memoryMs !== undefined)
-      this.repeats = new RepeatedRequests({ plan, memoryMs, nodes: this.nodes, time, signal, send: this.#sendAgain });
+      this.repeats = new RepeatedRequests({
+        plan,
+        memoryMs,
+        repeatsDuringLoad,
+        nodes: this.nodes,
+        time,
+        signal,
+        send: this.#sendAgain,
+      });
   }
 
   /** On its own connections, which no fault of a client affects. */
@@ -169,13 +177,16 @@ export class Clients {
    * After an interrupt, it waits only briefly.
    */
   async work(phase: string, generator: Generator, stop: AbortSignal): Promise<void> {
-    const { plan, time, signal } = this.#options;
+    const { plan, time, signal, wrapOperation: wrap } = this.#options;
     const working = drive({
       generator,
       workers: plan.concurrency,
       time,
       random: randomFrom(plan.seed, phase),
-      perform: plan.workload.object === 'request' ? this.#performRequest : this.#perform,
+      perform: wrap
+        ? (worker, process, operation) =>
+            wrap(operation, (recorded) => this.#perform(worker, process, operation, recorded))
+        : this.#perform,
       processes: this.#processes,
       signal: AbortSignal.any([signal, stop]),
     });
@@ -207,13 +218,6 @@ export class Clients {
     if (result.type === 'info') this.#retire(0);
     return result;
   }
-
-  /** The history shows the request that is sent, instead of the seed that it comes from. */
-  readonly #performRequest = (worker: number, process: number, operation: ClientOperation): Promise<ClientResult> =>
-    this.gate.pass(async () => {
-      const value = await this.#options.plan.system.application?.prepare(operation as Operation);
-      return this.#perform(worker, process, operation, value === undefined ? operation : { ...operation, value });
-    });
 
   /** Performs and records one operation. Never rejects because of a node's behaviour. */
   readonly #perform = async (
@@ -311,7 +315,7 @@ export class Clients {
 
   /** A replay may be too short for that, so it relies on its original. */
   hasServed(f: string): boolean {
-    return this.#options.isReplay === true || (this.counts.load?.[f]?.ok ?? 0) > 0;
+    return this.#options.isReplay || (this.counts.load?.[f]?.ok ?? 0) > 0;
   }
 
   /** The invocations and completions since `watch`. */

@@ -50,6 +50,8 @@ interface Finished {
 export interface RepeatOptions {
   readonly plan: RunPlan;
   readonly memoryMs: number;
+  /** Otherwise only after the faults. */
+  readonly repeatsDuringLoad: boolean;
   readonly nodes: readonly string[];
   readonly time: Time;
   readonly signal: AbortSignal;
@@ -89,8 +91,7 @@ export class RepeatedRequests {
       `repeat ${canonical([operation.f, operation.key ?? null, operation.value ?? null])}`,
     );
     const limitMs = Math.min(maxDelayMs, (deadlineNs - time.nowNs()) / nsPerMs);
-    // A crash point is found by counting the calls of the load.
-    if (random() >= shareDuringLoad || limitMs <= minDelayMs || plan.crash !== undefined) return;
+    if (random() >= shareDuringLoad || limitMs <= minDelayMs || !this.#options.repeatsDuringLoad) return;
     const timer = time.after(logBetween(random, minDelayMs, limitMs), () => {
       this.#timers.delete(timer);
       if (this.#queued >= maxQueued) return;

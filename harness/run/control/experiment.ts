@@ -5,8 +5,8 @@
 import type { TracedCalls } from '../../config/traced-calls.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
+import type { RunOutcome } from '../check-run.ts';
 import type { RunRequest } from '../plan.ts';
-import type { RunOutcome } from '../run.ts';
 
 export interface ControlRun {
   readonly request: RunRequest;

@@ -33,8 +33,8 @@ export interface InstrumentedRun extends ControlOutcome {
 /** Undefined if the run has no finding that this instrument could have caused. */
 export async function experimentOn(instrument: Instrument, run: InstrumentedRun): Promise<Experiment | undefined> {
   const { plan, verdict } = run;
-  // A planted bug and a documented limit explain a finding well enough, and a search for crash points repeats its own.
-  const isExplained = plan.bugs.length > 0 || verdict.diagnosis?.expected !== undefined || plan.crash !== undefined;
+  // A planted bug and a documented limit explain a finding well enough.
+  const isExplained = plan.bugs.length > 0 || verdict.diagnosis?.expected !== undefined;
   if (!looksWrong(run) || isExplained) return undefined;
   return await { network: onNetwork, tracer: onTracer, speed: onSpeed }[instrument](run);
 }

@@ -7,9 +7,9 @@ import type { Schedule } from '../../store/schedule/schedule.ts';
 import { between, limitMs } from '../../store/schedule/times.ts';
 import { withSpeed } from '../../store/schedule/with-speed.ts';
 import { nsPerMs } from '../../support/time.ts';
+import { outcomeOf, type RunOutcome, type UncheckedRun } from '../check-run.ts';
 import { isValidRequest, type RunPlan, type RunRequest } from '../plan.ts';
 import { recipesOf } from '../recipe.ts';
-import { outcomeOf, type RunOutcome, type UncheckedRun } from '../run.ts';
 import { phaseOf } from '../verdict/recorded-run.ts';
 import type { ControlRun } from './experiment.ts';
 

@@ -4,9 +4,6 @@ import { type NemesisOptions, type NemesisReport, runFaults } from '../../../nem
 import type { Loss } from '../../../nemesis/quorum.ts';
 import { schedule as scheduleOf, type Turn } from '../../../nemesis/schedule.ts';
 import { servingRole } from '../../../system-under-test/contract/topology.ts';
-import type { RunningCluster } from '../../environments/cluster/environment.ts';
-import { playActions } from '../../store/schedule/playback.ts';
-import { withLeader } from '../../store/schedule/swap-leader.ts';
 import { randomFrom } from '../../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { groupsIn, healthyNodes, type Impairment, requirementOf } from '../availability/needs.ts';
@@ -18,9 +15,10 @@ import { minCountsOf } from '../verdict/min-counts.ts';
 import { lacksLoadDuring, makeUpMsOf } from './missing-evidence.ts';
 import { excludedFrom } from './select-faults.ts';
 import { rejoinMsOf, serviceWaits } from './service-waits.ts';
+import type { VariedLoad } from './varied-load.ts';
 
 /** How long the nemesis may overrun the time limit, and the callback for how much of that it needs. */
-export type Overtime = Required<Pick<NemesisOptions, 'maxExtensionMs' | 'onExtension'>>;
+type Overtime = Required<Pick<NemesisOptions, 'maxExtensionMs' | 'onExtension'>>;
 
 export const faultTime = (time: Time): Stage['time'] => ({
   nowMs: () => time.nowNs() / nsPerMs,
@@ -30,34 +28,37 @@ export const faultTime = (time: Time): Stage['time'] => ({
 /** In real time, a line may come this much earlier than in the recorded run. On virtual time, it comes at the same time. */
 const earlyLineMs = 1000;
 
-interface FaultControl {
+export interface FaultControl {
   readonly stop: AbortSignal;
   readonly overtime: Overtime | undefined;
   /** Ends the faults and the load, because the cluster has stopped serving. */
   readonly endLoad: () => void;
 }
 
-/** Injects these faults, or those of the schedule being replayed. All are healed when the promise resolves. */
-export function injectFaults(
-  state: RunState,
-  running: RunningCluster,
-  faults: readonly Fault[],
-  { stop, overtime, endLoad }: FaultControl,
-): Promise<NemesisReport> {
-  const { options, recorder, activeClients: clients, activeRecording: recording, roles } = state;
-  const { plan, environment, schedule } = options;
-  const { time } = environment;
-  const stage = {
+/** What faults act on. It records their actions in the schedule. */
+export function stageOf({ options, running, recorder, activeRecording: recording }: RunState, stop: AbortSignal) {
+  const { time, isVirtualTime } = options.environment;
+  return {
     cluster: recording.cluster,
     time: faultTime(time),
     note: (f: string, value: Json) => recorder.note(f, value as Value),
     signal: stop,
-    earlyMs: environment.isVirtualTime ? 0 : earlyLineMs,
+    earlyMs: isVirtualTime ? 0 : earlyLineMs,
     logs: logsOf(options, running),
     recorderOf: (fault: string) => recording.recorderOf(fault),
   };
-  if (schedule !== undefined)
-    return playActions(roles === undefined ? withLeader(schedule, recording.leader) : schedule, stage, roles);
+}
+
+/** Injects the run's faults at random times. All are healed when the promise resolves. */
+export function injectFaults(
+  state: RunState,
+  { stop, overtime, endLoad }: FaultControl,
+  varied: VariedLoad | undefined,
+): Promise<NemesisReport> {
+  const { options, running, activeClients: clients } = state;
+  const { plan, environment } = options;
+  const { time } = environment;
+  const { faults } = state.faults;
   const turns = scheduleOf(faults, plan.timeLimitMs, plan.seed);
   state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
   const { failoverMs, nodes, system } = plan;
@@ -69,7 +70,7 @@ export function injectFaults(
     const { missing } = await untilReady({ ...wait, health, nodes: [node], limitMs: rejoinMs, stopsAtCrash: false });
     if (missing === undefined || stop.aborted) return false;
     const what = `${node} was restarted, because it was not ready ${Math.round(rejoinMs / 1000)} s after a full disk`;
-    if (!state.observer.has('needs-restart')) state.observer.report('needs-restart', what);
+    if (!state.observations.has('needs-restart')) state.observations.report('needs-restart', what);
     return true;
   }
   // With a bound, a system promises to recover by itself.
@@ -78,7 +79,7 @@ export function injectFaults(
     state.progressBound === undefined &&
     excludedFrom(plan, 'kill') === undefined;
   return runFaults({
-    ...stage,
+    ...stageOf(state, stop),
     ...overtime,
     journal: options.journal,
     failoverMs,
@@ -86,8 +87,8 @@ export function injectFaults(
     ...serviceWaits(state, running, stop, endLoad),
     makeUp: overtime && makeUpOf(state),
     needsRestart: mayRestart ? needsRestart : undefined,
-    varyLoad: state.variedLoad?.vary,
-    hadLeader: state.observer.statusLog.leaders.length > 0,
+    varyLoad: varied?.vary,
+    hadLeader: state.observations.statusLog.leaders.length > 0,
     mustServe: (loss) => mustServe(state, loss),
     watchLoad: (needs) => {
       const unserved = clients.watch(minOkDuringFault);
@@ -117,10 +118,10 @@ function makeUpOf(state: RunState): NemesisOptions['makeUp'] {
 }
 
 /** As the verdict decides it. A fault that takes nothing away may still impair its minority, as a slow link does. */
-function mustServe({ options: { plan }, observer }: RunState, { gone, cut }: Loss): boolean {
+function mustServe({ options: { plan }, observations }: RunState, { gone, cut }: Loss): boolean {
   const requirement = requirementOf(plan.system, plan.nodes);
   if (gone.length + cut.length === 0) return requirement.quorum === 'majority';
-  const { samples, leaders } = observer.statusLog;
+  const { samples, leaders } = observations.statusLog;
   const impairment: Impairment = {
     nodes: new Set(gone),
     areConnected: (one, other) => one === other || !cut.some((link) => link.includes(one) && link.includes(other)),

@@ -6,6 +6,7 @@ import type { History } from '../../../checkers/history/history.ts';
 import { walkName } from '../../../nemesis/fault-list.ts';
 import { faultWindows } from '../../store/schedule/fault-windows.ts';
 import { nsPerMs, sleep } from '../../support/time.ts';
+import { hasFixedLoad } from '../driver.ts';
 import { recordOf } from '../recording/record-run.ts';
 import type { RunState } from '../run-state.ts';
 import { countOk, exercised, minOkDuringFault, minOkOverall } from '../verdict/coverage.ts';
@@ -19,8 +20,8 @@ const pollMs = 500;
 const maxEvents = { forSituations: 2000, forFaults: 200_000 };
 
 /** How much longer a run may take to make up for missing evidence. Maelstrom's runs end at their time limit. */
-export function makeUpMsOf({ options: { plan, schedule }, isVirtualTime }: RunState): number {
-  if (isVirtualTime || (schedule ?? plan.crash ?? minCountsOf(plan)) !== undefined) return 0;
+export function makeUpMsOf({ options: { plan, driver }, isVirtualTime }: RunState): number {
+  if (isVirtualTime || hasFixedLoad(driver) || minCountsOf(plan) !== undefined) return 0;
   return Math.min(maxMakeUpMs, maxTimeLimits * plan.timeLimitMs);
 }
 
@@ -68,7 +69,7 @@ function lacksOperations(state: RunState): boolean {
   const main = workload.situations?.filter(({ isMain }) => isMain) ?? [];
   if (main.length === 0 || events > maxEvents.forSituations) return false;
   const observations = {
-    processes: state.observer.processes,
+    processes: state.observations.processes,
     guarantees: { situations: main.map(({ name }) => name) },
   };
   return situationChecks({ history: historySoFar(state), run: recordOf(state), observations, workload }).some(

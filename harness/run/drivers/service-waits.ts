@@ -64,8 +64,8 @@ export function serviceWaits(
     own.begin(recorder.lastNoteNs / nsPerMs);
     state.unserved = state.activeClients.failingKinds;
     if (signal.aborted) return;
-    state.observer.note([`the load ended early, because ${goal.missed}`]);
-    if (goal === service) state.observer.report('unserved-load', servedOnlyWhenIdle);
+    state.observations.note([`the load ended early, because ${goal.missed}`]);
+    if (goal === service) state.observations.report('unserved-load', servedOnlyWhenIdle);
     endLoad();
   }
   const untilServed = (isServed: () => boolean | Promise<boolean>, signal = stop): Promise<void> =>
@@ -104,7 +104,7 @@ export function serviceWaits(
   }
   // The reference systems are tested with the same steps on virtual time, where status requests would change the run.
   const comparesReplicas =
-    recoveryTimeout !== undefined && state.observer.statusLog.hasIndexes && system.simulation === undefined;
+    recoveryTimeout !== undefined && state.observations.statusLog.hasIndexes && system.simulation === undefined;
   const untilBack = nodesReturn();
   /** A replica that is stuck would turn the next fault of a minority into an outage, which proves less. */
   async function untilReplicated(): Promise<void> {

@@ -11,7 +11,7 @@ import { StatusLog } from './status-log.ts';
 export const maxProcessEvents = 50_000;
 
 /** Collects the observations of a run in progress. It judges none of them. */
-export class Observer {
+export class ObservationLog {
   readonly statusLog = new StatusLog();
   /** See `Observations.inspected`. */
   inspected: StatusLog | undefined;

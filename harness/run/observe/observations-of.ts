@@ -1,8 +1,8 @@
 import { unreadAssertionsOf } from '../../environments/cluster/assertions/sdk-use.ts';
-import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
 import { requirementOf } from '../availability/needs.ts';
 import { idMemoryMs } from '../clients/repeated-requests.ts';
+import { hasFixedLoad } from '../driver.ts';
 import { lateMs } from '../phases/recovery-timeout.ts';
 import { timeDependentFindings } from '../planning/at-speed.ts';
 import { networkNotes } from '../planning/network.ts';
@@ -15,23 +15,22 @@ const toAllowUnread = 'if the run need not check them, add allowDoubts: [unread-
 /** Completes the observations of a run whose nodes have stopped. They are not redacted yet. */
 export function observationsOf(
   state: RunState,
-  running: RunningCluster | undefined,
   { crashes, exitsUnderFaults, logs }: Pick<Observations, 'crashes' | 'exitsUnderFaults' | 'logs'>,
 ): Observations {
-  const { observer, clients } = state;
-  collectReports(state, running);
+  const { observations, clients, cluster: running } = state;
+  collectReports(state);
   const ofNodes = running?.protocolErrors?.() ?? [];
   return {
     version: 2,
     isVirtualTime: state.isVirtualTime || undefined,
-    isReplay: state.options.schedule && true,
+    isReplay: state.options.driver.replayed && true,
     guarantees: guaranteesOf(state),
-    incidents: observer.incidents,
-    notes: observer.notes,
-    recoveredNs: observer.recoveredNs,
+    incidents: observations.incidents,
+    notes: observations.notes,
+    recoveredNs: observations.recoveredNs,
     lateRecoveryMs: lateRecoveryMsOf(state),
-    convergenceMs: observer.convergenceMs,
-    minorityTest: observer.minorityTest,
+    convergenceMs: observations.convergenceMs,
+    minorityTest: observations.minorityTest,
     crashes,
     exitsUnderFaults,
     assertions: running?.assertions?.().results ?? [],
@@ -40,13 +39,13 @@ export function observationsOf(
     redirectedBy: byNode(clients?.redirectedBy),
     // A late response must not change them.
     repeatedRequests: clients?.repeats && [...clients.repeats.records],
-    leaders: [...observer.statusLog.leaders],
-    hasLoadSamples: observer.hasLoadSamples || undefined,
-    statuses: observer.statusLog.samples.map((sample) => ({ ...sample })),
-    inspected: observer.inspected?.samples,
-    processes: observer.processes,
+    leaders: [...observations.statusLog.leaders],
+    hasLoadSamples: observations.hasLoadSamples || undefined,
+    statuses: observations.statusLog.samples.map((sample) => ({ ...sample })),
+    inspected: observations.inspected?.samples,
+    processes: observations.processes,
     logs,
-    host: observer.host?.observations,
+    host: observations.host?.observations,
   };
 }
 
@@ -55,28 +54,29 @@ const lateRecoveryMsOf = ({ recoveryTimeout }: RunState): number | undefined =>
     ? Math.round(recoveryTimeout.recoveryMs)
     : undefined;
 
-function collectReports(state: RunState, running: RunningCluster | undefined): void {
-  const { observer, clients, nemesis, roles } = state;
+function collectReports(state: RunState): void {
+  const { observations, clients, nemesis, cluster: running } = state;
+  const { driver } = state.options;
   // A guard may have stopped a node since the last look.
-  if (running?.outsideServers !== undefined && !observer.has('infrastructure-error', 'failed-start'))
-    observer.report('infrastructure-error', running.infrastructureError());
+  if (running?.outsideServers !== undefined && !observations.has('infrastructure-error', 'failed-start'))
+    observations.report('infrastructure-error', running.infrastructureError());
   const { speed, clientsReadClock } = state.options.plan.system;
   const sendsRealTime = speed !== undefined && clientsReadClock === 'yes';
   const ofClients = sendsRealTime ? 'the system file uses $millis() or $now(), which stay on real time' : undefined;
-  observer.report('inaccuracy', running?.inaccuracy?.() ?? ofClients);
-  observer.report('obstruction', running?.obstruction?.());
-  observer.report('hidden-timeouts', running?.hiddenTimeouts?.());
-  const hasFaults = nemesis === undefined || nemesis.faults.length > 0 || state.options.schedule !== undefined;
-  observer.report('unrecognised-responses', clients?.misread.describe(Object.values(clients.counts), hasFaults));
+  observations.report('inaccuracy', running?.inaccuracy?.() ?? ofClients);
+  observations.report('obstruction', running?.obstruction?.());
+  observations.report('hidden-timeouts', running?.hiddenTimeouts?.());
+  const hasFaults = nemesis === undefined || nemesis.faults.length > 0 || driver.replayed !== undefined;
+  observations.report('unrecognised-responses', clients?.misread.describe(Object.values(clients.counts), hasFaults));
   for (const [subject, miss] of nemesis?.misses ?? [])
-    observer.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });
-  observer.report('outside-server', running?.unreachedServer?.());
-  observer.report('unrecorded-call', running?.unrecordedCall?.());
+    observations.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });
+  observations.report('outside-server', running?.unreachedServer?.());
+  observations.report('unrecorded-call', running?.unrecordedCall?.());
   const unread = running?.assertions ? running.assertions().loss : unreadAssertionsOf(state.options.plan.system);
-  observer.report('unread-assertions', running && unread && `${unread} (remedy: ${toAllowUnread})`);
-  observer.report('missed-roles', roles?.notes[0]);
-  observer.note(clockSkewNotes(state), ['violation']);
-  observer.note([...shortTimeoutNotes(state), ...networkNotes(state), ...changedServers(state)]);
+  observations.report('unread-assertions', running && unread && `${unread} (remedy: ${toAllowUnread})`);
+  observations.note(clockSkewNotes(state), ['violation']);
+  observations.note([...shortTimeoutNotes(state), ...networkNotes(state)]);
+  driver.report?.(state);
 }
 
 /** Clients that give up early would make a correct system seem to stall. */
@@ -86,16 +86,10 @@ function shortTimeoutNotes({ options: { plan }, isVirtualTime, progressBound }: 
   return [`${subject} was not checked, because --request-timeout is shorter than the workload's timeout`];
 }
 
-const changedServers = ({ options, tested }: RunState): string[] =>
-  tested
-    .filter(({ name, digest }) => options.schedule?.servers?.some((one) => one.name === name && one.digest !== digest))
-    .map(({ name }) => `${name} is another build than in the recorded run, so this replay may differ`);
-
-function guaranteesOf({ options, progressBound, observer }: RunState): Guarantees {
-  const { system, workload, nodes, crash } = options.plan;
+function guaranteesOf({ options, progressBound, observations }: RunState): Guarantees {
+  const { system, workload, nodes } = options.plan;
   const memoryMs = idMemoryMs(options.plan);
-  // A replay repeats operations, and the load of a crash point ends at that point.
-  const situations = (options.schedule ?? crash) === undefined ? workload.situations : undefined;
+  const situations = hasFixedLoad(options.driver) ? undefined : workload.situations;
   return {
     operations: workload.operations,
     situations: situations
@@ -110,7 +104,7 @@ function guaranteesOf({ options, progressBound, observer }: RunState): Guarantee
             rememberedMs: Number.isFinite(memoryMs) ? memoryMs : undefined,
             isAssumed: system.requestIds === undefined || undefined,
           },
-    timeDependent: timeDependentFindings(options.plan, observer.has('inaccuracy')),
+    timeDependent: timeDependentFindings(options.plan, observations.has('inaccuracy')),
     needs: requirementOf(system, nodes),
     progress: progressBound,
     logErrors: system.logErrors,

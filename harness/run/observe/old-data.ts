@@ -16,12 +16,12 @@ const maxSteps = 100;
 
 /** Reads the workload's first keys before any write, and describes a value that it finds. */
 export async function findOldData(plan: RunPlan, clients: Clients, node: string): Promise<string | undefined> {
-  const { system, workload, environment, crash } = plan;
+  const { system, workload, environment } = plan;
   // Other nodes start on new disks, or get keys with a new prefix.
   const isLocalProgram =
     environmentNamed(environment).nodes === 'processes' && (system.simulation ?? system.stdio) === undefined;
-  // A user's generator may have side effects, and reads would shift the crash points.
-  if (!isLocalProgram || workload.isOwn || workload.object === 'request' || crash !== undefined) return undefined;
+  // A user's generator may have side effects.
+  if (!isLocalProgram || workload.isOwn || workload.object === 'request') return undefined;
   for (const operation of firstReads(plan, clients.nodes)) {
     const found = await readValues(clients, { ...operation, node });
     if (found === undefined) return undefined;

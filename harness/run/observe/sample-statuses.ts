@@ -16,9 +16,9 @@ const burst = { everyMs: 25, forMs: 1500 };
 const restPerWork = 4;
 
 export function sampleStatuses(state: RunState, running: RunningCluster, over: AbortSignal): void {
-  const { observer, options } = state;
+  const { observations, options } = state;
   const { system } = options.plan;
-  const { hasIndexes, leaders, samples } = observer.statusLog;
+  const { hasIndexes, leaders, samples } = observations.statusLog;
   const isPluggedIn = system.simulation === undefined;
   const hasTerms = samples.some(({ term }) => term !== undefined);
   const hasDigests = samples.some(({ digest }) => digest !== undefined);
@@ -29,27 +29,27 @@ export function sampleStatuses(state: RunState, running: RunningCluster, over: A
 
   if (state.isVirtualTime) {
     // Requests change what a seed does, so more of them would break the replays of stored runs.
-    observer.hasLoadSamples = hasIndexes && isPluggedIn;
-    if (observer.hasLoadSamples) void inRounds(state, () => query(nodes), over);
+    observations.hasLoadSamples = hasIndexes && isPluggedIn;
+    if (observations.hasLoadSamples) void inRounds(state, () => query(nodes), over);
     else if (isPluggedIn && hasTerms)
-      observer.note(["a simulation checks for two leaders in one term only if the status has 'applied'"], ['pass']);
+      observations.note(["a simulation checks for two leaders in one term only if the status has 'applied'"], ['pass']);
     return;
   }
-  observer.hasLoadSamples = hasIndexes || leaders.length > 0;
+  observations.hasLoadSamples = hasIndexes || leaders.length > 0;
   const periodMs = (): number => {
     if (!isPluggedIn || !(hasTerms || hasDigests)) return slowMs;
     return hasDigests && state.nowNs - state.recorder.lastNoteNs < burst.forMs * nsPerMs ? burst.everyMs : fastMs;
   };
   const tickMs = isPluggedIn && hasDigests ? burst.everyMs : periodMs();
-  if (observer.hasLoadSamples) void independently(state, running, { nodes, query, periodMs, tickMs }, over);
+  if (observations.hasLoadSamples) void independently(state, running, { nodes, query, periodMs, tickMs }, over);
 }
 
 /** For the report of a stored simulation. It uses no promises, because they would reorder the events. */
 export function inspectStatuses(state: RunState, running: RunningCluster, over: AbortSignal): void {
   const { plan, environment, runDirectory } = state.options;
   if (running.inspect === undefined || runDirectory === '') return;
-  state.observer.inspected ??= new StatusLog();
-  const log = state.observer.inspected;
+  state.observations.inspected ??= new StatusLog();
+  const log = state.observations.inspected;
   const inspect = (): void => {
     if (over.aborted) return;
     const now = { fromNs: state.nowNs, toNs: state.nowNs };
@@ -95,7 +95,7 @@ async function independently(
     dueNs.delete(node);
     if (status === undefined) return void unresponsive.add(node);
     adoptedNs.set(node, fromNs);
-    state.observer.statusLog.record(state.options.plan.system.health, node, status, { fromNs, toNs: state.nowNs });
+    state.observations.statusLog.record(state.options.plan.system.health, node, status, { fromNs, toNs: state.nowNs });
   });
   let roundNs = state.nowNs;
   for (; !over.aborted; await sleep(state.options.environment.time, tickMs, over)) {

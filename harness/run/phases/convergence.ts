@@ -59,11 +59,11 @@ export async function untilConverged(
   if (signal.aborted || !hasDiffered) return;
   const [first] = apart;
   if (first === undefined) {
-    state.observer.convergenceMs = Math.round(recoveryTimeout.waitedMs);
+    state.observations.convergenceMs = Math.round(recoveryTimeout.waitedMs);
     return;
   }
   const [one, other] = Array.from(Map.groupBy(replicasOf(first), ([, read]) => read).values(), ([side]) => side?.[0]);
-  state.observer.report(
+  state.observations.report(
     'unconverged',
     `the replicas still differed ${Math.round(recoveryTimeout.waitedMs / 1000)} s after the faults ended; ` +
       `${count(apart.length)} of ${counted(keys.length, 'key')} stayed apart, such as ${brief(first)} on ${one} and ${other}`,

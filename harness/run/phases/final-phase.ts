@@ -7,12 +7,14 @@ import { finalRequirement } from '../../workloads/final-reads.ts';
 import type { ClientOperation, Completed, Generator } from '../../workloads/generator/generator.ts';
 import { observed } from '../../workloads/generator/observed.ts';
 import { hasWeakChecks } from '../../workloads/weak-reads.ts';
-import type { Clients } from '../clients/clients.ts';
+import { forLaterPhase } from '../clients/later-phase.ts';
 import { maxAfterFaultsMs } from '../clients/repeated-requests.ts';
-import { forLaterPhase } from '../drivers/load-with-faults.ts';
+import { disrupted } from '../drivers/progress-test.ts';
 import type { RunState } from '../run-state.ts';
 import { whyNotRecovered } from '../verdict/recorded-run.ts';
 import { untilConverged } from './convergence.ts';
+import { writeOldKeys } from './old-keys.ts';
+import { stayedDown } from './stayed-down.ts';
 
 /**
  * The final phase is abandoned after this long without a success, unless the system may take longer to recover. Each
@@ -57,17 +59,37 @@ function withRecoveryTimeout(state: RunState, generator: Generator): Generator {
 }
 
 /** False if the run has waited in vain, or a node has crashed. */
-const mayStillRecover = ({ observer, hasCrashed }: RunState): boolean =>
-  whyNotRecovered(observer) === undefined && !hasCrashed;
+const mayStillRecover = ({ observations, hasCrashed }: RunState): boolean =>
+  whyNotRecovered(observations) === undefined && !hasCrashed;
 
-export async function finalOperations(state: RunState, clients: Clients, lost: readonly string[]): Promise<void> {
-  const { observer, recorder } = state;
+/** With `isSteady`, the cluster has recovered and serves. */
+export async function finalPhase(state: RunState, isSteady: boolean): Promise<void> {
+  const { observations, progressTest, statuses } = state;
+  const { plan, driver, observers } = state.options;
+  const { health, topology } = plan.system;
+  const hasOperations = driver.ending?.final ?? true;
+  if (progressTest !== undefined) {
+    const { before: _, ...test } = progressTest;
+    observations.minorityTest = test;
+    observations.report('needless-election', disrupted(progressTest, statuses, health));
+  }
+  // Run these even if the cluster did not recover: the nodes that respond may reveal lost data.
+  if (hasOperations && !state.endsEarly) await finalOperations(state);
+  if (topology !== undefined && !state.endsEarly)
+    observations.report('stayed-down', stayedDown(topology, health, statuses, state.activeClients.finalAttempts));
+  if (hasOperations && isSteady && !state.endsEarly) await writeOldKeys(state);
+  for (const observer of observers) if (!state.endsEarly) await observer.afterLoad?.(state);
+}
+
+async function finalOperations(state: RunState): Promise<void> {
+  const { observations, recorder, activeClients: clients } = state;
+  const lost = state.running.lostToDamage?.() ?? [];
   const { plan, environment } = state.options;
   const { time } = environment;
   const late = new AbortController();
   const { settleMs, finalDeadlineMs } = plan.workload;
   // A deadline counts from the end of the faults, so the history must show if they have not ended.
-  const unhealed = incidentIn(observer, 'heal-failed');
+  const unhealed = incidentIn(observations, 'heal-failed');
   if (finalDeadlineMs !== undefined && unhealed !== undefined) recorder.note('heal-failed', unhealed.what);
   if (clients.repeats !== undefined) {
     using _ = state.waitFor('earlier requests to be sent again', maxAfterFaultsMs);
@@ -110,7 +132,7 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   if (state.endsEarly) return;
   if (nodes.length > 0) reportUnread(state);
   if (lost.length > 0)
-    observer.note([`the final operations omit ${lost.join(', ')}, which did not recover from damaged files`]);
+    observations.note([`the final operations omit ${lost.join(', ')}, which did not recover from damaged files`]);
   const stallMs = recorder.longestStallNs / nsPerMs;
   const idleMs = (state.nowNs - recorder.lastSuccessNs) / nsPerMs;
   const inSeconds = (fixedMs: number, takenMs: number): number =>
@@ -118,7 +140,7 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   const waitedMs = state.extensibleTimeout?.waitedMs ?? 0;
   const waited = waitedMs > 2 * idleMs ? `, the last of a wait of ${Math.round(waitedMs / 1000)} s` : '';
   if (late.signal.aborted)
-    observer.report(
+    observations.report(
       'final-timeout',
       remainingMs() <= 0 && idleMs < idleTimeoutMs
         ? `the final operations did not finish within ${inSeconds(limitMs, (state.nowNs - startNs) / nsPerMs)} s`
@@ -127,17 +149,17 @@ export async function finalOperations(state: RunState, clients: Clients, lost: r
   else if (stallMs > minFinalIdleTimeoutMs + (finalDeadlineMs ?? 0)) reportStall(state, stallMs);
 }
 
-function reportUnread({ options, observer, keys, invariants }: RunState): void {
+function reportUnread({ options, observations, keys }: RunState): void {
   const { finalIsLoad } = options.plan.workload;
   const { unread } = keys;
   // The state of an application is read by its invariants, and a lock has none that lasts.
-  if (unread === undefined || invariants !== undefined || finalIsLoad) return;
-  observer.report('unread-keys', unread);
+  if (unread === undefined || finalIsLoad) return;
+  observations.report('unread-keys', unread);
 }
 
 /** After a fault, the system may still have been recovering. A bound judges the stall by itself. */
-function reportStall({ observer, activeRecording, progressBound }: RunState, stallMs: number): void {
+function reportStall({ observations, activeRecording, progressBound }: RunState, stallMs: number): void {
   const what = `the final operations stalled for ${Math.round(stallMs / 1000)} s`;
-  if (activeRecording.schedule.actions.length > 0 || progressBound?.isDeclared) observer.note([what]);
-  else observer.report('final-stall', `${what} without a fault (if that is meant, declare allowDoubts: [outage])`);
+  if (activeRecording.schedule.actions.length > 0 || progressBound?.isDeclared) observations.note([what]);
+  else observations.report('final-stall', `${what} without a fault (if that is meant, declare allowDoubts: [outage])`);
 }

@@ -4,7 +4,9 @@ import { type ActiveFault, describeFault, type Journal } from '../../../nemesis/
 import { defaultFaultSettings } from '../../../nemesis/parse-nemesis.ts';
 import { faultIn } from '../../config/fault-in.ts';
 import { configInUse } from '../../config/in-use.ts';
+import { outlivesRun } from '../../environments/catalogue.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
+import type { RunState } from '../run-state.ts';
 
 /** A node must be running and reachable before a user-defined fault on it can be healed. */
 const order: readonly ActiveFault['kind'][] = ['pause', 'kill', 'cut', 'own'];
@@ -56,4 +58,17 @@ async function heal(fault: ActiveFault, stage: Stage): Promise<void> {
 function required<Part>(part: Part | undefined, name: string): Part {
   if (part === undefined) throw new Error(`${name} is no longer defined`);
   return part;
+}
+
+/** Heals faults that the nemesis could not, such as a user-defined fault on a node that was paused at the time. */
+export async function healRemaining({ options, observations, running: { cluster } }: RunState): Promise<void> {
+  const { journal, environment, plan } = options;
+  if (journal === undefined || journal.active.length === 0) return;
+  const remaining = (await healJournal(journal, cluster, environment.time)).join('; ');
+  if (remaining === '') return;
+  observations.report('heal-failed', `healing failed: ${remaining}`);
+  if (outlivesRun(plan.environment))
+    return observations.report('infrastructure-error', `could not heal ${remaining}; 'faultline clean' tries again`);
+  // These nodes stop with the run, which ends their faults.
+  for (const fault of journal.active) journal.remove(fault);
 }

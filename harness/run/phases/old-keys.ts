@@ -25,7 +25,7 @@ export async function writeOldKeys(state: RunState): Promise<void> {
   const step = Math.ceil(old.length / maxKeys);
   const { services, expectation } = clients.serviceLog;
   const isUnreadable = services.some(({ f, isOut }) => f === 'read' && isOut);
-  if (isUnreadable || whyNotRecovered(state.observer) !== undefined) return;
+  if (isUnreadable || whyNotRecovered(state.observations) !== undefined) return;
   const nodesFor = (f: string): string[] =>
     clients.nodes.filter(
       (node) =>
@@ -57,7 +57,7 @@ export async function writeOldKeys(state: RunState): Promise<void> {
   if (first === undefined || signal.aborted) return;
   const where = expectation.eachNodeServes ? ` at ${first.node}` : '';
   const seconds = Math.round((state.nowNs - startNs) / nsPerMs / 1000);
-  state.observer.report(
+  state.observations.report(
     'stalled-operation',
     `after the faults ended, ${first.f} of the earlier key ${brief(first.key)}${where} kept failing for ${seconds} s`,
   );

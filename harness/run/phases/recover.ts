@@ -1,7 +1,6 @@
 /** The phase in which a run waits for its nodes to recover from the faults. */
 
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
-import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import { seconds } from '../../support/format.ts';
 import { nsPerMs, sleep } from '../../support/time.ts';
 import type { Workload } from '../../workloads/workload.ts';
@@ -11,12 +10,11 @@ import { lostTimeIn } from '../verdict/host-load.ts';
 import { uncomparedReplicas } from '../verdict/replicas.ts';
 import type { WaitOptions } from './readiness.ts';
 import { withoutStatus } from './readiness.ts';
-import type { StartedSystem } from './started-system.ts';
 
-export async function recover(state: RunState, started: StartedSystem): Promise<void> {
+export async function recover(state: RunState): Promise<void> {
   state.phase('recover');
-  const { stopsAtCrash, observer, progressBound, nowNs: fromNs } = state;
-  const { recoveryTimeout, extensibleTimeout, unserved } = state;
+  const { stopsAtCrash, observations, progressBound, nowNs: fromNs } = state;
+  const { recoveryTimeout, extensibleTimeout, unserved, started } = state;
   const { environment, plan } = state.options;
   if (progressBound !== undefined) recoveryTimeout?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
   else if (unserved === undefined) recoveryTimeout?.begin();
@@ -31,8 +29,8 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   const watch =
     (progressBound ?? environment.isVirtualTime)
       ? undefined
-      : environment.time.after(usualRecoveryMs, () => watchCpuWaits(state, started.running));
-  const first = await started.untilRecovered({ ...wait, goesOn: whileImproving(state, started.running) }, limitMs);
+      : environment.time.after(usualRecoveryMs, () => watchCpuWaits(state));
+  const first = await started.untilRecovered({ ...wait, goesOn: whileImproving(state) }, limitMs);
   watch?.cancel();
   const firstEndNs = state.nowNs;
   const mayRecover = first.missing !== undefined && !state.endsEarly && started.running.crashes().length === 0;
@@ -42,43 +40,47 @@ export async function recover(state: RunState, started: StartedSystem): Promise<
   state.statuses = statuses;
 
   const healErrors = state.nemesis?.healing.errors ?? [];
-  if (healErrors.length > 0) observer.report('heal-failed', `healing failed: ${healErrors.join('; ')}`);
-  else if (missing === undefined) observer.recoveredNs = state.nowNs;
+  if (healErrors.length > 0) observations.report('heal-failed', `healing failed: ${healErrors.join('; ')}`);
+  else if (missing === undefined) observations.recoveredNs = state.nowNs;
   if (missing === undefined && state.nowNs - fromNs > usualRecoveryMs * nsPerMs) recoveryTimeout?.recovered();
   // Without a bound, it is enough that the nodes recovered in the time that they really had.
   const overdue = progressBound === undefined ? missing : first.missing;
-  if (overdue !== undefined && !observer.has('heal-failed')) {
+  if (overdue !== undefined && !observations.has('heal-failed')) {
     const toNs = missing === undefined ? firstEndNs : state.nowNs;
-    const stopped = observer.statusLog.stoppedIn(statuses, state.nowNs);
+    const stopped = observations.statusLog.stoppedIn(statuses, state.nowNs);
     const since = stopped.map(({ node, atNs }) => `; ${node} has the same index as at ${seconds(atNs)}`).join('');
     const what = `after the faults ended, ${overdue}${since}`;
     const nodes = [...withoutStatus(statuses), ...stopped.map(({ node }) => node)];
-    observer.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped, nodes });
+    observations.incidents.push({ kind: 'slow-recovery', what, fromNs, toNs, stopped, nodes });
   }
   const [crash] = started.running.crashes();
   state.hasCrashed = crash !== undefined;
-  if (stopsAtCrash && crash !== undefined) observer.report('stopped-early', `${crash.node} crashed`);
-  if (observer.recoveredNs === undefined || state.hasCrashed) return;
-  await untilStartsFinish(state, started.running);
-  await untilCompared(state, started, fromNs);
+  if (stopsAtCrash && crash !== undefined) observations.report('stopped-early', `${crash.node} crashed`);
+  if (observations.recoveredNs === undefined || state.hasCrashed) return;
+  await untilStartsFinish(state);
+  await untilCompared(state, fromNs);
 }
 
 /** A node may serve although its `afterStart` keeps failing. */
-async function untilStartsFinish(state: RunState, running: RunningCluster): Promise<void> {
+async function untilStartsFinish(state: RunState): Promise<void> {
+  const { running } = state;
   const { environment, plan, signal } = state.options;
   const endNs = state.nowNs + readyTimeoutMs(plan.system, plan.environment) * nsPerMs;
   while (running.unfinishedStart?.() !== undefined && state.nowNs < endNs && !state.endsEarly)
     await sleep(environment.time, pollMs, signal);
   const what = state.endsEarly ? undefined : running.unfinishedStart?.();
-  state.observer.report('unfinished-start', what && `${what} (if that response is normal, accept it with 'succeeds')`);
+  state.observations.report(
+    'unfinished-start',
+    what && `${what} (if that response is normal, accept it with 'succeeds')`,
+  );
 }
 
 /** Replicas that apply entries of their own, such as heartbeats, are not always at the same index. */
-async function untilCompared(state: RunState, started: StartedSystem, sinceNs: number): Promise<void> {
-  const { observer, options } = state;
+async function untilCompared(state: RunState, sinceNs: number): Promise<void> {
+  const { observations, options, started } = state;
   const endNs = state.nowNs + maxComparisonMs * nsPerMs;
-  const isDue = (): boolean => uncomparedReplicas(observer.statusLog.samples, sinceNs).length > 0;
-  while (observer.hasLoadSamples && isDue() && state.nowNs < endNs && !state.endsEarly) {
+  const isDue = (): boolean => uncomparedReplicas(observations.statusLog.samples, sinceNs).length > 0;
+  while (observations.hasLoadSamples && isDue() && state.nowNs < endNs && !state.endsEarly) {
     await sleep(options.environment.time, pollMs, options.signal);
     await started.untilRestarted({ limitMs: 0, onRequest: state.observeStatus });
   }
@@ -94,8 +96,8 @@ const minLimitMs = 3000;
 const proofMsOf = ({ timeoutMs, attempts }: Workload): number => (minAttempts + 1) * (attempts * timeoutMs + 1000);
 
 /** It is an improvement if another node responds, or if all do and the last replica of a group advances. */
-function whileImproving(state: RunState, running: RunningCluster): WaitOptions['goesOn'] {
-  const { extensibleTimeout: recoveryTimeout, nowNs: fromNs } = state;
+function whileImproving(state: RunState): WaitOptions['goesOn'] {
+  const { extensibleTimeout: recoveryTimeout, nowNs: fromNs, running } = state;
   if (recoveryTimeout === undefined) return undefined;
   const { system, environment } = state.options.plan;
   let best: { readonly responding: number; readonly applied: number } | undefined;
@@ -118,15 +120,15 @@ function whileImproving(state: RunState, running: RunningCluster): WaitOptions['
 }
 
 /** Lets the samples of the host show how long each node waits for a CPU. That scans all processes. */
-export function watchCpuWaits({ observer, options }: RunState, running: RunningCluster): void {
-  for (const node of options.plan.nodes) observer.host?.watchNode(node, () => running.pidsOf?.(node) ?? []);
+export function watchCpuWaits({ observations, options, running }: RunState): void {
+  for (const node of options.plan.nodes) observations.host?.watchNode(node, () => running.pidsOf?.(node) ?? []);
 }
 
 /** The host will take some of the extra time too. */
 const extraPerLostMs = 3;
 
 /** Nodes get back the time that the host took from them. Otherwise the slightest load would excuse a missed bound. */
-function timeToMakeUp({ observer: { host }, options, nowNs }: RunState, fromNs: number): number {
+function timeToMakeUp({ observations: { host }, options, nowNs }: RunState, fromNs: number): number {
   if (host === undefined) return 0;
   host.endSample();
   return extraPerLostMs * lostTimeIn(host.observations, { fromNs, toNs: nowNs }, options.plan.nodes).ms;

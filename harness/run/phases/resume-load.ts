@@ -6,7 +6,7 @@ import { nsPerMs, sleep } from '../../support/time.ts';
 import { stagger, until } from '../../workloads/generator/combinators.ts';
 import { minFailures } from '../availability/outages.ts';
 import { describeServices, type Service, toDoubt, toWait } from '../availability/service-log.ts';
-import { forLaterPhase } from '../drivers/load-with-faults.ts';
+import { forLaterPhase } from '../clients/later-phase.ts';
 import { kindsLackingAfterFaults, makeUpMsOf } from '../drivers/missing-evidence.ts';
 import type { RunState } from '../run-state.ts';
 import { minOkOverall } from '../verdict/coverage.ts';
@@ -15,6 +15,14 @@ import { idleTimeoutOf } from './final-phase.ts';
 const pollMs = 50;
 /** A twentieth of these are ten failures. */
 const minResponses = 200;
+
+/** Whether every node has recovered, and nothing else tests that the system serves again. */
+export function mayResumeLoad({ options, running, observations, progressTest, endsEarly }: RunState): boolean {
+  const isWhole = running.crashes().length + (running.lostToDamage?.().length ?? 0) === 0;
+  const isTestedOtherwise =
+    progressTest !== undefined || options.driver.isScripted || options.observers.some(({ checksState }) => checksState);
+  return !endsEarly && observations.recoveredNs !== undefined && isWhole && !isTestedOtherwise;
+}
 
 /** Resolves to false if it gave up. */
 export async function resumeLoad(state: RunState): Promise<boolean> {

@@ -1,16 +1,13 @@
 import { environmentNamed, readyTimeoutMs } from '../../environments/catalogue.ts';
 import type { ClusterPlan, Environment, RunningCluster } from '../../environments/cluster/environment.ts';
-import { applyRowSecurity } from '../../extensions/web-apps/observer/row-security.ts';
-import { type OpenReaders, openReaders } from '../../extensions/web-apps/observer/state-readers.ts';
 import { explainFailedStart } from './failed-start.ts';
 import { untilReady, untilRecovered, type WaitOptions, type WaitResult } from './readiness.ts';
 
-/** The startup that runs and races share once the nodes exist: wait until they are ready, and open their databases. */
+/** The startup that runs and races share once the nodes exist: waiting until they are ready. */
 export class StartedSystem {
   readonly running: RunningCluster;
   readonly #wait: WaitOptions & Pick<ClusterPlan, 'system'>;
   readonly #environment: string;
-  #securityNotes: readonly string[] = [];
 
   constructor(
     running: RunningCluster,
@@ -41,17 +38,6 @@ export class StartedSystem {
     return untilRecovered({ ...this.#wait, ...options, limitMs });
   }
 
-  /** Call it again after tables were created. @throws EnvironmentError */
-  async applyRowSecurity(): Promise<void> {
-    this.#securityNotes = await applyRowSecurity(this.#wait.system.topology, this.running);
-  }
-
-  /** The caller closes them. */
-  openReaders(): OpenReaders {
-    const { system, time } = this.#wait;
-    return openReaders(system.topology, this.running, time, system.requestTimeoutMs);
-  }
-
   /** Doubts about what was tested. Complete once the nodes have stopped. */
   get notes(): string[] {
     const { running } = this;
@@ -60,7 +46,6 @@ export class StartedSystem {
     return [
       ...(running.notes?.() ?? []),
       ...(running.assertions?.().notes ?? []),
-      ...this.#securityNotes,
       ...(isUnguarded ? [`'guard' has no effect in the ${this.#environment} environment`] : []),
     ];
   }

@@ -15,7 +15,8 @@ const networkCapabilities: readonly string[] = ['partitioning', 'linkQualities',
  * A replay or a recipe keeps its network, unless the machine lacks it and no fault needs it. A schedule that names none
  * is from proxies, or from another environment.
  */
-export function networkRequestOf({ plan, schedule, prefersNamespaces, isRepetition }: RunOptions): NetworkRequest {
+export function networkRequestOf(run: RunOptions & { readonly schedule?: Schedule | undefined }): NetworkRequest {
+  const { plan, schedule, prefersNamespaces, isRepetition } = run;
   const name = plan.request.network;
   if (schedule === undefined && !isRepetition) return { name, prefersNamespaces };
   const used = schedule?.actions.map(({ kind }) => definitionOf(kind).capability) ?? capabilitiesUsedBy(plan.nemesis);

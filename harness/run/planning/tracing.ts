@@ -3,14 +3,17 @@
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { clockKind } from '../../../nemesis/faults/clock.ts';
 import { slowestDrawnRate, type TracedCalls, tracedCallsFor } from '../../config/traced-calls.ts';
+import type { Schedule } from '../../store/schedule/schedule.ts';
 import { defined } from '../../support/defined.ts';
 import { setting } from '../../support/settings.ts';
 import { excludedFrom } from '../drivers/select-faults.ts';
 import type { RunOptions, RunState } from '../run-state.ts';
 
-type TracedRun = Pick<RunOptions, 'plan' | 'schedule' | 'tracedCalls'>;
+interface TracedRun extends Pick<RunOptions, 'plan' | 'tracedCalls'> {
+  readonly schedule?: Schedule | undefined;
+}
 
-export function tracedCallsOf(options: TracedRun & Partial<Pick<RunOptions, 'startedAt'>>): TracedCalls {
+export function tracedCallsOf(options: TracedRun & { readonly startedAt?: Date }): TracedCalls {
   const { speed } = options.plan.system;
   if (speed === undefined) return callsOfFaults(options);
   const originMs = defined(options.startedAt, 'fast clocks count from the start of the run').getTime();
@@ -20,7 +23,6 @@ export function tracedCallsOf(options: TracedRun & Partial<Pick<RunOptions, 'sta
 export function callsOfFaults({ plan, schedule, tracedCalls }: TracedRun): TracedCalls {
   if (tracedCalls !== undefined) return tracedCalls;
   const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes) };
-  if (plan.crash !== undefined) return { ...calls, storage: true, reads: false, isOptional: false };
   if (plan.request.hasDrawnFaults) calls.isOptional = true;
   if (schedule === undefined) {
     const skipsClocks = calls.isOptional && excludedFrom(plan, clockKind.name) !== undefined;

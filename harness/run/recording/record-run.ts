@@ -14,14 +14,15 @@ import { minCountsOf } from '../verdict/min-counts.ts';
 
 /** Builds the run record (`run.json`). May be called at any point in the run. */
 export function recordOf(state: RunState): RunRecord {
-  const { plan, runDirectory, startedAt, faultline, commit, campaign, loopLag, command } = state.options;
+  const { plan, driver, runDirectory, origin, loopLag } = state.options;
+  const { startedAt, faultline, commit, campaign, command } = origin;
   const { workload } = plan.request;
   const { servedBy, progress } = plan.system.health;
   const { topology } = plan.system;
   const clientsUse = servingRole(topology);
   const skippedFaults = skippedFaultsIn(state);
   const lag = loopLag();
-  const minCounts = minCountsOf(plan);
+  const minCounts = driver.minCounts ?? minCountsOf(plan);
   const tested = [...(state.options.programs?.() ?? []), ...state.tested];
   return {
     version: 2,
@@ -76,8 +77,8 @@ export function faultsIn({ nemesis, plannedFaults }: RunState): FaultRecord[] {
   });
 }
 
-const skippedFaultsIn = ({ skippedFaults, options, nemesis }: RunState): SkippedFault[] => [
-  ...skippedFaults,
+const skippedFaultsIn = ({ faults, options, nemesis }: RunState): SkippedFault[] => [
+  ...faults.skipped,
   ...inapplicableFaults(options.plan, nemesis),
 ];
 

@@ -24,10 +24,10 @@ async function observe(observations: Readonly<Record<string, Promise<HitCheck> |
 /** Call it before the load, and its result afterwards. */
 export function observeLinks(cluster: Cluster): Promise<BlindFaults> {
   const links = linksIn(cluster);
-  const observer = links.length > 0 ? cluster.hits?.links?.bind(cluster.hits) : undefined;
+  const observations = links.length > 0 ? cluster.hits?.links?.bind(cluster.hits) : undefined;
   return observe({
-    partition: cluster.partitioning && observer?.(links, 'cut'),
-    link: cluster.linkQualities && observer?.(links, 'shape'),
+    partition: cluster.partitioning && observations?.(links, 'cut'),
+    link: cluster.linkQualities && observations?.(links, 'shape'),
   });
 }
 

@@ -11,8 +11,8 @@ import { nowMs, nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { stagger, until, withRest } from '../../workloads/generator/combinators.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
 import { mayFailOver } from '../availability/needs.ts';
+import { forLaterPhase } from '../clients/later-phase.ts';
 import { faultTime } from '../drivers/inject-faults.ts';
-import { forLaterPhase } from '../drivers/load-with-faults.ts';
 import { selectFaults } from '../drivers/select-faults.ts';
 import type { StartedSystem } from '../phases/started-system.ts';
 import type { RunState } from '../run-state.ts';
@@ -120,7 +120,7 @@ async function measureFaults(state: RunState, started: StartedSystem, result: Tr
   await walker.findLeader();
   // It has to rejoin after the failover anyway, and its restart causes no further election.
   const node = walker.leader;
-  if (state.observer.statusLog.leaders.length > 0 && mayFailOver(plan.system, plan.nodes.length)) {
+  if (state.observations.statusLog.leaders.length > 0 && mayFailOver(plan.system, plan.nodes.length)) {
     result.failoverMs = plan.failoverMs ?? (await failoverOf(state, started, walker));
   }
   if (walker.has('kill')) {

@@ -12,7 +12,8 @@ import { monotonicMs } from '../../support/host.ts';
 import { nowMs } from '../../support/time.ts';
 import type { Waits } from '../attempts/waits.ts';
 import { doubtedInstruments } from '../control/instruments.ts';
-import type { StartedSystem } from '../phases/started-system.ts';
+import type { Driver } from '../driver.ts';
+import { generatedDriver } from '../drivers/generated.ts';
 import { plan as planOf, type RunPlan } from '../plan.ts';
 import type { RunState } from '../run-state.ts';
 import { publish, runOnce, type StoredRun } from '../stored-run.ts';
@@ -80,17 +81,22 @@ async function tryOnce(plan: RunPlan, options: TrialOptions): Promise<Trial> {
   const machine = { speed: plan.system.speed ?? 1, cores: availableParallelism() };
   let result: TrialResult = { ...machine };
   let loadEndMs: number | undefined;
-  async function trial(state: RunState, started: StartedSystem): Promise<void> {
+  async function load(state: RunState): Promise<void> {
     // A run may start over, as it does after an endless loop.
     result = { ...machine };
-    await measure(state, started, result);
-    if (result.problem !== undefined && triesSpeed) state.observer.report('stopped-early', result.problem);
+    await measure(state, state.started, result);
+    if (result.problem !== undefined && triesSpeed) state.observations.report('stopped-early', result.problem);
     result = state.redactor.record(result);
     state.activeRecording.faultsEnded(nowMs(state.options.environment.time));
     state.activeRecording.loadEnded();
     state.activeRecording.end();
     loadEndMs = monotonicMs();
   }
+  const driver: Driver = {
+    ...generatedDriver(),
+    ending: { progressTest: true, final: true, stopsAtCrash: true },
+    load,
+  };
   let directory: string | undefined;
   function onDirectory(created: string): void {
     directory = created;
@@ -98,7 +104,7 @@ async function tryOnce(plan: RunPlan, options: TrialOptions): Promise<Trial> {
   const doubted = triesSpeed ? (['speed'] as const) : doubtedInstruments(plan);
   let run: StoredRun;
   try {
-    run = await runOnce({ ...options, plan, trial, quiet: true, isProvisional: true, doubted, onDirectory });
+    run = await runOnce({ ...options, plan, driver, quiet: true, isProvisional: true, doubted, onDirectory });
   } catch (error) {
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
     return { result: { ...result, problem: error.message }, directory };

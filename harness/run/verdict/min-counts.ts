@@ -9,9 +9,7 @@ const minShare = 0.05;
  * Maelstrom's default rate is 5 operations a second, so the counts that a pass needs shrink with the rate and the
  * duration. Undefined if the default counts apply.
  */
-export function minCountsOf({ system, workload, rate, timeLimitMs, crash }: RunPlan): MinCounts | undefined {
-  // A node is restarted as soon as it has crashed at its point.
-  if (crash !== undefined) return { ok: workload.object === 'request' ? 1 : minOkOverall, duringFault: 0 };
+export function minCountsOf({ system, workload, rate, timeLimitMs }: RunPlan): MinCounts | undefined {
   // A request may be refused for good reasons, such as a show that is sold out.
   if (workload.object === 'request') return { ok: 1, duringFault: minOkDuringFault };
   if (system.stdio === undefined) return undefined;

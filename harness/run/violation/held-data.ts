@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync 
 import { cp, lstat, mkdir, readdir, rename } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ClusterPlan, DataArchive } from '../../environments/cluster/environment.ts';
+import type { DataArchive, DataHolder } from '../../environments/cluster/environment.ts';
 import {
   identityOf,
   liveDirectoryOf,
@@ -51,7 +51,7 @@ export class HeldData {
     this.#limitBytes = limitBytes;
   }
 
-  /** See `ClusterPlan.holdData`. Never throws, because the cluster is being stopped. */
+  /** See `DataHolder`. Never throws, because the cluster is being stopped. */
   readonly hold = (node: string, path: string): void => {
     if (!existsSync(path)) return;
     try {
@@ -64,8 +64,7 @@ export class HeldData {
     }
   };
 
-  /** See `ClusterPlan.copyData`. */
-  readonly copy: NonNullable<ClusterPlan['copyData']> = async (list) => {
+  readonly copy: DataHolder['copy'] = async (list) => {
     if (this.#limitBytes === 0) return;
     const signal = AbortSignal.timeout(this.#copyTimeoutMs);
     const timedOut = once(signal, 'abort');

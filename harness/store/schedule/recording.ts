@@ -16,7 +16,7 @@ import { durationMs } from '../../support/units.ts';
 import { type Sighting, withSightedLeaders } from './action-leaders.ts';
 import type { Election, Leadership, Schedule, ScheduledOperation } from './schedule.ts';
 
-type FinalPhases = Pick<Schedule, 'progressTest' | 'final' | 'stopsAtCrash'>;
+export type FinalPhases = Pick<Schedule, 'progressTest' | 'final' | 'stopsAtCrash'>;
 const allFinalPhases: FinalPhases = { progressTest: true, final: true };
 
 export interface ScheduleRecordingOptions {

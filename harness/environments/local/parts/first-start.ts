@@ -1,7 +1,7 @@
 /** Starts each node for the first time, in the order of its role, and explains a node that does not listen. */
+
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
-import type { CrashPoints } from '../../../extensions/crash-points/nodes/crash-control.ts';
 import { defined } from '../../../support/defined.ts';
 import type { Time } from '../../../support/time.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
@@ -10,6 +10,7 @@ import { peerAddressOf } from '../../cluster/topology-links.ts';
 import { listenersOf } from '../../network/socket-owners.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { runOnceRole } from '../../processes/once-role.ts';
+import type { DiskOperator } from '../disk-operator.ts';
 import type { LocalAddresses } from '../local-addresses.ts';
 import { PortCheck } from '../port-check.ts';
 import type { NodeExits } from './exits.ts';
@@ -26,7 +27,7 @@ export interface FirstStartOptions {
   readonly links: Pick<ClusterLinks, 'portOf'>;
   readonly exits: Pick<NodeExits, 'crashes'>;
   readonly steps: StepRunner;
-  readonly crashPoints: Pick<CrashPoints, 'tolerate' | 'isRestarting'> | undefined;
+  readonly operator: DiskOperator | undefined;
   /** Aborted when the cluster is stopped. */
   readonly signal: AbortSignal;
   isReady(node: NodeName): Promise<boolean>;
@@ -36,7 +37,7 @@ export interface FirstStartOptions {
 }
 
 export async function startNodes(options: FirstStartOptions): Promise<void> {
-  const { plan, time, nodes, addresses, links, steps, crashPoints, signal, isReady, notify } = options;
+  const { plan, time, nodes, addresses, links, steps, operator, signal, isReady, notify } = options;
   const portCheck = portCheckOf(options);
   const startExplained = (node: NodeName): Promise<void> =>
     nodes
@@ -46,7 +47,7 @@ export async function startNodes(options: FirstStartOptions): Promise<void> {
         error.message = portCheck.explainExit(node, error.message);
         throw error;
       });
-  const tolerate: CrashPoints['tolerate'] = (work, part) => crashPoints?.tolerate(work, part) ?? work;
+  const tolerate: DiskOperator['tolerate'] = (work, part) => operator?.tolerate(work, part) ?? work;
   const starting = startInOrder({
     steps,
     plan,
@@ -58,7 +59,7 @@ export async function startNodes(options: FirstStartOptions): Promise<void> {
       await runOnceRole(role, node, { plan, time, notify, signal });
       options.afterOnceRole();
     },
-    state: (node) => (crashPoints?.isRestarting ? 'running' : nodes.state(node)),
+    state: (node) => (operator?.isRestarting ? 'running' : nodes.state(node)),
     isReady,
     describe: (name) => ({
       name,

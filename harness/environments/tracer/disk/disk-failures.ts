@@ -1,10 +1,10 @@
 /** Decides which calls of a traced node fail, and what a failure does to its data. */
 import fs from 'node:fs';
 import type { DiskCalls } from '../../../../nemesis/cluster.ts';
-import type { Decision } from '../../../extensions/crash-points/nodes/point-gate.ts';
 import type { TraceEvent } from '../protocol.ts';
 import { isWrite, type StorageRule } from './calls.ts';
 import type { Completion } from './changes.ts';
+import type { Decision } from './file-operation.ts';
 import { currentPathOf } from './inodes.ts';
 import type { PageCache } from './page-cache.ts';
 import { ShortWrites } from './short-writes.ts';

@@ -23,6 +23,19 @@ export interface FileOperation {
   readonly isIdle?: boolean;
 }
 
+/** With `fail-sync`, a synchronous write may store its data in the cache, and then fails. */
+export type Decision = 'proceed' | 'hold' | 'fail' | 'fail-sync';
+
+/** Decides about each file operation of one node. */
+export interface OperationGate {
+  /** Before each incarnation. */
+  reset(): void;
+  onCall(thread: number, operation: FileOperation): Decision;
+  /** A synchronous write has reached the cache. Returns false if its sync is held. */
+  onWritten(thread: number): boolean;
+  onReturn(thread: number): void;
+}
+
 /** Undefined if the call will change nothing on the disk. */
 export function operationOf(cache: PageCache, event: TraceEvent, rule: StorageRule): FileOperation | undefined {
   const { inodes } = cache;

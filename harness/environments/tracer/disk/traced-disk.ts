@@ -1,8 +1,7 @@
 /** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
 
-import fs from 'node:fs';
 import { constants } from 'node:os';
-import { PointGate } from '../../../extensions/crash-points/nodes/point-gate.ts';
+import fs from 'node:fs';
 import { defined } from '../../../support/defined.ts';
 import { nsPerMs } from '../../../support/time.ts';
 import { isOnNoDisk } from '../file-view.ts';
@@ -12,7 +11,7 @@ import { attributeRules, beginAttributeChange } from './attribute-changes.ts';
 import { isWrite, PROT_WRITE, readRules, type StorageRule, storageRules } from './calls.ts';
 import { beginChange, type Completion, isSynchronous } from './changes.ts';
 import { DiskFailures, type Failure } from './disk-failures.ts';
-import { operationOf } from './file-operation.ts';
+import { type OperationGate, operationOf } from './file-operation.ts';
 import { PageCache, type Surroundings } from './page-cache.ts';
 import { SyncGate } from './sync-gate.ts';
 import { beginSync, type FilePart, mappedParts, prepareSync, syncsOtherFileSystem } from './syncs.ts';
@@ -27,8 +26,8 @@ export class TracedDisk implements Interceptor {
   /** The files that it has changed outside its disk, and whether it has synced them. */
   readonly outside = new Map<string, boolean>();
   readonly failures: DiskFailures;
-  /** Only in a run with crash points, because every call must then wait for the harness. */
-  readonly points: PointGate | undefined;
+  /** Set it before the node starts, and only if needed, because every call must then wait for the harness. */
+  operationGate: OperationGate | undefined;
   changes = 0;
   syncs = 0;
   hasMappedFile = false;
@@ -49,12 +48,11 @@ export class TracedDisk implements Interceptor {
   readonly #writtenElsewhere = new Set<bigint>();
 
   /** Without `surroundings`, the disk is only the directory. */
-  constructor(directory: string, tracesReads: boolean, hasPoints = false, surroundings?: Surroundings) {
+  constructor(directory: string, tracesReads: boolean, surroundings?: Surroundings) {
     this.#hasSurroundings = surroundings !== undefined;
     this.rules = [...storageRules, ...attributeRules, ...(tracesReads ? readRules : [])];
     this.cache = new PageCache(directory, surroundings);
     this.failures = new DiskFailures(this.cache);
-    this.points = hasPoints ? new PointGate(() => this.cache.possibleLosses()) : undefined;
   }
 
   /** Whether the program has used its disk since the load began. */
@@ -69,7 +67,7 @@ export class TracedDisk implements Interceptor {
     this.cache.inodes.tracerProgram = tracer.program;
     this.gate = new SyncGate((thread) => tracer.send('proceed', thread));
     this.cache.revalidate();
-    this.points?.reset();
+    this.operationGate?.reset();
     void this.#updateGates();
   }
 
@@ -129,7 +127,7 @@ export class TracedDisk implements Interceptor {
         rule.effect === 'read'
           ? failing === 'reads'
           : (isWrite(rule) || rule.action === 'sync') && (failing !== undefined || this.gate.isActive);
-      const isPoint = this.points !== undefined && rule.action !== 'pass' && rule.effect !== 'attributes';
+      const isPoint = this.operationGate !== undefined && rule.action !== 'pass' && rule.effect !== 'attributes';
       // The mappings of a process, and the writes through them, can only be read while it waits.
       const concernsMapping =
         rule.effect === 'sync-map' || (this.#mayWriteMapping && (rule.action === 'sync' || rule.effect === 'protect'));
@@ -150,8 +148,8 @@ export class TracedDisk implements Interceptor {
     }
     const files = rule.effect === 'sync-map' ? mappedParts(this.cache.inodes, event) : [event];
     const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
-    const operation = this.points && operationOf(this.cache, { ...event, ...files[0] }, rule);
-    const atPoint = operation && this.points?.onCall(thread, operation);
+    const operation = this.operationGate && operationOf(this.cache, { ...event, ...files[0] }, rule);
+    const atPoint = operation && this.operationGate?.onCall(thread, operation);
     if (atPoint === 'hold') return;
     if (rule.action === 'sync') prepareSync(this.cache, rule, files);
     const shortLength = this.failures.shortLengthOf(event, rule);
@@ -217,7 +215,7 @@ export class TracedDisk implements Interceptor {
       this.#changingThread = event.thread;
       this.#calls.set(event.thread, { complete, isSync: isWrite(rule) && isSynchronous(event) });
     }
-    if (rule.action === 'change' && complete === undefined) this.points?.onReturn(event.thread);
+    if (rule.action === 'change' && complete === undefined) this.operationGate?.onReturn(event.thread);
     if (rule.action === 'change') this.#tracer.send(complete === undefined ? 'ignore' : 'proceed', event.thread);
   }
 
@@ -233,12 +231,13 @@ export class TracedDisk implements Interceptor {
     this.#complete(thread, result, () => {
       if (failItsSync !== undefined) return false;
       isHeld =
-        isWaiting && !defined(this.points, 'only a failed sync or a crash point makes a write wait').onWritten(thread);
+        isWaiting &&
+        !defined(this.operationGate, 'only a failed sync or the gate makes a write wait').onWritten(thread);
       return !isHeld;
     });
     if (isHeld) return;
     failItsSync?.(Math.max(0, result));
-    this.points?.onReturn(thread);
+    this.operationGate?.onReturn(thread);
     if (failItsSync !== undefined) this.#tracer.send('return', thread, [-constants.errno.EIO]);
     else if (isWaiting || action === 'change') this.#tracer.send('proceed', thread);
   }

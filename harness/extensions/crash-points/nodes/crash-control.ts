@@ -1,67 +1,76 @@
 /** Crashes traced nodes when one of them reaches a file operation. */
+
 import { join } from 'node:path';
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
 import { isLoss } from '../../../config/losses.ts';
-import type { ArmedCrash, CrashControl, StepLogs } from '../../../environments/cluster/crash-control.ts';
-import type { ClusterPlan } from '../../../environments/cluster/environment.ts';
 import { exitMessageSince, logSize } from '../../../environments/cluster/node-log.ts';
-import type { NodeProcess } from '../../../environments/processes/node-process.ts';
-import type { TracedDisks } from '../../../environments/tracer/traced-disks.ts';
+import type { DiskOperator, OperatedParts } from '../../../environments/local/disk-operator.ts';
 import type { CrashEvent } from '../../../store/crash-record.ts';
 import { files } from '../../../store/names.ts';
 import { defined } from '../../../support/defined.ts';
 import { count } from '../../../support/format.ts';
-import { sleep, type Time } from '../../../support/time.ts';
+import { sleep } from '../../../support/time.ts';
 import { FileNames } from '../file-names.ts';
-import { type CrashTarget, type Effect, holdMs } from '../point-syntax.ts';
-import { maxLoggedSteps, type PointGate } from './point-gate.ts';
+import { type CrashPlan, type CrashTarget, type Effect, holdMs } from '../point-syntax.ts';
+import { type LoggedStep, maxLoggedSteps, PointGate } from './point-gate.ts';
 
 const tickMs = 20;
 /** A node that ignores an error needs time to act on its wrong assumption. */
 const afterErrorMs = 200;
 const maxDiscarded = 20;
 
-export interface CrashPointsOptions {
-  readonly plan: ClusterPlan;
-  readonly time: Time;
-  readonly disks: TracedDisks;
-  processOf(node: NodeName): NodeProcess;
+/** By node. */
+export type StepLogs = ReadonlyMap<string, readonly LoggedStep[]>;
+
+export interface ArmedCrash {
+  /** Aborts when a node reaches the point. */
+  readonly reached: AbortSignal;
+  /** Resolves once the nodes are dead, or to undefined if none has reached the point. */
+  disarm(): Promise<CrashEvent | undefined>;
 }
 
-export class CrashPoints implements CrashControl {
+export class CrashControl implements DiskOperator {
+  /** A point of the first start is armed before the nodes start. This class then restarts them. */
   readonly atStart: ArmedCrash | undefined;
+  /** Why the environment could not complete that start, as with a bootstrap that cannot be repeated. */
   startError: string | undefined;
-  /** The nodes that have crashed in their first start are not yet running again. */
   isRestarting = false;
   allowsExits = false;
-  readonly #options: CrashPointsOptions;
+  readonly #options: OperatedParts;
+  readonly #settings: CrashPlan;
   readonly #gates = new Map<NodeName, PointGate>();
   readonly #fileNames: FileNames;
   /** The size of each node's log at its last crash. */
   readonly #logOffsets = new Map<NodeName, number>();
 
-  constructor(options: CrashPointsOptions) {
+  constructor(options: OperatedParts, settings: CrashPlan) {
     const { plan, disks } = options;
     this.#options = options;
+    this.#settings = settings;
+    this.#fileNames = new FileNames(settings.randomPatterns);
     for (const node of plan.nodes) {
-      const gate = disks.of(node)?.points;
-      if (gate !== undefined) this.#gates.set(node, gate);
+      const disk = disks.of(node);
+      if (disk === undefined) continue;
+      const gate = new PointGate(() => disk.cache.possibleLosses(), this.#fileNames);
+      disk.operationGate = gate;
+      this.#gates.set(node, gate);
     }
-    this.#fileNames = new FileNames(this.#settings.randomPatterns);
-    for (const gate of this.#gates.values()) gate.fileNames = this.#fileNames;
     const [first] = this.#settings.targets;
     if (first?.phase === 'start') this.atStart = this.arm(first, first.on === undefined ? plan.nodes : [first.on]);
   }
 
+  /** The operations since the last call. */
   takeSteps(): StepLogs {
     return new Map(Array.from(this.#gates, ([node, gate]) => [node, gate.takeSteps()]));
   }
 
+  /** The real names of the files that the nodes have changed since the last call. */
   takeFileNames(): string[] {
     return this.#fileNames.take();
   }
 
+  /** The first of the nodes that reaches the point crashes. */
   arm(target: CrashTarget, nodes: readonly NodeName[]): ArmedCrash {
     const reached = new AbortController();
     let crashed: Promise<CrashEvent> | undefined;
@@ -79,6 +88,7 @@ export class CrashPoints implements CrashControl {
     return { reached: reached.signal, disarm };
   }
 
+  /** Discards all unsynced changes of these dead nodes, and describes them. */
   losePower(nodes: readonly NodeName[]): string[] {
     return this.#discard(nodes, 'lose-all').discarded;
   }
@@ -94,6 +104,7 @@ export class CrashPoints implements CrashControl {
     }
   }
 
+  /** The likely reason for an exit, from what the node has logged since its last crash. */
   errorOf(node: NodeName): string {
     return this.#redact(exitMessageSince(this.#logOf(node), this.#logOffsets.get(node) ?? 0));
   }
@@ -106,10 +117,6 @@ export class CrashPoints implements CrashControl {
     if ([...this.#gates.keys()].some((node) => diskOf(node).hasMappedFile))
       notes.push('writes to memory-mapped files are not crash points; their syncs are');
     return notes;
-  }
-
-  get #settings() {
-    return defined(this.#options.plan.crash, 'crash points exist only in a run that plans them');
   }
 
   #gateOf(node: NodeName): PointGate {

@@ -1,8 +1,7 @@
 /** Logs the file operations of one node, and holds or fails the one at a crash point. */
 
 import { isLoss, type Loss } from '../../../config/losses.ts';
-import type { LoggedStep } from '../../../environments/cluster/crash-control.ts';
-import type { FileOperation } from '../../../environments/tracer/disk/file-operation.ts';
+import type { Decision, FileOperation, OperationGate } from '../../../environments/tracer/disk/file-operation.ts';
 import type { CrashEvent } from '../../../store/crash-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { counted } from '../../../support/format.ts';
@@ -13,6 +12,17 @@ import { StepNames } from './step-names.ts';
 export const maxLoggedSteps = 500_000;
 const shownBefore = 6;
 const shownMeanwhile = 6;
+
+export interface LoggedStep {
+  /** See `CrashPoint`. */
+  readonly step: string;
+  readonly atMs: number;
+  /** See `FileOperation`. */
+  readonly isIdle?: boolean | undefined;
+  /** The kinds of power loss that would have discarded something before and after the operation. */
+  readonly before: readonly Loss[];
+  after: readonly Loss[];
+}
 
 interface Armed {
   readonly target: CrashTarget;
@@ -25,9 +35,6 @@ interface Reached {
   readonly operation: FileOperation;
   readonly meanwhile: string[];
 }
-
-/** With `fail-sync`, a synchronous write may store its data in the cache, and then fails. */
-export type Decision = 'proceed' | 'hold' | 'fail' | 'fail-sync';
 
 interface Running {
   readonly operation: FileOperation;
@@ -43,10 +50,9 @@ const syncOf = ({ name }: FileOperation): FileOperation => ({
   isSync: true,
 });
 
-export class PointGate {
+export class PointGate implements OperationGate {
   hasDroppedSteps = false;
-  /** Applies from the next incarnation. */
-  fileNames: FileNames | undefined;
+  readonly #fileNames: FileNames | undefined;
   readonly #possibleLosses: () => readonly Loss[];
   #names = new StepNames();
   #log: LoggedStep[] = [];
@@ -56,13 +62,13 @@ export class PointGate {
   /** By thread. */
   readonly #running = new Map<number, Running>();
 
-  constructor(possibleLosses: () => readonly Loss[]) {
+  constructor(possibleLosses: () => readonly Loss[], fileNames?: FileNames) {
     this.#possibleLosses = possibleLosses;
+    this.#fileNames = fileNames;
   }
 
-  /** Before each incarnation. */
   reset(): void {
-    this.#names = new StepNames(this.fileNames);
+    this.#names = new StepNames(this.#fileNames);
     this.#recent = [];
     this.#reached = undefined;
     this.#running.clear();
@@ -93,7 +99,6 @@ export class PointGate {
     return failsSync ? 'fail-sync' : 'proceed';
   }
 
-  /** A synchronous write has reached the cache. Returns false if its sync is held. */
   onWritten(thread: number): boolean {
     const call = this.#running.get(thread);
     if (call === undefined) return true;

@@ -7,17 +7,17 @@ import { faultNameIn } from '../../../../nemesis/fault-length.ts';
 import { admin } from '../../../../nemesis/faults/admin.ts';
 import { evidenceAsJson, type Injection, type NemesisReport, reportOfFault } from '../../../../nemesis/nemesis.ts';
 import { readyTimeoutMs } from '../../../environments/catalogue.ts';
-import type { CrashControl, LoggedStep, StepLogs } from '../../../environments/cluster/crash-control.ts';
 import type { RunningCluster } from '../../../environments/cluster/environment.ts';
 import { readyWithinField } from '../../../environments/cluster/ready-within.ts';
 import { faultTime } from '../../../run/drivers/inject-faults.ts';
 import type { StartedSystem } from '../../../run/phases/started-system.ts';
 import type { RunPlan } from '../../../run/plan.ts';
 import type { RunState } from '../../../run/run-state.ts';
-import { minCountsOf } from '../../../run/verdict/min-counts.ts';
 import type { CrashRecord } from '../../../store/crash-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { nowMs, nsPerMs, sleep, type Time } from '../../../support/time.ts';
+import type { CrashControl, StepLogs } from '../nodes/crash-control.ts';
+import type { LoggedStep } from '../nodes/point-gate.ts';
 import { pointOf, replicasOf, replicatedNodes } from './crash-plan.ts';
 
 const pollMs = 20;
@@ -38,14 +38,14 @@ export class CrashStage {
   readonly #fault: string;
   readonly #injections: Injection[] = [];
 
-  constructor(state: RunState, started: StartedSystem) {
+  constructor(state: RunState, control: CrashControl) {
     const { plan, environment, signal } = state.options;
     this.state = state;
     this.plan = plan;
     this.time = environment.time;
-    this.started = started;
-    this.running = started.running;
-    this.control = defined(started.running.crashPoints, 'the plan requires an environment with crash points');
+    this.started = state.started;
+    this.running = state.running;
+    this.control = control;
     this.stop = signal;
     this.record = { at: pointOf(plan.request), crashes: [], points: [] };
     this.#fault = faultNameIn(plan.nemesis);
@@ -156,7 +156,7 @@ export class CrashStage {
 
   /** Waits until each kind of operation has succeeded often enough, and returns the kinds that have not. */
   async untilServed(): Promise<string[]> {
-    const { ok } = defined(minCountsOf(this.plan), 'a run with crash points has minimum counts');
+    const { ok } = defined(this.state.options.driver.minCounts, 'a run with crash points has minimum counts');
     const unserved = this.state.activeClients.watch(ok);
     await this.waitFor(this.#limitMs, () => unserved().size === 0);
     return [...unserved().keys()];
@@ -196,7 +196,7 @@ export class CrashStage {
     const doubt = exit === undefined ? await this.#doubtAboutTimeout(node) : undefined;
     if (doubt === undefined && this.record.crashes.length > 0 && this.running.infrastructureError() === undefined)
       this.record.failure = { node, why, ...(exit ? { error: this.control.errorOf(node) } : { symptom }) };
-    this.state.observer.report('stopped-early', doubt === undefined ? why : `${why}, but ${doubt}`);
+    this.state.observations.report('stopped-early', doubt === undefined ? why : `${why}, but ${doubt}`);
   }
 
   /** A timeout counts against a node only if the node has nothing left to do. */

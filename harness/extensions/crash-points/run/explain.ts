@@ -7,16 +7,18 @@ import type { Affected, Failure } from '../../../diagnosis/failure.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { cellOf } from '../../../diagnosis/history-columns.ts';
 import { opAt } from '../../../diagnosis/operation-index.ts';
+import type { Explainer } from '../../../diagnosis/run-facts.ts';
 import type { CrashEvent, CrashRecord } from '../../../store/crash-record.ts';
+import { formatPoint } from '../../../store/crash-record.ts';
 import type { Diagnosis } from '../../../store/diagnosis.ts';
 import { defined } from '../../../support/defined.ts';
 import { counted } from '../../../support/format.ts';
-import { type CrashTarget, faultOfEffect, formatPoint, parseCrashPlan } from '../point-syntax.ts';
+import { type CrashTarget, faultOfEffect, parseCrashPlan } from '../point-syntax.ts';
 
 export const failedRestart = 'failed restart';
 export const failedFirstStart = 'failed first start';
 
-export interface CrashedRun {
+interface CrashedRun {
   readonly nemesis: string;
   readonly crash: CrashRecord;
 }
@@ -25,7 +27,12 @@ const faultNames = { kill: 'kill', power: 'power loss', 'disk:error': 'disk erro
 export const faultNameOf = ({ effect }: CrashTarget): string => faultNames[faultOfEffect(effect)];
 const maxListed = 3;
 
-export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: CrashedRun, history: History): Diagnosis {
+export const explainerOf =
+  (run: CrashedRun): Explainer =>
+  (diagnosis, failure, history) =>
+    afterCrashPoint(diagnosis, failure, run, history);
+
+function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: CrashedRun, history: History): Diagnosis {
   const { crash } = run;
   const { targets } = parseCrashPlan(run.nemesis, crash.at);
   const [first] = crash.crashes;

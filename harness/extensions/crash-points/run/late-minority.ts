@@ -30,7 +30,7 @@ export async function serveWithout(
   const unserved = state.activeClients.watch(1);
   const limitMs = states.includes('gone') ? 0 : Math.max(minWaitMs, firstStartFactor * firstStartMs);
   if (!(await stage.waitFor(limitMs, () => unserved().size === 0)))
-    state.observer.note([
+    state.observations.note([
       `the cluster did not serve without ${late.join(', ')}, so a late restart tested nothing more`,
     ]);
   await stage.kill(early);

@@ -1,9 +1,10 @@
 /** Takes the nodes through every phase that has crash points, except recovery, and lists the points. */
 import { type Evidence, proven } from '../../../../nemesis/fault.ts';
 import { roleOf } from '../../../../system-under-test/contract/topology.ts';
-import type { StepLogs } from '../../../environments/cluster/crash-control.ts';
+import { formatPoint } from '../../../store/crash-record.ts';
 import { defined } from '../../../support/defined.ts';
-import { adminPhase, formatPoint } from '../point-syntax.ts';
+import type { StepLogs } from '../nodes/crash-control.ts';
+import { adminPhase } from '../point-syntax.ts';
 import { replicasOf } from './crash-plan.ts';
 import { backgroundMs, type CrashScript, type CrashStage, stepsOf } from './crash-stage.ts';
 import { type PhasePoint, pointsIn, pointsOfAdmin, pointsOfLoad } from './points.ts';
@@ -22,10 +23,11 @@ export class Observation implements CrashScript {
     const { started, control, plan, state } = this.stage;
     const { missing } = await started.untilReady({ stopsAtCrash: true });
     if (missing !== undefined)
-      state.observer.report('not-ready', state.interrupted ?? `the cluster never became ready: ${missing}`);
+      state.observations.report('not-ready', state.interrupted ?? `the cluster never became ready: ${missing}`);
     for (const [node, log] of control.takeSteps()) {
       if (roleOf(plan.system.topology, node)?.service === undefined) this.#add('start', node, pointsIn(log));
-      else state.observer.note([`the first start of ${node} was not tested, because faultline installs that service`]);
+      else
+        state.observations.note([`the first start of ${node} was not tested, because faultline installs that service`]);
     }
     return missing === undefined;
   }
@@ -39,7 +41,7 @@ export class Observation implements CrashScript {
     const { stage } = this;
     const { plan, control, state, running } = stage;
     if ([...control.takeSteps().values()].some((log) => log.length > 0) && plan.system.setUp !== undefined)
-      state.observer.note(["the file operations of the system's setup were not tested"]);
+      state.observations.note(["the file operations of the system's setup were not tested"]);
     await Promise.all([stage.waitFor(plan.timeLimitMs), stage.untilServed()]);
     this.#leader = await running.cluster.leader();
     this.#ofLoad = control.takeSteps();
@@ -49,7 +51,7 @@ export class Observation implements CrashScript {
       'a cluster with crash points observes its disks',
     );
     const miss = await check();
-    if (miss !== undefined) return state.observer.report('stopped-early', `${miss.what} (remedy: ${miss.remedy})`);
+    if (miss !== undefined) return state.observations.report('stopped-early', `${miss.what} (remedy: ${miss.remedy})`);
     for (const action of Object.keys(plan.system.admin ?? {})) await this.#observeAdmin(action);
     if (plan.nemesis === 'kill') await this.#observeCatchUp();
   }
@@ -80,11 +82,11 @@ export class Observation implements CrashScript {
     }
     if (!attempts.some((attempt) => attempt.proven)) {
       const { what } = defined(attempts[0], 'each admin action is attempted');
-      state.observer.note([`admin action ${what}`]);
+      state.observations.note([`admin action ${what}`]);
       // The actions of a reference system do not apply to every cluster.
       if (userDefined !== undefined) stage.record.failedAction ??= action;
     } else if (!stage.record.points.some(({ phase }) => phase === adminPhase(action)))
-      state.observer.note([`admin action '${action}' had no file operations other than those of the load`]);
+      state.observations.note([`admin action '${action}' had no file operations other than those of the load`]);
   }
 
   async #observeCatchUp(): Promise<void> {

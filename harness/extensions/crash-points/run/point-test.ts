@@ -4,11 +4,12 @@ import type { HitCheck } from '../../../../nemesis/cluster.ts';
 import { unlessBypassed } from '../../../../nemesis/confirm-hit.ts';
 import { type Evidence, observeAll, proven, unmeasurable } from '../../../../nemesis/fault.ts';
 import { isLoss } from '../../../config/losses.ts';
-import type { ArmedCrash } from '../../../environments/cluster/crash-control.ts';
 import type { CrashEvent } from '../../../store/crash-record.ts';
+import { formatPoint } from '../../../store/crash-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { setting } from '../../../support/settings.ts';
-import { adminActionOf, type CrashTarget, formatPoint } from '../point-syntax.ts';
+import type { ArmedCrash } from '../nodes/crash-control.ts';
+import { adminActionOf, type CrashTarget } from '../point-syntax.ts';
 import { backgroundMs, type CrashScript, type CrashStage, stepsOf } from './crash-stage.ts';
 import { serveWithout } from './late-minority.ts';
 import { pointsIn } from './points.ts';
@@ -24,9 +25,9 @@ export class PointTest implements CrashScript {
   readonly #targets: readonly CrashTarget[];
   readonly #firstTarget: CrashTarget;
 
-  constructor(stage: CrashStage) {
+  constructor(stage: CrashStage, targets: readonly CrashTarget[]) {
     this.stage = stage;
-    this.#targets = defined(stage.plan.crash, 'a run with crash points has their plan').targets;
+    this.#targets = targets;
     this.#firstTarget = defined(this.#targets[0], 'the test of a crash point has a target');
   }
 
@@ -42,10 +43,10 @@ export class PointTest implements CrashScript {
       await stage.inject(event.nodes, evidenceOf(event, target));
       if (await stage.untilReady(event.node)) return true;
       // A search has seen the system start in its observation.
-      if (state.options.campaign === undefined) state.observer.note([noBaseline]);
+      if (state.options.origin.campaign === undefined) state.observations.note([noBaseline]);
     }
     state.nemesis = stage.report;
-    state.observer.report('not-ready', state.interrupted ?? 'the load was not started');
+    state.observations.report('not-ready', state.interrupted ?? 'the load was not started');
     return false;
   }
 
@@ -139,8 +140,8 @@ export class PointTest implements CrashScript {
       const what = `no node reached the point '${formatPoint(target)}'${target.occurrence > 1 ? ` ${target.occurrence} times` : ''}`;
       const remedy = `faultline crash --list shows the points; for a rare one, raise ${setting('time-limit')}`;
       await stage.inject([], { ...unmeasurable(what, {}), miss: { kind: 'unconfirmed', remedy } });
-      if (!stage.state.observer.has('stopped-early') && !stage.stop.aborted) stage.record.isMissed = true;
-      stage.state.observer.report('stopped-early', what);
+      if (!stage.state.observations.has('stopped-early') && !stage.stop.aborted) stage.record.isMissed = true;
+      stage.state.observations.report('stopped-early', what);
     }
     return event;
   }

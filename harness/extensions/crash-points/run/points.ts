@@ -1,9 +1,9 @@
 /** Derives crash points from the file operations of one node in one phase. */
 
 import { losses } from '../../../config/losses.ts';
-import type { LoggedStep } from '../../../environments/cluster/crash-control.ts';
 import type { ObservedPoint } from '../../../store/crash-record.ts';
 import { defined } from '../../../support/defined.ts';
+import type { LoggedStep } from '../nodes/point-gate.ts';
 
 /** Operations that are further apart belong to different sequences. */
 const sequenceGapMs = 100;

@@ -3,16 +3,17 @@
  * recoveries show, and repetitions. The choice depends only on earlier results, so a resumed search makes it again.
  */
 
-import type { CampaignRun } from '../../../campaign/record/record.ts';
 import type { Shard } from '../../../campaign/planning/shard.ts';
+import type { CampaignRun } from '../../../campaign/record/record.ts';
 import type { RunRequest } from '../../../config/request.ts';
 import type { CrashRecord, ObservedPoint } from '../../../store/crash-record.ts';
+import { formatPoint } from '../../../store/crash-record.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';
 import { defined } from '../../../support/defined.ts';
 import { count } from '../../../support/format.ts';
 import { durationMs } from '../../../support/units.ts';
 import { containsText, randomPatternsIn } from '../file-names.ts';
-import { type CrashTarget, formatCrashPlan, formatPoint, listPoints, parseCrashPlan } from '../point-syntax.ts';
+import { type CrashTarget, formatCrashPlan, listPoints, parseCrashPlan } from '../point-syntax.ts';
 import { steadyOf } from '../run/points.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
 import { bestObservation, nextObservations } from './observations.ts';

@@ -1,15 +1,15 @@
 /** Executes a crash search as a campaign that grows while it runs. */
 
 import { type CampaignOptions, type FinishedRun, runCampaign } from '../../../campaign/execution/dispatch.ts';
-import { campaignRun } from '../../../campaign/record/entry.ts';
 import type { Progress, Tally } from '../../../campaign/execution/progress.ts';
+import { campaignRun } from '../../../campaign/record/entry.ts';
 import type { CampaignRecordWriter } from '../../../campaign/record/record-writer.ts';
 import type { RunRequest } from '../../../config/request.ts';
 import { plan, type RunPlan } from '../../../run/plan.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';
 import { defined } from '../../../support/defined.ts';
 import { durationMs } from '../../../support/units.ts';
-import { crashPlanOf, pointOf } from '../run/crash-plan.ts';
+import { pointOf } from '../run/crash-plan.ts';
 import type { CrashSearch, SearchJob, SearchRun } from './choose-runs.ts';
 import type { CrashRun } from './record.ts';
 import { SearchTally } from './tally.ts';
@@ -74,7 +74,6 @@ const planOfTest = (common: RunPlan, request: RunRequest): RunPlan => ({
   nemesis: request.nemesis,
   seed: request.seed,
   timeLimitMs: durationMs(request.timeLimit, '--time-limit'),
-  crash: crashPlanOf(request, common.system, common.nodes),
 });
 
 function crashRunOf({ request, test }: SearchJob, summary: RunSummary | undefined): CrashRun {

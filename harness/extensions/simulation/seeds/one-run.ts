@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
 import { describeExpected } from '../../../diagnosis/expected-violation.ts';
 import type { Crash } from '../../../environments/cluster/environment.ts';
+import { outcomeOf, type RunOutcome } from '../../../run/check-run.ts';
+import { driverFor, observersFor } from '../../../run/participants.ts';
 import { plan, type RunRequest } from '../../../run/plan.ts';
 import { HistoryBuffer } from '../../../run/recording/history-buffer.ts';
-import { outcomeOf, type RunOutcome, runUnchecked } from '../../../run/run.ts';
+import { runUnchecked } from '../../../run/run.ts';
 import { crashesIn } from '../../../run/verdict/crashes.ts';
 import { progressChecker } from '../../../run/verdict/witnesses.ts';
 import { StartLog } from '../../../run/violation/start-log.ts';
@@ -100,7 +102,8 @@ async function attemptRun(
   const work = runUnchecked({
     plan: startLog.plan,
     redactor: startLog.redactor,
-    ...(schedule === undefined ? {} : { schedule }),
+    driver: await driverFor(startLog.plan, schedule),
+    observers: await observersFor(startLog.plan),
     ...(verdictOnly && { verdictOnly }),
     stopsAtCrash,
     watchesLeader: options.watchesLeader,
@@ -109,8 +112,7 @@ async function attemptRun(
     runDirectory: '',
     storeDirectory: '',
     history: sink,
-    startedAt: new Date(0),
-    faultline: { version: '0' },
+    origin: { startedAt: new Date(0), faultline: { version: '0' } },
     // A signal of its own, or the listeners of many runs would pile up on the caller's.
     signal: AbortSignal.any(signal === undefined ? [] : [signal]),
     // The verdict must not depend on the host, yet checkers must terminate, so each clock read uses up 1 ms of their
@@ -127,7 +129,7 @@ async function attemptRun(
   const trace = {
     history: sink.readBack().toString(),
     crashes: startLog.redactor.record(crashesIn(run.observations)),
-    whyShared: run.whyShared,
+    whyShared: run.state.cluster?.whyShared,
   };
   return { ...trace, check: () => ({ ...outcomeOf(run), ...trace, events, virtualSeconds, reached }) };
 }

@@ -1,6 +1,6 @@
 import { formatShrunk, formatSize, type ShrunkRun } from '../../../findings/replay/shrunk-run.ts';
+import { replayCommand } from '../../../run/attempts/attempt.ts';
 import { commandOf, plan, type RunRequest } from '../../../run/plan.ts';
-import { replayCommand } from '../../../run/stored-run.ts';
 import { counted, shellCommand } from '../../../support/format.ts';
 import { monotonicMs } from '../../../support/host.ts';
 import { type ShrinkFailureOptions, type ShrunkFailure, shrinkFailure } from './shrink-failure.ts';

@@ -4,8 +4,8 @@ import type { InvariantEvaluation } from '../../../../checkers/properties/applic
 import type { Application, Invariant, Observation } from '../../../../system-under-test/contract/application.ts';
 import { brief } from '../../../../system-under-test/contract/json.ts';
 import { TimeLimit } from '../../../client/time-limit.ts';
+import type { EarlyStop } from '../../../run/observer.ts';
 import type { Recorder } from '../../../run/recording/recorder.ts';
-import type { Incident } from '../../../store/observations.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { aborted, nsPerMs, sleep, type Time } from '../../../support/time.ts';
@@ -63,10 +63,7 @@ export class InvariantChecks {
   }
 
   /** Runs until `stop` is aborted, or resolves early to the reason why more load is useless. */
-  async duringLoad(
-    requests: IdleGate,
-    stop: AbortSignal,
-  ): Promise<Omit<Extract<Incident, { kind: 'stopped-early' }>, 'kind'> | undefined> {
+  async duringLoad(requests: IdleGate, stop: AbortSignal): Promise<EarlyStop | undefined> {
     const { application, readers, time } = this.#options;
     const startMs = this.#nowMs;
     let restMs = loadIntervalMs;

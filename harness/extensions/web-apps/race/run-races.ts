@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { configArguments } from '../../../config/in-use.ts';
 import { withoutSecretOptions } from '../../../config/secret-options.ts';
 import { writeReport } from '../../../report/write-report.ts';
-import { replayCommand } from '../../../run/stored-run.ts';
+import { replayCommand } from '../../../run/attempts/attempt.ts';
 import { writeFileAtomic } from '../../../store/atomic-file.ts';
 import { createRunDirectory, markLatest } from '../../../store/layout.ts';
 import { files } from '../../../store/names.ts';

@@ -19,7 +19,7 @@ import { sceneOf } from '../../../../harness/report/page/first-screen/scene.ts';
 import { subjectOf } from '../../../../harness/report/page/first-screen/subject.ts';
 import { readRunFiles } from '../../../../harness/report/run-files.ts';
 import { runSummary } from '../../../../harness/report/run-text.ts';
-import type { RunOutcome } from '../../../../harness/run/run.ts';
+import type { RunOutcome } from '../../../../harness/run/check-run.ts';
 import { conclude } from '../../../../harness/run/verdict/conclude.ts';
 import { verdictOf } from '../../../../harness/run/verdict/verdict.ts';
 import { type Diagnosis, diagnosisSchema } from '../../../../harness/store/diagnosis.ts';

@@ -23,7 +23,7 @@ async function start(sharedNames: readonly string[] = []) {
     text === '/' ? fs.mkdirSync(join(project, name)) : fs.writeFileSync(join(project, name), text);
   const view = await OverlayView.open({ dataRoot, folder: project, shared: [], parent: [] });
   onTestFinished(() => view.close().then(() => removeTree(dataRoot)));
-  const disk = new TracedDisk(directory, true, false, {
+  const disk = new TracedDisk(directory, true, {
     reach: (path) => view.reach(path),
     isPrivate: (path) => view.isPrivate(path),
     isShared: (path) => sharedNames.some((name) => path === join(project, name)),

@@ -2,13 +2,16 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { TracedDisk } from '../../../../harness/environments/tracer/disk/traced-disk.ts';
+import { PointGate } from '../../../../harness/extensions/crash-points/nodes/point-gate.ts';
 import type { CrashTarget } from '../../../../harness/extensions/crash-points/point-syntax.ts';
 import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
 
 async function start(contents: string, hasPoints: boolean) {
   const directory = scratchDirectory();
   fs.writeFileSync(join(directory, 'a'), contents);
-  const disk = new TracedDisk(directory, false, hasPoints);
+  const disk = new TracedDisk(directory, false);
+  const points = new PointGate(() => disk.cache.possibleLosses());
+  if (hasPoints) disk.operationGate = points;
   const program = await startTraced(python, directory, disk);
   async function askAll(...lines: string[]): Promise<string[]> {
     const replies: string[] = [];
@@ -16,14 +19,14 @@ async function start(contents: string, hasPoints: boolean) {
     return replies;
   }
   const arm = (step: string, effect: CrashTarget['effect'], moment: CrashTarget['moment'] = 'before') =>
-    new Promise<void>((resolve) => disk.points!.arm({ phase: 'load', moment, step, occurrence: 1, effect }, resolve));
-  return { ...program, disk, askAll, arm, read: () => fs.readFileSync(join(directory, 'a'), 'latin1') };
+    new Promise<void>((resolve) => points.arm({ phase: 'load', moment, step, occurrence: 1, effect }, resolve));
+  return { ...program, disk, points, askAll, arm, read: () => fs.readFileSync(join(directory, 'a'), 'latin1') };
 }
 
 describe.runIf(canTrace).each(['in a run', 'at a crash point'])('a sync that fails %s', (where) => {
   async function startFailing(step: string) {
     const started = await start('old', where === 'at a crash point');
-    if (started.disk.points === undefined) await started.disk.fail({ calls: 'syncs', code: 'EIO' });
+    if (started.disk.operationGate === undefined) await started.disk.fail({ calls: 'syncs', code: 'EIO' });
     else void started.arm(step, 'error');
     return started;
   }
@@ -108,9 +111,9 @@ describe.runIf(canTrace)('a crash point of a synchronous write', () => {
   });
 
   test('is observed with the losses before its sync', async () => {
-    const { ask, disk } = await start(old + old, true);
+    const { ask, points } = await start(old + old, true);
     await ask(write);
-    expect(disk.points!.takeSteps()).toMatchObject([
+    expect(points.takeSteps()).toMatchObject([
       { step: 'overwrite of a', before: [] },
       { step: 'sync within the overwrite of a', before: expect.arrayContaining(['lose-all', 'tear']), after: [] },
     ]);

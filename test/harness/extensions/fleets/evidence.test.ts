@@ -6,11 +6,12 @@ import { gunzipSync, gzipSync, inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type PackedRun, packRun, unpackRun } from '../../../../harness/extensions/fleets/evidence.ts';
 import { packFiles, unpackFiles } from '../../../../harness/extensions/fleets/evidence-files.ts';
-import type { Executor, RunResult } from '../../../../harness/run/jobs/job.ts';
 import { onProcesses } from '../../../../harness/extensions/simulation/scorecard/on-processes.ts';
 import { unpackReport } from '../../../../harness/report/data/report.ts';
+import { replayCommand } from '../../../../harness/run/attempts/attempt.ts';
+import type { Executor, RunResult } from '../../../../harness/run/jobs/job.ts';
 import { commandOf, defaults, plan } from '../../../../harness/run/plan.ts';
-import { replayCommand, runAndStore } from '../../../../harness/run/stored-run.ts';
+import { runAndStore } from '../../../../harness/run/stored-run.ts';
 import { type RunSummary, summarise } from '../../../../harness/store/run-summary.ts';
 import { storedRuns } from '../../../../harness/store/stored-runs.ts';
 

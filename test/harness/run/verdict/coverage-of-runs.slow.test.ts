@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Environment, RunningCluster } from '../../../../harness/environments/cluster/environment.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
+import { generatedDriver } from '../../../../harness/run/drivers/generated.ts';
 import { plan, type RunPlan } from '../../../../harness/run/plan.ts';
 import { HistoryFile } from '../../../../harness/run/recording/history-file.ts';
 import { run } from '../../../../harness/run/run.ts';
@@ -39,14 +40,15 @@ async function execute(plan: RunPlan, environment: Environment) {
   const runDirectory = await createRunDirectory(store.path, name);
   return run({
     plan,
+    driver: generatedDriver(),
+    observers: [],
     environment,
     runDirectory,
     storeDirectory: store.path,
     history: new HistoryFile(join(runDirectory, 'history.jsonl'), (error) => {
       throw error;
     }),
-    startedAt,
-    faultline: faultlineVersion(),
+    origin: { startedAt, faultline: faultlineVersion() },
     signal: new AbortController().signal,
     nowMs: monotonicMs,
     loopLag: () => undefined,

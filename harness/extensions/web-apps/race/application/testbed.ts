@@ -18,8 +18,10 @@ import { realTime } from '../../../../support/real-time.ts';
 import { nowMs, sleep } from '../../../../support/time.ts';
 import { nameOf } from '../../checker/outcome.ts';
 import { protocolOf, StatementProxy } from '../../databases/proxy/statement-proxy.ts';
+import { applyRowSecurity } from '../../observer/row-security.ts';
 import type { OpenReaders } from '../../observer/state-readers.ts';
 import { racingOf } from '../../system/race.ts';
+import { openReaders } from '../../observer/state-readers.ts';
 import { Contexts, contextHeader } from '../attribution/contexts.ts';
 import { withHooks } from '../attribution/hooked-system.ts';
 import { type Silence, silenceOf } from '../attribution/silence.ts';
@@ -68,6 +70,7 @@ export class Testbed {
   readonly #proxy: StatementProxy;
   readonly #schema = new SchemaWait(this.time);
   #clients = new ClientConnections(() => this.processes.running.transport());
+  #securityNotes: readonly string[] = [];
   #readers: OpenReaders | undefined;
   /** No request has been sent yet. */
   #isFresh = true;
@@ -105,21 +108,25 @@ export class Testbed {
 
   /** @throws EnvironmentError */
   async start(): Promise<void> {
-    const started = await this.processes.start();
+    const { running } = await this.processes.start();
     await this.#schema.untilSettled(await this.hasTables(), this.#signal);
-    await started.applyRowSecurity();
-    this.#readers = started.openReaders();
+    this.#securityNotes = await applyRowSecurity(this.topology, running);
+    this.#readers = this.#openReaders();
     await this.state.track(this.topology);
     // A worker then shows what it does between two blocking pops, however long their timeout is.
     for (const database of this.traffic.databases.values()) await database.unblock?.();
     await this.#watch(idleMs);
   }
 
+  #openReaders(): OpenReaders {
+    return openReaders(this.topology, this.processes.running, this.time, this.#plan.system.requestTimeoutMs);
+  }
+
   /** False only if the first SQL database is known to have none. */
   async hasTables(): Promise<boolean> {
     const role = serviceRoles(this.topology).find((one) => protocolOf(one) !== 'redis');
     if (role === undefined) return true;
-    const readers = defined(this.processes.started, 'the application has started').openReaders();
+    const readers = this.#openReaders();
     // The tracking reports a database that cannot be read.
     const rows = await readers.query(role.name, findTable).catch(() => undefined);
     await readers.close();
@@ -175,7 +182,7 @@ export class Testbed {
     // Stopping scans the connections once more.
     const failure = started.running.infrastructureError();
     const ignored = this.#plan.system.logErrors?.length ? ["races do not search the logs for 'logErrors'"] : [];
-    return [...(failure === undefined ? [] : [failure]), ...started.notes, ...ignored];
+    return [...(failure === undefined ? [] : [failure]), ...started.notes, ...this.#securityNotes, ...ignored];
   }
 
   /** Describes calls or assertions of the application that no outcome has. */
