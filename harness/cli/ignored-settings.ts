@@ -37,12 +37,3 @@ export function warnIgnoredSettings(args: Args, plan: RunPlan): void {
   } else if (!['processes', 'containers'].includes(kind) && plan.compose === undefined)
     warnIgnored(args, ['base-port'], `faultline assigns no ports with --environment ${environment}`);
 }
-
-/** `first` is the plan of the first seed. In a swarm, other seeds may have other workloads. */
-export function warnIgnoredForSeeds(args: Args, first: RunPlan): void {
-  warnIgnoredSettings(args, first);
-  if (first.request.isolation === undefined && args.isolation !== undefined)
-    warn(
-      `--isolation is ignored for the seeds whose workload checks no isolation level, such as '${first.workload.name}'`,
-    );
-}

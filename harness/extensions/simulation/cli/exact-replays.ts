@@ -1,10 +1,9 @@
 /** The part of `faultline replay` that relies on the determinism of simulated runs. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import type { Args } from '../../../cli/command.ts';
 import type { ExactReplays } from '../../../cli/exact-replayer.ts';
-import { warnIgnoredForSeeds } from '../../../cli/ignored-settings.ts';
+import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { plan } from '../../../run/plan.ts';
 import { readVerdictRecord } from '../../../store/layout.ts';
 import { files } from '../../../store/names.ts';
@@ -18,7 +17,7 @@ import { withObservedLeaders } from '../seeds/observed-leaders.ts';
 import { historyDigest, simulatedRun } from '../seeds/one-run.ts';
 import { shrinkSeed } from '../seeds/shrink-seed.ts';
 import { Simulators } from '../seeds/simulators.ts';
-import { seedRequests } from './simulate.ts';
+import { seedRequests, warnIgnoredForSeeds } from './simulate.ts';
 
 export const exactReplays: ExactReplays = {
   scheduleOfSeed,

@@ -10,16 +10,18 @@ import {
   number,
   requiredText,
   text,
+  warn,
   warnIgnored,
 } from '../../../cli/command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../../cli/execution.ts';
-import { warnIgnoredForSeeds } from '../../../cli/ignored-settings.ts';
+import { warnIgnoredSettings } from '../../../cli/ignored-settings.ts';
 import { threadsOf } from '../../../cli/parallel-runs.ts';
 import { choiceOptions, givenSettings, runRequest, withSystem } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { withoutSecrets } from '../../../config/secret-options.ts';
 import type { Executor } from '../../../run/jobs/job.ts';
 import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
+import type { RunPlan } from '../../../run/plan.ts';
 import { defaults, plan, type RunRequest } from '../../../run/plan.ts';
 import { describeDiskError, namesDiskError } from '../../../support/disk-errors.ts';
 import { UsageError } from '../../../support/errors.ts';
@@ -181,6 +183,15 @@ const logError = (error: unknown): void =>
 export function seedRequests(args: Args): (seed: number) => RunRequest {
   if (flag(args, 'swarm')) return (seed) => swarmRequest(givenSettings(args), seed);
   return (seed) => runRequest(args, seed, { rate: defaultRate, environment: 'simulated' });
+}
+
+/** `first` is the plan of the first seed. In a swarm, other seeds may have other workloads. */
+export function warnIgnoredForSeeds(args: Args, first: RunPlan): void {
+  warnIgnoredSettings(args, first);
+  if (first.request.isolation === undefined && args.isolation !== undefined)
+    warn(
+      `--isolation is ignored for the seeds whose workload checks no isolation level, such as '${first.workload.name}'`,
+    );
 }
 
 /** Identifies the simulation's settings, apart from the seeds. */

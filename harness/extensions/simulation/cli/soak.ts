@@ -7,7 +7,6 @@ import { codeVersion } from '../../../campaign/work/code-version.ts';
 import { CiReporter } from '../../../cli/ci-reporter.ts';
 import { type Args, flag, logToStderr, requiredText, text } from '../../../cli/command.ts';
 import { formatMachineFailures, queueUrl, selectedExecutor } from '../../../cli/execution.ts';
-import { warnIgnoredForSeeds } from '../../../cli/ignored-settings.ts';
 import { clockTime } from '../../../report/overview/soak.ts';
 import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { plan, type RunRequest } from '../../../run/plan.ts';
@@ -29,6 +28,7 @@ import { resumableSoak, soakCheckpoint } from '../soak/resume.ts';
 import { removeExample, shrinkInThread } from '../soak/shrink-example.ts';
 import { type SoakOptions, soak } from '../soak/soak.ts';
 import { formatProgress, formatSoak, nameOfGroup, resultsOfSoak, soakJson } from '../soak/summary.ts';
+import { warnIgnoredForSeeds } from './simulate.ts';
 
 interface SoakSettings {
   readonly requestOf: (seed: number) => RunRequest;
