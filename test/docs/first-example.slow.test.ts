@@ -36,7 +36,7 @@ test("the README's simulation finds and shrinks the crash with the code for macO
   expect(JSON.parse(replayed.stdout)).toMatchObject([{ violations: 1, digest: shrunk.digest }]);
 });
 
-test('on processes, a pause is injected with the code for macOS', async () => {
+test('on processes, a pause is injected with the code for macOS', nightly, async () => {
   const { stdout, stderr } = await faultline(
     ...onProcesses,
     '--nemesis',

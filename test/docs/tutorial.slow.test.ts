@@ -73,29 +73,33 @@ function expectExcerpt(excerpt: string, page: string): void {
   expect(unindented(sources.join('\n'))).toContain(unindented(excerpt));
 }
 
-nightlyFor('docs/tutorial/find-a-race.md').for(chapters)('%s', { timeout: 900_000 }, async ([, page], context) => {
-  if (page.includes('examples/tickets') && !hasPostgres && process.env.CI === undefined) {
-    const why = 'PostgreSQL is not installed (Debian package postgresql)';
-    console.warn(`skipped: ${why}`);
-    context.skip(why);
-  }
-  const before = executed.length;
-  let output = '';
-  const blocks = blocksOf(page);
-  for (const [at, { language, text }] of blocks.entries()) {
-    const isOutputShown = blocks[at + 1]?.language === 'text';
-    const name = /^(?:\/\/|#) (\S+)\n/.exec(text)?.[1];
-    if (language === 'console') for (const line of text.trim().split('\n')) output = await run(line, isOutputShown);
-    else if (language === 'text') expect(output).toContain(text);
-    else if (language === 'diff') applyDiff(name!, text);
-    else if (name === undefined) expectExcerpt(text, page);
-    else {
-      mkdirSync(dirname(join(project.path, name)), { recursive: true });
-      writeFileSync(join(project.path, name), text);
+nightlyFor('docs/tutorial/find-a-race.md', 'docs/tutorial/apps-and-databases.md').for(chapters)(
+  '%s',
+  { timeout: 900_000 },
+  async ([, page], context) => {
+    if (page.includes('examples/tickets') && !hasPostgres && process.env.CI === undefined) {
+      const why = 'PostgreSQL is not installed (Debian package postgresql)';
+      console.warn(`skipped: ${why}`);
+      context.skip(why);
     }
-  }
-  expect(executed.length).toBeGreaterThan(before);
-});
+    const before = executed.length;
+    let output = '';
+    const blocks = blocksOf(page);
+    for (const [at, { language, text }] of blocks.entries()) {
+      const isOutputShown = blocks[at + 1]?.language === 'text';
+      const name = /^(?:\/\/|#) (\S+)\n/.exec(text)?.[1];
+      if (language === 'console') for (const line of text.trim().split('\n')) output = await run(line, isOutputShown);
+      else if (language === 'text') expect(output).toContain(text);
+      else if (language === 'diff') applyDiff(name!, text);
+      else if (name === undefined) expectExcerpt(text, page);
+      else {
+        mkdirSync(dirname(join(project.path, name)), { recursive: true });
+        writeFileSync(join(project.path, name), text);
+      }
+    }
+    expect(executed.length).toBeGreaterThan(before);
+  },
+);
 
 test('the workflow runs the test that passed, which wrote JUnit XML', () => {
   expect(executed).toContain(parse(read('.github/workflows/faultline.yaml')).jobs.faultline.steps[4].run);

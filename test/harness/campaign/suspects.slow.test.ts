@@ -79,7 +79,7 @@ describe('replicas that stay apart after a restart', () => {
 
   // The number of replays that confirm a fix depends on the measured rate. A stored finding fixes that number, whereas a
   // short measurement on a busy machine can demand dozens.
-  test('keep their test suspect until they are accepted or fixed', async () => {
+  test('keep their test suspect until they are accepted or fixed', nightly, async () => {
     const { cwd, faultline } = ofFix;
     cpSync(join(import.meta.dirname, '../../testdata/kept-suspect'), join(cwd, 'faultline-findings'), {
       recursive: true,

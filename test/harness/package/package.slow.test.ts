@@ -134,7 +134,7 @@ describe('the installed package on Node 20', () => {
     expect(await faultline(0, 'check', 'store/latest')).toMatch(/^pass/);
   });
 
-  test('simulates in threads, and includes the bundled system files', async () => {
+  test('simulates in threads, and includes the bundled system files', nightly, async () => {
     const runArgs = [
       '--system',
       'raft-kv',

@@ -64,7 +64,7 @@ test('unless the system declares that it needs the restart', nightly, async () =
   expect({ verdict, declared }).toEqual({ verdict: 'pass', declared: [restartNote] });
 });
 
-test('with a progress bound, it must recover by itself', async () => {
+test('with a progress bound, it must recover by itself', nightly, async () => {
   const { verdict, notes = [] } = await run(project('none', 'progress: { within: 2s }'), 'disk:full=1s+60s', '8s');
   expect(verdict).not.toBe('pass');
   expect(notes).not.toContainEqual(restartNote);

@@ -33,7 +33,7 @@ describe.runIf(canTrace)('on fast clocks', () => {
     });
   });
 
-  test('a crash counts once it recurs at normal speed', async () => {
+  test('a crash counts once it recurs at normal speed', nightly, async () => {
     const summary = await run('crash');
     expect([summary.verdict, speedOf(summary)]).toEqual(['violation', undefined]);
     expect(summary.notes?.join()).toContain('confirms a finding of a run at speed 3');

@@ -18,7 +18,7 @@ function systemWith(fields: string): string {
 const quiet = 'leases: { quietRelease: true }';
 const long = 'leases: { min: 15s, max: 60s, quietRelease: true }';
 
-nightlyFor('unfenced-lock').each([
+nightlyFor('unfenced-lock', 'long-leases').each([
   ['register', 'plain', '', 'pass'],
   ['register', 'tags-by-time', '', 'violation'],
   ['register', 'tags-restart', '', 'violation'],

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
-import { nightly, nightlyFor } from '../../support/nightly.ts';
+import { nightly } from '../../support/nightly.ts';
 import { needs } from './need-program.ts';
 
 const store = temporaryStore();
@@ -88,8 +88,9 @@ test('etcd in containers is linearizable under partitions and member replacement
   expect(verdict, why).toBe('pass');
 });
 
-nightlyFor('docker').for(['local', 'docker'])(
+test.for(['local', 'docker'])(
   'etcd lists every key while it is resized (%s)',
+  nightly,
   async (environment, context) => {
     if (environment === 'docker') await engineFor(context);
     else needs('etcd')(context);

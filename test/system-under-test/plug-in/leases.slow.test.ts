@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { nightlyFor } from '../../support/nightly.ts';
 import { needs } from './need-program.ts';
 
 const store = temporaryStore();
@@ -14,7 +15,7 @@ const folder = join(import.meta.dirname, 'leases');
 describe('a server in Python whose clock is set wrong in its container', () => {
   beforeEach(async (context) => void (await engineFor(context)));
 
-  test.each([
+  nightlyFor('monotonic').each([
     ['monotonic', 'pass', '--time-limit=8s'],
     ['wall', 'violation', '--stop-on-violation'],
   ])('and whose leases end by the %s clock: %s', async (clock, expected, until) => {

@@ -14,7 +14,7 @@ import { systems } from '../../../../system-under-test/catalogue.ts';
 import { ample } from '../../../checkers/follow/growing.ts';
 import { CommandHost } from '../../../support/command-host.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
-import { nightlyFor } from '../../../support/nightly.ts';
+import { nightly, nightlyFor } from '../../../support/nightly.ts';
 import { checkDirectory, checkStored, storeRun } from '../../run/verdict/stored.ts';
 
 const store = temporaryStore();
@@ -58,7 +58,7 @@ async function expectVerdict(name: string, request: RunRequest, expected: 'pass'
 }
 
 describe('a stored run keeps its verdict when it is checked or followed', () => {
-  nightlyFor('saga', 'ledger').each(workloads.filter(systemFor))('a passing run of $name', async (workload) => {
+  test.each(workloads.filter(systemFor))('a passing run of $name', nightly, async (workload) => {
     const load = { workload: workload.name, nemesis: 'none', nodes: 3, rate: 60, timeLimit: '4s' };
     await expectVerdict(workload.name, { ...simulated, ...load, system: systemFor(workload)! }, 'pass');
   });

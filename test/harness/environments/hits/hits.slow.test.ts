@@ -76,7 +76,7 @@ describe.runIf(canTrace)('proxies under the tracer', () => {
     expectMissed(await run('proxies', nemesis, `route=${route}`), reason);
   });
 
-  test('with start.direct, links get faults only by name', async () => {
+  test('with start.direct, links get faults only by name', nightly, async () => {
     const direct = `route=advertised --system ${advertisingSystem('direct', 'direct: true')}`;
     await expectPass('proxies', 'link:delay', direct);
     const { skippedFaults } = await run('proxies', 'all', direct);
@@ -118,7 +118,7 @@ describe.runIf(process.platform === 'linux')('proxies without the tracer', () =>
     expectMissed(await run('proxies', nemesis, `route=${route}`), reason);
   });
 
-  test('a partition hits nodes that open a proxied connection for each request', async () => {
+  test('a partition hits nodes that open a proxied connection for each request', nightly, async () => {
     expect(failedWrites(await expectPass('proxies', 'partition', 'route=given-short'))).toBeGreaterThan(0);
   });
 
@@ -151,7 +151,7 @@ describe.runIf(process.platform === 'linux')('local processes', () => {
     expectMissed(await outsideWrapper(), /outside the process tree of n1/);
   });
 
-  test('an upgrade misses nodes that do not get the option', async () => {
+  test('an upgrade misses nodes that do not get the option', nightly, async () => {
     expectMissed(await run('local', 'upgrade', 'unused=1..2', 1), /did not change the start command/);
   });
 

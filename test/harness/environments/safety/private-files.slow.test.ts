@@ -15,7 +15,7 @@ import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { userCache } from '../../../../harness/support/installation.ts';
 import { start } from '../../../support/command-line.ts';
-import { nightly } from '../../../support/nightly.ts';
+import { nightly, nightlyOr } from '../../../support/nightly.ts';
 import { scratchDirectory } from './start-roles.ts';
 
 const server = `const values = new Map();
@@ -135,7 +135,7 @@ describe.skipIf(process.platform !== 'linux').each(['on', 'off'])('with namespac
       await expect.poll(() => readdirSync(temporary), { timeout: 60_000 }).toEqual([]);
       expect(state()).toEqual(before);
     });
-    await fc.assert(property, { numRuns: 3, endOnFailure: true });
+    await fc.assert(property, { numRuns: nightlyOr(3, 1), endOnFailure: true });
   });
 
   test('the nodes see their changes, the run lists them, and only allowed ones stay', async () => {

@@ -40,4 +40,4 @@ export const call = fc
     ),
   );
 export const callsOf = (one: fc.Arbitrary<string>) => fc.array(one, { minLength: 25, maxLength: 40 });
-export const runs = { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? nightlyOr(25, 10)), endOnFailure: true };
+export const runs = { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? nightlyOr(25, 6)), endOnFailure: true };

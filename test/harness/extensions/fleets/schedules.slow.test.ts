@@ -1,16 +1,18 @@
 /** faultline tests its own fleet: seeded faults of workers and the server, during a campaign with one violation. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readCampaigns } from '../../../../harness/campaign/record/record.ts';
-import { packRun } from '../../../../harness/extensions/fleets/evidence.ts';
 import { connect } from '../../../../harness/extensions/fleets/connection.ts';
+import { packRun } from '../../../../harness/extensions/fleets/evidence.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
 import { runAndStore } from '../../../../harness/run/stored-run.ts';
 import { summarise } from '../../../../harness/store/run-summary.ts';
 import { type RunningCommand, start, temporaryStore } from '../../../support/command-line.ts';
+import { nightlyOr } from '../../../support/nightly.ts';
 import { QueueServer, serverProgram, until } from '../../../support/queue-server.ts';
 
 const kinds = ['pause', 'kill', 'restart', 'full', 'restart without data'] as const;
@@ -21,7 +23,7 @@ const fault = fc.record({
   lengthMs: fc.integer({ min: 2000, max: 3000 }),
   worker: fc.nat(1),
 });
-const numRuns = Number(process.env.FAULTLINE_SWEEP ?? 2);
+const numRuns = Number(process.env.FAULTLINE_SWEEP ?? nightlyOr(2, 1));
 const schedules = fc
   .sample(fc.noBias(fc.array(fault, { minLength: 3, maxLength: 4 })), { seed: 1, numRuns })
   .map((faults, index) => ({ faults, index, frequency: index % 3 === 1 ? 'certain' : 'rare' }));

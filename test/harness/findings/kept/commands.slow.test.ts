@@ -41,7 +41,7 @@ test('a kept finding fails until it is accepted, and a second bug is new', async
   expect(second.stdout).toMatch(/^new: phantom value: 1 run/m);
 });
 
-test('a fixed finding passes in Vitest, unless its fault misses the server', async () => {
+test('a fixed finding passes in Vitest, unless its fault misses the server', nightly, async () => {
   const project = checkout('');
   mkdirSync(join(project, 'node_modules'));
   symlinkSync(join(root, 'node_modules/vitest'), join(project, 'node_modules/vitest'));

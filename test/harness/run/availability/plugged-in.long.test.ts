@@ -1,9 +1,11 @@
 /** A plugged-in store with planted bugs. It runs on virtual time, where a busy machine cannot change a verdict. */
+
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { faultline } from '../../../support/command-line.ts';
+import { nightlyIf } from '../../../support/nightly.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'small-raft-'));
 cpSync(join(import.meta.dirname, '../../../testdata/systems/small-raft'), directory, { recursive: true });
@@ -112,10 +114,11 @@ test('a replay without the digests says that it checks less', async () => {
 });
 
 describe.each(['simulated', 'local'])('a panic in a log, %s', (environment) => {
+  const options = nightlyIf(environment === 'local');
   const flags = '--option bug=logs-panic --time-limit 3s';
   const line = /^n2 logged at \d+\.\d+ s \(n2\.log:\d+\): thread 'wal' panicked at wal\.rs:7:1:/;
 
-  test('is suspect by default', async () => {
+  test('is suspect by default', options, async () => {
     const { verdict, doubts } = await run(variant(), flags, environment);
     expect(verdict).toBe('undecided');
     expect(doubts).toContainEqual(expect.objectContaining({ kind: 'logged-panic', what: expect.stringMatching(line) }));

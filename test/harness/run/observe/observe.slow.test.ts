@@ -1,8 +1,10 @@
 /** Each kind of observation reaches the verdict of a real run. The rules themselves have scripts. */
+
 import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
+import { nightly } from '../../../support/nightly.ts';
 import { checkStored } from '../verdict/stored.ts';
 
 const project = temporaryStore();
@@ -43,7 +45,7 @@ test('the log of a failed start has no password', async () => {
   for (const text of [stderr, readFileSync(path, 'utf8')]) expect(text).toContain('Error: wrong password ***');
 });
 
-test('a node that an upgrade stops need not serve, and its waits for a CPU are measured', async () => {
+test('a node that an upgrade stops need not serve, and its waits for a CPU are measured', nightly, async () => {
   const flags = '--nodes 1 --nemesis upgrade --option mode=slow-shutdown..none --progress-within 3s --time-limit 10s';
   const { verdict, why, stored } = await run(flags);
   expect(verdict, why).toBe('pass');

@@ -1,4 +1,5 @@
 /** For each fault that a simulated program can get, a defect strikes before, during and after it. */
+
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type SimulatedRun, simulatedRun } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
@@ -7,6 +8,7 @@ import { epochMs } from '../../../../harness/extensions/simulation/simulator/cor
 import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { phaseOf } from '../../../../harness/run/verdict/recorded-run.ts';
 import { defined } from '../../../../harness/support/defined.ts';
+import { nightlyFor } from '../../../support/nightly.ts';
 
 const requestOf = (fault: string, options = {}): RunRequest => ({
   ...defaults,
@@ -52,7 +54,7 @@ function strikesIn({ record, schedule }: SimulatedRun) {
   };
 }
 
-test.each<[string, string[]]>([
+nightlyFor('link', 'connection-reset', 'power:one', 'stale-leader', 'skewed-leader').each<[string, string[]]>([
   ['partition', []],
   ['link', []],
   ['lost-reply', []],

@@ -47,13 +47,13 @@ describe('graceful-restart', () => {
     expect([verdict, why]).toEqual(['violation', expect.stringContaining('SIGSEGV')]);
   });
 
-  test('reaches a server behind a shell, and gives it its time', async () => {
+  test('reaches a server behind a shell, and gives it its time', nightly, async () => {
     const behindShell = (behavior: string) => run(`${flags} --option behavior=${behavior} --option start=command`);
     expect(await behindShell('saves-at-shutdown')).toMatchObject({ verdict: 'pass' });
     expect(await behindShell('forgets-at-shutdown')).toMatchObject({ verdict: 'violation' });
   });
 
-  test('shows the kill of a server that ignores the signal', async () => {
+  test('shows the kill of a server that ignores the signal', nightly, async () => {
     const { diagnosis } = await run(`${flags} --option behavior=never-shuts-down`);
     expect(JSON.stringify(diagnosis.story)).toMatch(/n1 is stopped with SIGTERM.*n1 is killed/);
   });
@@ -66,7 +66,7 @@ describe('the search sends values as large as the server accepts', () => {
       ...'--nodes 1 --workload keyspace --time-limit 6s --for 1ms --jobs 1'.split(' '),
     );
 
-  nightlyFor('only-integers').each([
+  nightlyFor('small-values').each([
     ['small-values', 'values of up to 1 KiB (a string of 4096 bytes was not accepted by write)'],
     ['only-integers', 'only integer values'],
   ])('%s passes', async (behavior, measured) => {

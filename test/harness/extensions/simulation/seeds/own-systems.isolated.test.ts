@@ -16,7 +16,7 @@ const simulateCommand = (system: string, ...more: string[]) =>
   faultline('simulate', ...common, '--system', system, '--workload', 'register', ...more);
 
 describe('faultline simulate with a system from the config', () => {
-  test('has the same digest on one thread and on two', async () => {
+  test('has the same digest on one thread and on two', nightly, async () => {
     const on = async (jobs: string) =>
       JSON.parse((await simulateCommand('correct', '--seeds', '1..4', '--jobs', jobs, '--json')).stdout);
     const one = await on('1');

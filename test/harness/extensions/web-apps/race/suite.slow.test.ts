@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { race } from '../../../../../harness/api/index.ts';
 import { temporaryStore } from '../../../../support/command-line.ts';
+import { nightlyIf } from '../../../../support/nightly.ts';
 import { canRun } from './suite/installed.ts';
 import { recordedRaces } from './suite/recorded.ts';
 import { answerOf, evidence, groups, systemOf } from './suite/suite.ts';
@@ -61,27 +62,31 @@ test('every case runs on servers or is recorded', () => {
       if (!onServers[title]?.includes(name)) expect(recorded).toContain(`${title}/${name}`);
 });
 
-describe.each(Object.entries(onServers))(
-  'every race is found, and no correct handler is accused: %s',
-  (title, races) => {
-    const group = allGroups[title as keyof typeof allGroups];
-    let result: Awaited<ReturnType<typeof race>>;
+const nightlyGroups = ['background', 'mysql-isolation', 'redis-faults', 'state-in-memory'];
 
-    beforeAll(async () => {
-      result = await race({ system: systemOf(group), races, nemesis: group.nemesis ?? [], store: store.path });
-    }, 600_000);
+for (const [title, races] of Object.entries(onServers))
+  describe(
+    `every race is found, and no correct handler is accused: ${title}`,
+    nightlyIf(nightlyGroups.includes(title)),
+    () => {
+      const group = allGroups[title as keyof typeof allGroups];
+      let result: Awaited<ReturnType<typeof race>>;
 
-    test.runIf(canRun(group)).each(races)('%s', (name) => {
-      const [expected] = group.cases[name]!;
-      const answers = result.races.filter((one) => one.race === name).map(answerOf);
-      expect(answers, result.explanation).toEqual([expect.stringMatching(`^${expected}`)]);
-    });
+      beforeAll(async () => {
+        result = await race({ system: systemOf(group), races, nemesis: group.nemesis ?? [], store: store.path });
+      }, 600_000);
 
-    if (title === 'evidence')
-      test.runIf(canRun(group))('a pass that needs a guess names it, and how to turn it off', () => {
-        const text = result.explanation.replaceAll(/\s+/g, ' ');
-        expect(text).toContain("guessed from a name: the rule 'removal' took 'remove' for");
-        expect(text).toContain("add 'disable: [removal]' to the race");
+      test.runIf(canRun(group)).each(races)('%s', (name) => {
+        const [expected] = group.cases[name]!;
+        const answers = result.races.filter((one) => one.race === name).map(answerOf);
+        expect(answers, result.explanation).toEqual([expect.stringMatching(`^${expected}`)]);
       });
-  },
-);
+
+      if (title === 'evidence')
+        test.runIf(canRun(group))('a pass that needs a guess names it, and how to turn it off', () => {
+          const text = result.explanation.replaceAll(/\s+/g, ' ');
+          expect(text).toContain("guessed from a name: the rule 'removal' took 'remove' for");
+          expect(text).toContain("add 'disable: [removal]' to the race");
+        });
+    },
+  );

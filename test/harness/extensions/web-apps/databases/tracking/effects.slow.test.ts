@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineSystem, race } from '../../../../../../harness/api/index.ts';
 import { temporaryStore } from '../../../../../support/command-line.ts';
+import { nightly } from '../../../../../support/nightly.ts';
 import { needs } from '../../../../../system-under-test/plug-in/need-program.ts';
 import { pair } from '../../race/suite/suite.ts';
 
@@ -13,7 +14,10 @@ const places = {
   notify: 'NOTIFY parcel:*',
 };
 
-test('races in other databases, sessions, sequences and messages are found', { timeout: 600_000 }, async (context) => {
+test('races in other databases, sessions, sequences and messages are found', {
+  ...nightly,
+  timeout: 600_000,
+}, async (context) => {
   needs('pg_ctlcluster')(context);
   needs('redis-server')(context);
   const store = temporaryStore();

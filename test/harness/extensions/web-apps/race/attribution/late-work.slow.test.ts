@@ -51,7 +51,7 @@ describe.runIf(canRun(evidence))('work after a response', () => {
     expect(results.join()).not.toContain(silenceTitle);
   });
 
-  test('is found by silence without a hook, and the result says so', async () => {
+  test('is found by silence without a hook, and the result says so', nightly, async () => {
     vi.stubEnv('FAULTLINE_SOURCE_LINES', 'off');
     const [late, plain] = await resultsOf(['twoTimers', 'guarded'], '500ms');
     expect(late).toMatch(found);

@@ -228,6 +228,8 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
 
   nightlyFor(
     'a refused request leads to the race for the last place',
+    'processes that remember the recording are replaced',
+    "the system's own requests are checked for atomicity",
     'a table that another recorded request reads is no log, also in the saved entry',
     'a recorded read judges an encrypted value, and is saved with the finding',
     'handlers that differ only in their locks are both explored',

@@ -168,7 +168,7 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(found[0]!.findings[0]!.lines.filter(({ text }) => text.startsWith('create'))).toEqual([]);
   });
 
-  test('get the statements of their requests however late, and not those of a worker', async () => {
+  test('get the statements of their requests however late, and not those of a worker', nightly, async () => {
     const options = {
       roles: { cache: { service: 'redis' } },
       // Neither the application nor its tests get the password.
