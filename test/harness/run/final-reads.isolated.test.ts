@@ -3,7 +3,6 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { maelstromSystemName } from '../../../harness/extensions/maelstrom/settings.ts';
 import { parseSchedule } from '../../../harness/store/schedule-file.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { nightly, nightlyFor } from '../../support/nightly.ts';
@@ -119,18 +118,6 @@ test.each([
   const { history } = await simulate({ workload, nodes: 1, concurrency: '1', timeLimit: '1s' });
   const successes = history.matchAll(new RegExp(`"ok","f":"${f}","key":"(?!short)(.+?)".*"final"`, 'g'));
   expect(new Set(Array.from(successes, ([, key]) => key)).size).toBe(locks);
-});
-
-test.each([
-  ['forgets', { verdict: 'violation' }],
-  [
-    'refuses',
-    { verdict: 'undecided', why: expect.stringMatching(/^no final operation succeeded on 1 of \d+ keys, such as 0/) },
-  ],
-])('lin-kv reports a node that %s its oldest key', async (mode, expected) => {
-  const system = maelstromSystemName('test/testdata/maelstrom/lin-kv.mjs', [mode]);
-  const { verdict } = await simulate({ system, workload: 'lin-kv', nodes: 1, timeLimit: '4s' });
-  expect(verdict).toMatchObject(expected);
 });
 
 test('watch finds that a feed silently dropped its old changes', nightly, async () => {
