@@ -1,9 +1,10 @@
-/** Presents the runs and the kept findings of a campaign to `combine`, and explains what it has tolerated. */
+/** The third step of a campaign: combines its runs and kept findings into one verdict, and explains what it has tolerated. */
 import { faultNameIn, withoutDurations } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
+import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from '../run/jobs/combine.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { count, counted } from '../support/format.ts';
-import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from '../run/jobs/combine.ts';
+import type { PlannedRun } from './plan.ts';
 import { missingRuns, omitsBlindFaults } from './record/gaps.ts';
 import type { CampaignRecord, CampaignRun } from './record/record.ts';
 
@@ -13,6 +14,31 @@ export interface Judgement {
   readonly tolerated: ReadonlySet<CampaignRun>;
   /** Why undecided runs are tolerated or not. Empty if that was not in question. */
   readonly lines: readonly string[];
+}
+
+export interface ExecutedCampaign {
+  readonly record: CampaignRecord;
+  /** Why the record could not be written. */
+  readonly infrastructureError?: string;
+  /** The jobs that should have a result, and whether all do. */
+  readonly expected: readonly PlannedRun[];
+  readonly isComplete: boolean;
+  /** `--stop-on-violation` has ended it. */
+  readonly hasStoppedEarly: boolean;
+  /** See `Leftovers.doubt`. */
+  readonly doubt: string | undefined;
+}
+
+/** `unproven` says why a campaign whose runs all passed is an error. */
+export function judgeExecution(executed: ExecutedCampaign): { verdict: ExitOutcome; unproven: string | undefined } {
+  const { record, isComplete, infrastructureError, doubt } = executed;
+  const ofRuns = mostSevere([judgeCampaign(record).verdict, isComplete ? 'pass' : 'undecided']);
+  // Any other verdict already shows that the campaign did not pass.
+  const unproven = ofRuns === 'pass' ? doubt : undefined;
+  return {
+    verdict: mostSevere([ofRuns, (infrastructureError ?? unproven) === undefined ? 'pass' : 'error']),
+    unproven,
+  };
 }
 
 export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>

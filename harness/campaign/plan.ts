@@ -1,34 +1,34 @@
+/** The first step of a campaign: turns its file, its config or the default search into a list of jobs. Starts nothing. */
 import { createHash } from 'node:crypto';
 import { walkIn } from '../../nemesis/fault-list.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
-import { builtInSystems } from '../config/built-in-systems.ts';
 import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
 import { withoutSecrets } from '../config/secret-options.ts';
 import { systemNamed } from '../config/systems.ts';
-import { findEnvironment } from '../environments/catalogue.ts';
-import { commandOfJob, type JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
+import { extensions } from '../extensions/index.ts';
+import { sharesNothing } from '../run/jobs/pacing.ts';
 import { defaults } from '../run/plan.ts';
 import { whyNoWorkload } from '../run/planning/no-workload.ts';
-import { defined } from '../support/defined.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
+import type { Pace } from './pace/pace.ts';
 import {
   type CampaignOverrides,
   expandCampaign,
+  listsRuns,
   type Matrix,
   plansOf,
-  racesOf,
   readCampaignFile,
   withRunSettings,
 } from './planning/campaign-file.ts';
 import { configCampaign } from './planning/config-campaign.ts';
 import { defaultMatrix } from './planning/default-matrix.ts';
 import { defaultSearch, isSearchable, searchRuns } from './planning/default-runs.ts';
-import type { Pace } from './pace/pace.ts';
-import type { CampaignRecord } from './record/record.ts';
+import { commandOfJob, type EntryPlanner, isRun, type JobPlan, loadMsOf } from './planning/job-plan.ts';
 import { excludedWorkloads, scopeOfSearch } from './planning/scope.ts';
 import { itemsOfShard, parseShard } from './planning/shard.ts';
+import type { CampaignRecord } from './record/record.ts';
 
 export interface CampaignRequest extends CampaignOverrides {
   /** Defaults to the config file's campaign, or else the default campaign. */
@@ -59,89 +59,111 @@ export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'plann
   endless(): Iterator<PlannedRun, undefined>;
   /** The places in `endless` at which this shard first tests something that the user, or the matrix, has listed. */
   requiredPlaces(): number[];
+  /** Fits the runs of a search to the pace of its system. Each shard has measured its own, and so keeps its places. */
+  atPace(pace: Pace): PlannedCampaign;
 }
 
 interface Entry extends Pick<Matrix, 'jobs'> {
   readonly plans: readonly JobPlan[];
 }
 
-/** Fits the runs of a search to the pace of its system. Each shard has measured its own, and so keeps its places. */
-export function planAtPace(request: CampaignRequest, pace: Pace): PlannedCampaign {
-  const unfitted = planCampaign(request);
-  const places = new Set(unfitted.runs.map(({ place }) => place));
-  const { runs } = planCampaign({ ...request, shard: undefined }, pace);
-  const { endless } = planCampaign(request, pace);
-  return { ...unfitted, runs: runs.filter(({ place }) => places.has(place)), endless };
+const entriesIn = (file: string | undefined): readonly Matrix[] | undefined =>
+  file === undefined ? configCampaign() : readCampaignFile(file);
+
+/** What `planCampaign` needs for the entries that list no runs. @throws UsageError */
+export async function entryPlannersFor(file: string | undefined): Promise<EntryPlanner[]> {
+  if ((entriesIn(file) ?? []).every(listsRuns)) return [];
+  return Promise.all(extensions.flatMap(({ entryPlanner }) => entryPlanner?.() ?? []));
 }
 
 /** @throws UsageError naming the file and the field */
-export function planCampaign(request: CampaignRequest, pace?: Pace): PlannedCampaign {
+export function planCampaign(request: CampaignRequest, planners: readonly EntryPlanner[] = []): PlannedCampaign {
   const { file, shard, freshSeed, matrix, ...overrides } = request;
-  const written = file === undefined ? configCampaign() : readCampaignFile(file);
-  const listed = written?.map((entry) => withRunSettings(entry, overrides.settings));
+  const listed = entriesIn(file)?.map((entry) => withRunSettings(entry, overrides.settings));
   const seed = overrides.seed ?? freshSeed;
   const searches = listed === undefined && !matrix && isSearchable(overrides);
-  const matrices = listed ?? (searches ? defaultSearch(overrides, seed, 1, pace) : defaultMatrix(overrides));
-  const ofRuns = matrices.filter(({ races }) => races === undefined);
+  const matrices = listed ?? (searches ? defaultSearch(overrides, seed) : defaultMatrix(overrides));
+  const ofRuns = matrices.filter(listsRuns);
+  const expand = (given: readonly Matrix[]): Entry[] =>
+    expandCampaign(given, freshSeed, overrides).map((plans, at) => ({ plans, jobs: given[at]?.jobs }));
   const entries = withFileContext(file, overrides, (): Entry[] => [
-    ...expandCampaign(ofRuns, freshSeed, overrides).map((plans, at) => ({ plans, jobs: ofRuns[at]?.jobs })),
-    ...matrices.map((given) => ({ plans: racesOf(given, overrides), jobs: given.jobs })),
+    ...expand(ofRuns),
+    ...matrices.filter((given) => !listsRuns(given)).map((given) => entryOfExtension(given, overrides, planners)),
   ]);
   const all = entries.flatMap(({ plans }) => plans);
-  const warnings = [
-    ...systemsWithoutRuns(matrices, overrides),
-    ...new Set(skippedWorkloads(listed, overrides)),
-    ...ignoredSettings(all, overrides),
-  ];
-  if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
-  if (ofRuns.length === 0 && overrides.seed !== undefined) warnings.push('--seed is ignored: races have no seed');
+  const warnings = warningsOf(all, matrices, listed, overrides);
+  const [first] = all;
+  if (first === undefined) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
   const namesNoSystem = listed === undefined || ofRuns.some(({ systems }) => systems === undefined);
   const note = overrides.system === undefined && namesNoSystem && referenceSystemNote(defaults.system);
   if (note) warnings.push(`${note}; name yours with --system`);
-  const jobs = matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1);
+
   const own = parseShard(shard ?? '1/1');
+  if (shard !== undefined && overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]?.seed === undefined)
+    throw new UsageError('--shard: all shards need the same --seed, so that they split the same list of runs');
   const isOwn = ({ place }: PlannedRun): boolean => place % own.of === own.index - 1;
-  const runs = [...withPlaces(entries, jobs)];
-  const common = {
+  const jobs = matrices[0]?.jobs ?? (all.every((plan) => sharesNothing(plan.request)) ? 'auto' : 1);
+  const whole = [...withPlaces(entries, jobs)];
+  const runs = shard === undefined ? whole : itemsOfShard(whole, own, expectedMs);
+
+  const endless = function* (pace?: Pace): Generator<PlannedRun, undefined> {
+    const other = all.find((plan) => !isRun(plan))?.workload.name;
+    if (other) throw new UsageError(`--for: ${other} cannot be repeated with other seeds; remove them from the file`);
+    const source = searches ? searchRuns(overrides, seed, pace) : repeated(ofRuns);
+    for (const run of withPlaces(expandEach(source, first.seed, overrides), jobs)) if (isOwn(run)) yield run;
+  };
+  const planned: PlannedCampaign = {
+    runs,
+    planned: runs.length,
     warnings,
+    ...(shard !== undefined && {
+      sharding: { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length },
+    }),
     ...(searches && { scope: scopeOfSearch(overrides) }),
-    command: [
-      ...commandFor(file, ofRuns, defined(all[0], 'the campaign has runs').seed, overrides),
-      ...(matrix ? ['--matrix'] : []),
-    ],
-    *endless(): Generator<PlannedRun, undefined> {
-      if (ofRuns.length < matrices.length)
-        throw new UsageError('--for: races cannot be repeated with other seeds; remove them from the file');
-      const source = searches ? searchRuns(overrides, seed, pace) : repeated(ofRuns);
-      for (const run of withPlaces(expandEach(source, defined(all[0], 'the campaign has runs').seed, overrides), jobs))
-        if (isOwn(run)) yield run;
-    },
+    command: [...commandFor(file, ofRuns, first.seed, overrides), ...(matrix ? ['--matrix'] : [])],
+    endless,
     requiredPlaces(): number[] {
       if (searches && overrides.settings?.workloads === undefined) return [];
-      const alike = Map.groupBy(runs, ({ plan }) =>
+      const alike = Map.groupBy(whole, ({ plan }) =>
         searches ? plan.workload.name : JSON.stringify({ ...plan.request, seed: undefined }),
       );
       const firsts = [...alike.values()].flatMap((group) => group.slice(0, 1));
       return firsts.filter(isOwn).map(({ place }) => place);
     },
+    atPace(pace) {
+      if (!searches) return planned;
+      const places = new Set(runs.map(({ place }) => place));
+      const fitted = [...withPlaces(expand(defaultSearch(overrides, seed, 1, pace)), jobs)];
+      return { ...planned, runs: fitted.filter(({ place }) => places.has(place)), endless: () => endless(pace) };
+    },
   };
-  if (shard === undefined) return { ...common, runs, planned: all.length };
-  if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]?.seed === undefined)
-    throw new UsageError('--shard: all shards need the same --seed, so that they split the same list of runs');
-  const part = itemsOfShard(runs, own, expectedMs);
-  const sharding = { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length };
-  return { ...common, runs: part, planned: part.length, sharding };
+  return planned;
 }
 
-/** The user's own local processes may have a fixed port or file, and only the user knows. */
-export const sharesNothing = ({
-  request,
-}: {
-  readonly request: Pick<JobPlan['request'], 'system' | 'environment'>;
-}): boolean => builtInSystems.includes(request.system) || findEnvironment(request.environment)?.nodes !== 'processes';
+function entryOfExtension(given: Matrix, overrides: CampaignOverrides, planners: readonly EntryPlanner[]): Entry {
+  if (planners.length === 0) throw new UsageError('expected only entries of runs, since no extension plans other jobs');
+  return { plans: planners.flatMap((planner) => planner(given, overrides)), jobs: given.jobs };
+}
+
+function warningsOf(
+  plans: readonly JobPlan[],
+  matrices: readonly Matrix[],
+  listed: readonly Matrix[] | undefined,
+  overrides: CampaignOverrides,
+): string[] {
+  const seedless = overrides.seed === undefined || plans.some(isRun) ? undefined : plans[0]?.workload.name;
+  return [
+    ...systemsWithoutRuns(matrices, overrides),
+    ...new Set(skippedWorkloads(listed, overrides)),
+    ...ignoredSettings(plans, overrides),
+    ...(seedless === undefined ? [] : [`--seed is ignored: ${seedless} have no seed`]),
+  ];
+}
+
+const leavesWorkloadsOpen = (entry: Matrix): boolean => listsRuns(entry) && entry.workloads === undefined;
 
 function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOverrides): string[] {
-  const open = matrices.filter(({ workloads, races }) => (workloads ?? races) === undefined);
+  const open = matrices.filter(leavesWorkloadsOpen);
   // The default campaign has a matrix for each workload, so it may have none.
   if (matrices.length > 0 && open.length === 0) return [];
   const names = system === undefined ? open.flatMap(({ systems = [] }) => systems) : [system];
@@ -151,7 +173,7 @@ function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOve
 /** Applies where the campaign, and not the user, chose the workloads. */
 function skippedWorkloads(listed: readonly Matrix[] | undefined, overrides: CampaignOverrides): string[] {
   const entries = listed ?? [withRunSettings({}, overrides.settings)];
-  const open = entries.filter(({ workloads, races }) => (workloads ?? races) === undefined);
+  const open = entries.filter(leavesWorkloadsOpen);
   return open.flatMap(({ systems = [], options, isolation }) =>
     (overrides.system === undefined ? systems : [overrides.system]).flatMap((name) => {
       const system = systemNamed(name);
@@ -164,7 +186,7 @@ function skippedWorkloads(listed: readonly Matrix[] | undefined, overrides: Camp
 function ignoredSettings(plans: readonly JobPlan[], { settings = {} }: CampaignOverrides): string[] {
   const onlyForRuns = flagsOf({ settings }).filter(([flag]) => flag !== '--option');
   const warnings = plans.flatMap((plan) => {
-    if ('races' in plan) return onlyForRuns.map(([flag]) => `${flag} is ignored for races`);
+    if (!isRun(plan)) return onlyForRuns.map(([flag]) => `${flag} is ignored for ${plan.workload.name}`);
     if (settings.nodes === undefined || settings.nodes === plan.nodes.length) return [];
     const sizes = clusterSizes(plan.system.processes) ?? [];
     if (sizes.length > 1)
@@ -177,15 +199,15 @@ function ignoredSettings(plans: readonly JobPlan[], { settings = {} }: CampaignO
 /** Approximate time to start a cluster, wait for recovery and check the history, regardless of the load. */
 const runOverheadMs = 8_000;
 
-const expectedMs = ({ plan }: PlannedRun): number => ('races' in plan ? 0 : plan.timeLimitMs) + runOverheadMs;
+const expectedMs = ({ plan }: PlannedRun): number => loadMsOf(plan) + runOverheadMs;
 
 function* withPlaces(entries: Iterable<Entry>, defaultJobs: PlannedRun['jobs']): Generator<PlannedRun> {
   const counts = new Map<string, number>();
   let place = 0;
   for (const { plans, jobs = defaultJobs } of entries)
     for (const plan of plans) {
-      const race = 'races' in plan && plan.request.race;
-      const cell = JSON.stringify([plan.system.name, plan.workload.name, walkIn(plan.nemesis) ?? plan.nemesis, race]);
+      const label = !isRun(plan) && plan.label;
+      const cell = JSON.stringify([plan.system.name, plan.workload.name, walkIn(plan.nemesis) ?? plan.nemesis, label]);
       const repetition = (counts.get(cell) ?? 0) + 1;
       counts.set(cell, repetition);
       yield { plan, place: place++, repetition, jobs };

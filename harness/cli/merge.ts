@@ -1,22 +1,13 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { mergeResults, resultsOfError } from '../report/ci/results.ts';
-import { resultsOfSeeds } from '../extensions/simulation/seeds/ci-results.ts';
-import { damagedRecords, findStores } from '../campaign/merge/find-stores.ts';
-import { finishCampaign } from '../campaign/summary/finish.ts';
+import { damagedRecords, findStores, shardMergers } from '../campaign/merge/find-stores.ts';
 import { mergeStores } from '../campaign/merge/merge.ts';
-import { mergeSeeds } from '../extensions/simulation/seeds/merge-seeds.ts';
+import type { MergedShards } from '../campaign/merge/shard-merger.ts';
 import { resultsOf, verdictOfCampaign } from '../campaign/summary/ci-results.ts';
+import { finishCampaign } from '../campaign/summary/finish.ts';
 import { formatCampaign } from '../campaign/summary/summary.ts';
-import { formatSeedsSummary } from '../extensions/simulation/seeds/summary.ts';
-import {
-  environmentNotes,
-  formatRace,
-  formatRaceTotals,
-  resultsOfRaces,
-} from '../extensions/web-apps/cli/race-output.ts';
-import { mergeRaces } from '../extensions/web-apps/jobs/merge-races.ts';
+import { mergeResults, resultsOfError } from '../report/ci/results.ts';
 import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { now, requireWritable } from '../support/host.ts';
@@ -61,41 +52,33 @@ export const merge: Command = {
     }
     const { notes } = merged;
     const campaigns = merged.campaigns.map((campaign) => ({ ...campaign, ...tolerance }));
-    const seeds = await mergeSeeds(stores, target);
-    const { merged: races, damaged: damagedRaces } = await mergeRaces(stores, target);
-    damaged.push(...damagedRaces);
+    const json = flag(args, 'json');
+    const others: MergedShards[] = [];
+    for (const merger of await shardMergers()) {
+      const own = await merger.merge(stores, target, json);
+      others.push(...own.merged);
+      damaged.push(...own.damaged);
+    }
     for (const message of damaged) logToStderr(`faultline: ${message}`);
-    for (const note of [...notes, ...seeds.flatMap((one) => one.notes)]) logToStderr(note);
-    const isEmpty = campaigns.length + seeds.length + races.length === 0;
+    for (const note of [...notes, ...others.flatMap((one) => one.notes)]) logToStderr(note);
+    const isEmpty = campaigns.length + others.length === 0;
     if (isEmpty) logToStderr(`no campaign found; single runs are in ${target}`);
     const finished = await Promise.all(campaigns.map((campaign) => finishCampaign(target, campaign)));
     for (const one of finished) {
       const report = formatCampaign(one, { colour: wantsColour(process.stdout), details: flag(args, 'details') });
-      process.stdout.write(flag(args, 'json') ? `${printable(JSON.stringify(one.record))}\n` : report);
+      process.stdout.write(json ? `${printable(JSON.stringify(one.record))}\n` : report);
     }
-    for (const { summary } of seeds)
-      process.stdout.write(
-        flag(args, 'json') ? `${printable(JSON.stringify(summary))}\n` : `\n${printable(formatSeedsSummary(summary))}`,
-      );
-    for (const one of races) {
-      for (const note of environmentNotes(one.record, flag(args, 'json'))) logToStderr(note);
-      const report = one.record.results.map(formatRace).join('') + formatRaceTotals(one);
-      process.stdout.write(flag(args, 'json') ? `${printable(JSON.stringify(one.record))}\n` : report);
-    }
+    for (const one of others) process.stdout.write(json ? `${printable(JSON.stringify(one.json))}\n` : one.text);
     const results = mergeResults([
       ...finished.map((campaign) => resultsOf(campaign)),
-      ...seeds.map(({ record, summary }) => resultsOfSeeds({ ...record, startedAt: now(), summary })),
-      ...races.map(({ record }) => resultsOfRaces(record)),
+      ...others.map((one) => one.results),
       ...damaged.map((message) => resultsOfError('faultline merge', 'unreadable record', message, now())),
     ]);
-    const ciOutcome = await ci.report(results, campaigns.length > 0 ? 'run' : races.length > 0 ? 'race' : 'simulation');
+    const ciOutcome = await ci.report(results, (campaigns.length === 0 && others.at(-1)?.noun) || 'run');
     interrupt.done();
     const unread: ExitOutcome[] = damaged.length > 0 ? ['error'] : [];
     const missing: ExitOutcome[] = isEmpty ? ['undecided'] : [];
-    const ended = campaigns.map(verdictOfCampaign);
-    ended.push(...races.flatMap(({ record }) => record.results.map(({ verdict }) => verdict)));
-    return exitCodes[
-      mostSevere([...ended, ...seeds.map(({ summary }) => summary.verdict), ...missing, ...unread, ciOutcome])
-    ];
+    const ended = [...campaigns.map(verdictOfCampaign), ...others.map(({ verdict }) => verdict)];
+    return exitCodes[mostSevere([...ended, ...missing, ...unread, ciOutcome])];
   },
 };

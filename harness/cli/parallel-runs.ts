@@ -1,15 +1,14 @@
 import { availableParallelism } from 'node:os';
-import { isExclusive } from '../campaign/execution/dispatch.ts';
-import type { JobPlan } from '../extensions/web-apps/jobs/jobs.ts';
+import { isExclusive, type JobPlan } from '../campaign/planning/job-plan.ts';
 import { clustersThatFit } from '../support/host.ts';
 import { atLeastOne } from '../support/units.ts';
 import { type Args, number, warn } from './command.ts';
-import { queueUrl } from './execution.ts';
+import { remoteExecution } from './execution.ts';
 
 /** The number of runs that this machine executes at once. Warns if it differs from `--jobs`. */
 export function parallelRuns(args: Args, byDefault: number, plans: readonly JobPlan[], total = plans.length): number {
   const jobs = jobsThatFit(number(args, 'jobs') ?? byDefault, plans);
-  if (queueUrl(args) === undefined) warnAboutJobs(number(args, 'jobs'), jobs, plans, total);
+  if (remoteExecution(args) === undefined) warnAboutJobs(number(args, 'jobs'), jobs, plans, total);
   return jobs;
 }
 

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
-import { isExclusive } from '../campaign/execution/dispatch.ts';
+import { isExclusive } from '../campaign/planning/job-plan.ts';
 import { commandCode, reportingChanges } from '../campaign/work/command-code.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { readAcceptance, soughtIn } from '../findings/kept/accepted.ts';
@@ -21,6 +21,7 @@ import { readDiagnosedRun } from '../report/run-files.ts';
 import { wrapWithPrefix } from '../report/wrap.ts';
 import { LocalExecutor } from '../run/jobs/local-executor.ts';
 import { maxPacedRuns } from '../run/jobs/pacing.ts';
+import { runKind } from '../run/jobs/run-kind.ts';
 import { plan } from '../run/plan.ts';
 import { isSuspectKind } from '../store/doubts.ts';
 import type { Schedule } from '../store/schedule/schedule.ts';
@@ -144,7 +145,7 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   const hasFastClocks = (planned.request.speed ?? 1) > 1;
   const maxJobs = hasFastClocks ? cores : maxPacedRuns(await environmentNamed(planned.environment).cores?.());
   const fitting = parallelRuns(args, maxJobs, [planned], Number.POSITIVE_INFINITY);
-  const local = new LocalExecutor({ jobs: isExclusive(planned) ? 1 : fitting, store });
+  const local = new LocalExecutor({ kinds: [runKind], jobs: isExclusive(planned) ? 1 : fitting, store });
   const progress = new StatusLine(process.stderr);
   const notify = (line: string): void => progress.log(line);
   await using executor = reportingChanges(local, commandCode([schedule.request.system], notify).digest, notify);

@@ -1,9 +1,12 @@
 /** All that an extension can add to the core. */
 
 import type { System } from '../../system-under-test/contract/system.ts';
+import type { ShardMerger } from '../campaign/merge/shard-merger.ts';
+import type { EntryPlanner } from '../campaign/planning/job-plan.ts';
 import type { Args, CommandEntry, GroupTitle } from '../cli/command.ts';
 import type { ExactReplayer } from '../cli/exact-replayer.ts';
 import type { ProjectDrafter } from '../cli/init/init.ts';
+import type { ExecutorFlags } from '../cli/remote-execution.ts';
 import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
 import type { StdioNetwork } from '../environments/cluster/stdio.ts';
 import type { RunPlan } from '../config/request.ts';
@@ -11,8 +14,9 @@ import type { Explainer } from '../diagnosis/run-facts.ts';
 import type { WireProtocols } from '../environments/services/wire-protocols.ts';
 import type { StoreWatcher } from '../report/overview/updates.ts';
 import type { Driver } from '../run/driver.ts';
-import type { Observer } from '../run/observer.ts';
+import type { JobKind } from '../run/jobs/job.ts';
 import type { RunRecord } from '../store/run-record.ts';
+import type { Observer } from '../run/observer.ts';
 
 /**
  * Every command loads all of these objects. So the file that declares one imports little but types, and its members
@@ -32,6 +36,11 @@ export interface Extension {
   observers?(plan: RunPlan): Promise<readonly Observer[]> | undefined;
   /** `Driver.explain`, for a stored run that its driver has driven. */
   explainer?(run: RunRecord): Promise<Explainer> | undefined;
+  readonly jobKind?: () => Promise<JobKind>;
+  /** Loaded only for a campaign with an entry that lists no runs. */
+  readonly entryPlanner?: () => Promise<EntryPlanner>;
+  readonly shardMerger?: () => Promise<ShardMerger>;
+  readonly executor?: ExecutorFlags;
   readonly stdioSystems?: StdioSystems;
   /** For `check` without a model or a workload: the model that a history file needs, if its place shows that. */
   modelFor?(file: string, args: Args): Promise<string | undefined>;

@@ -100,7 +100,11 @@ async function idleWorker(url: string): Promise<void> {
   const reports = [];
   for (let seed = 1; seed <= (isSmall ? 5 : 40); seed++) reports.push(await reportOf(requestOf(seed)));
   const report = reports.at(-1)!;
-  const perform: Perform = async ({ request: { seed } }) => ({ kind: 'seed', result: { report: { ...report, seed } } });
+  const perform: Perform = async ({ request: { seed } }) => ({
+    kind: 'value',
+    of: 'seed',
+    result: { report: { ...report, seed } },
+  });
   const connection = await connect(url, console.error);
   const abort = new AbortController();
   process.once('disconnect', () => abort.abort());
@@ -133,7 +137,7 @@ async function measureOverhead(jobs: number): Promise<void> {
     const advance = (): void => {
       if (finished === jobs) resolve();
       while (sent < jobs && sent - finished < executor.capacity)
-        executor.simulate({ kind: 'seed', request: requestOf(++sent) }, signal).then(() => {
+        executor.run({ kind: 'seed', request: requestOf(++sent) }, signal).then(() => {
           finished++;
           advance();
         }, reject);

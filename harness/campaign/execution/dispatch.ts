@@ -1,10 +1,12 @@
-import { hasVirtualTime, outlivesRun } from '../../environments/catalogue.ts';
-import { type JobPlan, whyOneCopy } from '../../extensions/web-apps/jobs/jobs.ts';
-import type { Triage } from '../../findings/kept/triage.ts';
-import { type Executor, hasViolation, keyOf, type RaceUnit, type RunResult, type RunUnit } from '../../run/jobs/job.ts';
+/** Starts jobs in order, as many at a time as there is room for, and collects their results. */
+import { hasVirtualTime } from '../../environments/catalogue.ts';
+import { type Executor, keyOf, type WorkUnit } from '../../run/jobs/job.ts';
+import { type RunUnit, summaryIn } from '../../run/jobs/run-unit.ts';
 import type { FirstAttempt, RunSummary } from '../../store/run-summary.ts';
+import { isExclusive, isRun, type JobPlan } from '../planning/job-plan.ts';
+import { type FinishedRun, finishedRun, outcomeOf } from './finished-run.ts';
 
-export interface CampaignOptions {
+export interface DispatchOptions {
   readonly executor: Pick<Executor, 'capacity' | 'run' | 'withdraw'>;
   /** See `RunRecord.campaign`. */
   readonly id?: string;
@@ -30,22 +32,13 @@ export interface CampaignOptions {
   readonly onDoubt?: (why: string) => void;
 }
 
-export interface FinishedRun extends Omit<RunResult, 'startedAt'> {
-  readonly plan: JobPlan;
-  readonly startedAt: Date;
-  /** Set if this is the repetition of an overloaded run. */
-  readonly firstAttempt?: FirstAttempt;
-  /** Only for a run that shows an accepted finding, or a violation in a system that has some. */
-  readonly triage?: Triage;
-}
-
 interface Job {
   readonly plan: JobPlan;
-  readonly unit: RunUnit | RaceUnit;
+  readonly unit: WorkUnit;
 }
 
 /** Executes the plans in order, as many at a time as the executor takes and the machine has room for. */
-export async function runCampaign(plans: readonly JobPlan[], options: CampaignOptions): Promise<FinishedRun[]> {
+export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchOptions): Promise<FinishedRun[]> {
   const { executor, signal, onOverload } = options;
   const jobs = plans.map((plan, place): Job => ({ plan, unit: unitOf(plan, place, options) }));
   const ended: FinishedRun[] = [];
@@ -66,9 +59,9 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
     return plan === undefined ? [] : jobs.slice(-1);
   };
 
-  await dispatch(jobs, nextJob, options, async (job) => {
+  await startEach(jobs, nextJob, options, async (job) => {
     const first = await execute(job);
-    const summary = first.result.kind === 'summary' ? first.result.summary : undefined;
+    const summary = summaryIn(first);
     if (onOverload === undefined || summary?.overload === undefined || signal.aborted) return end(first);
     overloaded.push({ job, first, summary });
     onOverload(first);
@@ -77,18 +70,18 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
   for (const { job, first, summary } of overloaded) {
     const unit = { ...job.unit, isRepetition: true } as const;
     const second = signal.aborted ? undefined : await execute({ plan: job.plan, unit });
-    const isCutShort = second === undefined || (signal.aborted && !hasViolation(second.result));
+    const isCutShort = second === undefined || (signal.aborted && !hasViolation(second));
     end(isCutShort ? first : { ...second, firstAttempt: firstAttemptOf(summary) });
   }
 
   const { violations, doubt } = await executor.withdraw();
   for (const { plan, unit } of jobs) {
     const late = violations.get(keyOf(unit));
-    if (late === undefined || 'report' in late) continue;
+    if (late?.result === undefined) continue;
     const run = finishedRun(plan, late);
     const at = ended.findIndex((one) => one.plan === plan);
     const earlier = ended[at];
-    if (hasViolation(earlier?.result)) continue;
+    if (earlier !== undefined && hasViolation(earlier)) continue;
     ended[at === -1 ? ended.length : at] = run;
     options.onEnd(run, earlier);
   }
@@ -96,18 +89,11 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
   return ended;
 }
 
-/**
- * Runs on the user's own clusters execute one at a time, even for different systems: two names may refer to one host,
- * and copies of a Compose project may share ports and volumes.
- */
-export const isExclusive = (plan: JobPlan): boolean =>
-  'races' in plan ? whyOneCopy(plan) !== undefined : outlivesRun(plan.environment);
-
 /** Resolves when every job that was started has ended. */
-async function dispatch(
+async function startEach(
   jobs: readonly Job[],
   nextJob: () => readonly Job[],
-  { executor: { capacity }, admit, hasRoom, maxActive = () => capacity, signal }: CampaignOptions,
+  { executor: { capacity }, admit, hasRoom, maxActive = () => capacity, signal }: DispatchOptions,
   work: (job: Job) => Promise<void>,
 ): Promise<void> {
   const waiting = [...jobs];
@@ -151,25 +137,18 @@ async function dispatch(
   await Promise.all(active.values());
 }
 
-const unitOf = (
-  plan: JobPlan,
-  place: number,
-  { id: campaign, stopOnViolation }: CampaignOptions,
-): RunUnit | RaceUnit =>
-  'races' in plan
-    ? { kind: 'race', request: plan.request, place }
-    : {
-        kind: 'run',
-        request: plan.request,
-        ...(campaign !== undefined && { campaign }),
-        place,
-        ...(stopOnViolation && !hasVirtualTime(plan.environment) && { stopOnViolation }),
-      };
+function unitOf(plan: JobPlan, place: number, { id: campaign, stopOnViolation }: DispatchOptions): WorkUnit | RunUnit {
+  if (!isRun(plan)) return { kind: plan.jobKind.name, request: plan.request, place };
+  return {
+    kind: 'run',
+    request: plan.request,
+    ...(campaign !== undefined && { campaign }),
+    place,
+    ...(stopOnViolation && !hasVirtualTime(plan.environment) && { stopOnViolation }),
+  };
+}
 
-export const finishedRun = (plan: JobPlan, { startedAt, ...result }: RunResult): FinishedRun => ({
-  plan,
-  startedAt: new Date(startedAt),
-  ...result,
-});
+/** Whether or not it is accepted. */
+const hasViolation = ({ triage: _, ...run }: FinishedRun): boolean => outcomeOf(run).verdict === 'violation';
 
 const firstAttemptOf = ({ dir, why, overload = '' }: RunSummary): FirstAttempt => ({ dir, why, overload });

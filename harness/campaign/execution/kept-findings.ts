@@ -1,8 +1,5 @@
 /** What kept findings add to `faultline campaign`: they run first, and the accepted ones fail no run. */
 import { resolve } from 'node:path';
-import type { FinishedRun } from './dispatch.ts';
-import type { Sharding } from '../record/record.ts';
-import type { JobPlan } from '../../extensions/web-apps/jobs/jobs.ts';
 import { type AcceptedFinding, isKnownByMessage, readAcceptance } from '../../findings/kept/accepted.ts';
 import { type KeptFinding, keptFiles, readKept, requestOfKept } from '../../findings/kept/kept-file.ts';
 import { describeKept, labelOfKept } from '../../findings/kept/output.ts';
@@ -11,14 +8,16 @@ import { testAll } from '../../findings/kept/test-all.ts';
 import { triage } from '../../findings/kept/triage.ts';
 import { LocalReplayer } from '../../findings/replay/local-replayer.ts';
 import { writeReport } from '../../report/write-report.ts';
+import { summaryIn } from '../../run/jobs/run-unit.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import { counted } from '../../support/format.ts';
-import { oneLine, printable } from '../../support/terminal.ts';
-import { type Args, flag, logToStderr, text, warn } from '../../cli/command.ts';
-import { keptSettings } from '../../cli/kept-options.ts';
+import { oneLine } from '../../support/terminal.ts';
+import type { JobPlan } from '../planning/job-plan.ts';
+import type { Sharding } from '../record/record.ts';
+import type { CampaignSettings } from '../settings.ts';
+import type { FinishedRun } from './finished-run.ts';
 
 interface KeptOptions {
-  readonly store: string;
   readonly plans: readonly JobPlan[];
   /** The most runs at a time. */
   readonly jobs: number;
@@ -26,22 +25,21 @@ interface KeptOptions {
 }
 
 export class KeptInCampaign implements AsyncDisposable {
-  readonly #args: Args;
-  readonly #options: KeptOptions;
+  readonly #settings: CampaignSettings;
   readonly #findings: readonly KeptFinding[];
   #accepted: readonly AcceptedFinding[];
   readonly #replayer: LocalReplayer;
 
   /** @throws UsageError if a kept finding or the list of accepted ones cannot be read */
-  constructor(args: Args, options: KeptOptions) {
-    const { store, plans, jobs, sharding } = options;
-    const { accepted, warnings } = readAcceptance(text(args, 'accept-file'));
-    for (const line of warnings) warn(line);
-    const findings = (args.kept === false ? [] : keptFiles().map(readKept)).filter((finding) =>
+  constructor(settings: CampaignSettings, options: KeptOptions) {
+    const { store, kept, terminal } = settings;
+    const { plans, jobs, sharding } = options;
+    const { accepted, warnings } = readAcceptance(kept.acceptFile);
+    for (const line of warnings) terminal.warn(line);
+    const findings = (kept.areTested ? keptFiles().map(readKept) : []).filter((finding) =>
       plans.some((plan) => isAbout(finding, plan)),
     );
-    this.#args = args;
-    this.#options = options;
+    this.#settings = settings;
     this.#findings = findings.filter((_, at) => sharding?.here.includes((at % sharding.of) + 1) ?? true);
     this.#accepted = accepted.filter((finding) => plans.some((plan) => isAbout(finding, plan)));
     this.#replayer = new LocalReplayer(store, jobs);
@@ -53,19 +51,19 @@ export class KeptInCampaign implements AsyncDisposable {
 
   /** Tests the findings of this shard. One that is fixed then explains only its own messages. */
   async test(signal: AbortSignal): Promise<KeptResult[]> {
-    const args = this.#args;
-    const json = flag(args, 'json');
+    const { store, request, kept, terminal } = this.#settings;
+    const { printJson, log } = terminal;
     if (this.#findings.length === 0) return [];
-    if (!json) logToStderr(`replaying ${counted(this.#findings.length, 'kept finding')}`);
+    if (!printJson) log(`replaying ${counted(this.#findings.length, 'kept finding')}`);
     const results = await testAll(this.#findings, {
-      store: this.#options.store,
+      store,
       accepted: this.#accepted,
       signal,
-      environment: text(args, 'environment'),
-      withSettings: keptSettings(args),
+      environment: request.environment,
+      withSettings: kept.withSettings,
       onResult(result) {
-        if (json) process.stdout.write(`${printable(JSON.stringify({ kept: true, ...result }))}\n`);
-        else logToStderr(oneLine(`[kept] ${labelOfKept(result)}  ${describeKept(result)}`));
+        if (printJson) printJson({ kept: true, ...result });
+        else log(oneLine(`[kept] ${labelOfKept(result)}  ${describeKept(result)}`));
       },
     });
     const fixed = results.filter(({ state }) => state === 'accepted, but not found').map(({ name }) => name);
@@ -74,12 +72,11 @@ export class KeptInCampaign implements AsyncDisposable {
   }
 
   async triage(run: FinishedRun, signal: AbortSignal): Promise<FinishedRun> {
-    const { plan, result } = run;
-    const accepted = this.#accepted.filter((finding) => isAbout(finding, plan));
-    if (accepted.length === 0 || result.kind !== 'summary') return run;
-    const { diagnosis, verdict } = result.summary;
+    const summary = summaryIn(run);
+    const accepted = this.#accepted.filter((finding) => isAbout(finding, run.plan));
+    if (accepted.length === 0 || summary === undefined) return run;
+    const { diagnosis, verdict, dir: directory } = summary;
     if (diagnosis === undefined && verdict !== 'undecided') return run;
-    const directory = result.summary.dir;
     const read = await readVerdictRecord(directory);
     if (!read.ok) return run;
     const triaged = await triage({ directory, verdict: read.record }, accepted, { replayer: this.#replayer, signal });

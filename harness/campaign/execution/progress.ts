@@ -1,22 +1,18 @@
 import { listsPoints } from '../../extensions/crash-points/point-syntax.ts';
-import type { JobPlan } from '../../extensions/web-apps/jobs/jobs.ts';
 import { describeWait, type Wait } from '../../run/attempts/waits.ts';
 import type { RunPlan } from '../../run/plan.ts';
-import type { Doubt } from '../../store/doubts.ts';
-import { endOf } from '../../store/run-summary.ts';
-import { defined } from '../../support/defined.ts';
-import type { ExitOutcome } from '../../support/exit-codes.ts';
 import { describeNemesis } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { StatusLine } from '../../support/status-line.ts';
 import { oneLine } from '../../support/terminal.ts';
-import type { FinishedRun } from './dispatch.ts';
+import { isRun, type JobPlan } from '../planning/job-plan.ts';
+import { type FinishedRun, outcomeOf } from './finished-run.ts';
 import { TimeLeft } from './time-left.ts';
 
 export interface Progress {
   readonly start: (plan: JobPlan) => void;
   readonly end: (run: FinishedRun, replaces?: FinishedRun) => void;
-  /** See `CampaignOptions.onOverload`. */
+  /** See `DispatchOptions.onOverload`. */
   readonly overload: (first: FinishedRun) => void;
   /** For a run that was cut short, and has no result. */
   readonly drop: (run: FinishedRun) => void;
@@ -30,7 +26,7 @@ export const silentProgress: Progress = {
 };
 
 function nameOf(plan: JobPlan): string {
-  if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
+  if (!isRun(plan)) return oneLine(`${plan.system.name} ${plan.label} ${plan.nemesis}`);
   const { at } = plan.request;
   if (at === undefined) return oneLine(`${plan.system.name} ${plan.workload.name} ${describeNemesis(plan.nemesis)}`);
   return listsPoints(at) ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
@@ -65,7 +61,7 @@ export function progressOf(plans: readonly JobPlan[], { leftMs, measured, waitOf
   let ended = 0;
   const total = leftMs === undefined ? `/${plans.length}` : '';
   const lengthMsOf = (plan: JobPlan): number =>
-    'races' in plan ? 0 : plan.timeLimitMs + (measured?.overheadMsOf(plan) ?? 0);
+    isRun(plan) ? plan.timeLimitMs + (measured?.overheadMsOf(plan) ?? 0) : 0;
   return showProgress({
     timeLeft: new TimeLeft(plans, lengthMsOf, measured?.jobs),
     waitOf,
@@ -107,7 +103,12 @@ export function showProgress(tally: Tally): Progress {
     timer ??= setInterval(redraw, redrawEveryMs).unref();
   };
   const logEnd = (prefix: string, run: FinishedRun, remark: string): void => {
-    const words = [`${prefix} ${verdictOf(run)}`, nameOf(run.plan), `${(run.wallMs / 1000).toFixed(1)} s`, remark];
+    const words = [
+      `${prefix} ${outcomeOf(run).verdict}`,
+      nameOf(run.plan),
+      `${(run.wallMs / 1000).toFixed(1)} s`,
+      remark,
+    ];
     line.log(oneLine(words.join('  ')).trimEnd());
     redraw();
   };
@@ -119,7 +120,7 @@ export function showProgress(tally: Tally): Progress {
     end(run, replaces) {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
       const repeated = run.firstAttempt === undefined ? '' : '(repeated alone) ';
-      logEnd(`[${tally.count(run.plan, replaces === undefined)}]`, run, repeated + reasonOf(run));
+      logEnd(`[${tally.count(run.plan, replaces === undefined)}]`, run, repeated + outcomeOf(run).headline);
     },
     drop(run) {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
@@ -129,7 +130,7 @@ export function showProgress(tally: Tally): Progress {
     overload(run) {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
       tally.timeLeft.add(run.plan);
-      logEnd('[overload]', run, `(will be repeated alone) ${reasonOf(run)}`);
+      logEnd('[overload]', run, `(will be repeated alone) ${outcomeOf(run).headline}`);
     },
   };
 }
@@ -153,28 +154,3 @@ export function showTrialProgress(waitOf: () => Wait | undefined): Disposable {
 
 export const roughly = (ms: number): string =>
   ms < 90_000 ? `${Math.max(5, 5 * Math.round(ms / 5000))} s` : `${Math.round(ms / 60_000)} min`;
-
-export const verdictOf = ({ result, triage }: FinishedRun): ExitOutcome => {
-  if (result.kind === 'summary' && triage !== undefined && triage.newFinding === undefined)
-    return endOf({ ...result.summary, verdict: triage.doubts.length === 0 ? 'pass' : 'undecided' });
-  if (result.kind === 'summary') return endOf(result.summary);
-  if (result.kind === 'races') return defined(result.record.results[0], 'a race of a campaign has one result').verdict;
-  return result.kind === 'error' ? 'error' : 'undecided';
-};
-
-export const doubtsOfFinished = ({ result, triage }: FinishedRun): readonly Doubt[] =>
-  triage?.doubts ?? (result.kind === 'summary' ? result.summary.doubts : undefined) ?? [];
-
-/** The run's headline, or the reason it has no verdict. Empty for a pass. */
-export function reasonOf({ result, triage }: FinishedRun): string {
-  if (triage?.newFinding !== undefined) return `new: ${triage.newFinding.failures[0]?.headline}`;
-  if (triage !== undefined)
-    return [`accepted: ${triage.accepted.join(', ')}`, triage.doubts[0]?.what ?? []].flat().join('; ');
-  if (result.kind === 'error') return result.why;
-  if (result.kind === 'races') return result.record.results.find(({ verdict }) => verdict !== 'pass')?.why ?? '';
-  if (result.kind !== 'summary') return 'interrupted';
-  const { verdict, why, diagnosis, infrastructureError } = result.summary;
-  if (infrastructureError !== undefined && verdict !== 'violation') return infrastructureError;
-  if (verdict === 'undecided' && result.summary.crash?.isMissed) return 'the point did not recur';
-  return verdict === 'pass' ? '' : (diagnosis?.headline ?? why);
-}

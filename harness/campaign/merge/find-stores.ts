@@ -2,11 +2,12 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { readSeedsRecords } from '../../extensions/simulation/seeds/seeds-record.ts';
+import { extensions } from '../../extensions/index.ts';
 import { files, soaksDirectoryName } from '../../store/names.ts';
 import { UsageError } from '../../support/errors.ts';
 import { campaignDirectory, campaignsDirectoryName, readCampaigns } from '../record/record.ts';
 import { runsIn, startsWithTime, subdirectories } from './merge-runs.ts';
+import type { ShardMerger } from './shard-merger.ts';
 
 /**
  * Each path is a store, an empty directory, or a directory of stores. The entries of one store, which is what `shards/*`
@@ -51,9 +52,13 @@ const campaignIds = async (store: string): Promise<string[]> =>
 const recordIn = (directory: string): string | undefined =>
   ['campaign.json', 'seeds.json'].map((name) => join(directory, name)).find(existsSync);
 
+export const shardMergers = (): Promise<ShardMerger[]> =>
+  Promise.all(extensions.flatMap(({ shardMerger }) => shardMerger?.() ?? []));
+
 /** One message for each campaign of the store whose record is damaged or missing: its verdicts would be lost in a merge. */
 export async function damagedRecords(store: string): Promise<string[]> {
-  const readable = [...(await readCampaigns(store)), ...(await readSeedsRecords(store))].map(({ id }) => id);
+  const readable = (await readCampaigns(store)).map(({ id }) => id);
+  for (const merger of await shardMergers()) readable.push(...((await merger.recordIds?.(store)) ?? []));
   const ofRuns: string[] = [];
   // Only in a store without any record: a merged store may hold runs of a killed shard, whose record has a new name.
   if (readable.length === 0)

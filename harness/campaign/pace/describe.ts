@@ -1,8 +1,9 @@
 import type { TrialResult } from '../../store/trial-result.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
-import type { PlannedRun } from '../plan.ts';
 import { roughly } from '../execution/progress.ts';
+import type { PlannedRun } from '../plan.ts';
+import { isRun } from '../planning/job-plan.ts';
 import { makespanMs, overheadMsOf } from './estimate.ts';
 import type { Pace } from './pace.ts';
 
@@ -44,7 +45,7 @@ export function describePace(pace: Pace, runs: readonly PlannedRun[], { jobs, sp
   const why = fast === undefined ? whyNotFaster : fastTime + fastRate;
   const speed = `speed ${(fast ?? base).speed}${why === undefined ? '' : ` (${why})`}`;
 
-  const plans = runs.flatMap(({ plan }) => ('races' in plan ? [] : plan));
+  const plans = runs.map(({ plan }) => plan).filter(isRun);
   const [first] = plans;
   const lengthsMs = plans.map((plan) => plan.timeLimitMs + overheadMsOf(plan, pace));
   const leftMs = forMs === undefined ? makespanMs(lengthsMs, jobs) : forMs + (lengthsMs[0] ?? 0);

@@ -3,14 +3,15 @@
 import { maxFailoverMs } from '../../../nemesis/faults/succession.ts';
 import { hasVirtualTime } from '../../environments/catalogue.ts';
 import { mayFailOver } from '../../run/availability/needs.ts';
-import type { Executor, RunUnit } from '../../run/jobs/job.ts';
+import type { Executor } from '../../run/jobs/job.ts';
+import type { RunResult, RunUnit } from '../../run/jobs/run-unit.ts';
 import { defaults, plan, type RunRequest } from '../../run/plan.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { defined } from '../../support/defined.ts';
 import { durationMs } from '../../support/units.ts';
 import { allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
-import { type FinishedRun, finishedRun } from '../execution/dispatch.ts';
+import { type FinishedRun, finishedRun } from '../execution/finished-run.ts';
 import { type CampaignOverrides, plansOf } from '../planning/campaign-file.ts';
 import { matrixOf, setupOf } from '../planning/default-matrix.ts';
 import { searchedWorkloads } from '../planning/default-runs.ts';
@@ -35,7 +36,7 @@ export function needsTrial(overrides: CampaignOverrides): boolean {
 }
 
 interface PaceOptions {
-  readonly executor: Pick<Executor, 'run'>;
+  readonly executor: Pick<Executor<RunUnit, RunResult>, 'run'>;
   readonly signal: AbortSignal;
   /** See `RunRecord.campaign`. */
   readonly campaign: string;

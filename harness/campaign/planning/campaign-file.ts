@@ -1,12 +1,9 @@
-import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { z } from 'zod';
 import { fields } from '../../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
-import { defaultSystem } from '../../config/default-system.ts';
 import { networks } from '../../config/request.ts';
+import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { declaredSystem } from '../../config/systems.ts';
-import { jobOf, type RaceJob } from '../../extensions/web-apps/jobs/jobs.ts';
-import { planRaces, raceDefaults } from '../../extensions/web-apps/race/plan.ts';
 import {
   defaultEnvironmentFor,
   defaults,
@@ -89,9 +86,12 @@ export type RunSettings = Pick<
   | 'options'
 >;
 
-/** Options override one by one. Races take only those. */
+/** Any other entry is planned by an extension. */
+export const listsRuns = ({ races, preemptions }: Matrix): boolean => (races ?? preemptions) === undefined;
+
+/** Options override one by one. Only runs take the other settings. */
 export function withRunSettings(given: Matrix, { options, ...forRuns }: RunSettings = {}): Matrix {
-  return { ...given, ...(given.races === undefined && forRuns), options: { ...given.options, ...options } };
+  return { ...given, ...(listsRuns(given) && forRuns), options: { ...given.options, ...options } };
 }
 
 export interface CampaignOverrides {
@@ -142,44 +142,6 @@ export function plansOf(given: Matrix, firstSeed: number, overrides: CampaignOve
   const cells = cellsOf(given, overrides);
   const requests = Array.from({ length: given.repeat ?? 1 }, () => cells).flat();
   return requests.map((request, at) => plan({ ...request, seed: firstSeed + at }));
-}
-
-const onlyForRuns = [
-  'workloads',
-  'nodes',
-  'concurrency',
-  'rate',
-  'seed',
-  'repeat',
-  'isolation',
-  'bugs',
-  'progress-within',
-  'speed',
-  'failover',
-  'ready-within',
-] as const;
-
-/** Systems × nemeses × races. Empty for a matrix of runs. @throws UsageError */
-export function racesOf(given: Matrix, overrides: CampaignOverrides): RaceJob[] {
-  const { races, preemptions, nemeses = [raceDefaults.nemesis] } = given;
-  if (races === undefined && preemptions !== undefined) throw new UsageError("'preemptions' needs 'races'");
-  if (races === undefined) return [];
-  const unused = onlyForRuns.find((field) => given[field] !== undefined);
-  if (unused) throw new UsageError(`'${unused}' does not apply to 'races'; list runs and races as separate entries`);
-  const request = {
-    environment: overrides.environment ?? given.environment ?? raceDefaults.environment,
-    requestTimeout: overrides.requestTimeout ?? given['request-timeout'],
-    timeLimit: given['time-limit'],
-    options: given.options ?? {},
-    preemptions,
-    reduces: true,
-    strict: false,
-  };
-  const systems = overrides.system === undefined ? (given.systems ?? [defaultSystem("'systems'")]) : [overrides.system];
-  const chosen = races.join() === 'all' ? [] : races;
-  return systems
-    .flatMap((system) => nemeses.map((nemesis) => planRaces({ ...request, system, nemesis }, chosen)))
-    .flatMap((planned) => planned.tasks.map(({ race }) => jobOf(planned, { race: race.name })));
 }
 
 /** The runs of one repetition. */

@@ -1,23 +1,23 @@
-import { join, relative, resolve, sep } from 'node:path';
+import { join } from 'node:path';
 import { withoutSecrets } from '../../config/secret-options.ts';
-import { commandOfJob } from '../../extensions/web-apps/jobs/jobs.ts';
-import { detailLines } from '../../extensions/web-apps/report/text.ts';
+import { shortStory } from '../../diagnosis/short-story.ts';
 import { notesOf } from '../../report/data/warnings.ts';
 import type { OtherKind } from '../../report/overview/overview.ts';
-import { dotOf, outcomeOf } from '../../report/overview/run-dot.ts';
+import { dotOf, outcomeOf as outcomeOfDot } from '../../report/overview/run-dot.ts';
 import { invariantDetails } from '../../report/story-text.ts';
+import { summaryIn } from '../../run/jobs/run-unit.ts';
 import { situationNotes } from '../../run/verdict/situations.ts';
 import type { OtherFailure } from '../../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
 import { prunePass } from '../../store/prune-pass.ts';
+import { idIn } from '../../store/run-id.ts';
 import { endOf } from '../../store/run-summary.ts';
 import { storedRuns, totalOf } from '../../store/stored-runs.ts';
 import { defined } from '../../support/defined.ts';
-import type { FinishedRun } from '../execution/dispatch.ts';
+import { type FinishedRun, outcomeOf } from '../execution/finished-run.ts';
+import { commandOfJob, isRun } from '../planning/job-plan.ts';
 import { guaranteesIn } from './guarantees.ts';
-import { doubtsOfFinished, verdictOf } from '../execution/progress.ts';
 import type { CampaignRun } from './record.ts';
-import { shortStory } from '../../diagnosis/short-story.ts';
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
@@ -30,7 +30,7 @@ export async function campaignRun(store: string, campaign: string, run: Finished
 
 function setupOf({ plan }: FinishedRun): Record<string, string> {
   const { system, options } = plan.request;
-  const { isolation, progressWithin } = 'races' in plan ? {} : plan.request;
+  const { isolation, progressWithin } = isRun(plan) ? plan.request : {};
   return {
     system,
     ...Object.fromEntries(plan.bugs.map((name) => [`bug ${name}`, 'planted'])),
@@ -41,7 +41,7 @@ function setupOf({ plan }: FinishedRun): Record<string, string> {
 }
 
 function withDoubts(entry: CampaignRun, run: FinishedRun): CampaignRun {
-  const doubts = doubtsOfFinished(run);
+  const { doubts } = outcomeOf(run);
   if (entry.verdict !== 'undecided' || doubts.length === 0) return entry;
   return { ...entry, doubts: [...doubts] };
 }
@@ -53,8 +53,7 @@ function withTriage(store: string, entry: CampaignRun, run: FinishedRun): Campai
   const { otherFailures: _, story: __, explanation, fault, ...rest } = entry;
   const head = { ...rest, ...(accepted.length > 0 && { accepted: [...accepted] }) };
   if (newFinding === undefined) {
-    const verdict = verdictOf(run);
-    const error = run.result.kind === 'summary' ? run.result.summary.infrastructureError : undefined;
+    const { verdict, infrastructureError: error } = outcomeOf(run);
     return { ...head, verdict, kind: verdict === 'error' ? 'error' : '', headline: error ?? doubts[0]?.what ?? '' };
   }
   const [first, ...others] = newFinding.failures.map(briefFailure);
@@ -80,45 +79,23 @@ const briefFailure = ({ kind, headline, story = [], isRestatement }: OtherFailur
   ...(isRestatement && { isRestatement }),
 });
 
-/** A run that shows an accepted finding keeps its files, and so does a race. */
+/** A run that shows an accepted finding keeps its files. */
 export async function prunedIfPass(store: string, run: CampaignRun): Promise<CampaignRun> {
-  if (run.verdict !== 'pass' || run.accepted !== undefined || run.races !== undefined) return run;
+  if (run.verdict !== 'pass' || run.accepted !== undefined) return run;
   await prunePass(join(store, run.id));
   return { ...run, missing: true };
 }
 
-export const idIn = (store: string, directory: string): string =>
-  relative(resolve(store), directory).split(sep).join('/');
-
 async function entryOf(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
-  const { result, wallMs } = run;
-  const idOf = (directory: string): string => idIn(store, directory);
-  if (result.kind === 'races') {
-    const own = defined(result.record.results[0], 'a race of a campaign has one result');
-    const races = [{ race: own.race, verdict: own.verdict, why: own.why, findings: own.findings.length }];
-    const explanation = [...detailLines(own), ...result.record.notes];
-    return {
-      ...withoutDirectory(run),
-      ...outcomeOf(own),
-      id: idOf(defined(result.dir, 'a race of a campaign is stored')),
-      races,
-      explanation,
-      campaign,
-      wallMs,
-    };
-  }
-  if (result.kind !== 'summary') {
-    const left = 'races' in run.plan ? undefined : await findCrashedRun(store, run);
-    const outcome = result.kind === 'error' ? error(result.why) : outcomeOf(undefined);
-    return { ...withoutDirectory(run), ...outcome, id: left === undefined ? '' : idOf(left), campaign, wallMs };
-  }
-  const { summary } = result;
-  const id = idOf(summary.dir);
+  const { wallMs } = run;
+  const summary = summaryIn(run);
+  if (summary === undefined) return { ...(await entryWithoutSummary(store, run)), campaign, wallMs };
+  const id = idIn(store, summary.dir);
   const record = await readRunRecord(summary.dir);
   // Take the verdict from the run's summary: it may not have been stored if the disk was full.
   const checked = record.ok
     ? dotOf(id, record.record, summary)
-    : { ...withoutDirectory(run), ...outcomeOf(summary), id };
+    : { ...withoutDirectory(run), ...outcomeOfDot(summary), id };
   const verdict = await readVerdictRecord(summary.dir);
   // A campaign lists the situations that none of its runs reached.
   const ofSituations = verdict.ok ? situationNotes(verdict.record.coverage) : [];
@@ -155,6 +132,18 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
   };
 }
 
+/** For a run that did not finish, and for a job of an extension. */
+async function entryWithoutSummary(store: string, run: FinishedRun): Promise<CampaignRun> {
+  const { plan, result } = run;
+  const { verdict, headline, directory = isRun(plan) ? await findCrashedRun(store, run) : undefined } = outcomeOf(run);
+  return {
+    ...withoutDirectory(run),
+    ...(verdict === 'error' ? error(headline) : outcomeOfDot(undefined)),
+    ...(!isRun(plan) && plan.entryOf(result)),
+    id: directory === undefined ? '' : idIn(store, directory),
+  };
+}
+
 /** Finds the directory of a run that crashed, which holds its nodes' logs. */
 async function findCrashedRun(store: string, { plan, startedAt }: FinishedRun): Promise<string | undefined> {
   const { system, workload, nemesis, seed } = plan;
@@ -181,15 +170,5 @@ function withoutDirectory({ plan, startedAt }: FinishedRun): Omit<CampaignRun, '
     startedAt: startedAt.toISOString(),
     operations: 0,
     command: commandOfJob(plan),
-    ...('races' in plan && {
-      races: [
-        {
-          race: defined(plan.request.race, 'a job of races names its race'),
-          verdict: 'undecided',
-          why: '',
-          findings: 0,
-        },
-      ],
-    }),
   };
 }

@@ -62,7 +62,7 @@ export class CampaignRecordWriter {
   }
 
   /** For a campaign that plans further runs from its results. The next write includes the change. */
-  update(fields: Pick<CampaignRecord, 'planned' | 'required' | 'sharding' | 'crash' | 'kept' | 'scope'>): void {
+  update(fields: Partial<Omit<CampaignRecord, 'version' | 'id' | 'runs'>>): void {
     this.#head = { ...this.#head, ...fields };
   }
 

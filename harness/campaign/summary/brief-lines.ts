@@ -1,8 +1,9 @@
 /** Fits the parts of a campaign's summary into a few lines. What is left out is counted, and is on the page. */
+
+import { width } from '../../report/terminal-lines.ts';
 import { wrapWithPrefix } from '../../report/wrap.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { width } from './format.ts';
 import { describeUntested, type Untested } from './untested.ts';
 
 const labelWidth = 10;

@@ -2,20 +2,20 @@ import { join, relative } from 'node:path';
 import { walkIn } from '../../../nemesis/fault-list.ts';
 import { ciResultsOfSearch } from '../../extensions/crash-points/search/output.ts';
 import { resultOfSearch } from '../../extensions/crash-points/search/result.ts';
-import { commandOfJob } from '../../extensions/web-apps/jobs/jobs.ts';
 import { resultsOfKept } from '../../findings/kept/output.ts';
+import type { CiCase, CiProblem, CiResults } from '../../report/ci/results.ts';
 import { isReplayable, nextCommand, type Overview, type RunDot } from '../../report/overview/overview.ts';
 import { seedOrRaces, summarizeAccepted, summarizeCell } from '../../report/overview/summaries.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import type { ExitOutcome } from '../../support/exit-codes.ts';
 import { shellCommand } from '../../support/format.ts';
-import type { CiCase, CiProblem, CiResults } from '../../report/ci/results.ts';
-import type { FinishedCampaign } from './finish.ts';
-import { formatFailureGroup } from './format.ts';
-import { gapsOf, missingRuns } from '../record/gaps.ts';
 import { endedAs, judgeCampaign } from '../judge.ts';
 import type { PlannedRun } from '../plan.ts';
+import { commandOfJob, isRun } from '../planning/job-plan.ts';
+import { gapsOf, missingRuns } from '../record/gaps.ts';
 import type { CampaignRecord, CampaignRun } from '../record/record.ts';
+import type { FinishedCampaign } from './finish.ts';
+import { formatFailureGroup } from './format.ts';
 
 /**
  * Converts a campaign to CI results: each run is a case, each kind of failure a problem. Runs that were not executed
@@ -88,7 +88,7 @@ function missingCases(record: CampaignRecord, planned: readonly PlannedRun[] | u
     .map(({ plan, repetition }) => ({
       ...notRun,
       group: `${plan.system.name}.${plan.workload.name}`,
-      name: `${'races' in plan ? `${plan.request.race} ` : ''}${walkIn(plan.nemesis) ?? plan.nemesis} ${repetition}`,
+      name: `${isRun(plan) ? '' : `${plan.label} `}${walkIn(plan.nemesis) ?? plan.nemesis} ${repetition}`,
       details: [`seed ${plan.seed}`, `repeat ${shellCommand(commandOfJob(plan))}`],
     }));
 }

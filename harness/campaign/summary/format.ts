@@ -10,13 +10,11 @@ import {
 } from '../../report/overview/overview.ts';
 import { describeRestated, seedOrRaces, summarizeCell } from '../../report/overview/summaries.ts';
 import { acceptCommand, settlingLines } from '../../report/suspect-text.ts';
+import { sameAsLines, width, wrappedCommand, wrappedStoryLine } from '../../report/terminal-lines.ts';
 import { wrapText, wrapWithPrefix } from '../../report/wrap.ts';
 import { defined } from '../../support/defined.ts';
-import { counted, describeNemesis, shellCommand } from '../../support/format.ts';
+import { counted, describeNemesis } from '../../support/format.ts';
 import { oneLine, type Paint } from '../../support/terminal.ts';
-
-/** The default terminal width. */
-export const width = 80;
 
 /** One table of workloads by nemeses for each system. A table that is too wide continues below. */
 export function matrixLines({ cells }: Overview, paint: Paint): string[] {
@@ -112,12 +110,6 @@ function groupLines(group: FailureGroup, reportOf: ReportOf): string[] {
   ];
 }
 
-/** The command that adds the symptoms of the run with this report to an accepted finding. */
-export const sameAsLines = (report: string | undefined, finding: string | undefined): string[] =>
-  report === undefined || finding === undefined
-    ? []
-    : wrappedCommand(['npx', 'faultline', 'keep', relative('', dirname(report)), '--same-as', finding], '  same bug? ');
-
 function commandLines({ smallest, isSecondary }: FailureGroup, reportOf: ReportOf): string[] {
   const { id, shrunk, command } = smallest;
   const report = reportOf(shrunk?.id ?? id);
@@ -128,12 +120,6 @@ function commandLines({ smallest, isSecondary }: FailureGroup, reportOf: ReportO
 }
 
 const nameOf = (run: RunDot): string => [run.workload, describeNemesis(run.nemesis), seedOrRaces(run)].join(' · ');
-
-/** Wraps after the time. */
-export function wrappedStoryLine(line: string): string[] {
-  const [time = ''] = /^\S+ s {2}/.exec(line) ?? [];
-  return wrapWithPrefix(time.padStart(14), oneLine(line.slice(time.length)), width);
-}
 
 /** `lost write, with kill: 2 runs of raft-kv`. */
 export const formatFailureGroup = ({ kind, fault, runs, system, smallest, isSecondary }: FailureGroup): string =>
@@ -206,26 +192,3 @@ export function repeatedLines(runs: readonly RunDot[]): string[] {
     return wrapWithPrefix('repeated  ', oneLine(text), width);
   });
 }
-
-/** Wraps between arguments with shell line continuations. An option and its value stay on one line. */
-function wrappedCommand(command: readonly string[], head: string): string[] {
-  const words: string[] = [];
-  for (const [i, argument] of command.entries()) {
-    const word = oneLine(shellCommand([argument]));
-    const isValue = command[i - 1]?.startsWith('--') === true && !argument.startsWith('--');
-    if (isValue) words.push(`${words.pop()} ${word}`);
-    else words.push(word);
-  }
-  const lines: string[] = [];
-  let line = head;
-  for (const word of words) {
-    const isFirst = line.length === head.length;
-    if (!isFirst && `${line} ${word}${continuation}`.length > width) {
-      lines.push(line + continuation);
-      line = ' '.repeat(head.length) + word;
-    } else line += isFirst ? word : ` ${word}`;
-  }
-  return [...lines, line];
-}
-
-const continuation = ' \\';

@@ -1,11 +1,11 @@
 /** The code of one command, and whether the command may continue work that was done earlier. */
 import type { Notify } from '../../environments/cluster/descriptor.ts';
+import type { Executor, WorkUnit } from '../../run/jobs/job.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { CodeDigest, type CodeState, describeFiles } from './code-digest.ts';
 import { builtInCode, codeVersion, declaredVersion, projectBehind } from './code-version.ts';
 import { forwarding } from './forwarding.ts';
-import type { Executor, WorkUnit } from '../../run/jobs/job.ts';
 
 export interface CommandCode {
   /** As it was when the command started. @throws UsageError if the project is too large */
@@ -27,11 +27,13 @@ export function commandCode(systems: readonly string[], notify: Notify): Command
 }
 
 /** Adds the programs of each job to the digest, and reports a change of the code at the end, below the summary. */
-export function reportingChanges(inner: Executor, digest: CodeDigest, notify: Notify): Executor {
-  const included = ({ request }: WorkUnit) => digest.include(request);
+export function reportingChanges<Unit extends WorkUnit, Result>(
+  inner: Executor<Unit, Result>,
+  digest: CodeDigest,
+  notify: Notify,
+): Executor<Unit, Result> {
   return forwarding(inner, {
-    simulate: (unit, signal) => included(unit).then(() => inner.simulate(unit, signal)),
-    run: (unit, signal) => included(unit).then(() => inner.run(unit, signal)),
+    run: (unit, signal) => digest.include(unit.request).then(() => inner.run(unit, signal)),
     [Symbol.asyncDispose]() {
       digest.compare();
       const why = `${describeFiles(digest.changed)} changed while this command was running`;

@@ -1,7 +1,10 @@
-import type { Executor } from '../../run/jobs/job.ts';
+import type { Executor, WorkUnit } from '../../run/jobs/job.ts';
 
 /** An executor that differs from `inner` only in the given members. */
-export const forwarding = (inner: Executor, own: Partial<Executor>): Executor =>
+export const forwarding = <Unit extends WorkUnit, Result>(
+  inner: Executor<Unit, Result>,
+  own: Partial<Executor<Unit, Result>>,
+): Executor<Unit, Result> =>
   new Proxy(inner, {
     get(_, name: keyof Executor) {
       const member = own[name] ?? inner[name];

@@ -9,7 +9,7 @@ import { finishCampaign } from '../../campaign/summary/finish.ts';
 import { formatCampaign } from '../../campaign/summary/summary.ts';
 import { CiReporter, ciOptions } from '../../cli/ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, requiredText, warnIgnored } from '../../cli/command.ts';
-import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../cli/execution.ts';
+import { endExecution, executionOptions, openCheckpoint, openResumable, remoteExecution } from '../../cli/execution.ts';
 import { warnIgnoredSettings } from '../../cli/ignored-settings.ts';
 import { parallelRuns } from '../../cli/parallel-runs.ts';
 import type { RunRequest } from '../../config/request.ts';
@@ -28,6 +28,7 @@ import { CrashSearch, type SearchSettings } from './search/choose-runs.ts';
 import { bestObservation, nextObservations, type ObservationResult } from './search/observations.ts';
 import { resultOfSearch } from './search/result.ts';
 import { runSearch } from './search/run-search.ts';
+import { runKind } from '../../run/jobs/run-kind.ts';
 
 /** The nodes of these short runs spend much of their time waiting for elections and for their point. */
 const nodesPerCore = { min: 4, max: 8 };
@@ -64,8 +65,8 @@ export const crash: Command = {
     choices.id = writer.id;
     const runsWith = (perCore: number): number => Math.ceil((perCore * availableParallelism()) / planned.nodes.length);
     const jobs = parallelRuns(args, runsWith(nodesPerCore.max), [planned], Infinity);
-    const isPaced = args.jobs === undefined && queueUrl(args) === undefined;
-    await using executor = await openResumable(args, checkpoint, { jobs }, signal);
+    const isPaced = args.jobs === undefined && remoteExecution(args) === undefined;
+    await using executor = await openResumable(args, checkpoint, { jobs, kinds: [runKind] }, signal);
     const json = flag(args, 'json');
     await runSearch(search, {
       store,

@@ -5,19 +5,17 @@ import { builtInCode } from '../../campaign/work/code-version.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { hiddenValue, withoutSecrets } from '../../config/secret-options.ts';
-import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
-import { codeOf, configCodes, outdated, usesConfig } from '../../extensions/fleets/fleet-code.ts';
-import { whyOneCopy } from '../../extensions/web-apps/jobs/jobs.ts';
 import type { UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
-import { clusterOf, plan, type RunRequest } from '../../run/plan.ts';
-import { acceptedFinding } from '../../store/race-record.ts';
+import { requireNoPaths } from '../../run/jobs/untrusted.ts';
+import { plan, type RunRequest } from '../../run/plan.ts';
 import { defined } from '../../support/defined.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
-import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
+import { codeOf, configCodes, outdated, usesConfig } from './fleet-code.ts';
+import { jobKinds, kindOf } from './job-kinds.ts';
 import { type SealedUnit, withJobSecrets } from './job-secrets.ts';
 
 /** In the others, a run would act on a cluster that workers share. */
@@ -65,78 +63,31 @@ const request = z.strictObject({
   readyWithin: name.optional(),
 });
 
-const patterns = z.array(z.string().max(1000)).max(1000);
-
-const raceRequest = request
-  .omit({
-    at: true,
-    concurrency: true,
-    rate: true,
-    bugs: true,
-    isolation: true,
-    hasDrawnFaults: true,
-    progressWithin: true,
-    speed: true,
-    failover: true,
-    readyWithin: true,
-  })
-  .extend({
-    workload: z.literal('races'),
-    preemptions: z.int(),
-    reduces: z.boolean(),
-    strict: z.boolean(),
-    race: name.optional(),
-    part: z.strictObject({ index: z.int().positive(), of: z.int().positive(), finished: z.array(name) }).optional(),
-    derived: z
-      .strictObject({
-        source: name,
-        origin: z.string().optional(),
-        ignore: patterns,
-        accept: patterns,
-        accepted: z.array(acceptedFinding),
-        acceptAll: z.literal(true).optional(),
-        disable: patterns,
-      })
-      .optional(),
-  })
-  .refine(({ race, derived }) => (race === undefined) !== (derived === undefined), 'expected a race or a recording');
-
 /** See `QueuedUnit`. */
 const programs = z.string().max(200).optional();
 
 /** See `SealedUnit`. */
 const declaredSecrets = z.record(name, z.int().nonnegative()).optional();
 
+const runFields = {
+  request,
+  campaign: z
+    .string()
+    .max(100)
+    .regex(/^\w[\w.-]*$/, 'expected the id of a campaign')
+    .optional(),
+  place: z.int().nonnegative(),
+  isTrial: z.literal(true).optional(),
+  triesSpeed: z.literal(true).optional(),
+  stopOnViolation: z.literal(true).optional(),
+};
+
+const unitOfKind = (kind: string, fields: z.ZodRawShape) =>
+  z.strictObject({ kind: z.literal(kind), ...fields, programs, declaredSecrets });
+
 const workUnit = z.discriminatedUnion('kind', [
-  z.strictObject({
-    kind: z.literal('seed'),
-    request: request.extend({ environment: z.literal('simulated') }),
-    repeat: z.enum(['always', 'on-violation']).optional(),
-    programs,
-    declaredSecrets,
-  }),
-  z.strictObject({
-    kind: z.literal('run'),
-    request,
-    campaign: z
-      .string()
-      .max(100)
-      .regex(/^\w[\w.-]*$/, 'expected the id of a campaign')
-      .optional(),
-    place: z.int().nonnegative(),
-    isTrial: z.literal(true).optional(),
-    triesSpeed: z.literal(true).optional(),
-    stopOnViolation: z.literal(true).optional(),
-    programs,
-    declaredSecrets,
-  }),
-  z.strictObject({
-    kind: z.literal('race'),
-    request: raceRequest,
-    place: z.int().nonnegative(),
-    programs,
-    declaredSecrets,
-  }),
+  unitOfKind('run', runFields),
+  ...jobKinds.flatMap((kind) => (kind.remote ? unitOfKind(kind.name, kind.remote.unitFields(request, name)) : [])),
 ]);
 
 const job = z.strictObject({ code: z.string().max(300), unit: z.unknown() });
@@ -148,7 +99,7 @@ export function requiredCode(unit: WorkUnit): string {
   try {
     requireNoPaths(unit.request);
     parsed(workUnit, unit);
-    requireKnown(unit.request, withoutSecrets(unit.request.options));
+    requireKnown(unit, withoutSecrets(unit.request.options));
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`--queue: ${error.message}`, { cause: error }) : error;
   }
@@ -175,15 +126,18 @@ export function admit(data: unknown, secrets: RunRequest['options'] = {}): { uni
     requireNoPaths(sealed.request);
     requireKnownSystem(sealed.request);
     const unit = withJobSecrets(sealed, secrets);
-    requireKnown(unit.request, sealed.request.options);
+    requireKnown(unit, sealed.request.options);
     requireCode(code, usesConfig(unit.request) ? configCodes() : [builtInCode()]);
-    // A race is planned when it starts, with the worker's own recording.
-    if (unit.kind !== 'race') plan(unit.request);
+    clusterFor(unit);
     return { unit };
   } catch (error) {
     return { refusal: oneLine((error as Error).message.slice(0, maxRefusalLength)) };
   }
 }
+
+/** @throws UsageError if the request is invalid */
+export const clusterFor = (unit: WorkUnit) =>
+  kindOf(unit).remote?.clusterOf?.(unit.request) ?? plan(unit.request as RunRequest);
 
 function parsed<Value>(schema: z.ZodType<Value>, given: unknown): Value {
   const { data, error } = schema.safeParse(given);
@@ -196,29 +150,14 @@ function requireCode(code: string, own: readonly string[]): void {
   if (!own.includes(code)) throw new UsageError(`the job needs ${code}, but this worker has ${own.at(-1)}`);
 }
 
-/** @throws UsageError if `plan` would treat the system or the workload as a file or a program */
-export function requireNoPaths({ system, workload }: Pick<RunRequest, 'system' | 'workload'>): void {
-  if (stdioSystemsOf(system) !== undefined)
-    throw new UsageError(
-      `workers do not run a command that a job names, found '${system}'; for several machines, use faultline campaign --shard or faultline simulate --shard`,
-    );
-  if (/[/\\.]/.test(system))
-    throw new UsageError(
-      `expected the name of a system, found the path '${system}'; add it to 'systems' in faultline.config.ts, and use its name`,
-    );
-  if (isModulePath(workload))
-    throw new UsageError(
-      `expected the name of a workload, found the path '${workload}'; add it to 'workloads' in faultline.config.ts, and use its name`,
-    );
-}
-
 function requireKnownSystem({ system }: UnitRequest): void {
   const systems = [...builtInSystems, ...(configInUse().systemNames ?? [])];
   if (!systems.includes(system)) throw unknownName('system', system, systems);
 }
 
 /** A value that is hidden in `hidden` comes from the worker itself, so it may be anything. */
-function requireKnown(request: UnitRequest, hidden: RunRequest['options']): void {
+function requireKnown(unit: WorkUnit, hidden: RunRequest['options']): void {
+  const { request } = unit;
   const { environment, options } = request;
   requireKnownSystem(request);
   if (!queued.includes(environment))
@@ -227,19 +166,19 @@ function requireKnown(request: UnitRequest, hidden: RunRequest['options']): void
     );
   for (const [option, value] of Object.entries(options)) {
     if (option in Object.prototype) throw new UsageError(`unknown option '${option}'`);
-    if (hidden[option] !== hiddenValue && !plainValue.test(value) && !isListed(request, option, value))
+    if (hidden[option] !== hiddenValue && !plainValue.test(value) && !isListed(unit, option, value))
       throw new UsageError(
         `option '${option}': expected a word or a number, found '${value}'; list the value in the option's 'values'`,
       );
   }
-  const conflict = 'preemptions' in request && whyOneCopy({ environment, system: clusterOf(request).system });
-  if (conflict) throw new UsageError(conflict);
+  kindOf(unit).remote?.clusterOf?.(request);
 }
 
 /** A value that the worker's own code lists may be anything, even a path. */
-function isListed(request: UnitRequest, option: string, value: string): boolean {
+function isListed(unit: WorkUnit, option: string, value: string): boolean {
+  const { request } = unit;
   const system = systemNamed(request.system, simulatedSecret);
-  const workload = 'preemptions' in request ? undefined : workloadNamed(request.workload);
+  const workload = kindOf(unit).remote?.clusterOf ? undefined : workloadNamed(request.workload);
   const { values = [] } = system.options[option] ?? workload?.options?.[option] ?? {};
   return values.includes(value) || value.split('..').every((side) => values.includes(side));
 }

@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { describeUnit, keyOf, type WorkUnit } from '../../run/jobs/job.ts';
+import { keyOf, type WorkUnit } from '../../run/jobs/job.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { sendAll, sendEvenIfFull } from './commands.ts';
 import { type Connection, messageOf } from './connection.ts';
+import { describeUnit } from './job-kinds.ts';
 import {
   type Finding,
   keepSeconds,

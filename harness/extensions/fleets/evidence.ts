@@ -6,14 +6,10 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
 import { runsIn } from '../../campaign/merge/merge-runs.ts';
 import { configArguments } from '../../config/in-use.ts';
-import { createRaceDirectory, storeRaces } from '../../extensions/web-apps/race/run-races.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
-import { replayCommand } from '../../run/attempts/attempt.ts';
-import type { RunResult } from '../../run/jobs/job.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
-import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';
 import { parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
 import { endOf } from '../../store/run-summary.ts';
 import { parseSchedule } from '../../store/schedule-file.ts';
@@ -22,8 +18,12 @@ import { defined } from '../../support/defined.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { requireNoPaths } from './admission.ts';
-import { maxEvidence, packedFiles, packFiles, unpackFiles } from './evidence-files.ts';
+import { type RunResult, summaryIn } from '../../run/jobs/run-unit.ts';
+import type { JobKind, JobResult } from '../../run/jobs/job.ts';
+import { kindOf } from './job-kinds.ts';
+import { requireNoPaths } from '../../run/jobs/untrusted.ts';
+import { packFiles, packedFiles, unpackFiles, maxEvidence } from './evidence-files.ts';
+import { replayCommand } from '../../run/attempts/attempt.ts';
 
 const evidenceSchema = packedFiles.extend({
   /** The run's directory within a store. Its group has two dashes, so it is not `latest` or `campaigns`. */
@@ -36,14 +36,15 @@ const evidenceSchema = packedFiles.extend({
 export type Evidence = z.infer<typeof evidenceSchema>;
 
 export interface PackedRun {
-  readonly result: RunResult;
+  /** The kind of its job, unless that was a run. */
+  readonly of?: string;
+  readonly result: JobResult;
   readonly evidence?: Evidence;
 }
 
 /** The fields that a campaign reads. */
-const resultSchema = z.object({
-  startedAt: z.iso.datetime(),
-  wallMs: z.number().nonnegative(),
+const timing = z.object({ startedAt: z.iso.datetime(), wallMs: z.number().nonnegative() });
+const resultSchema = timing.extend({
   result: z.discriminatedUnion('kind', [
     z.object({
       kind: z.literal('summary'),
@@ -55,7 +56,6 @@ const resultSchema = z.object({
         trial: trialResultSchema.optional(),
       }),
     }),
-    z.object({ kind: z.literal('races'), record: raceRecordSchema }),
     z.object({ kind: z.literal('trial'), trial: trialResultSchema }),
     z.object({ kind: z.literal('error'), why: z.string() }),
     z.object({ kind: z.literal('interrupted') }),
@@ -67,17 +67,8 @@ const resultSchema = z.object({
  * names its directory, which is therefore found only if `store` has no other run.
  */
 export async function packRun(given: RunResult, store: string, limit = maxEvidence): Promise<PackedRun> {
-  const prefix = JSON.stringify(resolve(store) + sep).slice(1, -1);
-  const result = JSON.parse(JSON.stringify(given).replaceAll(prefix, '')) as RunResult;
-  if (given.result.kind === 'races') {
-    const { record, dir } = given.result;
-    // The logs of a recording may have its credentials.
-    if (dir === undefined || record.results.some(({ derived }) => derived !== undefined)) return { result };
-    const isPass = record.results.every(({ verdict }) => verdict === 'pass');
-    const packed = await packFiles(dir, isPass, limit).catch(() => undefined);
-    return { result, ...(packed && { evidence: { id: relative(store, dir), ...packed } }) };
-  }
-  const summary = given.result.kind === 'summary' ? given.result.summary : undefined;
+  const result = relativeTo(store, given);
+  const summary = summaryIn(given);
   const directory = summary?.dir ?? (await onlyRunIn(store));
   if (directory === undefined || !existsSync(directory)) return { result };
   const isPass = summary !== undefined && endOf(summary) === 'pass';
@@ -87,6 +78,24 @@ export async function packRun(given: RunResult, store: string, limit = maxEviden
   });
   if (packed?.files[0]?.name !== files.run) return { result };
   return { result, evidence: { id: relative(resolve(store), directory).split(sep).join('/'), ...packed } };
+}
+
+/** Like `packRun`, for a job of any kind. */
+export async function packJob(kind: JobKind, given: JobResult, store: string): Promise<PackedRun> {
+  const { verdict, isInterrupted } = kind.outcomeOf(given);
+  // All kinds report an unfinished job alike.
+  if (kind.remote === undefined || verdict === 'error' || isInterrupted) return packRun(given as RunResult, store);
+  const sent = kind.remote.toSend(given) as JobResult;
+  const head = { of: kind.name, result: relativeTo(store, sent) };
+  const { directory } = kind.outcomeOf(sent);
+  if (directory === undefined) return head;
+  const packed = await packFiles(directory, verdict === 'pass', maxEvidence).catch(() => undefined);
+  return { ...head, ...(packed && { evidence: { id: relative(store, directory), ...packed } }) };
+}
+
+function relativeTo(store: string, result: JobResult): JobResult {
+  const prefix = JSON.stringify(resolve(store) + sep).slice(1, -1);
+  return JSON.parse(JSON.stringify(result).replaceAll(prefix, ''));
 }
 
 async function onlyRunIn(store: string): Promise<string | undefined> {
@@ -99,39 +108,35 @@ async function onlyRunIn(store: string): Promise<string | undefined> {
  * evidence, the summary's `dir` is the store itself. @throws EnvironmentError if the input is invalid or cannot be stored
  */
 export async function unpackRun(
-  { result, evidence }: PackedRun,
+  { of, result, evidence }: PackedRun,
   store: string,
   limit = maxEvidence,
-): Promise<RunResult> {
+): Promise<JobResult> {
   try {
-    resultSchema.parse(result);
-    if (result.result.kind === 'races') {
+    if (of !== undefined) {
+      const { remote } = kindOf({ kind: of });
+      if (remote?.receive === undefined) throw new Error(`expected a job that is stored, found '${of}'`);
+      timing.parse(result);
+      remote.resultSchema.parse(result);
       const contents = evidence && (await unpackFiles(packedFiles.parse(evidence), limit));
-      return { ...result, result: await storeRaceJob(store, result.result.record, contents) };
+      return (await remote.receive(result, contents ?? new Map(), store)) as JobResult;
     }
+    resultSchema.parse(result);
     let dir = resolve(store);
     if (evidence !== undefined) {
       const checked = evidenceSchema.parse(evidence);
       dir = await storeRun(dir, checked, await unpackFiles(checked, limit));
     }
-    if (result.result.kind !== 'summary') return result;
+    const summary = summaryIn(result);
+    if (summary === undefined) return result;
     const report = evidence !== undefined && existsSync(join(dir, files.report)) ? join(dir, files.report) : '';
-    return { ...result, result: { kind: 'summary', summary: { ...result.result.summary, dir, report } } };
+    return { ...result, result: { kind: 'summary', summary: { ...summary, dir, report } } } as RunResult;
   } catch (error) {
     const problem = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
     throw new EnvironmentError(`cannot store a worker's run: ${describeDiskError(error) ?? oneLine(problem)}`, {
       cause: error,
     });
   }
-}
-
-/** Takes only the logs, and writes the other files again. */
-async function storeRaceJob(store: string, given: RaceRecord, contents = new Map<string, Buffer>()) {
-  requireNoPaths({ system: given.settings.system, workload: 'races' });
-  const dir = await createRaceDirectory(store, given);
-  for (const [name, content] of contents) if (name.endsWith('.log')) await writeFile(join(dir, name), content);
-  const { record } = await storeRaces(store, dir, given);
-  return { kind: 'races', record, dir } as const;
 }
 
 /** Two workers may start the same seed in the same millisecond, so only an equal record means the same run. */

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../../support/host.ts';
 import { type Connection, within } from './connection.ts';
+import { kindOf } from './job-kinds.ts';
 import {
   isViolation,
   type JobData,
@@ -147,7 +148,7 @@ export class Exchange<Job extends PendingJob> {
 
   async #collect(ids: readonly string[]): Promise<void> {
     const jobs = ids.flatMap((id) => this.pending.get(id) ?? []);
-    const hasRuns = jobs.some(({ data }) => data.unit.kind !== 'seed');
+    const hasRuns = jobs.some(({ data }) => !kindOf(data.unit).isInMemory);
     for (const batch of batches(jobs, hasRuns ? runsPerRead : batchSize)) {
       const texts = await this.#submission.outcomes(batch);
       const outcomes = texts.map((text) => (text === null ? undefined : (parsed(outcome, text) ?? invalidOutcome)));

@@ -10,11 +10,11 @@ import { CodeDigest, describeFiles } from '../../campaign/work/code-digest.ts';
 import { builtInCode, configCode, configProject, declaredVersion } from '../../campaign/work/code-version.ts';
 import { forwarding } from '../../campaign/work/forwarding.ts';
 import { type Setup, setupOf } from '../../campaign/work/planned-programs.ts';
-import type { Executor, UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import type { Notify } from '../../environments/cluster/descriptor.ts';
+import type { Executor, UnitRequest, WorkUnit } from '../../run/jobs/job.ts';
 import { defaults } from '../../run/plan.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { attempt } from '../../support/paths.ts';
@@ -69,7 +69,10 @@ export const codeOf = (request: UnitRequest): string =>
   usesConfig(request) ? (required.get(keyOf(request)) ?? configCode()) : builtInCode();
 
 /** Fingerprints the programs of each unit, for `codeOf` or else in the unit itself. */
-export function forQueue(queue: Executor, digest: CodeDigest): Executor {
+export function forQueue<Unit extends WorkUnit, Result>(
+  queue: Executor<Unit, Result>,
+  digest: CodeDigest,
+): Executor<Unit, Result> {
   const extras = new Map<string, Promise<{ programs?: string }>>();
   async function extraOf(request: UnitRequest): Promise<{ programs?: string }> {
     const programs = await programsCode(digest, request);
@@ -78,14 +81,13 @@ export function forQueue(queue: Executor, digest: CodeDigest): Executor {
     if (isForeseen) required.set(keyOf(request), withPrograms(programs));
     return isForeseen ? {} : { programs: programs ?? noPrograms };
   }
-  async function queued<Unit extends WorkUnit>(unit: Unit): Promise<Unit> {
+  async function queued(unit: Unit): Promise<Unit> {
     if (!usesConfig(unit.request)) return unit;
     const key = keyOf(unit.request);
     if (!extras.has(key)) extras.set(key, extraOf(unit.request));
     return { ...unit, ...(await extras.get(key)) };
   }
   return forwarding(queue, {
-    simulate: async (unit, signal) => queue.simulate(await queued(unit), signal),
     run: async (unit, signal) => queue.run(await queued(unit), signal),
   });
 }

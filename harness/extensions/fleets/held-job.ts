@@ -1,10 +1,11 @@
 import type { Job } from 'bullmq';
 import { z } from 'zod';
-import { describeUnit, type WorkUnit } from '../../run/jobs/job.ts';
+import type { WorkUnit } from '../../run/jobs/job.ts';
 import { defined } from '../../support/defined.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { sendAll } from './commands.ts';
 import type { Connection } from './connection.ts';
+import { describeUnit } from './job-kinds.ts';
 import { keepSeconds, maxAttempts, type Notice, noticesKeyOf, type Outcome, prefix, processName } from './protocol.ts';
 
 /** The job's progress. BullMQ counts stalls, but not whose they were, or whether the job had started. */

@@ -1,10 +1,9 @@
-import { type PackedRun, unpackRun } from './evidence.ts';
-import type { RunResult } from '../../run/jobs/job.ts';
+import type { JobKind } from '../../run/jobs/job.ts';
 import { oneLine } from '../../support/terminal.ts';
-import type { SeedResult } from '../simulation/seeds/one-run.ts';
 import { messageOf } from './connection.ts';
+import { unpackRun } from './evidence.ts';
 import { LateViolations } from './late-violations.ts';
-import type { Receipt, Violation } from './protocol.ts';
+import { kindOfFinding, type Receipt, type Violation } from './protocol.ts';
 
 interface InboxOptions {
   readonly submission: string;
@@ -13,7 +12,7 @@ interface InboxOptions {
 }
 
 /** Returns false if the job is not pending. */
-type Resolve = (job: string, result: SeedResult | RunResult) => boolean;
+type Resolve = (job: string, kind: JobKind, result: unknown) => boolean;
 
 /** The submitter's end of a `Delivery`. The first violation of a job counts, whenever it arrives. */
 export class Inbox {
@@ -39,12 +38,13 @@ export class Inbox {
     }
     const { job, unit, worker } = violation;
     const { result, receipt } = read;
-    if (this.#resolve(job, result)) this.markCounted(job);
+    const kind = kindOfFinding(violation.finding);
+    if (this.#resolve(job, kind, result)) this.markCounted(job);
     else if (!this.#counted.has(job) && !this.late.results.has(unit)) {
-      this.late.add(unit, result);
-      if ('result' in result && result.result.kind === 'summary') {
-        const { dir, why } = result.result.summary;
-        const what = receipt === 'stored' ? dir : why;
+      this.late.add(unit, kind.toCheckpoint(result, false));
+      if (violation.finding.kind === 'run' && kind.remote === undefined) {
+        const { directory, headline } = kind.outcomeOf(result);
+        const what = receipt === 'stored' ? directory : headline;
         this.#options.notify(oneLine(`worker ${worker} found a violation after it had lost its job: ${what}`));
       }
     }
@@ -56,20 +56,20 @@ export class Inbox {
   }
 
   /** The violation that arrived before its job was submitted, which happens after `--resume`. */
-  take(job: string, unit: string): SeedResult | RunResult | undefined {
+  take(job: string, unit: string): unknown {
     const result = this.late.results.get(unit);
     if (this.late.results.delete(unit)) this.markCounted(job);
     return result;
   }
 
-  async #read({ finding, worker, keptIn }: Violation): Promise<{ result: SeedResult | RunResult; receipt: Receipt }> {
-    if (finding.kind === 'seed') return { result: finding.result, receipt: 'stored' };
+  async #read({ finding, worker, keptIn }: Violation): Promise<{ result: unknown; receipt: Receipt }> {
+    if (finding.kind === 'value') return { result: finding.result, receipt: 'stored' };
     const { store, notify } = this.#options;
-    const bare: PackedRun = { result: finding.run.result };
+    const { evidence, ...bare } = finding.run;
     let why = 'the worker could not send it';
     try {
-      // The result of a race has its evidence, apart from the logs.
-      const isComplete = finding.run.evidence !== undefined || bare.result.result.kind === 'races';
+      // Only a run needs its files.
+      const isComplete = evidence !== undefined || bare.of !== undefined;
       if (isComplete) return { result: await unpackRun(finding.run, store), receipt: 'stored' };
     } catch (error) {
       why = messageOf(error);

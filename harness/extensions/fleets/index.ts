@@ -1,5 +1,6 @@
 /** Spreads jobs over the workers of a queue. */
 import type { Extension } from '../extension.ts';
+import { queueFlags } from './queue-flags.ts';
 
 export const fleets: Extension = {
   commands: [
@@ -11,4 +12,5 @@ export const fleets: Extension = {
       load: async () => (await import('./worker-command.ts')).worker,
     },
   ],
+  executor: queueFlags,
 };

@@ -1,9 +1,9 @@
 /** A job never has the value of a secret option. Its worker has that in the system's definition, or from `--option`. */
 import { hiddenValue, valuesOf, withoutSecrets } from '../../config/secret-options.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
+import type { WorkUnit } from '../../run/jobs/job.ts';
 import { UsageError } from '../../support/errors.ts';
 import { attempt } from '../../support/paths.ts';
-import type { WorkUnit } from '../../run/jobs/job.ts';
 
 type Options = Readonly<Record<string, string>>;
 
@@ -13,8 +13,10 @@ export type SealedUnit = WorkUnit & { readonly declaredSecrets?: Readonly<Record
 const declaredValuesOf = ({ request }: WorkUnit, name: string): string[] =>
   valuesOf(attempt(() => systemNamed(request.system, simulatedSecret).options[name]));
 
-const withOptions = (unit: WorkUnit, options: Options): WorkUnit =>
-  ({ ...unit, request: { ...unit.request, options } }) as WorkUnit;
+const withOptions = (unit: WorkUnit, options: Options): WorkUnit => ({
+  ...unit,
+  request: { ...unit.request, options },
+});
 
 export function withoutJobSecrets(unit: WorkUnit): SealedUnit {
   const options = withoutSecrets(unit.request.options);

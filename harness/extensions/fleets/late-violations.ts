@@ -1,12 +1,10 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import type { RunResult } from '../../run/jobs/job.ts';
-import type { SeedResult } from '../simulation/seeds/one-run.ts';
 import { messageOf } from './connection.ts';
 import { jobPrefixOf, parsed } from './protocol.ts';
 
-const entry = z.object({ unit: z.string(), result: z.custom<SeedResult | RunResult>() });
+const entry = z.object({ unit: z.string(), result: z.unknown() });
 
 /**
  * The violations that arrived while their units were not pending. They are also written beside the checkpoint, which may
@@ -14,7 +12,7 @@ const entry = z.object({ unit: z.string(), result: z.custom<SeedResult | RunResu
  */
 export class LateViolations {
   /** By `keyOf`. */
-  readonly results = new Map<string, SeedResult | RunResult>();
+  readonly results = new Map<string, unknown>();
   readonly #path: string;
   readonly #notify: (line: string) => void;
 
@@ -28,8 +26,7 @@ export class LateViolations {
     }
   }
 
-  add(unit: string, given: SeedResult | RunResult): void {
-    const result = 'report' in given ? { report: given.report } : given;
+  add(unit: string, result: unknown): void {
     this.results.set(unit, result);
     try {
       mkdirSync(dirname(this.#path), { recursive: true });

@@ -6,10 +6,11 @@
 import { createHash } from 'node:crypto';
 import { hostname } from 'node:os';
 import { z } from 'zod';
+import { idOf, type JobKind, type WorkUnit } from '../../run/jobs/job.ts';
+import { attempt } from '../../support/paths.ts';
 import type { PackedRun } from './evidence.ts';
-import { hasViolation, idOf, type WorkUnit } from '../../run/jobs/job.ts';
-import type { SeedResult } from '../simulation/seeds/one-run.ts';
 import type { QueuedUnit } from './fleet-code.ts';
+import { jobKinds, kindOf } from './job-kinds.ts';
 
 export const prefix = 'faultline';
 export const maxAttempts = 3;
@@ -37,17 +38,16 @@ export interface JobData {
   readonly timeoutMs?: number;
 }
 
-const seedResult = z.object({
-  report: z.object({ seed: z.number(), verdict: z.enum(['pass', 'violation', 'undecided']), hash: z.string() }),
+/** The result of a job in memory. `of` names its kind. */
+const value = z.object({ kind: z.literal('value'), of: z.string(), result: z.unknown() }).refine(({ of, result }) => {
+  const kind = jobKinds.find(({ name, isInMemory }) => isInMemory && name === of);
+  return kind?.remote?.resultSchema.safeParse(result).success === true;
 });
 /** `unpackRun` validates the rest. */
 const packedRun = z.custom<PackedRun>((value) => z.object({ result: z.object({}) }).safeParse(value).success);
 const failure = z.object({ unit: z.string(), worker: z.string(), why: z.string() });
 
-const finding = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('seed'), result: z.custom<SeedResult>((value) => seedResult.safeParse(value).success) }),
-  z.object({ kind: z.literal('run'), run: packedRun }),
-]);
+const finding = z.discriminatedUnion('kind', [value, z.object({ kind: z.literal('run'), run: packedRun })]);
 export type Finding = z.infer<typeof finding>;
 
 export const outcome = z.discriminatedUnion('kind', [
@@ -65,15 +65,21 @@ export const notice = z.discriminatedUnion('kind', [
 ]);
 export type Notice = z.infer<typeof notice>;
 
+export const kindOfFinding = (given: Finding): JobKind =>
+  kindOf({ kind: given.kind === 'value' ? given.of : (given.run.of ?? 'run') });
+
+/** Accepts a run that is not validated yet. */
 export function isViolation(given: Outcome): given is Finding {
-  if (given.kind === 'seed') return given.result.report.verdict === 'violation';
-  return given.kind === 'run' && hasViolation(given.run.result.result);
+  if (given.kind !== 'value' && given.kind !== 'run') return false;
+  const result = given.kind === 'value' ? given.result : given.run.result;
+  return attempt(() => kindOfFinding(given).outcomeOf(result).verdict) === 'violation';
 }
 
-export const withoutEvidence = (given: Finding): Finding =>
-  given.kind === 'run'
-    ? { kind: 'run', run: { result: given.run.result } }
-    : { kind: 'seed', result: { report: given.result.report } };
+export function withoutEvidence(given: Finding): Finding {
+  if (given.kind === 'value') return { ...given, result: kindOfFinding(given).toCheckpoint(given.result, false) };
+  const { evidence: _, ...run } = given.run;
+  return { kind: 'run', run };
+}
 
 export const violation = z.object({
   job: z.string(),

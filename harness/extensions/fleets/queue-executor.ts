@@ -1,19 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requiredCode } from './admission.ts';
-import { unpackRun } from './evidence.ts';
-import { withoutJobSecrets } from './job-secrets.ts';
 import {
-  describeUnit,
   type Executor,
+  type JobKind,
+  type JobResult,
   keyOf,
   type Leftovers,
   type MachineFailure,
   NoResult,
-  type RaceUnit,
-  type RunResult,
-  type RunUnit,
-  type SeedUnit,
   type WorkerStatus,
   type WorkUnit,
 } from '../../run/jobs/job.ts';
@@ -21,13 +15,24 @@ import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { counted } from '../../support/format.ts';
 import { monotonicMs, now } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
-import type { SeedResult } from '../simulation/seeds/one-run.ts';
+import { requiredCode } from './admission.ts';
 import { type Connection, connect, messageOf, within } from './connection.ts';
+import { unpackRun } from './evidence.ts';
 import { Exchange, type PendingJob } from './exchange.ts';
 import { Fleet } from './fleet.ts';
 import { beat, heartbeatEveryMs, leave } from './heartbeats.ts';
 import { Inbox } from './inbox.ts';
-import { isViolation, jobIdOf, jobPrefixOf, type Outcome, processName, submissionOf } from './protocol.ts';
+import { describeUnit, kindOf } from './job-kinds.ts';
+import { withoutJobSecrets } from './job-secrets.ts';
+import {
+  isViolation,
+  jobIdOf,
+  jobPrefixOf,
+  kindOfFinding,
+  type Outcome,
+  processName,
+  submissionOf,
+} from './protocol.ts';
 
 export interface QueueOptions {
   /** May contain a password. */
@@ -46,12 +51,15 @@ export interface QueueOptions {
 }
 
 /** @throws UsageError if BullMQ is not installed or the URL is invalid; EnvironmentError if the server cannot be used */
-export async function openQueue(options: QueueOptions): Promise<Executor> {
+export async function openQueue<Unit extends WorkUnit = WorkUnit, Result = JobResult>(
+  options: QueueOptions,
+): Promise<Executor<Unit, Result>> {
   const connection = await connect(options.url, options.notify);
   const executor = new QueueExecutor(connection, options);
   try {
     await executor.heartbeat();
-    return executor;
+    // Each result is validated by the kind of its unit.
+    return executor as Executor<Unit, Result>;
   } catch (error) {
     await executor[Symbol.asyncDispose]();
     throw new EnvironmentError(`--queue: cannot use ${connection.address}: ${messageOf(error)}`, { cause: error });
@@ -60,8 +68,8 @@ export async function openQueue(options: QueueOptions): Promise<Executor> {
 
 interface Job extends PendingJob {
   readonly signal: AbortSignal;
-  readonly result: Promise<SeedResult | RunResult>;
-  resolve(result: SeedResult | RunResult): void;
+  readonly result: Promise<unknown>;
+  resolve(result: unknown): void;
   reject(error: unknown): void;
 }
 
@@ -75,7 +83,10 @@ const errorClasses = { usage: UsageError, environment: EnvironmentError, other: 
 /** After these signals the workers continue, so that `--resume` finds their results. */
 const detaches = ({ reason }: AbortSignal): boolean => /SIGTERM|SIGHUP/.test(String(reason));
 
-class QueueExecutor implements Executor {
+const isResultOf = (unit: WorkUnit, kind: JobKind, result: unknown): boolean =>
+  kind.name === unit.kind && (kind.remote?.isResultOf?.(result, unit) ?? true);
+
+class QueueExecutor implements Executor<WorkUnit, unknown> {
   capacity = firstCapacity;
   readonly machineFailures: MachineFailure[] = [];
   readonly #connection: Connection;
@@ -103,7 +114,7 @@ class QueueExecutor implements Executor {
     this.#submission = submissionOf(jobPrefixOf(options.submission));
     this.#outageLimitMs = options.outageLimitMs ?? defaultOutageLimitMs;
     this.#fleet = new Fleet(connection, this.#submission, options.notify);
-    this.#inbox = new Inbox(options, (id, result) => this.#resolveEarly(id, result));
+    this.#inbox = new Inbox(options, (id, kind, result) => this.#resolveEarly(id, kind, result));
     this.#exchange = new Exchange<Job>(connection, options.submission, {
       onOutcome: (job, outcome) => this.#resultOf(job, outcome).then(job.resolve, job.reject),
       onRetry: ({ unit, worker, why }) => this.machineFailures.push({ unit, worker, why, isFinal: false }),
@@ -127,16 +138,13 @@ class QueueExecutor implements Executor {
     return this.#fleet.workers;
   }
 
-  async simulate(unit: SeedUnit, signal: AbortSignal): Promise<SeedResult> {
-    return (await this.#submit(unit, signal)) as SeedResult;
-  }
-
-  async run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult> {
+  async run(unit: WorkUnit, signal: AbortSignal): Promise<unknown> {
     const startedAt = now().toISOString();
     // Outside the `try`, because a unit that cannot go to a queue is a usage error of the whole command.
     const result = this.#submit(unit, signal);
+    if (kindOf(unit).isInMemory) return result;
     try {
-      return (await result) as RunResult;
+      return await result;
     } catch (error) {
       const why = messageOf(error);
       const origin = error instanceof NoResult && ({ isWorkerFailure: true } as const);
@@ -145,11 +153,11 @@ class QueueExecutor implements Executor {
         wallMs: 0,
         ...origin,
         result: signal.aborted ? { kind: 'interrupted' } : { kind: 'error', why },
-      };
+      } satisfies JobResult;
     }
   }
 
-  async withdraw(limitMs = Number.POSITIVE_INFINITY): Promise<Leftovers> {
+  async withdraw(limitMs = Number.POSITIVE_INFINITY): Promise<Leftovers<unknown>> {
     if (this.#exchange.pending.size > 0) {
       this.#abandon(() => true, new NoResult('the job was withdrawn'));
       this.#exchange.removeUnwanted();
@@ -248,7 +256,7 @@ class QueueExecutor implements Executor {
     this.machineFailures.push({ unit, worker: this.#connection.address, why, isFinal: true });
   }
 
-  #submit(unit: WorkUnit, signal: AbortSignal): Promise<SeedResult | RunResult> {
+  #submit(unit: WorkUnit, signal: AbortSignal): Promise<unknown> {
     const { submission, jobTimeoutMs } = this.#options;
     const id = jobIdOf(submission, unit);
     const code = requiredCode(unit);
@@ -257,7 +265,7 @@ class QueueExecutor implements Executor {
     if (known !== undefined) return Promise.resolve(known);
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     let settle!: Pick<Job, 'resolve' | 'reject'>;
-    const result = new Promise<SeedResult | RunResult>((resolve, reject) => {
+    const result = new Promise<unknown>((resolve, reject) => {
       settle = { resolve, reject };
     });
     const data = {
@@ -296,18 +304,16 @@ class QueueExecutor implements Executor {
   }
 
   /** A violation ends its job, whichever worker holds it. Returns false if the job is not pending. */
-  #resolveEarly(id: string, result: SeedResult | RunResult): boolean {
+  #resolveEarly(id: string, kind: JobKind, result: unknown): boolean {
     const job = this.#exchange.pending.get(id);
-    if (job === undefined) return false;
-    const { kind, request } = job.data.unit;
-    if ('report' in result ? kind !== 'seed' || result.report.seed !== request.seed : kind === 'seed') return false;
+    if (job === undefined || !isResultOf(job.data.unit, kind, result)) return false;
     this.#countResult();
     this.#exchange.settle(job);
     job.resolve(result);
     return true;
   }
 
-  async #resultOf({ id, data: { unit } }: Job, outcome: Outcome): Promise<SeedResult | RunResult> {
+  async #resultOf({ id, data: { unit } }: Job, outcome: Outcome): Promise<unknown> {
     this.#countResult();
     if (isViolation(outcome)) this.#inbox.markCounted(id);
     const fail = (worker: string, why: string): NoResult => {
@@ -317,12 +323,12 @@ class QueueExecutor implements Executor {
     if (outcome.kind === 'error') throw new errorClasses[outcome.error](outcome.message);
     if (outcome.kind === 'failure') {
       const error = fail(outcome.worker, outcome.why);
-      if (outcome.run === undefined || unit.kind === 'seed') throw error;
+      if (outcome.run === undefined || kindOf(unit).isInMemory) throw error;
       return { ...(await unpackRun(outcome.run, this.#options.store)), isWorkerFailure: true };
     }
-    if (outcome.kind === 'run' && unit.kind !== 'seed') return unpackRun(outcome.run, this.#options.store);
-    if (outcome.kind === 'seed' && unit.kind === 'seed' && outcome.result.report.seed === unit.request.seed)
-      return outcome.result;
+    if (outcome.kind === 'run' && (outcome.run.of ?? 'run') === unit.kind)
+      return unpackRun(outcome.run, this.#options.store);
+    if (outcome.kind === 'value' && isResultOf(unit, kindOfFinding(outcome), outcome.result)) return outcome.result;
     throw fail('an unknown worker', 'the result belongs to another job');
   }
 }

@@ -1,15 +1,13 @@
 import type { Argv } from 'yargs';
 import { type Command, logToStderr, requiredText, text } from '../../cli/command.ts';
-import { queueUrl, queueVariable } from '../../cli/execution.ts';
 import { threadsOf } from '../../cli/parallel-runs.ts';
 import { givenOptions } from '../../cli/run-options.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { durationMs } from '../../support/units.ts';
-import { threadProgram } from '../simulation/api/thread-program.ts';
-import { digestOfSource } from '../web-apps/race/derive/record/source.ts';
 import { connect } from './connection.ts';
 import { Performer } from './performer.ts';
+import { queueUrl, queueVariable } from './queue-flags.ts';
 import { QueueWorker } from './worker.ts';
 
 /** `faultline worker`: executes the seeds, runs and races that other commands submit with `--queue`, until it is stopped. */
@@ -27,18 +25,15 @@ export const worker: Command = {
       .option('lock-duration', { type: 'string', default: '20s', hidden: true }),
   async run(args) {
     const slots = threadsOf(args);
-    const maxRaces = args.jobs === undefined ? 1 : slots;
-    const recording = { record: text(args, 'record'), har: text(args, 'har') };
-    // Reports an unreadable file before the first job.
-    digestOfSource(recording);
+    const maxSolitary = args.jobs === undefined ? 1 : slots;
+    await using performer = new Performer(slots, logToStderr, args);
     const secrets = givenOptions(args);
     const lockMs = Math.ceil(durationMs(requiredText(args, 'lock-duration'), '--lock-duration'));
     const connection = await connect(queueUrl({ queue: text(args, 'queue') ?? '' })!, logToStderr);
     const { signal, done } = onInterrupt();
     try {
-      await using performer = new Performer(slots, threadProgram, logToStderr, recording);
       const { perform } = performer;
-      const options = { slots, maxRaces, lockMs, secrets, perform, signal, notify: logToStderr };
+      const options = { slots, maxSolitary, lockMs, secrets, perform, signal, notify: logToStderr };
       await new QueueWorker(connection, options).serve();
       return exitCodes.pass;
     } finally {

@@ -2,17 +2,18 @@ import { randomUUID } from 'node:crypto';
 import { EventEmitter, once, setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Job, Worker } from 'bullmq';
-import { admit, offeredCode } from './admission.ts';
-import { describeUnit, type WorkUnit } from '../../run/jobs/job.ts';
+import type { WorkUnit } from '../../run/jobs/job.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { counted } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
+import { admit, offeredCode } from './admission.ts';
 import { type Connection, messageOf, within } from './connection.ts';
 import { Delivery } from './delivery.ts';
 import { digestOfferedCode, outdated } from './fleet-code.ts';
 import { beat, heartbeatEveryMs, leave, living, refusalOf } from './heartbeats.ts';
 import { HeldJob, idOfJob } from './held-job.ts';
+import { describeUnit } from './job-kinds.ts';
 import type { Perform } from './performer.ts';
 import {
   type Finding,
@@ -29,8 +30,8 @@ import { Slots } from './slots.ts';
 
 export interface WorkerOptions {
   readonly slots: number;
-  /** Default: 1, because copies of an application may share files or a fixed port. */
-  readonly maxRaces?: number;
+  /** Default: 1. See `RemoteJobs.prefersOneAtATime`. */
+  readonly maxSolitary?: number;
   /** The jobs of a silent worker go to another one after at most 1.5 times this. */
   readonly lockMs: number;
   /** The values of secret options, which jobs do not carry. */
@@ -70,7 +71,7 @@ export class QueueWorker {
   constructor(connection: Connection, options: WorkerOptions) {
     this.#connection = connection;
     this.#options = options;
-    this.#slots = new Slots(options.slots, undefined, options.maxRaces);
+    this.#slots = new Slots(options.slots, undefined, options.maxSolitary);
     setMaxListeners(0, options.signal);
   }
 

@@ -37,4 +37,6 @@ export const simulation: Extension = {
     load: async () => (await import('./cli/exact-replays.ts')).exactReplays,
   },
   watchStore: async (store) => (await import('./soak/soak-index.ts')).watchSoaks(store),
+  jobKind: async () => (await import('./seeds/seed-kind.ts')).seedKindOn(),
+  shardMerger: async () => (await import('./seeds/merge-seeds.ts')).seedsMerger,
 };

@@ -21,4 +21,7 @@ export const webApps: Extension = {
   observers: (plan) =>
     (plan.system.topology ?? plan.system.application) &&
     import('./observer/observers.ts').then(({ observersOf }) => observersOf(plan)),
+  jobKind: async () => (await import('./jobs/race-kind.ts')).raceKind,
+  entryPlanner: async () => (await import('./jobs/campaign-entry.ts')).racesOf,
+  shardMerger: async () => (await import('./jobs/merge-races.ts')).racesMerger,
 };

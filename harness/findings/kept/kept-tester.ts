@@ -1,6 +1,5 @@
 /** Runs kept findings as regression tests. */
 
-import { idIn } from '../../campaign/record/entry.ts';
 import { shortStory } from '../../diagnosis/short-story.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { requireKnownOperations } from '../../run/planning/known-operations.ts';
@@ -8,6 +7,7 @@ import { isSchedule, type Repeatable } from '../../run/recipe.ts';
 import { publish } from '../../run/stored-run.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import { type Doubt, doubt, isSuspect, mostSeriousFirst } from '../../store/doubts.ts';
+import { idIn } from '../../store/run-id.ts';
 import { declaredIn } from '../../store/run-summary.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';

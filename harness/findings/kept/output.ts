@@ -1,7 +1,7 @@
 /** The results of kept findings, for the terminal and for CI. */
 import { join, relative } from 'node:path';
 import type { CiResults } from '../../report/ci/results.ts';
-import { sameAsLines, width, wrappedStoryLine } from '../../campaign/summary/format.ts';
+import { sameAsLines, width, wrappedStoryLine } from '../../report/terminal-lines.ts';
 import { wrapWithPrefix } from '../../report/wrap.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import { files } from '../../store/names.ts';

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
-import { sharesNothing } from '../../campaign/plan.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
+import { sharesNothing } from '../../run/jobs/pacing.ts';
 import { LocalReplayer } from '../replay/local-replayer.ts';
 import { type KeptFinding, requestOfKept } from './kept-file.ts';
 import { KeptTester, type KeptTesterOptions } from './kept-tester.ts';
@@ -22,7 +22,7 @@ export async function testAll(findings: readonly KeptFinding[], options: TestAll
   const requests = findings
     .flatMap((finding) => requestOfKept(finding) ?? [])
     .map((request) => ({ ...request, ...(environment && { environment }) }));
-  const mayOverlap = requests.every((request) => sharesNothing({ request }));
+  const mayOverlap = requests.every(sharesNothing);
   const { jobs: wanted = mayOverlap ? Math.min(maxDefaultJobs, availableParallelism()) : 1 } = options;
   const isExclusive = requests.some((request) => outlivesRun(request.environment));
   const jobs = isExclusive ? 1 : Math.max(1, Math.floor(wanted));

@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { withoutSecretOptions } from '../../config/secret-options.ts';
 import { hasVirtualTime } from '../../environments/catalogue.ts';
-import type { Executor, RunUnit } from '../../run/jobs/job.ts';
+import type { Executor } from '../../run/jobs/job.ts';
 import { Pacer } from '../../run/jobs/pacing.ts';
+import type { RunResult, RunUnit } from '../../run/jobs/run-unit.ts';
 import { isSchedule, type Repeatable } from '../../run/recipe.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
@@ -40,7 +41,7 @@ export interface Replayer {
 
 /** The runs are in the user's store, where `faultline clean` finds their faults if this process is killed. */
 export class ExecutorReplayer implements Replayer {
-  readonly #executor: Executor;
+  readonly #executor: Executor<RunUnit, RunResult>;
   readonly #minRunning: number;
   readonly #pacer = new Pacer();
   /** With their start times. */
@@ -50,7 +51,7 @@ export class ExecutorReplayer implements Replayer {
   #place = 0;
 
   /** Beyond `minRunning`, the executor's slots are used only while the CPUs have time. */
-  constructor(executor: Executor, minRunning: number) {
+  constructor(executor: Executor<RunUnit, RunResult>, minRunning: number) {
     this.#executor = executor;
     this.#minRunning = minRunning;
     this.#slots = executor.slots;

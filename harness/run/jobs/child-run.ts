@@ -9,7 +9,7 @@ import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { Child } from './child-protocol.ts';
-import type { RunResult, RunUnit } from './job.ts';
+import type { RunResult, RunUnit } from './run-unit.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { abortReason, type RunCall, type RunReply, type RunStatus } from './serve-runs.ts';
 
@@ -101,8 +101,14 @@ function canShareProcess({ request: { system, workload, environment } }: RunUnit
 /** Reuses processes where that is safe. Loading and compiling the code takes half of the CPU time of a short run. */
 export class RunPool {
   readonly #idle: { readonly child: RunProcess; readonly runs: number }[] = [];
+  readonly #onWait: OnWait | undefined;
 
-  run(unit: RunUnit, store: string, signal: AbortSignal, onWait?: OnWait): Promise<RunResult> {
+  constructor(onWait?: OnWait) {
+    this.#onWait = onWait;
+  }
+
+  run(unit: RunUnit, store: string, signal: AbortSignal): Promise<RunResult> {
+    const onWait = this.#onWait;
     if (unit.isTrial || !canShareProcess(unit)) return runInChildProcess(unit, store, signal, { onWait });
     return timed(signal, async () => {
       const startMs = performance.now();
@@ -116,7 +122,7 @@ export class RunPool {
     });
   }
 
-  async stop(): Promise<void> {
+  async close(): Promise<void> {
     await Promise.all(this.#idle.splice(0).map(({ child }) => child.end()));
   }
 }

@@ -1,81 +1,108 @@
-/** The unit of work of `simulate`, `campaign`, `race` and `scorecard`, and the interface of whatever executes it. */
+/**
+ * Jobs: the work that a campaign, a shard or a queue can hold. A `JobKind` executes its units and says what their results
+ * mean. An `Executor` decides where and when they execute, and treats all kinds alike. The core has one kind, the run.
+ */
 
 import { createHash } from 'node:crypto';
+import type { z } from 'zod';
 import { withoutSecretOptions } from '../../config/secret-options.ts';
-import type { SeedJob, SeedResult } from '../../extensions/simulation/seeds/one-run.ts';
-import type { RecordingRequest } from '../../extensions/web-apps/race/derive/record/source.ts';
-import type { RaceRequest } from '../../extensions/web-apps/race/plan.ts';
-import type { Selection } from '../../extensions/web-apps/race/session.ts';
-import type { RunRequest } from '../../run/plan.ts';
-import type { RaceRecord } from '../../store/race-record.ts';
-import type { RunSummary } from '../../store/run-summary.ts';
-import type { TrialResult } from '../../store/trial-result.ts';
+import type { Doubt } from '../../store/doubts.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import type { Setup } from '../../campaign/work/planned-programs.ts';
-
-/** One simulated seed. Nothing of it is stored. */
-export interface SeedUnit extends SeedJob {
-  readonly kind: 'seed';
-}
-
-/** One run in a process of its own, which is stored. */
-export interface RunUnit {
-  readonly kind: 'run';
-  readonly request: RunRequest;
-  /** See `RunRecord.campaign`. */
-  readonly campaign?: string;
-  /** Distinguishes the runs of a campaign that have the same request. */
-  readonly place: number;
-  /** Gives the repetition of an overloaded run its own entry in a checkpoint. */
-  readonly isRepetition?: true;
-  /** The history is checked during the run, which ends at its first violation. */
-  readonly stopOnViolation?: true;
-  /** Measures the system; see `runTrial`. Its result is a summary only if it has found something. */
-  readonly isTrial?: true;
-  readonly triesSpeed?: true;
-  /** Makes the run a replay. Not for a queue. */
-  readonly scheduleFile?: string;
-  /** The run will probably be deleted, so it gets no report and does not become `latest`. */
-  readonly isProvisional?: true;
-}
+import type { ExitOutcome } from '../../support/exit-codes.ts';
+import type { clusterOf, RunRequest } from '../plan.ts';
 
 /** The fields that select the code and the resources of any unit. */
-export type UnitRequest = Setup & Pick<RunRequest, 'workload' | 'nemesis' | 'timeLimit' | 'seed'>;
+export type UnitRequest = Pick<
+  RunRequest,
+  'system' | 'environment' | 'nodes' | 'options' | 'workload' | 'nemesis' | 'timeLimit' | 'seed'
+>;
 
-/** For `source`, see `digestOfSource`. */
-type Derivation = Pick<RecordingRequest, 'origin' | 'ignore' | 'accept' | 'accepted' | 'acceptAll' | 'disable'> & {
-  readonly source: string;
-};
-
-/** One listed race, or a part of the races of a recording. */
-export interface RaceUnit extends Pick<RunUnit, 'place' | 'isRepetition'> {
-  readonly kind: 'race';
-  readonly request: UnitRequest & Omit<RaceRequest, 'recording'> & Selection & { readonly derived?: Derivation };
+/** One job. Units and their results are JSON. */
+export interface WorkUnit {
+  /** The name of its `JobKind`. */
+  readonly kind: string;
+  readonly request: UnitRequest;
+  /** Distinguishes the jobs of a command that have the same request. */
+  readonly place?: number;
+  /** Gives the repetition of an overloaded job its own entry in a checkpoint. */
+  readonly isRepetition?: true;
 }
 
-/** Units and their results are JSON. */
-export type WorkUnit = SeedUnit | RunUnit | RaceUnit;
+/** What the result of any job means. */
+export interface Outcome {
+  readonly verdict: ExitOutcome;
+  /** Why it did not pass, in one line. */
+  readonly headline: string;
+  readonly doubts: readonly Doubt[];
+  /** Where its files are. */
+  readonly directory?: string | undefined;
+  /** A failure of the harness or of a host. A violation counts in spite of it. */
+  readonly infrastructureError?: string | undefined;
+  /** That host was a worker. */
+  readonly isWorkerFailure?: true | undefined;
+  /** It ended before it had any result. */
+  readonly isInterrupted?: true;
+}
 
-/** A run interrupted by Ctrl-C may exit before it reports a summary or an error. */
-export interface RunResult {
+export interface JobKind<Unit extends WorkUnit = WorkUnit, Result = unknown> {
+  readonly name: string;
+  /** Its jobs need no cluster and no directory, and reject on an error. Those of other kinds resolve to a `JobResult`. */
+  readonly isInMemory?: true;
+  /** `raft-kv register kill, seed 7`. */
+  describe(unit: Unit): string;
+  /** Prepares to execute its units on this machine. */
+  open(host: JobHost): JobRunner<Unit, Result>;
+  outcomeOf(result: Result): Outcome;
+  /** What a checkpoint keeps of the result. Undefined if `--resume` must repeat the job. */
+  toCheckpoint(result: Result, wasAborted: boolean): Result | undefined;
+  /** Absent for runs, which a queue handles itself. */
+  readonly remote?: RemoteJobs<Unit, Result>;
+}
+
+export interface JobHost {
+  /** The most jobs at once. */
+  readonly slots: number;
+  /** Set on a worker, whose own flags supply the commands and files that no job may carry. */
+  readonly workerFlags?: Readonly<Record<string, unknown>>;
+}
+
+export interface JobRunner<Unit extends WorkUnit = WorkUnit, Result = unknown> {
+  run(unit: Unit, store: string, signal: AbortSignal): Promise<Result>;
+  close?(): Promise<void>;
+}
+
+/** How the jobs of a kind travel between machines. Whatever arrives is untrusted. */
+export interface RemoteJobs<Unit extends WorkUnit, Result> {
+  /** The fields of a unit, given the schemas of a run's request and of a name. */
+  unitFields(request: z.ZodObject, name: z.ZodType<string>): z.ZodRawShape;
+  readonly resultSchema: z.ZodType;
+  /** Unless it has `--jobs`, a worker executes one at a time, because two may share files or a fixed port. */
+  readonly prefersOneAtATime?: true;
+  /** For a request that is not that of a run. @throws UsageError if workers cannot each start the cluster */
+  clusterOf?(request: Unit['request']): ReturnType<typeof clusterOf>;
+  isResultOf?(result: Result, unit: Unit): boolean;
+  /** What a worker sends. The files in the directory of its outcome go with it. */
+  toSend(result: Result): Result;
+  /** Stores a valid result. It is complete even without its files. */
+  receive?(result: Result, files: ReadonlyMap<string, Buffer>, store: string): Promise<Result>;
+}
+
+/** The result of a job that has a cluster. One that Ctrl-C interrupts may exit before it reports anything. */
+export interface JobResult<Own extends { readonly kind: string } = { readonly kind: string }> {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly wallMs: number;
   /** It ended in a `MachineFailure`, so its error is about a worker. */
   readonly isWorkerFailure?: true;
-  readonly result:
-    | { readonly kind: 'summary'; readonly summary: RunSummary }
-    | { readonly kind: 'races'; readonly record: RaceRecord; readonly dir?: string }
-    | { readonly kind: 'trial'; readonly trial: TrialResult }
-    | { readonly kind: 'error'; readonly why: string }
-    | { readonly kind: 'interrupted' };
+  readonly result: Own | Unfinished;
 }
 
-/** Accepts a result from a queue before it is validated. */
-export function hasViolation(result: RunResult['result'] | undefined): boolean {
-  if (result?.kind === 'races') return result.record?.results?.some?.((one) => one?.verdict === 'violation') === true;
-  return result?.kind === 'summary' && result.summary?.verdict === 'violation';
-}
+type Unfinished = { readonly kind: 'error'; readonly why: string } | { readonly kind: 'interrupted' };
+
+export const outcomeOfUnfinished = (result: Unfinished, isWorkerFailure?: true): Outcome =>
+  result.kind === 'error'
+    ? { verdict: 'error', headline: result.why, doubts: [], infrastructureError: result.why, isWorkerFailure }
+    : { verdict: 'undecided', headline: 'interrupted', doubts: [], isInterrupted: true };
 
 /** Equal for equal units. A campaign can be resumed with or without `--stop-on-violation`. */
 export const idOf = (unit: WorkUnit): string =>
@@ -86,17 +113,17 @@ export const idOf = (unit: WorkUnit): string =>
 
 /** Identifies a unit within its command. Unlike the id, it ignores the fields that an executor adds on the way. */
 export const keyOf = (unit: WorkUnit): string =>
-  JSON.stringify([withoutSecretOptions(unit.request), unit.kind !== 'seed' && unit.place]);
+  JSON.stringify([withoutSecretOptions(unit.request), unit.place ?? false]);
 
-/** `seed 7`, `raft-kv register kill, seed 7`. */
-export const describeUnit = ({ kind, request }: WorkUnit): string =>
-  kind === 'race'
-    ? `${request.system} race ${request.race ?? `part ${request.part?.index}`}`
-    : `${kind === 'run' ? `${request.system} ${request.workload} ${request.nemesis}, ` : ''}seed ${request.seed}`;
+export function kindNamed<Kind extends Pick<JobKind, 'name'>>(kinds: readonly Kind[], name: string): Kind {
+  const kind = kinds.find((one) => one.name === name);
+  if (kind === undefined) throw new Error(`unknown kind of job '${name}'`);
+  return kind;
+}
 
 /** An attempt at a unit that failed because of a worker, not because of the system under test. */
 export interface MachineFailure {
-  /** See `describeUnit`. */
+  /** See `JobKind.describe`. */
   readonly unit: string;
   readonly worker: string;
   readonly why: string;
@@ -107,28 +134,30 @@ export interface MachineFailure {
 /** The unit has no result, because every attempt ended in a `MachineFailure` or because it was withdrawn. */
 export class NoResult extends EnvironmentError {}
 
-/** What workers found that no call of `simulate` or `run` returned. */
-export interface Leftovers {
+/** What workers found that no call of `run` returned. */
+export interface Leftovers<Result = JobResult> {
   /** By `keyOf`. Each replaces any other result of its unit, which came from another attempt. */
-  readonly violations: ReadonlyMap<string, SeedResult | RunResult>;
+  readonly violations: ReadonlyMap<string, Result>;
   /** Why a violation may be missing. The command must not pass then. */
   readonly doubt?: string;
 }
 
-export interface Executor extends AsyncDisposable {
+export interface Executor<Unit extends WorkUnit = WorkUnit, Result = JobResult> extends AsyncDisposable {
   /** How many units may be pending at once. It can change between results. */
   readonly capacity: number;
   /** How many units can execute at once, as far as is known. At least 1. */
   readonly slots: number;
-  /** @throws NoResult; any error of the simulation, with the seed in its message; the reason of an abort */
-  simulate(unit: SeedUnit, signal: AbortSignal): Promise<SeedResult>;
-  /** The run's directory is in the caller's store. A unit without a result resolves to an `error`. */
-  run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult>;
+  /**
+   * The job's directory is in the caller's store.
+   *
+   * @throws only for a job in memory: NoResult, its own error, or the reason of an abort
+   */
+  run(unit: Unit, signal: AbortSignal): Promise<Result>;
   /**
    * No further result is needed. Each pending unit settles soon, with its result or with `NoResult`. Resolves when no
    * worker that responds is still executing an attempt, or after `limitMs`. No command may pass before that.
    */
-  withdraw(limitMs?: number): Promise<Leftovers>;
+  withdraw(limitMs?: number): Promise<Leftovers<Result>>;
   readonly machineFailures: readonly MachineFailure[];
   /** Empty unless the units go to a queue. */
   readonly workers: readonly WorkerStatus[];

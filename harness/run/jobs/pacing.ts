@@ -2,8 +2,11 @@
 
 import { availableParallelism, getPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { builtInSystems } from '../../config/built-in-systems.ts';
+import { findEnvironment } from '../../environments/catalogue.ts';
 import { Cgroup } from '../../support/cgroup.ts';
 import { cpuTimes } from '../../support/cpu-times.ts';
+import type { RunRequest } from '../plan.ts';
 
 /**
  * The runs of a light system mostly wait, so four fit on a core. The cap is lower where the machine may only appear idle:
@@ -13,6 +16,10 @@ export function maxPacedRuns(coresOfNodes = Infinity): number {
   const perCore = new Cgroup().quotaCores === undefined ? 4 : 2;
   return Math.min(perCore * availableParallelism(), 2 * coresOfNodes);
 }
+
+/** The user's own local processes may have a fixed port or file, and only the user knows. */
+export const sharesNothing = ({ system, environment }: Pick<RunRequest, 'system' | 'environment'>): boolean =>
+  builtInSystems.includes(system) || findEnvironment(environment)?.nodes !== 'processes';
 
 type CpuTimes = ReturnType<typeof cpuTimes>;
 

@@ -11,7 +11,7 @@ import { exitCodes } from '../../support/exit-codes.ts';
 import { monotonicMs, requireWritable } from '../../support/host.ts';
 import { uncaughtErrorReason } from '../../support/interrupt.ts';
 import { Parent } from './child-protocol.ts';
-import type { RunUnit } from './job.ts';
+import type { RunUnit } from './run-unit.ts';
 
 export interface RunCall {
   readonly unit: RunUnit;

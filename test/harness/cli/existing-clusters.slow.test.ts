@@ -4,9 +4,10 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { runCampaign } from '../../../harness/campaign/execution/dispatch.ts';
+import { dispatchJobs } from '../../../harness/campaign/execution/dispatch.ts';
 import { defaultMatrix } from '../../../harness/campaign/planning/default-matrix.ts';
 import { LocalExecutor } from '../../../harness/run/jobs/local-executor.ts';
+import { runKind } from '../../../harness/run/jobs/run-kind.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
 import { temporaryStore } from '../../support/command-line.ts';
@@ -83,8 +84,8 @@ test("runs on the user's clusters execute one at a time, beside other runs", asy
   const request = { ...base.request, workload: 'missing' };
   const plans = ['ssh', 'compose', 'external', 'local'].map((environment) => ({ ...base, request, environment }));
   const events: string[] = [];
-  await runCampaign(plans, {
-    executor: new LocalExecutor({ store: folder.path, jobs: 3 }),
+  await dispatchJobs(plans, {
+    executor: new LocalExecutor({ kinds: [runKind], store: folder.path, jobs: 3 }),
     signal: new AbortController().signal,
     onStart: ({ environment }) => events.push(`+${environment}`),
     onEnd: ({ plan }) => events.push(`-${plan.environment}`),

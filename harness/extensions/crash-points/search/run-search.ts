@@ -1,10 +1,10 @@
 /** Executes a crash search as a campaign that grows while it runs. */
 
-import { type CampaignOptions, type FinishedRun, runCampaign } from '../../../campaign/execution/dispatch.ts';
 import type { Progress, Tally } from '../../../campaign/execution/progress.ts';
 import { campaignRun } from '../../../campaign/record/entry.ts';
 import type { CampaignRecordWriter } from '../../../campaign/record/record-writer.ts';
 import type { RunRequest } from '../../../config/request.ts';
+import { summaryIn } from '../../../run/jobs/run-unit.ts';
 import { plan, type RunPlan } from '../../../run/plan.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';
 import { defined } from '../../../support/defined.ts';
@@ -13,8 +13,10 @@ import { pointOf } from '../run/crash-plan.ts';
 import type { CrashSearch, SearchJob, SearchRun } from './choose-runs.ts';
 import type { CrashRun } from './record.ts';
 import { SearchTally } from './tally.ts';
+import { dispatchJobs, type DispatchOptions } from '../../../campaign/execution/dispatch.ts';
+import type { FinishedRun } from '../../../campaign/execution/finished-run.ts';
 
-export interface SearchOptions extends Pick<CampaignOptions, 'executor' | 'signal' | 'hasRoom'> {
+export interface SearchOptions extends Pick<DispatchOptions, 'executor' | 'signal' | 'hasRoom'> {
   readonly store: string;
   readonly writer: CampaignRecordWriter;
   progressOf(tally: Tally): Progress;
@@ -40,7 +42,7 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
     const add = async (finished: FinishedRun): Promise<void> => {
       const index = (plans as readonly unknown[]).indexOf(finished.plan);
       const job = defined(jobs[index], 'a finished run belongs to the current batch');
-      const summary = finished.result.kind === 'summary' ? finished.result.summary : undefined;
+      const summary = summaryIn(finished);
       const entry = await campaignRun(store, writer.id, finished);
       const run = { ...entry, place: first + index, repetition: job.attempt, crash: crashRunOf(job, summary) };
       done[run.place] = { run, summary };
@@ -49,7 +51,7 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
     };
     // In order, because a run may replace an earlier one.
     let writing = Promise.resolve();
-    await runCampaign(plans, {
+    await dispatchJobs(plans, {
       executor,
       signal,
       hasRoom,

@@ -1,10 +1,10 @@
 import type { Tally } from '../../../campaign/execution/progress.ts';
 import { TimeLeft } from '../../../campaign/execution/time-left.ts';
-import type { JobPlan } from '../../web-apps/jobs/jobs.ts';
+import { isRun, type JobPlan } from '../../../campaign/planning/job-plan.ts';
 import { listsPoints } from '../point-syntax.ts';
 import { pointOf } from '../run/crash-plan.ts';
 
-const isObservation = (plan: JobPlan): boolean => !('races' in plan) && listsPoints(pointOf(plan.request));
+const isObservation = (plan: JobPlan): boolean => isRun(plan) && listsPoints(pointOf(plan.request));
 
 /** A test ends when it has its evidence, whatever its time limit. */
 const newTimeLeft = () => new TimeLeft<JobPlan>([], () => 0);

@@ -3,15 +3,16 @@ import { resolve } from 'node:path';
 import { type RunOptions, settingsOf } from '../../../api/run.ts';
 import { activateConfig, isInline } from '../../../config/in-use.ts';
 import type { LoadApi } from '../../../config/load.ts';
-import { LocalExecutor, threadProgramFor } from '../../../run/jobs/local-executor.ts';
+import { LocalExecutor } from '../../../run/jobs/local-executor.ts';
 import { defaults, defaultsFor, type RunRequest } from '../../../run/plan.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { atLeastOne } from '../../../support/units.ts';
 import { patchNodeFor } from '../environment/patch-node.ts';
 import { defaultRate } from '../seeds/default-rate.ts';
+import { seedKindOn } from '../seeds/seed-kind.ts';
 import { seedRange } from '../seeds/seeds.ts';
 import { formatShrunkSeed } from '../seeds/shrink-seed.ts';
-import { Simulators } from '../seeds/simulators.ts';
+import { Simulators, threadProgramFor } from '../seeds/simulators.ts';
 import { formatSeedsSummary } from '../seeds/summary.ts';
 import { swarmRequest } from '../seeds/swarm.ts';
 import { sweep } from '../seeds/sweep.ts';
@@ -93,7 +94,7 @@ export async function simulate(given: SimulateOptions, loadApi: LoadApi): Promis
   };
   const simulators = new Simulators(jobs, threadProgramFor(settings.system, jobs, threadProgram));
   await using executor = new LocalExecutor({
-    simulators,
+    kinds: [seedKindOn(simulators)],
     store: resolve(store),
     jobs: Math.min(atLeastOne(jobs, 'jobs'), range.to - range.from + 1),
   });

@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Args } from '../../../cli/command.ts';
 import type { ExactReplays } from '../../../cli/exact-replayer.ts';
-import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { plan } from '../../../run/plan.ts';
 import { readVerdictRecord } from '../../../store/layout.ts';
 import { files } from '../../../store/names.ts';
@@ -16,7 +15,7 @@ import { threadProgram } from '../api/thread-program.ts';
 import { withObservedLeaders } from '../seeds/observed-leaders.ts';
 import { historyDigest, simulatedRun } from '../seeds/one-run.ts';
 import { shrinkSeed } from '../seeds/shrink-seed.ts';
-import { Simulators } from '../seeds/simulators.ts';
+import { Simulators, threadProgramFor } from '../seeds/simulators.ts';
 import { seedRequests, warnIgnoredForSeeds } from './simulate.ts';
 
 export const exactReplays: ExactReplays = {

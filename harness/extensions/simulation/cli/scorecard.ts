@@ -12,25 +12,33 @@ import {
   text,
   texts,
 } from '../../../cli/command.ts';
-import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../../cli/execution.ts';
+import {
+  endExecution,
+  executionOptions,
+  openCheckpoint,
+  openResumable,
+  remoteExecution,
+} from '../../../cli/execution.ts';
 import { OutputFile } from '../../../cli/output-file.ts';
 import { threadsOf } from '../../../cli/parallel-runs.ts';
 import { requestTimeoutOption } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { referenceSystemNote } from '../../../config/default-system.ts';
 import { environmentNamed, hasVirtualTime } from '../../../environments/catalogue.ts';
+import type { Executor, JobKind } from '../../../run/jobs/job.ts';
+import { runKind } from '../../../run/jobs/run-kind.ts';
 import { defaults } from '../../../run/plan.ts';
 import { UsageError, unknownName } from '../../../support/errors.ts';
 import { exitCodes } from '../../../support/exit-codes.ts';
 import { onInterrupt } from '../../../support/interrupt.ts';
 import { wantsColour } from '../../../support/terminal.ts';
-import { threadProgram } from '../api/thread-program.ts';
 import { cells, isGap, scorecardTable } from '../scorecard/format.ts';
 import { inSimulation } from '../scorecard/in-simulation.ts';
 import { type MeasureOptions, measureBug } from '../scorecard/measure.ts';
 import { onProcesses } from '../scorecard/on-processes.ts';
 import { scorecardPage } from '../scorecard/page.ts';
 import type { Score } from '../scorecard/score.ts';
+import { type SeedExecutor, seedKindOn } from '../seeds/seed-kind.ts';
 import { blindOptions, blindPlans, scoreBlind } from './blind-scorecard.ts';
 
 /**
@@ -69,7 +77,7 @@ export const scorecard: Command = {
     const seedLimits = limits(args);
     const plans = blindPlans(args);
     const page = OutputFile.of(args, 'page', 'page');
-    if (queueUrl(args) === undefined) await environmentNamed(environment).prepare?.({ system }, logToStderr);
+    if (remoteExecution(args) === undefined) await environmentNamed(environment).prepare?.({ system }, logToStderr);
     const interrupt = onInterrupt();
     const { signal } = interrupt;
     const workload = text(args, 'workload');
@@ -83,8 +91,12 @@ export const scorecard: Command = {
       ...(plans ? ['blind'] : []),
     ];
     const checkpoint = await openCheckpoint(args, settings, () => [system.name]);
-    await using executor = await openResumable(args, checkpoint, { jobs: threadsOf(args), threadProgram }, signal);
-    const runTrials = (hasVirtualTime(environment) ? inSimulation : onProcesses)(executor, signal);
+    const inThreads = hasVirtualTime(environment);
+    const kinds: JobKind[] = [inThreads ? seedKindOn() : runKind];
+    await using executor = await openResumable(args, checkpoint, { jobs: threadsOf(args), kinds }, signal);
+    const runTrials = inThreads
+      ? inSimulation(executor as SeedExecutor, signal)
+      : onProcesses(executor as Executor, signal);
     const isIncomplete = (): boolean => signal.aborted || executor.machineFailures.some(({ isFinal }) => isFinal);
     if (plans !== undefined) {
       const hasGap = await scoreBlind(bugs, plans, { runTrials, json, signal });

@@ -13,16 +13,11 @@ import {
   warn,
   warnIgnored,
 } from '../../../cli/command.ts';
-import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../../cli/execution.ts';
-import { warnIgnoredSettings } from '../../../cli/ignored-settings.ts';
 import { threadsOf } from '../../../cli/parallel-runs.ts';
 import { choiceOptions, givenSettings, runRequest, withSystem } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { withoutSecrets } from '../../../config/secret-options.ts';
-import type { Executor } from '../../../run/jobs/job.ts';
-import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
-import type { RunPlan } from '../../../run/plan.ts';
-import { defaults, plan, type RunRequest } from '../../../run/plan.ts';
+import { defaults, plan, type RunRequest, type RunPlan } from '../../../run/plan.ts';
 import { describeDiskError, namesDiskError } from '../../../support/disk-errors.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { exitCodes, mostSevere } from '../../../support/exit-codes.ts';
@@ -35,14 +30,17 @@ import { threadProgram } from '../api/thread-program.ts';
 import { resultsOfSeeds } from '../seeds/ci-results.ts';
 import { defaultRate } from '../seeds/default-rate.ts';
 import type { SeedReport } from '../seeds/one-run.ts';
+import { type SeedExecutor, seedKindOn } from '../seeds/seed-kind.ts';
 import { isViolation, seedRange } from '../seeds/seeds.ts';
 import { writeShardRecord } from '../seeds/seeds-record.ts';
 import { defaultShrinkLimits } from '../seeds/shrink-failure.ts';
 import { formatShrunkSeed } from '../seeds/shrink-seed.ts';
-import { Simulators } from '../seeds/simulators.ts';
+import { Simulators, threadProgramFor } from '../seeds/simulators.ts';
 import { formatSeedsSummary } from '../seeds/summary.ts';
 import { swarmRequest } from '../seeds/swarm.ts';
 import { sweep } from '../seeds/sweep.ts';
+import { openResumable, endExecution, openCheckpoint, remoteExecution, executionOptions } from '../../../cli/execution.ts';
+import { warnIgnoredSettings } from '../../../cli/ignored-settings.ts';
 
 const progressEveryMs = 1000;
 
@@ -117,7 +115,7 @@ export const simulate: Command = {
     const store = resolve(requiredText(args, 'store'));
     const system = text(args, 'system')!;
     await using simulators = new Simulators(threadsOf(args), threadProgramFor(system, threadsOf(args), threadProgram));
-    if (queueUrl(args) === undefined) simulators.start();
+    if (remoteExecution(args) === undefined) simulators.start();
     // Without the last seed, so that a resumed command may go further.
     const checkpoint = await openCheckpoint(args, ['simulate', settingsKey(args), from], () => [
       system,
@@ -125,7 +123,12 @@ export const simulate: Command = {
     ]);
     const { startedAt } = checkpoint;
     const jobs = Math.min(threadsOf(args), to - from + 1);
-    await using executor = await openResumable(args, checkpoint, { jobs, simulators }, interrupt.signal);
+    await using executor = await openResumable(
+      args,
+      checkpoint,
+      { jobs, kinds: [seedKindOn(simulators)] },
+      interrupt.signal,
+    );
     let isUnsaved = false;
     const onError = (error: unknown): void => {
       isUnsaved ||= error instanceof Error && namesDiskError(describeDiskError(error) ?? error.message);
@@ -137,7 +140,7 @@ export const simulate: Command = {
       to,
       executor,
       simulators,
-      usesQueue: queueUrl(args) !== undefined,
+      usesQueue: remoteExecution(args) !== undefined,
       earlierSeconds: checkpoint.earlierMs / 1000,
       stopAfter: stopAfter ?? 1,
       shrink: flag(args, 'shrink'),
@@ -145,7 +148,7 @@ export const simulate: Command = {
       store,
       signal: interrupt.signal,
       onError,
-      onReport: progress(json, from, to, queueUrl(args) === undefined ? undefined : executor),
+      onReport: progress(json, from, to, remoteExecution(args) === undefined ? undefined : executor),
       ...(!json && {
         notify: logToStderr,
         onSummary: (summary) => process.stdout.write(printable(formatSeedsSummary(summary))),
@@ -215,7 +218,12 @@ function countOf(args: Args, option: string): number | undefined {
 }
 
 /** Prints failures immediately and, on a terminal, one progress line per second. */
-function progress(json: boolean, from: number, to: number, queue: Executor | undefined): (report: SeedReport) => void {
+function progress(
+  json: boolean,
+  from: number,
+  to: number,
+  queue: SeedExecutor | undefined,
+): (report: SeedReport) => void {
   let done = 0;
   let lastPrintedMs = monotonicMs();
   return (report) => {

@@ -6,9 +6,7 @@ import type { Checkpoint } from '../../../campaign/work/checkpoint.ts';
 import { codeVersion } from '../../../campaign/work/code-version.ts';
 import { CiReporter } from '../../../cli/ci-reporter.ts';
 import { type Args, flag, logToStderr, requiredText, text } from '../../../cli/command.ts';
-import { formatMachineFailures, queueUrl, selectedExecutor } from '../../../cli/execution.ts';
 import { clockTime } from '../../../report/overview/soak.ts';
-import { threadProgramFor } from '../../../run/jobs/local-executor.ts';
 import { plan, type RunRequest } from '../../../run/plan.ts';
 import { compactTime } from '../../../store/names.ts';
 import { describeDiskError } from '../../../support/disk-errors.ts';
@@ -22,13 +20,16 @@ import { printable } from '../../../support/terminal.ts';
 import { durationMs } from '../../../support/units.ts';
 import { shrinkProgram, threadProgram } from '../api/thread-program.ts';
 import { simulated } from '../environment/descriptor.ts';
+import { seedKindOn } from '../seeds/seed-kind.ts';
 import { seedRange } from '../seeds/seeds.ts';
+import { Simulators, threadProgramFor } from '../seeds/simulators.ts';
 import { isActive, newSoakRecord, type SoakRecord, writeSoakRecord } from '../soak/record.ts';
 import { resumableSoak, soakCheckpoint } from '../soak/resume.ts';
 import { removeExample, shrinkInThread } from '../soak/shrink-example.ts';
 import { type SoakOptions, soak } from '../soak/soak.ts';
 import { formatProgress, formatSoak, nameOfGroup, resultsOfSoak, soakJson } from '../soak/summary.ts';
 import { warnIgnoredForSeeds } from './simulate.ts';
+import { formatMachineFailures, selectedExecutor, remoteExecution } from '../../../cli/execution.ts';
 
 interface SoakSettings {
   readonly requestOf: (seed: number) => RunRequest;
@@ -58,7 +59,8 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
   const { signal } = interrupt;
   // Otherwise, all threads would download the same package.
   await simulated.prepare?.(first, logToStderr, signal);
-  const local = { jobs, threadProgram: threadProgramFor(record.system, jobs, threadProgram) };
+  const simulators = new Simulators(jobs, threadProgramFor(record.system, jobs, threadProgram));
+  const local = { jobs, kinds: [seedKindOn(simulators)] };
   await using executor = await selectedExecutor(args, record.id, local, signal, checkpoint.code.digest);
   const left = clockTime(record.durationMs - record.elapsedMs);
   logToStderr(
@@ -72,7 +74,7 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
     requestOf,
     stopAfter,
     signal,
-    isLocal: queueUrl(args) === undefined,
+    isLocal: remoteExecution(args) === undefined,
     shrink: flag(args, 'shrink') ? shrinkInThread(shrinkProgram, store, settings.shrinkRuns) : undefined,
     time: realTime(),
     save: saver(store, checkpoint, !json),

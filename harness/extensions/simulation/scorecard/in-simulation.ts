@@ -1,10 +1,10 @@
-import type { Executor } from '../../../run/jobs/job.ts';
+import type { SeedExecutor } from '../seeds/seed-kind.ts';
 import { simulateSeeds } from '../seeds/seeds.ts';
 import type { TrialRunner } from './measure.ts';
 
 /** Runs trials in simulation. */
 export const inSimulation =
-  (executor: Executor, signal: AbortSignal): TrialRunner =>
+  (executor: SeedExecutor, signal: AbortSignal): TrialRunner =>
   (requestOf, { firstSeed = 1, maxSeeds, enough, caught }) =>
     simulateSeeds({
       executor,

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type FinishedRun, runCampaign } from '../../../campaign/execution/dispatch.ts';
+import { dispatchJobs } from '../../../campaign/execution/dispatch.ts';
+import type { FinishedRun } from '../../../campaign/execution/finished-run.ts';
 import type { Executor } from '../../../run/jobs/job.ts';
+import { summaryIn } from '../../../run/jobs/run-unit.ts';
 import { plan } from '../../../run/plan.ts';
 import { readVerdictRecord } from '../../../store/layout.ts';
 import { files } from '../../../store/names.ts';
@@ -20,7 +22,7 @@ export const onProcesses =
       const from = firstSeed + trials.length;
       const seeds = Array.from({ length: Math.min(executor.slots, maxSeeds - trials.length) }, (_, i) => from + i);
       const plans = seeds.map((seed) => plan({ ...requestOf(seed), seed }));
-      const ended = await runCampaign(plans, { executor, signal, onStart: () => undefined, onEnd: () => undefined });
+      const ended = await dispatchJobs(plans, { executor, signal, onStart: () => undefined, onEnd: () => undefined });
       trials.push(...(await Promise.all(ended.map(trialOf))).sort((a, b) => a.seed - b.seed));
     }
     return trials;
@@ -28,8 +30,9 @@ export const onProcesses =
 
 async function trialOf({ plan: { seed }, wallMs, result }: FinishedRun): Promise<Trial> {
   const trial = { seed, wallSeconds: wallMs / 1000 };
-  if (result.kind !== 'summary') return { ...trial, catches: [] };
-  const { dir, infrastructureError } = result.summary;
+  const summary = summaryIn({ result });
+  if (summary === undefined) return { ...trial, catches: [] };
+  const { dir, infrastructureError } = summary;
   if (infrastructureError !== undefined) throw new EnvironmentError(infrastructureError); // further runs would count as misses
   const verdict = await readVerdictRecord(dir);
   if (!verdict.ok) throw new Error(`${dir}: ${verdict.problem}`);

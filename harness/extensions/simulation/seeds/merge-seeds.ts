@@ -1,14 +1,33 @@
 import { rm } from 'node:fs/promises';
-import type { SeedReport } from './one-run.ts';
-import { type SeedsSummary, summarise } from './summary.ts';
-import { isUndecided } from './totals.ts';
-import type { RunRequest } from '../../../run/plan.ts';
-import { defined } from '../../../support/defined.ts';
+import type { ShardMerger } from '../../../campaign/merge/shard-merger.ts';
 import { missingShards } from '../../../campaign/record/gaps.ts';
 import { campaignDirectory } from '../../../campaign/record/record.ts';
+import type { RunRequest } from '../../../run/plan.ts';
+import { defined } from '../../../support/defined.ts';
+import { now } from '../../../support/host.ts';
+import { printable } from '../../../support/terminal.ts';
+import { resultsOfSeeds } from './ci-results.ts';
+import type { SeedReport } from './one-run.ts';
 import { readSeedsRecords, type SeedsRecord, writeSeedsRecord } from './seeds-record.ts';
+import { formatSeedsSummary, type SeedsSummary, summarise } from './summary.ts';
+import { isUndecided } from './totals.ts';
 
-export interface MergedSeeds {
+export const seedsMerger: ShardMerger = {
+  recordIds: async (store) => (await readSeedsRecords(store)).map(({ id }) => id),
+  merge: async (stores, target) => ({
+    merged: (await mergeSeeds(stores, target)).map(({ record, summary, notes }) => ({
+      verdict: summary.verdict,
+      notes,
+      text: `\n${printable(formatSeedsSummary(summary))}`,
+      json: summary,
+      results: resultsOfSeeds({ ...record, startedAt: now(), summary }),
+      noun: 'simulation',
+    })),
+    damaged: [],
+  }),
+};
+
+interface MergedSeeds {
   readonly record: SeedsRecord;
   /** Covers the seeds of all shards. */
   readonly summary: SeedsSummary;
@@ -16,7 +35,7 @@ export interface MergedSeeds {
 }
 
 /** Summarises the seeds of all shards as if one host had simulated them, and writes the merged record to the target. */
-export async function mergeSeeds(stores: readonly string[], target: string): Promise<MergedSeeds[]> {
+async function mergeSeeds(stores: readonly string[], target: string): Promise<MergedSeeds[]> {
   const existing = await readSeedsRecords(target);
   const incoming = (await Promise.all(stores.filter((one) => one !== target).map(readSeedsRecords))).flat();
   const groups = Map.groupBy([...existing, ...incoming], ({ question, from, to, of }) =>

@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
-import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../../../run/jobs/job.ts';
+import { keyOf, type Leftovers, NoResult } from '../../../run/jobs/job.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../../support/errors.ts';
 import type { Trace } from './divergence.ts';
 import type { SeedReport, SeedResult } from './one-run.ts';
+import type { SeedExecutor, SeedUnit } from './seed-kind.ts';
 
 export interface SeedsOptions {
-  readonly executor: Pick<Executor, 'capacity' | 'simulate' | 'withdraw'>;
+  readonly executor: Pick<SeedExecutor, 'capacity' | 'run' | 'withdraw'>;
   readonly requestOf: (seed: number) => RunRequest;
   readonly from: number;
   /** Inclusive. */
@@ -23,7 +24,7 @@ export interface SeedsOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-const noLeftovers: Leftovers = { violations: new Map() };
+const noLeftovers: Leftovers<SeedResult> = { violations: new Map() };
 
 /** True for a safety or a progress violation. */
 export const isViolation = ({ verdict }: SeedReport): boolean => verdict === 'violation';
@@ -47,7 +48,7 @@ export async function simulateSeeds(options: SeedsOptions): Promise<SeedReport[]
   let next = from;
   let last = options.to;
   let lowestPending = from;
-  let leftovers: Promise<Leftovers> | undefined;
+  let leftovers: Promise<Leftovers<SeedResult>> | undefined;
 
   function unitOf(seed: number): SeedUnit {
     const repeat = seed === from ? 'always' : 'on-violation';
@@ -65,7 +66,7 @@ export async function simulateSeeds(options: SeedsOptions): Promise<SeedReport[]
     onReport?.(report, trace);
   }
 
-  const simulate = async (seed: number): Promise<void> => count(seed, await executor.simulate(unitOf(seed), signal));
+  const simulate = async (seed: number): Promise<void> => count(seed, await executor.run(unitOf(seed), signal));
 
   await new Promise<void>((resolve) => {
     function advance(): void {

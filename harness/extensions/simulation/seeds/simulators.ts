@@ -1,7 +1,8 @@
+import inspector from 'node:inspector';
 import { dirname } from 'node:path';
 import Tinypool from 'tinypool';
 import { compileCacheDir } from '../../../../checkers/parallel/runtime.ts';
-import { configArguments, configPath } from '../../../config/in-use.ts';
+import { configArguments, configPath, isInline } from '../../../config/in-use.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { EnvironmentError, UsageError } from '../../../support/errors.ts';
 import { adviseFor } from '../../../support/settings.ts';
@@ -49,6 +50,10 @@ export async function replyOf(work: () => Promise<JobResult>): Promise<ThreadRep
     throw error;
   }
 }
+
+/** Undefined if threads cannot load the system, or under a debugger, whose breakpoints do not apply to them. */
+export const threadProgramFor = (system: string, jobs: number, program: URL): URL | undefined =>
+  isInline(system) || (jobs === 1 && inspector.url() !== undefined) ? undefined : program;
 
 /** Prepares a pool of threads that simulate. */
 export function threadOptions(program: URL) {

@@ -1,11 +1,11 @@
 /** The work of `faultline simulate` and of `simulate()`. */
 
-import type { Executor } from '../../../run/jobs/job.ts';
 import { plan } from '../../../run/plan.ts';
 import { monotonicMs } from '../../../support/host.ts';
 import { simulated } from '../environment/descriptor.ts';
 import { divergenceOf, type Trace } from './divergence.ts';
 import { type SeedReport, seedOptions, simulatedRun } from './one-run.ts';
+import type { SeedExecutor } from './seed-kind.ts';
 import { isShrinkable, type SeedsOptions, simulateSeeds } from './seeds.ts';
 import { type ShrunkSeed, shrinkSeed } from './shrink-seed.ts';
 import type { Simulators } from './simulators.ts';
@@ -13,7 +13,7 @@ import { type SeedsSummary, summarise } from './summary.ts';
 
 export interface SweepOptions
   extends Pick<SeedsOptions, 'requestOf' | 'from' | 'to' | 'stopAfter' | 'signal' | 'onError'> {
-  readonly executor: Executor;
+  readonly executor: SeedExecutor;
   /** They shrink the failure. The executor uses them too, unless it uses a queue. */
   readonly simulators: Simulators;
   readonly usesQueue?: boolean;

@@ -1,6 +1,7 @@
-import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../../../run/jobs/job.ts';
+import { keyOf, type Leftovers, NoResult } from '../../../run/jobs/job.ts';
 import type { RunRequest } from '../../../run/plan.ts';
-import type { SeedReport } from '../seeds/one-run.ts';
+import type { SeedReport, SeedResult } from '../seeds/one-run.ts';
+import type { SeedExecutor, SeedUnit } from '../seeds/seed-kind.ts';
 import type { SoakGroup, SoakRecord } from './record.ts';
 import { tallyError, tallyReport } from './tally.ts';
 
@@ -12,7 +13,7 @@ const maxErrorsInARow = 20;
 
 export interface FeederOptions {
   readonly record: SoakRecord;
-  readonly executor: Pick<Executor, 'capacity' | 'slots' | 'simulate' | 'withdraw'>;
+  readonly executor: Pick<SeedExecutor, 'capacity' | 'slots' | 'run' | 'withdraw'>;
   readonly requestOf: (seed: number) => RunRequest;
   /** Called after each seed, with the group that it has created. */
   onSettled(created: SoakGroup | undefined): void;
@@ -89,7 +90,7 @@ export class SeedFeeder {
     this.#errors.clear();
   }
 
-  #countLate(violations: Leftovers['violations']): void {
+  #countLate(violations: Leftovers<SeedResult>['violations']): void {
     const { record, onSettled } = this.#options;
     for (const [key, late] of violations) {
       if (!('report' in late)) continue;
@@ -132,7 +133,7 @@ export class SeedFeeder {
 
   async #execute(seed: number, signal: AbortSignal): Promise<{ report: SeedReport; request: RunRequest }> {
     const unit = this.#unitOf(seed);
-    return { report: (await this.#options.executor.simulate(unit, signal)).report, request: unit.request };
+    return { report: (await this.#options.executor.run(unit, signal)).report, request: unit.request };
   }
 
   #unitOf(seed: number): SeedUnit {

@@ -1,10 +1,10 @@
 /** The work of `faultline simulate --for`: simulates seeds until the time is up. */
 
-import type { Executor } from '../../../run/jobs/job.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { nsPerMs, type Time } from '../../../support/time.ts';
+import type { SeedExecutor } from '../seeds/seed-kind.ts';
 import { GroupShrinker } from './group-shrinker.ts';
 import type { SoakGroup, SoakRecord } from './record.ts';
 import { SeedFeeder } from './seed-feeder.ts';
@@ -21,7 +21,7 @@ const graceMs = 10_000;
 export interface SoakOptions {
   /** New or resumed. It is updated in place. */
   readonly record: SoakRecord;
-  readonly executor: Omit<Executor, 'run' | typeof Symbol.asyncDispose>;
+  readonly executor: Omit<SeedExecutor, typeof Symbol.asyncDispose>;
   /** True if the executor has no workers of its own, so that the submitter is listed as the only one. */
   readonly isLocal: boolean;
   readonly requestOf: (seed: number) => RunRequest;

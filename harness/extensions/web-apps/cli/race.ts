@@ -14,7 +14,13 @@ import {
   warn,
   warnIgnored,
 } from '../../../cli/command.ts';
-import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from '../../../cli/execution.ts';
+import {
+  endExecution,
+  executionOptions,
+  openCheckpoint,
+  openResumable,
+  remoteExecution,
+} from '../../../cli/execution.ts';
 import { recordedFlags } from '../../../cli/replay-settings.ts';
 import { givenOptions } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
@@ -32,9 +38,9 @@ import { adviseFor } from '../../../support/settings.ts';
 import { StatusLine } from '../../../support/status-line.ts';
 import { printable } from '../../../support/terminal.ts';
 import { atLeastOne } from '../../../support/units.ts';
-import { requiredCode } from '../../fleets/admission.ts';
-import { jobOf, type RaceJob, whyOneCopy } from '../jobs/jobs.ts';
 import { RaceCommand } from '../jobs/race-command.ts';
+import { jobOf, type RaceJob } from '../jobs/race-job.ts';
+import { whyOneCopy } from '../jobs/race-unit.ts';
 import { serveSession } from '../jobs/session-process.ts';
 import { minHangMs } from '../race/application/testbed.ts';
 import { addAccepted, withAccepted } from '../race/derive/report/accepted-file.ts';
@@ -156,13 +162,13 @@ async function runAsJobs(
   const shard = args.shard === undefined ? undefined : parseShard(requiredText(args, 'shard'));
   const first = jobOf(plan, { race: plan.tasks[0]?.race.name }, request.recording);
   // Refuses the command before it has a directory.
-  if (queueUrl(args) !== undefined) requiredCode({ kind: 'race', request: first.request, place: 0 });
-  const jobs = queueUrl(args) === undefined ? localJobs(first, args) : queuedParts;
+  await remoteExecution(args)?.requireAdmissible({ kind: 'race', request: first.request, place: 0 });
+  const jobs = remoteExecution(args) === undefined ? localJobs(first, args) : queuedParts;
   const settings = ['race', { ...first.request, race: texts(args, 'name') }, shard];
   const checkpoint = await openCheckpoint(args, settings, () => [request.system]);
   const command = new RaceCommand(plan, { ...run, request, shard, jobs, checkpoint });
   await command.openDirectory();
-  await using executor = await openResumable(args, checkpoint, { jobs, sessions: command.sessions }, run.signal);
+  await using executor = await openResumable(args, checkpoint, { jobs, kinds: [command.kind] }, run.signal);
   let stored: StoredRaces | undefined;
   try {
     stored = await command.run(executor);

@@ -2,18 +2,21 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { missingShards } from '../../../campaign/record/gaps.ts';
 import { runsIn } from '../../../campaign/merge/merge-runs.ts';
-import { readRecord } from '../../../campaign/record/record-file.ts';
+import type { ShardMerger } from '../../../campaign/merge/shard-merger.ts';
 import type { Shard } from '../../../campaign/planning/shard.ts';
+import { missingShards } from '../../../campaign/record/gaps.ts';
+import { readRecord } from '../../../campaign/record/record-file.ts';
 import { files } from '../../../store/names.ts';
 import { type RaceRecord, raceRecordSchema } from '../../../store/race-record.ts';
 import { defined } from '../../../support/defined.ts';
+import { mostSevere } from '../../../support/exit-codes.ts';
 import { now } from '../../../support/host.ts';
+import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces } from '../cli/race-output.ts';
 import { joinParts } from '../race/derive/choose/parts.ts';
 import type { RacePlan, RaceRequest } from '../race/plan.ts';
 import { createRaceDirectory, type StoredRaces, storeRaces, undecidedRace } from '../race/run-races.ts';
-import { jobOf } from './jobs.ts';
+import { jobOf } from './race-job.ts';
 
 export function shardingOf(plan: RacePlan, { recording }: RaceRequest, shard: Shard): RaceRecord['sharding'] {
   // The path of the system may differ between machines.
@@ -22,8 +25,26 @@ export function shardingOf(plan: RacePlan, { recording }: RaceRequest, shard: Sh
   return { ...shard, plan: createHash('sha256').update(text).digest('hex').slice(0, 16) };
 }
 
+export const racesMerger: ShardMerger = {
+  async merge(stores, target, isJson) {
+    const { merged, damaged } = await mergeRaces(stores, target);
+    const presented = merged.map((stored) => {
+      const { record } = stored;
+      return {
+        verdict: mostSevere(record.results.map(({ verdict }) => verdict)),
+        notes: environmentNotes(record, isJson),
+        text: record.results.map(formatRace).join('') + formatRaceTotals(stored),
+        json: record,
+        results: resultsOfRaces(record),
+        noun: 'race',
+      };
+    });
+    return { merged: presented, damaged };
+  },
+};
+
 /** Races have no seed that distinguishes two commands, so older shards in the target do not replace missing ones. */
-export async function mergeRaces(
+async function mergeRaces(
   stores: readonly string[],
   target: string,
 ): Promise<{ merged: StoredRaces[]; damaged: string[] }> {

@@ -3,11 +3,13 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { type FinishedRun, runCampaign } from '../../../campaign/execution/dispatch.ts';
-import { readRecord } from '../../../campaign/record/record-file.ts';
+import { dispatchJobs } from '../../../campaign/execution/dispatch.ts';
+import type { FinishedRun } from '../../../campaign/execution/finished-run.ts';
+import type { JobPlan } from '../../../campaign/planning/job-plan.ts';
 import { itemsOfShard, type Shard } from '../../../campaign/planning/shard.ts';
+import { readRecord } from '../../../campaign/record/record-file.ts';
 import type { Checkpoint } from '../../../campaign/work/checkpoint.ts';
-import type { Executor } from '../../../run/jobs/job.ts';
+import type { Executor, JobKind } from '../../../run/jobs/job.ts';
 import { files } from '../../../store/names.ts';
 import { type RaceVerdict, raceRecordSchema } from '../../../store/race-record.ts';
 import { defined } from '../../../support/defined.ts';
@@ -24,8 +26,10 @@ import {
   undecidedRace,
 } from '../race/run-races.ts';
 import { RaceSession } from '../race/session.ts';
-import { type JobPlan, jobOf, type RaceJob } from './jobs.ts';
 import { shardingOf } from './merge-races.ts';
+import { jobOf, type RaceJob } from './race-job.ts';
+import { raceKind } from './race-kind.ts';
+import type { RaceResult, RaceUnit } from './race-unit.ts';
 import { SessionProcess } from './session-process.ts';
 import { Sessions } from './sessions.ts';
 
@@ -41,13 +45,15 @@ export interface RaceCommandOptions extends Required<RaceRun> {
 const interruptedRecording = 'recording';
 
 export class RaceCommand {
-  readonly sessions: Sessions;
+  /** Its local jobs share the sessions of this command. */
+  readonly kind: JobKind<RaceUnit, RaceResult> = { ...raceKind, open: () => this.#sessions };
+  readonly #sessions: Sessions;
   readonly #plan: RacePlan;
   readonly #options: RaceCommandOptions;
   readonly #earlier: ReturnType<typeof finishedOf>;
   /** One job explores a whole recording, so its findings are final. */
   readonly #isUndivided: boolean;
-  readonly #ended = new Map<JobPlan, FinishedRun['result']>();
+  readonly #ended = new Map<JobPlan, RaceResult['result']>();
   /** By the name of the race, for the findings of a recording. */
   readonly #reported = new Set<RaceVerdict | string>();
   /** Joining the parts begins with these, in this order, so that they keep the names that were printed. */
@@ -61,7 +67,7 @@ export class RaceCommand {
     this.#options = options;
     this.#earlier = finishedOf((options.checkpoint.earlier.get(interruptedRecording) ?? []) as RaceVerdict[]);
     this.#isUndivided = options.jobs === 1 && options.shard === undefined && this.#earlier.results.length === 0;
-    this.sessions = new Sessions(plan, () => this.#openSession());
+    this.#sessions = new Sessions(plan, () => this.#openSession());
   }
 
   /** Must precede the first write of the checkpoint. A resumed command keeps its directory. */
@@ -81,23 +87,23 @@ export class RaceCommand {
     const notes = [...(interrupted?.notes ?? [])];
     const jobs = this.#jobs();
     const doubts: RaceVerdict[] = [];
-    await runCampaign(jobs, {
+    await dispatchJobs(jobs, {
       executor,
       signal,
       onStart: () => undefined,
       onEnd: (run) => this.#onEnd(run, jobs),
       onDoubt: (why) => doubts.push(undecidedRace('fleet', why)),
-    }).finally(async () => notes.push(...(await this.sessions.stop())));
+    }).finally(async () => notes.push(...(await this.#sessions.stop())));
     const ended = [...this.#ended.values()];
     const errors = ended.flatMap((result) => (result.kind === 'error' ? [result.why] : []));
     if (errors.length > 0 && errors.length === jobs.length)
-      throw this.sessions.failure ?? new EnvironmentError(errors[0]);
+      throw this.#sessions.failure ?? new EnvironmentError(errors[0]);
     // An error names the directory with its logs.
-    if (this.sessions.failure === undefined) await this.#gatherLogs();
+    if (this.#sessions.failure === undefined) await this.#gatherLogs();
     const results = this.#joined([...jobs.flatMap((job) => this.#resultsOf(job)), ...doubts]);
     for (const result of results) this.#report(result);
     notes.push(...ended.flatMap((result) => (result.kind === 'races' ? result.record.notes : [])));
-    if (this.sessions.opened.length > 1)
+    if (this.#sessions.opened.length > 1)
       notes.push('several copies of the application ran at once; if they share files, repeat this without --jobs');
     const sharding = shard && shardingOf(this.#plan, request, shard);
     const stored = await storeRaces(store, this.#directory, { ...head, notes: [...new Set(notes)], results, sharding });
@@ -130,7 +136,8 @@ export class RaceCommand {
   }
 
   /** Reports listed races in the order of the plan. */
-  #onEnd({ plan, result }: FinishedRun, jobs: readonly RaceJob[]): void {
+  #onEnd({ plan, result: given }: FinishedRun, jobs: readonly RaceJob[]): void {
+    const result = given as RaceResult['result'];
     this.#ended.set(plan, result);
     if (result.kind === 'races' && result.dir !== undefined) this.#jobDirectories.push(result.dir);
     for (const job of jobs) {
@@ -149,7 +156,7 @@ export class RaceCommand {
     const result = this.#ended.get(job);
     if (result?.kind === 'races') return result.record.results;
     const why = result?.kind === 'error' ? result.why : String(this.#options.signal.reason);
-    return [undecidedRace(job.request.race ?? 'recording', why)];
+    return [undecidedRace(job.label, why)];
   }
 
   #joined(results: RaceVerdict[]): RaceVerdict[] {
@@ -157,7 +164,7 @@ export class RaceCommand {
     if (this.#plan.audit === undefined) return results;
     const all = [...this.#earlier.results, ...results];
     // The jobs of a queue must keep their ids, by which `--resume` finds their results.
-    if (signal.aborted && this.sessions.opened.length > 0) checkpoint.add(interruptedRecording, all);
+    if (signal.aborted && this.#sessions.opened.length > 0) checkpoint.add(interruptedRecording, all);
     return this.#isUndivided ? all : joinParts([...this.#streamed, ...all], this.#plan.settings, shard);
   }
 

@@ -1,10 +1,9 @@
-import type { RaceUnit, RunResult } from '../../../run/jobs/job.ts';
 import { now } from '../../../support/host.ts';
 import type { RecordingRequest } from '../race/derive/record/source.ts';
 import { planRaces, type RacePlan } from '../race/plan.ts';
 import { createRaceDirectory, recordOf, storeRaces } from '../race/run-races.ts';
 import type { RaceSession } from '../race/session.ts';
-import { raceRequestOf } from './jobs.ts';
+import { type RaceResult, type RaceUnit, raceRequestOf } from './race-unit.ts';
 import { SessionProcess } from './session-process.ts';
 
 type Session = Pick<RaceSession, 'decide' | 'stop'>;
@@ -23,9 +22,9 @@ export class Sessions {
     this.#open = open;
   }
 
-  async run({ request }: RaceUnit): Promise<RunResult> {
+  async run({ request }: RaceUnit): Promise<RaceResult> {
     const start = now();
-    let result: RunResult['result'];
+    let result: RaceResult['result'];
     try {
       if (this.failure !== undefined) throw this.failure;
       const session = this.#idle.pop() ?? this.#openAnother();
@@ -55,7 +54,7 @@ export async function raceInChildProcess(
   store: string,
   signal: AbortSignal,
   recording: RecordingRequest = {},
-): Promise<RunResult> {
+): Promise<RaceResult> {
   const request = raceRequestOf(unit.request, recording);
   const names = unit.request.race === undefined ? [] : [unit.request.race];
   const plan = planRaces(request, names);

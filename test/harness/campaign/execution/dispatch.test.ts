@@ -1,7 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { type CampaignOptions, type FinishedRun, runCampaign } from '../../../../harness/campaign/execution/dispatch.ts';
-import { idOf, type RunResult, type RunUnit } from '../../../../harness/run/jobs/job.ts';
+import { type DispatchOptions, dispatchJobs } from '../../../../harness/campaign/execution/dispatch.ts';
+import type { FinishedRun } from '../../../../harness/campaign/execution/finished-run.ts';
+import { idOf } from '../../../../harness/run/jobs/job.ts';
+import { type RunResult, type RunUnit, summaryIn } from '../../../../harness/run/jobs/run-unit.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
 import { summarise } from '../../../../harness/store/run-summary.ts';
 import { sampleRun, sampleVerdict } from '../../store/sample-run.ts';
@@ -21,7 +23,7 @@ const verdicts = {
 type Outcome = keyof typeof verdicts;
 
 /** Each seed has these outcomes in turn, and passes if it has none. A run lasts for a few turns of the event loop. */
-async function campaign(outcomes: Record<number, Outcome[]>, options: Partial<CampaignOptions> = {}) {
+async function campaign(outcomes: Record<number, Outcome[]>, options: Partial<DispatchOptions> = {}) {
   const starts: { seed: number; others: number; id: string }[] = [];
   const reported: FinishedRun[] = [];
   let active = 0;
@@ -35,7 +37,7 @@ async function campaign(outcomes: Record<number, Outcome[]>, options: Partial<Ca
     const summary = summarise({ directory, reportPath: undefined, record: sampleRun({ seed }), verdict });
     return { startedAt: '2026-01-01T00:00:00.000Z', wallMs: 1, result: { kind: 'summary', summary } };
   };
-  const ended = await runCampaign(plans, {
+  const ended = await dispatchJobs(plans, {
     executor: { capacity: 3, run, withdraw: async () => ({ violations: new Map() }) },
     signal: new AbortController().signal,
     onStart: () => undefined,
@@ -46,7 +48,7 @@ async function campaign(outcomes: Record<number, Outcome[]>, options: Partial<Ca
   expect(reported).toEqual(ended);
   const results = ended.map(({ plan: { seed }, result, firstAttempt }) => ({
     seed,
-    verdict: result.kind === 'summary' ? result.summary.verdict : result.kind,
+    verdict: summaryIn({ result })?.verdict,
     firstAttempt,
   }));
   return { starts, results };

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseSpeed } from '../../../../harness/campaign/pace/choose-speed.ts';
 import { maxRunsAt, type Pace } from '../../../../harness/campaign/pace/pace.ts';
-import { type CampaignRequest, planAtPace, planCampaign } from '../../../../harness/campaign/plan.ts';
+import { type CampaignRequest, planCampaign } from '../../../../harness/campaign/plan.ts';
 import { systemNamed } from '../../../../harness/config/systems.ts';
 import { plan, type RunPlan } from '../../../../harness/run/plan.ts';
 import type { TrialResult } from '../../../../harness/store/trial-result.ts';
@@ -65,7 +65,9 @@ describe('the speed', () => {
 describe('a search at its pace', () => {
   const request: CampaignRequest = { file: undefined, shard: undefined, freshSeed: 1, seed: 1, system: 'etcd' };
   const plansAt = (pace: Pace, more = {}) =>
-    planAtPace({ ...request, ...more }, pace).runs.map((run) => run.plan as RunPlan);
+    planCampaign({ ...request, ...more })
+      .atPace(pace)
+      .runs.map((run) => run.plan as RunPlan);
   const slow = { base: trial(1, 12_000), fast: trial(20, 12_000) };
 
   test('omits the blind faults, also from the faults that combine them', () => {
@@ -113,7 +115,9 @@ describe('a search at its pace', () => {
     [1.5, { 3: 20, 4: 11, 5: 7 }],
   ])('with %d idle cores on fast clocks, the sizes get the speeds %j', (idleCores, expected) => {
     const pace = { ...slow, fast: trial(20, 12_000, { idleCores }) };
-    const runs = planCampaign({ ...request, settings: { workloads: ['set'] } }, pace).endless();
+    const runs = planCampaign({ ...request, settings: { workloads: ['set'] } })
+      .atPace(pace)
+      .endless();
     const plans = Array.from({ length: 40 }, () => runs.next().value!.plan as RunPlan).filter(
       ({ request }) => request.speed,
     );
@@ -144,7 +148,7 @@ describe('a search at its pace', () => {
       runs.map((run) => [run.place, run.plan.seed, run.plan.workload.name, run.plan.nodes]),
     ];
     for (const pace of [slow, { base: trial(1, 60_000) }])
-      expect(outline(planAtPace(sharded, pace))).toEqual(outline(planCampaign(sharded)));
+      expect(outline(planCampaign(sharded).atPace(pace))).toEqual(outline(planCampaign(sharded)));
   });
 
   test.each([

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { runCampaign } from '../../../../harness/campaign/execution/dispatch.ts';
-import { gapsOf } from '../../../../harness/campaign/record/gaps.ts';
+import { dispatchJobs } from '../../../../harness/campaign/execution/dispatch.ts';
 import { mergeCampaignRecords } from '../../../../harness/campaign/merge/merge-records.ts';
 import { type CampaignRequest, planCampaign } from '../../../../harness/campaign/plan.ts';
+import { TimedRuns } from '../../../../harness/campaign/planning/timed-runs.ts';
+import { gapsOf } from '../../../../harness/campaign/record/gaps.ts';
 import type { CampaignRun } from '../../../../harness/campaign/record/record.ts';
 import { verdictOfCampaign as verdictOf } from '../../../../harness/campaign/summary/ci-results.ts';
-import { TimedRuns } from '../../../../harness/campaign/planning/timed-runs.ts';
-import type { RunResult } from '../../../../harness/run/jobs/job.ts';
+import type { RunResult } from '../../../../harness/run/jobs/run-unit.ts';
 import { summarise } from '../../../../harness/store/run-summary.ts';
 import { writeProject } from '../../../support/project.ts';
 import { sampleRun, sampleVerdict } from '../../store/sample-run.ts';
@@ -29,7 +29,7 @@ async function campaignFor(durationMs: number, request: Partial<CampaignRequest>
     return { startedAt, wallMs: 10, result: { kind: 'summary', summary } };
   };
   if (interruptAtMs === 0) interrupt.abort();
-  const ended = await runCampaign([], {
+  const ended = await dispatchJobs([], {
     executor: { capacity: 1, run, withdraw: async () => ({ violations: new Map() }) },
     signal: interrupt.signal,
     more: () => timed.next()?.plan,

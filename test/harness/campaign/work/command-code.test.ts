@@ -4,9 +4,10 @@ import { expect, test } from 'vitest';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
 import { commandCode, reportingChanges } from '../../../../harness/campaign/work/command-code.ts';
 import { resumingExecutor } from '../../../../harness/campaign/work/resuming-executor.ts';
-import type { Executor } from '../../../../harness/run/jobs/job.ts';
 import { writeSoakRecord } from '../../../../harness/extensions/simulation/soak/record.ts';
 import { resumableSoak, soakCheckpoint } from '../../../../harness/extensions/simulation/soak/resume.ts';
+import type { Executor, JobResult, WorkUnit } from '../../../../harness/run/jobs/job.ts';
+import { runKind } from '../../../../harness/run/jobs/run-kind.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import { notesProject, notesServer, writeProject } from '../../../support/project.ts';
 import { storedSoak } from '../../extensions/simulation/soak/stored-record.ts';
@@ -32,14 +33,15 @@ function project(files: Files = {}) {
       write(pending.shift()!);
       return { result: { kind: 'summary', summary: { verdict: 'pass' } } };
     };
-    return { run: execute, simulate: execute, [Symbol.asyncDispose]: async () => undefined } as unknown as Executor;
+    return { run: execute, [Symbol.asyncDispose]: async () => undefined } as unknown as Executor;
   }
   const options = () => ({ store, settings: 1, code: newCode(), onUnwritable: notify });
   async function command(...jobs: Files[]): Promise<Checkpoint> {
     const checkpoint = new Checkpoint(options());
     await checkpoint.findStale(newCode);
-    await using executor = resumingExecutor(
+    await using executor = resumingExecutor<WorkUnit, JobResult>(
       reportingChanges(writing(jobs), checkpoint.code.digest, notify),
+      [runKind],
       checkpoint,
     );
     for (const place of jobs.keys()) await executor.run({ kind: 'run', request, place }, signal);
@@ -57,7 +59,7 @@ function project(files: Files = {}) {
     const checkpoint = await soakCheckpoint(store, record.id, [system], notify);
     await using executor = reportingChanges(writing([job]), checkpoint.code.digest, notify);
     checkpoint.save();
-    await executor.simulate({ kind: 'seed', request: { ...request, environment: 'simulated' } }, signal);
+    await executor.run({ kind: 'seed', request: { ...request, environment: 'simulated' } }, signal);
     checkpoint.save();
     await writeSoakRecord(store, record);
   }

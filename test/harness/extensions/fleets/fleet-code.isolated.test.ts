@@ -12,7 +12,8 @@ import {
   withOfferedCode,
 } from '../../../../harness/extensions/fleets/fleet-code.ts';
 import { jobIdOf } from '../../../../harness/extensions/fleets/protocol.ts';
-import type { Executor, RunUnit } from '../../../../harness/run/jobs/job.ts';
+import type { Executor } from '../../../../harness/run/jobs/job.ts';
+import type { RunUnit } from '../../../../harness/run/jobs/run-unit.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import { writeProject } from '../../../support/project.ts';
 

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { offeredCode } from '../../../../harness/extensions/fleets/admission.ts';
-import { NoResult, type RunUnit, type SeedUnit, type WorkUnit } from '../../../../harness/run/jobs/job.ts';
 import { type Connection, connect } from '../../../../harness/extensions/fleets/connection.ts';
 import { beat } from '../../../../harness/extensions/fleets/heartbeats.ts';
 import { installCommand } from '../../../../harness/extensions/fleets/packages.ts';
@@ -10,8 +9,10 @@ import { type Outcome, processName } from '../../../../harness/extensions/fleets
 import { openQueue } from '../../../../harness/extensions/fleets/queue-executor.ts';
 import { Slots } from '../../../../harness/extensions/fleets/slots.ts';
 import { QueueWorker } from '../../../../harness/extensions/fleets/worker.ts';
-import { threadProgram } from '../../../../harness/extensions/simulation/api/thread-program.ts';
-import type { SeedReport } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
+import type { SeedReport, SeedResult } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
+import type { SeedUnit } from '../../../../harness/extensions/simulation/seeds/seed-kind.ts';
+import { NoResult, type WorkUnit } from '../../../../harness/run/jobs/job.ts';
+import type { RunUnit } from '../../../../harness/run/jobs/run-unit.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import type { RunSummary } from '../../../../harness/store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../../../../harness/support/errors.ts';
@@ -24,7 +25,8 @@ const seedUnit = (seed: number): SeedUnit => ({
 });
 const runUnit: RunUnit = { kind: 'run', request: seedUnit(1).request, place: 0 };
 const passed = ({ request: { seed } }: WorkUnit): Outcome => ({
-  kind: 'seed',
+  kind: 'value',
+  of: 'seed',
   result: { report: { seed, verdict: 'pass', hash: 'h' } as SeedReport },
 });
 const never: Perform = (_unit, _limit, stop) =>
@@ -58,10 +60,17 @@ describe.skipIf(serverProgram === undefined)('a queue', () => {
   async function submitter(jobTimeoutMs?: number) {
     const interrupt = new AbortController();
     const { signal } = interrupt;
-    const executor = await openQueue({ url, submission: 'test', store: store.path, jobTimeoutMs, signal, notify });
+    const executor = await openQueue<WorkUnit, unknown>({
+      url,
+      submission: 'test',
+      store: store.path,
+      jobTimeoutMs,
+      signal,
+      notify,
+    });
     const close = async () => executor[Symbol.asyncDispose]();
     onTestFinished(close);
-    const simulate = (seed: number) => executor.simulate(seedUnit(seed), signal);
+    const simulate = (seed: number) => executor.run(seedUnit(seed), signal) as Promise<SeedResult>;
     return { executor, interrupt, signal, close, simulate };
   }
 
@@ -158,11 +167,11 @@ describe.skipIf(serverProgram === undefined)('a queue', () => {
       return { kind: 'run', run: { result } };
     });
     const { executor, signal } = await submitter();
-    expect((await executor.run(runUnit, signal)).result).toMatchObject({ summary });
+    expect(await executor.run(runUnit, signal)).toMatchObject({ result: { summary } });
   });
 
   test('ends a seed and a run at the time limit', async () => {
-    await using performer = new Performer(1, threadProgram, notify);
+    await using performer = new Performer(1, notify);
     const { signal } = new AbortController();
     const request = { ...runUnit.request, timeLimit: '1h' };
     await expect(performer.perform({ kind: 'seed', request }, 1, signal)).rejects.toMatch('time limit of 0.001 s');

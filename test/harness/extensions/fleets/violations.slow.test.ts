@@ -2,18 +2,20 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCampaign } from '../../../../harness/campaign/execution/dispatch.ts';
-import { verdictOf } from '../../../../harness/campaign/execution/progress.ts';
-import { packRun } from '../../../../harness/extensions/fleets/evidence.ts';
-import { keyOf, type RunUnit } from '../../../../harness/run/jobs/job.ts';
+import { dispatchJobs } from '../../../../harness/campaign/execution/dispatch.ts';
+import { type FinishedRun, outcomeOf } from '../../../../harness/campaign/execution/finished-run.ts';
 import { sendAll } from '../../../../harness/extensions/fleets/commands.ts';
 import { connect } from '../../../../harness/extensions/fleets/connection.ts';
+import { packRun } from '../../../../harness/extensions/fleets/evidence.ts';
 import type { Perform } from '../../../../harness/extensions/fleets/performer.ts';
 import { type Outcome, violationsKeyOf } from '../../../../harness/extensions/fleets/protocol.ts';
 import { openQueue, type QueueOptions } from '../../../../harness/extensions/fleets/queue-executor.ts';
 import { QueueWorker } from '../../../../harness/extensions/fleets/worker.ts';
 import type { SeedReport } from '../../../../harness/extensions/simulation/seeds/one-run.ts';
+import type { SeedExecutor } from '../../../../harness/extensions/simulation/seeds/seed-kind.ts';
 import { simulateSeeds } from '../../../../harness/extensions/simulation/seeds/seeds.ts';
+import { keyOf } from '../../../../harness/run/jobs/job.ts';
+import type { RunUnit } from '../../../../harness/run/jobs/run-unit.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
 import { runAndStore } from '../../../../harness/run/stored-run.ts';
 import { summarise } from '../../../../harness/store/run-summary.ts';
@@ -61,7 +63,7 @@ async function startFleet() {
     const verdict = attempts++ === 0 ? await found.promise.then(() => 'violation' as const) : 'pass';
     return kind === 'run'
       ? runs[verdict]
-      : { kind: 'seed', result: { report: { seed, verdict, hash: 'h' } as SeedReport } };
+      : { kind: 'value', of: 'seed', result: { report: { seed, verdict, hash: 'h' } as SeedReport } };
   };
   const kept = (): string | undefined => /the evidence is in (.*)/.exec(lines.join('\n'))?.[1];
   const said = (text: string) => until(() => lines.some((line) => line.includes(text)));
@@ -100,8 +102,8 @@ async function startFleet() {
       const executor = await openQueue({ ...options, signal, notify, ...more });
       stops.push(() => executor[Symbol.asyncDispose]());
       const verdicts: string[] = [];
-      const onEnd = (run: Parameters<typeof verdictOf>[0]): void => void verdicts.push(verdictOf(run));
-      const campaign = () => runCampaign([plan(request)], { executor, signal, onStart: () => undefined, onEnd });
+      const onEnd = (run: FinishedRun): void => void verdicts.push(outcomeOf(run).verdict);
+      const campaign = () => dispatchJobs([plan(request)], { executor, signal, onStart: () => undefined, onEnd });
       return { executor, interrupt, signal, verdicts, campaign };
     },
     async [Symbol.asyncDispose](): Promise<void> {
@@ -129,7 +131,7 @@ describe.skipIf(serverProgram === undefined)('a violation', () => {
     fleet.find();
     const [run, ...others] = await ended;
     expect([run, others, verdicts]).toMatchObject([violation, [], ['pass', 'violation']]);
-    expect(hasHistory(run!.result.kind === 'summary' ? run!.result.summary.dir : '')).toBe(true);
+    expect(hasHistory(outcomeOf(run!).directory!)).toBe(true);
     expect(hasHistory(fleet.kept())).toBe(false);
   });
 
@@ -139,7 +141,7 @@ describe.skipIf(serverProgram === undefined)('a violation', () => {
     const { executor, signal } = await fleet.submitter();
     const onReport = (): void => fleet.find();
     const reports = simulateSeeds({
-      executor,
+      executor: executor as unknown as SeedExecutor,
       signal,
       requestOf: () => request,
       from: 1,
@@ -192,7 +194,7 @@ describe.skipIf(serverProgram === undefined)('a violation', () => {
     await fleet.worker();
     const first = await fleet.submitter();
     // Another executor may add fields, which change the job's id.
-    const ended = first.executor.run({ ...unit, campaign: 'c' }, first.signal).then(() => fleet.find());
+    const ended = first.executor.run({ ...unit, campaign: 'c' } as RunUnit, first.signal).then(() => fleet.find());
     await Promise.all([fleet.loseLock(), ended, fleet.said('after it had lost its job')]);
     first.interrupt.abort('stopped by SIGINT');
     await first.executor[Symbol.asyncDispose]();

@@ -50,7 +50,7 @@ describe('a range of seeds', () => {
       executor: {
         capacity: 2,
         withdraw: async () => ({ violations: new Map() }),
-        async simulate(job) {
+        async run(job) {
           onJob(job);
           return { report: { seed: job.request.seed, verdict: 'pass' } as SeedReport };
         },

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { keyOf, type Leftovers, NoResult } from '../../../../../harness/run/jobs/job.ts';
-import type { SeedReport } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
+import type { SeedReport, SeedResult } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
 import { type SeedsOptions, simulateSeeds } from '../../../../../harness/extensions/simulation/seeds/seeds.ts';
+import { keyOf, type Leftovers, NoResult } from '../../../../../harness/run/jobs/job.ts';
 import type { RunRequest } from '../../../../../harness/run/plan.ts';
 
 const outcome = fc.constantFrom(...Array<string>(12).fill('pass'), 'violation', 'violation', 'lost', 'throws');
@@ -31,7 +31,7 @@ test('the result does not depend on the order in which seeds finish, or on which
           isWithdrawn = true;
           return { violations: new Map() };
         },
-        async simulate({ request: { seed } }) {
+        async run({ request: { seed } }) {
           await order.schedule(Promise.resolve());
           if (isWithdrawn || given[seed] === 'lost') throw new NoResult('none');
           if (given[seed] === 'throws') throw new Error(`seed ${seed}`);
@@ -55,12 +55,16 @@ test('the result does not depend on the order in which seeds finish, or on which
 const requestOf = (seed: number) => ({ seed, options: {} }) as RunRequest;
 const resultOf = (seed: number, verdict: string) => ({ report: { seed, verdict } as SeedReport });
 
-async function verdictsOf(given: readonly string[], leftovers: Partial<Leftovers>, more: Partial<SeedsOptions> = {}) {
+async function verdictsOf(
+  given: readonly string[],
+  leftovers: Partial<Leftovers<SeedResult>>,
+  more: Partial<SeedsOptions> = {},
+) {
   const reports = await simulateSeeds({
     executor: {
       capacity: given.length,
       withdraw: async () => ({ violations: new Map(), ...leftovers }),
-      async simulate({ request: { seed } }) {
+      async run({ request: { seed } }) {
         if (given[seed] === 'throws') throw new Error(`seed ${seed}`);
         return resultOf(seed, given[seed]!);
       },

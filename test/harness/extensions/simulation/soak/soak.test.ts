@@ -1,17 +1,12 @@
 import { expect, test } from 'vitest';
-import {
-  keyOf,
-  type Leftovers,
-  type MachineFailure,
-  NoResult,
-  type SeedUnit,
-} from '../../../../../harness/run/jobs/job.ts';
 import { seedRequests } from '../../../../../harness/extensions/simulation/cli/simulate.ts';
-import type { SeedReport } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
+import type { SeedReport, SeedResult } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
+import type { SeedUnit } from '../../../../../harness/extensions/simulation/seeds/seed-kind.ts';
 import { newSoakRecord, type SoakRecord } from '../../../../../harness/extensions/simulation/soak/record.ts';
 import type { Shrink } from '../../../../../harness/extensions/simulation/soak/shrink-example.ts';
 import { type SoakOptions, soak } from '../../../../../harness/extensions/simulation/soak/soak.ts';
 import { formatSoak, resultsOfSoak, soakVerdict } from '../../../../../harness/extensions/simulation/soak/summary.ts';
+import { keyOf, type Leftovers, type MachineFailure, NoResult } from '../../../../../harness/run/jobs/job.ts';
 import { type DoubtKind, doubt } from '../../../../../harness/store/doubts.ts';
 import { aborted, nsPerSecond, sleep } from '../../../../../harness/support/time.ts';
 import { VirtualTime } from '../../../../support/virtual-time.ts';
@@ -55,7 +50,7 @@ class Fleet {
   readonly deleted: string[] = [];
   readonly #withdrawn = new AbortController();
   readonly #outcome: (seed: number) => Partial<SeedReport>;
-  leftovers: Leftovers = { violations: new Map() };
+  leftovers: Leftovers<SeedResult> = { violations: new Map() };
   slots = 1;
   joinsAtSeconds = 0;
   pending = 0;
@@ -69,7 +64,7 @@ class Fleet {
     return this.time.nowNs() / nsPerSecond;
   }
 
-  async simulate({ request: { seed } }: SeedUnit, signal: AbortSignal) {
+  async run({ request: { seed } }: SeedUnit, signal: AbortSignal) {
     this.maxPending = Math.max(this.maxPending, ++this.pending);
     const ended = AbortSignal.any([signal, this.#withdrawn.signal]);
     await sleep(this.time, Math.max(0, this.joinsAtSeconds - this.seconds) * 1000 + 70 + ((seed * 37) % 61), ended);
@@ -80,7 +75,7 @@ class Fleet {
     return { report };
   }
 
-  async withdraw(): Promise<Leftovers> {
+  async withdraw(): Promise<Leftovers<SeedResult>> {
     this.#withdrawn.abort();
     if (this.leftovers.violations.size > 0) await sleep(this.time, 10);
     return this.leftovers;
@@ -247,7 +242,7 @@ test('does not call an example the smallest if shrinking stopped early', () => {
 function withLateViolations(...seeds: number[]): Fleet {
   const fleet = new Fleet();
   const entries = seeds.map((seed) => {
-    const id = keyOf({ kind: 'seed', request: requestOf(seed), repeat: 'on-violation' });
+    const id = keyOf({ kind: 'seed', request: requestOf(seed) });
     return [id, { report: { ...pass, seed, ...failure('lost', seed) } }] as const;
   });
   fleet.leftovers = { violations: new Map(entries) };

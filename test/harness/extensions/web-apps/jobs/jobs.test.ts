@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
-import { parseCampaign, racesOf } from '../../../../../harness/campaign/planning/campaign-file.ts';
+import { parseCampaign } from '../../../../../harness/campaign/planning/campaign-file.ts';
 import { registerSystem } from '../../../../../harness/config/in-use.ts';
 import { Slots } from '../../../../../harness/extensions/fleets/slots.ts';
-import { jobOf, raceRequestOf } from '../../../../../harness/extensions/web-apps/jobs/jobs.ts';
+import { racesOf } from '../../../../../harness/extensions/web-apps/jobs/campaign-entry.ts';
+import { jobOf } from '../../../../../harness/extensions/web-apps/jobs/race-job.ts';
+import { raceRequestOf } from '../../../../../harness/extensions/web-apps/jobs/race-unit.ts';
 import { planRaces, raceDefaults } from '../../../../../harness/extensions/web-apps/race/plan.ts';
 import { groups, systemOf } from '../race/suite/suite.ts';
 

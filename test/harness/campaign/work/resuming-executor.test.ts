@@ -1,7 +1,9 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
-import { watchingDisk } from '../../../../harness/campaign/work/disk-watch.ts';
-import type { Executor, RunUnit } from '../../../../harness/run/jobs/job.ts';
+import { watchingDisk } from '../../../../harness/campaign/work/resuming-executor.ts';
+import type { Executor } from '../../../../harness/run/jobs/job.ts';
+import { runKind } from '../../../../harness/run/jobs/run-kind.ts';
+import type { RunResult, RunUnit } from '../../../../harness/run/jobs/run-unit.ts';
 import { describeDiskErrorOfRun } from '../../../../harness/support/disk-errors.ts';
 
 const full = 'store: no space left on the disk';
@@ -11,10 +13,13 @@ test.each([
   ['n1 exited: write failed: No space left on device', false, false],
   [`no result: ${full}`, true, false],
 ])('the error "%s" (of a worker: %s) stops the command: %s', async (why, isWorkerFailure, stops) => {
-  const inner = { run: async () => ({ isWorkerFailure, result: { kind: 'error', why } }) } as unknown as Executor;
+  const inner = { run: async () => ({ isWorkerFailure, result: { kind: 'error', why } }) } as unknown as Executor<
+    RunUnit,
+    RunResult
+  >;
   const reported: string[] = [];
-  const executor = watchingDisk(inner, tmpdir(), (message) => reported.push(message));
-  await executor.run({} as RunUnit, new AbortController().signal);
+  const executor = watchingDisk(inner, [runKind], tmpdir(), (message) => reported.push(message));
+  await executor.run({ kind: 'run' } as RunUnit, new AbortController().signal);
   expect(reported).toEqual(stops ? [why] : []);
 });
 

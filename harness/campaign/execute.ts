@@ -1,0 +1,318 @@
+/** The second step of a campaign: tests the kept findings, measures the system, and executes and records the jobs. */
+import { environmentNamed } from '../environments/catalogue.ts';
+import { describeNetwork } from '../environments/cluster/network-choice.ts';
+import type { Wait } from '../run/attempts/waits.ts';
+import type { Executor } from '../run/jobs/job.ts';
+import { maxPacedRuns, Pacer } from '../run/jobs/pacing.ts';
+import { runKindWith } from '../run/jobs/run-kind.ts';
+import type { RunResult, RunUnit } from '../run/jobs/run-unit.ts';
+import { defined } from '../support/defined.ts';
+import { monotonicMs, now } from '../support/host.ts';
+import { oneLine } from '../support/terminal.ts';
+import { type DispatchOptions, dispatchJobs } from './execution/dispatch.ts';
+import { type FinishedRun, isFinding, jsonOf, outcomeOf } from './execution/finished-run.ts';
+import { KeptInCampaign } from './execution/kept-findings.ts';
+import { type Progress, progressOf, showTrialProgress, silentProgress } from './execution/progress.ts';
+import type { ExecutedCampaign } from './judge.ts';
+import { describePace } from './pace/describe.ts';
+import { overheadMsOf } from './pace/estimate.ts';
+import { measurePace, needsTrial } from './pace/measure-pace.ts';
+import { maxRunsAt, type Pace } from './pace/pace.ts';
+import type { PlannedCampaign, PlannedRun } from './plan.ts';
+import { isRun, type JobPlan } from './planning/job-plan.ts';
+import { withoutBlindFaults } from './planning/scope.ts';
+import { TimedRuns } from './planning/timed-runs.ts';
+import { campaignRun, prunedIfPass } from './record/entry.ts';
+import { CampaignRecordWriter } from './record/record-writer.ts';
+import type { CampaignSettings } from './settings.ts';
+import { byReason, describeUntested } from './summary/untested.ts';
+import type { Checkpoint } from './work/checkpoint.ts';
+
+/** How many runs this machine takes at once. */
+interface Room {
+  readonly jobs: number;
+  /** For the runs whose number follows the load of the machine. */
+  readonly maxPaced: number;
+}
+
+/** Downloads and builds what the nodes need. */
+export async function prepareMachine(
+  { runs }: PlannedCampaign,
+  { machines, terminal }: CampaignSettings,
+): Promise<Room> {
+  const plans = runs.map(({ plan }) => plan);
+  const local = machines.isLocal ? plans : [];
+  const distinct = new Map(local.map((plan) => [`${plan.environment} ${plan.system.name}`, plan]));
+  for (const plan of distinct.values()) await environmentNamed(plan.environment).prepare?.(plan, terminal.log);
+  const networks = new Set<string>();
+  for (const plan of local.filter(isRun)) {
+    const network = await environmentNamed(plan.environment).expectedNetwork?.(plan);
+    if (network !== undefined) networks.add(describeNetwork(network));
+  }
+  if (!terminal.printJson) for (const network of networks) terminal.log(`network: ${network}`);
+  const environments = [...new Set(local.map(({ environment }) => environmentNamed(environment)))];
+  const maxPaced = maxPacedRuns(Math.min(...(await Promise.all(environments.map((one) => one.cores?.() ?? Infinity)))));
+  const wanted = new Set(runs.map(({ jobs }) => (jobs === 'auto' ? maxPaced : jobs)));
+  return { jobs: machines.parallelRuns(Math.max(1, ...wanted), plans), maxPaced };
+}
+
+export class Execution implements AsyncDisposable {
+  readonly #settings: CampaignSettings;
+  readonly #checkpoint: Checkpoint;
+  readonly #room: Room;
+  readonly #kept: KeptInCampaign;
+  /** Aborted by `--stop-on-violation`. */
+  readonly #found = new AbortController();
+  /** Aborted by that, or by an interrupt. */
+  readonly #signal: AbortSignal;
+  /** What the trial and each active run are waiting for. */
+  readonly #waits = new Map<string, Wait | undefined>();
+  readonly #runsByPlan = new Map<JobPlan, PlannedRun>();
+  /** The runs that `--stop-on-violation` has left without a result. */
+  readonly #cutShort = new Set<FinishedRun>();
+  #planned: PlannedCampaign;
+  #timed: TimedRuns | undefined;
+  #pace: Pace | undefined;
+  #writer!: CampaignRecordWriter;
+  #executor!: Executor;
+  /** In order, because a run may replace an earlier one. */
+  #writing = Promise.resolve();
+  /** Trials come before the planned runs. */
+  #trialPlace = 0;
+  #hasTrialFailed = false;
+  #firstPlan: JobPlan | undefined;
+
+  private constructor(
+    planned: PlannedCampaign,
+    room: Room,
+    checkpoint: Checkpoint,
+    settings: CampaignSettings,
+    interrupt: AbortSignal,
+  ) {
+    this.#settings = settings;
+    this.#checkpoint = checkpoint;
+    this.#room = room;
+    this.#planned = planned;
+    this.#timed = settings.duration && new TimedRuns(planned, settings.duration.ms, checkpoint);
+    this.#signal = AbortSignal.any([interrupt, this.#found.signal]);
+    const plans = planned.runs.map(({ plan }) => plan);
+    this.#kept = new KeptInCampaign(settings, { plans, jobs: room.jobs, sharding: planned.sharding });
+  }
+
+  /** Creates the campaign's record, and opens its executor. */
+  static async open(
+    planned: PlannedCampaign,
+    room: Room,
+    checkpoint: Checkpoint,
+    settings: CampaignSettings,
+    interrupt: AbortSignal,
+  ): Promise<Execution> {
+    const execution = new Execution(planned, room, checkpoint, settings, interrupt);
+    await execution.#beginRecord();
+    await execution.#openExecutor();
+    return execution;
+  }
+
+  async testKeptFindings(): Promise<void> {
+    const kept = await this.#kept.test(this.#signal);
+    if (kept.length > 0) this.#writer.update({ kept });
+    if (this.#settings.stopsOnViolation && kept.some(({ verdict }) => verdict === 'violation')) this.#found.abort();
+  }
+
+  /** A search first measures its system with trials, and fits its runs to the result. */
+  async fitToSystem(): Promise<void> {
+    const { request, duration, terminal } = this.#settings;
+    const { scope } = this.#planned;
+    if (scope === undefined || !needsTrial(request) || this.#found.signal.aborted) return;
+    const note = terminal.printJson ? () => undefined : terminal.log;
+    note('measuring the system; a slow start or failover can take minutes');
+    const startMs = monotonicMs();
+    const pace = await this.#measure();
+    const { whyProxies: why, blind = [] } = pace.base;
+    if (why !== undefined) note(`network: ${describeNetwork({ name: 'proxies', why })}`);
+    if (blind.length > 0) {
+      const narrowed = withoutBlindFaults(scope, blind);
+      this.#writer.update({ scope: narrowed });
+      for (const one of byReason(narrowed.blind ?? []))
+        terminal.warn(oneLine(`left untested: ${describeUntested(one)}`));
+    }
+    this.#pace = pace;
+    this.#planned = this.#planned.atPace(pace);
+    this.#timed = duration && new TimedRuns(this.#planned, duration.ms, this.#checkpoint);
+    if (this.#signal.aborted) return;
+    const budget = { jobs: this.#expectedJobs, spentMs: monotonicMs() - startMs, forMs: this.#timed?.leftMs() };
+    note(describePace(pace, this.#planned.runs, budget));
+  }
+
+  /** Executes the planned jobs, and ends the record. */
+  async runJobs(): Promise<ExecutedCampaign> {
+    const { machines, stopsOnViolation } = this.#settings;
+    const timed = this.#timed;
+    const { runs } = this.#planned;
+    const plans = runs.map((run) => this.#remember(run));
+    const progress = this.#progressOf(plans);
+    let doubt: string | undefined;
+    const all = await dispatchJobs(timed === undefined ? plans : [], {
+      ...this.#admission(),
+      executor: this.#executor,
+      id: this.#writer.id,
+      signal: this.#signal,
+      // An accepted violation must not end a run.
+      stopOnViolation: stopsOnViolation && !this.#kept.hasAccepted,
+      triage: (run) => this.#kept.triage(run, this.#signal),
+      onStart: (plan) => this.#onStart(plan, progress),
+      onEnd: (run, replaces) => this.#onEnd(run, replaces, progress),
+      // A worker executes the jobs of other commands too, so no run is alone there.
+      onOverload: machines.isLocal ? progress.overload : undefined,
+      onDoubt: (why) => {
+        doubt = why;
+      },
+    });
+    await this.#writing;
+    const ended = all.filter((run) => !this.#cutShort.has(run)).map(({ plan }) => this.#plannedRun(plan));
+    const hasStoppedEarly = this.#found.signal.aborted;
+    const expected = hasStoppedEarly ? ended : (timed?.expectedAtEnd() ?? runs);
+    this.#writer.update(timed?.recordFields(expected) ?? { planned: expected.length });
+    const isComplete = ended.length >= expected.length;
+    return { ...(await this.#writer.end(now())), expected, isComplete, hasStoppedEarly, doubt };
+  }
+
+  /** Keeps the checkpoint only if work is left. */
+  end(isCutShort: boolean): void {
+    this.#settings.machines.end(this.#checkpoint, this.#executor, isCutShort);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await using _ = this.#kept;
+    await this.#executor[Symbol.asyncDispose]();
+  }
+
+  async #beginRecord(): Promise<void> {
+    const { store, duration, tolerance } = this.#settings;
+    const { choices, startedAt } = this.#checkpoint;
+    const { command, planned, sharding, scope } = this.#planned;
+    const start = {
+      startedAt,
+      command: duration === undefined ? command : [...command, '--for', duration.text],
+      ...(scope && { scope }),
+      ...tolerance,
+      ...(this.#timed?.recordFields() ?? { planned, ...(sharding && { sharding }) }),
+    };
+    this.#writer = await CampaignRecordWriter.begin(store, start, choices.id?.toString());
+    choices.id = this.#writer.id;
+  }
+
+  async #openExecutor(): Promise<void> {
+    const runs = runKindWith((unit, wait) =>
+      this.#waits.set(unit.isTrial ? 'trial' : JSON.stringify(unit.request), wait),
+    );
+    const others = new Set(this.#planned.runs.flatMap(({ plan }) => (isRun(plan) ? [] : plan.jobKind)));
+    const local = { kinds: [runs, ...others], jobs: this.#room.jobs };
+    this.#executor = await this.#settings.machines.openExecutor(this.#checkpoint, local, this.#signal);
+  }
+
+  async #measure(): Promise<Pace> {
+    const { request, terminal } = this.#settings;
+    using _ = terminal.printJson ? undefined : showTrialProgress(() => this.#waits.get('trial'));
+    return await measurePace(request, {
+      executor: this.#executor as Executor<RunUnit, RunResult>,
+      signal: this.#signal,
+      campaign: this.#writer.id,
+      onFinding: (trial) => this.#onTrialFinding(trial),
+    });
+  }
+
+  async #onTrialFinding(trial: FinishedRun): Promise<void> {
+    const { store, terminal } = this.#settings;
+    const run = await this.#kept.triage(trial, this.#signal);
+    const outcome = outcomeOf(run);
+    // A trial need not have the coverage of a run.
+    if (isFinding(outcome))
+      this.#writer.add({ ...(await campaignRun(store, this.#writer.id, run)), place: --this.#trialPlace });
+    if (terminal.printJson) terminal.printJson(jsonOf(run));
+    else terminal.log(oneLine(`[trial] ${outcome.verdict}  ${outcome.headline}`));
+    this.#hasTrialFailed ||= outcome.verdict === 'violation';
+  }
+
+  /** Which job comes next, and when it may start. */
+  #admission(): Pick<DispatchOptions, 'more' | 'admit' | 'maxActive' | 'hasRoom'> {
+    const { isLocal, isPaced } = this.#settings.machines;
+    const timed = this.#timed;
+    const pacer = new Pacer();
+    return {
+      ...(timed && {
+        more: () => {
+          const run = timed.next();
+          return run && this.#remember(run);
+        },
+        admit: () => timed.admit(),
+      }),
+      ...(isPaced && {
+        maxActive: (plan) => {
+          const { jobs } = this.#plannedRun(plan);
+          return Math.min(this.#maxAtPace, jobs === 'auto' ? this.#room.maxPaced : jobs);
+        },
+        hasRoom: async (active, plan, runMs) => this.#plannedRun(plan).jobs !== 'auto' || pacer.hasRoom(active, runMs),
+      }),
+      // A queue takes thousands of jobs, and all of them would have to finish.
+      ...(timed && !isLocal && { maxActive: () => this.#executor.slots + 2 }),
+    };
+  }
+
+  #onStart(plan: JobPlan, progress: Progress): void {
+    this.#firstPlan ??= plan;
+    if (this.#timed !== undefined) this.#writer.update(this.#timed.recordFields());
+    progress.start(plan);
+  }
+
+  #onEnd(run: FinishedRun, replaces: FinishedRun | undefined, progress: Progress): void {
+    const outcome = outcomeOf(run);
+    if (this.#found.signal.aborted && !isFinding(outcome)) {
+      this.#cutShort.add(run);
+      progress.drop(run);
+      return;
+    }
+    // A trial has one kill, so its finding may rarely recur. The first run gets its chance to show it better.
+    const hasFailed = outcome.verdict === 'violation' || (this.#hasTrialFailed && run.plan === this.#firstPlan);
+    if (this.#settings.stopsOnViolation && hasFailed) this.#found.abort();
+    this.#waits.delete(JSON.stringify(run.plan.request));
+    progress.end(run, replaces);
+    this.#writing = this.#writing.then(() => this.#record(run));
+    this.#settings.terminal.printJson?.(jsonOf(run));
+  }
+
+  async #record(run: FinishedRun): Promise<void> {
+    const { store, prunesPasses } = this.#settings;
+    const { place, repetition } = this.#plannedRun(run.plan);
+    const entry = await campaignRun(store, this.#writer.id, run);
+    const stored = prunesPasses && isRun(run.plan) ? await prunedIfPass(store, entry) : entry;
+    this.#writer.add({ ...stored, place, repetition });
+  }
+
+  #progressOf(plans: readonly JobPlan[]): Progress {
+    if (this.#settings.terminal.printJson) return silentProgress;
+    const pace = this.#pace;
+    return progressOf(plans, {
+      leftMs: this.#timed?.leftMs,
+      measured: pace && { overheadMsOf: (plan) => overheadMsOf(plan, pace), jobs: this.#expectedJobs },
+      waitOf: (plan) => this.#waits.get(JSON.stringify(plan.request)),
+    });
+  }
+
+  get #maxAtPace(): number {
+    return this.#pace === undefined ? Infinity : maxRunsAt(this.#pace);
+  }
+
+  get #expectedJobs(): number {
+    return this.#settings.machines.isPaced ? Math.min(this.#maxAtPace, this.#room.jobs) : this.#executor.slots;
+  }
+
+  #remember(run: PlannedRun): JobPlan {
+    this.#runsByPlan.set(run.plan, run);
+    return run.plan;
+  }
+
+  #plannedRun(plan: JobPlan): PlannedRun {
+    return defined(this.#runsByPlan.get(plan), 'every run was planned');
+  }
+}

@@ -1,0 +1,25 @@
+/** The flags with which an extension lets other machines execute the jobs of a command. */
+import type { Argv } from 'yargs';
+import type { CodeDigest } from '../campaign/work/code-digest.ts';
+import type { Executor, WorkUnit } from '../run/jobs/job.ts';
+import type { Args } from './command.ts';
+
+export interface ExecutorFlags {
+  options(argv: Argv): Argv;
+  /** Undefined if the flags leave the jobs on this machine. @throws UsageError */
+  select(args: Args): RemoteExecution | undefined;
+}
+
+export interface RemoteExecution {
+  /** @throws UsageError, with the remedy, if no other machine could execute the unit */
+  requireAdmissible(unit: WorkUnit): Promise<void>;
+  open<Unit extends WorkUnit, Result>(command: SubmittingCommand): Promise<Executor<Unit, Result>>;
+}
+
+export interface SubmittingCommand {
+  /** Unique to the command, and the same when it is resumed. */
+  readonly submission: string;
+  readonly store: string;
+  readonly signal: AbortSignal;
+  readonly digest: CodeDigest;
+}
