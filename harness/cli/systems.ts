@@ -64,7 +64,8 @@ function describeSystem(nameOrPath: string): SystemDescription {
     group: groupOf(nameOrPath),
     summary: system.summary,
     environments: environmentsOf(system),
-    ...(maySimulate(system, groupOf(nameOrPath)) && { simulatedIfNode: true }),
+    ...(environments.some(({ nodes }) => nodes === 'virtual') &&
+      maySimulate(system, groupOf(nameOrPath)) && { simulatedIfNode: true }),
     workloads: (system.stdio ? [...stdioWorkloads().values()].map((create) => create({})) : workloadsFor(system)).map(
       ({ name, summary }) => ({ name, summary }),
     ),
