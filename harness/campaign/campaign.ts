@@ -11,10 +11,10 @@ import { investigateSuspects, shrinkFindings } from './follow-up.ts';
 import { judgeExecution } from './judge.ts';
 import { entryPlannersFor, type PlannedCampaign, planCampaign } from './plan.ts';
 import { writeCampaignRecord } from './record/record.ts';
+import type { Checkpoint } from './resume/checkpoint.ts';
 import type { CampaignSettings } from './settings.ts';
 import { resultsOf } from './summary/ci-results.ts';
 import { type FinishedCampaign, finishCampaign, markFirstFinding } from './summary/finish.ts';
-import type { Checkpoint } from './work/checkpoint.ts';
 
 /** Resolves to the final verdict, which is an error if a requested file cannot be written. */
 export type Report = (campaign: FinishedCampaign, results: CiResults, verdict: ExitOutcome) => Promise<ExitOutcome>;

@@ -24,9 +24,9 @@ import { withoutBlindFaults } from './planning/scope.ts';
 import { TimedRuns } from './planning/timed-runs.ts';
 import { campaignRun, prunedIfPass } from './record/entry.ts';
 import { CampaignRecordWriter } from './record/record-writer.ts';
+import type { Checkpoint } from './resume/checkpoint.ts';
 import type { CampaignSettings } from './settings.ts';
 import { byReason, describeUntested } from './summary/untested.ts';
-import type { Checkpoint } from './work/checkpoint.ts';
 
 /** How many runs this machine takes at once. */
 interface Room {

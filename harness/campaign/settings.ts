@@ -5,7 +5,7 @@ import type { Executor, JobKind, JobResult, WorkUnit } from '../run/jobs/job.ts'
 import type { CampaignRequest } from './plan.ts';
 import type { JobPlan } from './planning/job-plan.ts';
 import type { CampaignRecord } from './record/record.ts';
-import type { Checkpoint } from './work/checkpoint.ts';
+import type { Checkpoint } from './resume/checkpoint.ts';
 
 export interface CampaignSettings {
   readonly request: Omit<CampaignRequest, 'freshSeed'>;

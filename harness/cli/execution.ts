@@ -1,10 +1,10 @@
 /** The flags that decide where a command executes its jobs, and whether it resumes. */
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { Checkpoint, type CheckpointOptions } from '../campaign/work/checkpoint.ts';
-import type { CodeDigest } from '../campaign/work/code-digest.ts';
-import { commandCode, reportingChanges } from '../campaign/work/command-code.ts';
-import { resumingExecutor, watchingDisk } from '../campaign/work/resuming-executor.ts';
+import { Checkpoint, type CheckpointOptions } from '../campaign/resume/checkpoint.ts';
+import type { CodeDigest } from '../campaign/resume/code-digest.ts';
+import { commandCode, reportingChanges } from '../campaign/resume/command-code.ts';
+import { resumingExecutor, watchingDisk } from '../campaign/resume/resuming-executor.ts';
 import { extensions } from '../extensions/index.ts';
 import type { Executor, MachineFailure, WorkUnit } from '../run/jobs/job.ts';
 import { LocalExecutor, type LocalExecutorOptions } from '../run/jobs/local-executor.ts';

@@ -1,6 +1,6 @@
 /** The flags with which an extension lets other machines execute the jobs of a command. */
 import type { Argv } from 'yargs';
-import type { CodeDigest } from '../campaign/work/code-digest.ts';
+import type { CodeDigest } from '../campaign/resume/code-digest.ts';
 import type { Executor, WorkUnit } from '../run/jobs/job.ts';
 import type { Args } from './command.ts';
 

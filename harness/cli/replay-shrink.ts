@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { isExclusive } from '../campaign/planning/job-plan.ts';
-import { commandCode, reportingChanges } from '../campaign/work/command-code.ts';
+import { commandCode, reportingChanges } from '../campaign/resume/command-code.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { readAcceptance, soughtIn } from '../findings/kept/accepted.ts';
 import { ExecutorReplayer } from '../findings/replay/attempts.ts';

@@ -1,9 +1,9 @@
 import { walkIn } from '../../../nemesis/fault-list.ts';
 import { monotonicMs } from '../../support/host.ts';
-import { maxCampaignRuns } from './campaign-file.ts';
 import type { PlannedCampaign, PlannedRun } from '../plan.ts';
 import { type CampaignRecord, type Sharding, withPlannedByShard } from '../record/record.ts';
-import type { Checkpoint } from '../work/checkpoint.ts';
+import type { Checkpoint } from '../resume/checkpoint.ts';
+import { maxCampaignRuns } from './campaign-file.ts';
 
 /** Hands out the runs of `--for` until its time is over. The time before a `--resume` counts. */
 export class TimedRuns {

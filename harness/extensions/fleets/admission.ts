@@ -1,8 +1,8 @@
 /** Decides which units may go through a queue. A job selects among code that the worker has, and supplies none. */
 
 import { z } from 'zod';
-import { builtInCode } from '../../campaign/work/code-version.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
+import { builtInCode } from '../../config/code/code-version.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { hiddenValue, withoutSecrets } from '../../config/secret-options.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';

@@ -6,11 +6,11 @@
 import { createHash } from 'node:crypto';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
-import { CodeDigest, describeFiles } from '../../campaign/work/code-digest.ts';
-import { builtInCode, configCode, configProject, declaredVersion } from '../../campaign/work/code-version.ts';
-import { forwarding } from '../../campaign/work/forwarding.ts';
-import { type Setup, setupOf } from '../../campaign/work/planned-programs.ts';
+import { CodeDigest, describeFiles } from '../../campaign/resume/code-digest.ts';
+import { forwarding } from '../../campaign/resume/forwarding.ts';
+import { type Setup, setupOf } from '../../campaign/resume/planned-programs.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
+import { builtInCode, configCode, configProject, declaredVersion } from '../../config/code/code-version.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import type { Notify } from '../../environments/cluster/descriptor.ts';

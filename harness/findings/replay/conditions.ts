@@ -1,5 +1,5 @@
-import { projectBehind } from '../../campaign/work/code-version.ts';
-import { sourceDigest } from '../../campaign/work/source-digest.ts';
+import { projectBehind } from '../../config/code/code-version.ts';
+import { sourceDigest } from '../../config/code/source-digest.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import type { Reproduction } from '../../store/reproduction.ts';
 

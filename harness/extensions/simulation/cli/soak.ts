@@ -2,10 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import type { Checkpoint } from '../../../campaign/work/checkpoint.ts';
-import { codeVersion } from '../../../campaign/work/code-version.ts';
+import type { Checkpoint } from '../../../campaign/resume/checkpoint.ts';
 import { CiReporter } from '../../../cli/ci-reporter.ts';
 import { type Args, flag, logToStderr, requiredText, text } from '../../../cli/command.ts';
+import { formatMachineFailures, remoteExecution, selectedExecutor } from '../../../cli/execution.ts';
+import { codeVersion } from '../../../config/code/code-version.ts';
 import { clockTime } from '../../../report/overview/soak.ts';
 import { plan, type RunRequest } from '../../../run/plan.ts';
 import { compactTime } from '../../../store/names.ts';
@@ -29,7 +30,6 @@ import { removeExample, shrinkInThread } from '../soak/shrink-example.ts';
 import { type SoakOptions, soak } from '../soak/soak.ts';
 import { formatProgress, formatSoak, nameOfGroup, resultsOfSoak, soakJson } from '../soak/summary.ts';
 import { warnIgnoredForSeeds } from './simulate.ts';
-import { formatMachineFailures, selectedExecutor, remoteExecution } from '../../../cli/execution.ts';
 
 interface SoakSettings {
   readonly requestOf: (seed: number) => RunRequest;

@@ -1,5 +1,5 @@
-import { Checkpoint } from '../../../campaign/work/checkpoint.ts';
-import { commandCode, requireSameCode } from '../../../campaign/work/command-code.ts';
+import { Checkpoint } from '../../../campaign/resume/checkpoint.ts';
+import { commandCode, requireSameCode } from '../../../campaign/resume/command-code.ts';
 import type { Notify } from '../../../environments/cluster/descriptor.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { isActive, isSilent, readSoakRecord, type SoakRecord, soakIds, soakPath } from './record.ts';

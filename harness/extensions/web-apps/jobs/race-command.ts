@@ -8,7 +8,7 @@ import type { FinishedRun } from '../../../campaign/execution/finished-run.ts';
 import type { JobPlan } from '../../../campaign/planning/job-plan.ts';
 import { itemsOfShard, type Shard } from '../../../campaign/planning/shard.ts';
 import { readRecord } from '../../../campaign/record/record-file.ts';
-import type { Checkpoint } from '../../../campaign/work/checkpoint.ts';
+import type { Checkpoint } from '../../../campaign/resume/checkpoint.ts';
 import type { Executor, JobKind } from '../../../run/jobs/job.ts';
 import { files } from '../../../store/names.ts';
 import { type RaceVerdict, raceRecordSchema } from '../../../store/race-record.ts';

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { configCampaign } from '../../../../harness/campaign/planning/config-campaign.ts';
-import { admit, offeredCode, requiredCode } from '../../../../harness/extensions/fleets/admission.ts';
-import { builtInCode, codeVersion } from '../../../../harness/campaign/work/code-version.ts';
-import { idOf, type WorkUnit } from '../../../../harness/run/jobs/job.ts';
 import { pluggedIn } from '../../../../harness/config/built-in-systems.ts';
+import { builtInCode, codeVersion } from '../../../../harness/config/code/code-version.ts';
 import { activateConfig } from '../../../../harness/config/in-use.ts';
 import { loadConfig } from '../../../../harness/config/load.ts';
+import { admit, offeredCode, requiredCode } from '../../../../harness/extensions/fleets/admission.ts';
+import { idOf, type WorkUnit } from '../../../../harness/run/jobs/job.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
 
 const project = mkdtempSync(join(tmpdir(), 'faultline-admission-'));

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { builtInCode, configCode } from '../../../../harness/campaign/work/code-version.ts';
-import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
+import { commandCode } from '../../../../harness/campaign/resume/command-code.ts';
+import { builtInCode, configCode } from '../../../../harness/config/code/code-version.ts';
 import { activateConfig } from '../../../../harness/config/in-use.ts';
 import { admit, offeredCode, requiredCode } from '../../../../harness/extensions/fleets/admission.ts';
 import {

@@ -10,8 +10,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
-import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
+import { Checkpoint } from '../../../../harness/campaign/resume/checkpoint.ts';
+import { commandCode } from '../../../../harness/campaign/resume/command-code.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 
 const folder = temporaryStore();

@@ -1,10 +1,11 @@
 /** The code of one command, and whether the command may continue work that was done earlier. */
+
+import { builtInCode, codeVersion, declaredVersion, projectBehind } from '../../config/code/code-version.ts';
 import type { Notify } from '../../environments/cluster/descriptor.ts';
 import type { Executor, WorkUnit } from '../../run/jobs/job.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { CodeDigest, type CodeState, describeFiles } from './code-digest.ts';
-import { builtInCode, codeVersion, declaredVersion, projectBehind } from './code-version.ts';
 import { forwarding } from './forwarding.ts';
 
 export interface CommandCode {

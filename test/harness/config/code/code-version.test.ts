@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { changesInClone } from '../../../../harness/campaign/work/code-version.ts';
-import { projectOf, sourceDigest } from '../../../../harness/campaign/work/source-digest.ts';
+import { changesInClone } from '../../../../harness/config/code/code-version.ts';
+import { projectOf, sourceDigest } from '../../../../harness/config/code/source-digest.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-code-'));
 afterAll(() => rmSync(scratch, { recursive: true }));

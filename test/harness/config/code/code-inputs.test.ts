@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { CodeDigest } from '../../../../harness/campaign/work/code-digest.ts';
-import { localInputs, sharedInputs } from '../../../../harness/campaign/work/code-inputs.ts';
+import { CodeDigest } from '../../../../harness/campaign/resume/code-digest.ts';
+import { localInputs, sharedInputs } from '../../../../harness/config/code/code-inputs.ts';
 import { writeProject } from '../../../support/project.ts';
 
 afterEach(() => vi.unstubAllEnvs());

@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
-import { commandCode, reportingChanges } from '../../../../harness/campaign/work/command-code.ts';
-import { resumingExecutor } from '../../../../harness/campaign/work/resuming-executor.ts';
+import { Checkpoint } from '../../../../harness/campaign/resume/checkpoint.ts';
+import { commandCode, reportingChanges } from '../../../../harness/campaign/resume/command-code.ts';
+import { resumingExecutor } from '../../../../harness/campaign/resume/resuming-executor.ts';
 import { writeSoakRecord } from '../../../../harness/extensions/simulation/soak/record.ts';
 import { resumableSoak, soakCheckpoint } from '../../../../harness/extensions/simulation/soak/resume.ts';
 import type { Executor, JobResult, WorkUnit } from '../../../../harness/run/jobs/job.ts';

@@ -2,6 +2,8 @@
 import { relative, sep } from 'node:path';
 import { z } from 'zod';
 import { isReference } from '../../../system-under-test/load-one.ts';
+import { imageIdOf, localInputs } from '../../config/code/code-inputs.ts';
+import { builtInCode, type Project } from '../../config/code/code-version.ts';
 import { digestOfFile } from '../../config/programs/files.ts';
 import { differingPrograms, fingerprintOf, type Program } from '../../config/programs/fingerprint.ts';
 import { isCode } from '../../config/programs/sources.ts';
@@ -9,8 +11,6 @@ import { withKnownSecrets, withoutSecretOptions } from '../../config/secret-opti
 import type { Notify } from '../../environments/cluster/descriptor.ts';
 import { attempt, isWithin } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { imageIdOf, localInputs } from './code-inputs.ts';
-import { builtInCode, type Project } from './code-version.ts';
 import { plannedImages, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
 
 const part = z.object({ name: z.string(), digest: z.string() });

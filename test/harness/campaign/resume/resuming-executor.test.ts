@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
-import { watchingDisk } from '../../../../harness/campaign/work/resuming-executor.ts';
+import { watchingDisk } from '../../../../harness/campaign/resume/resuming-executor.ts';
 import type { Executor } from '../../../../harness/run/jobs/job.ts';
 import { runKind } from '../../../../harness/run/jobs/run-kind.ts';
 import type { RunResult, RunUnit } from '../../../../harness/run/jobs/run-unit.ts';
