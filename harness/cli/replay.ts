@@ -1,11 +1,11 @@
 import { realpathSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { noteLines, outcomeLines } from '../report/run-text.ts';
+import { readerOf } from '../report/stored-reader.ts';
 import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import { isSuspect } from '../store/doubts.ts';
-import { files } from '../store/names.ts';
 import { readReproduction } from '../store/reproduction.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
 import type { Schedule } from '../store/schedule/schedule.ts';
@@ -79,7 +79,7 @@ export const replay: Command = {
     if (races !== undefined) {
       if (stored.length > 1 || times > 1)
         throw new UsageError('expected the directory of races alone, without --times: its orders are forced');
-      return (await import('../extensions/web-apps/cli/race.ts')).replayRaces(join(races.directory, files.races), args);
+      return readerOf(races.kind).replay(races.directory, args);
     }
     const json = flag(args, 'json');
     const schedules = await Promise.all(texts(args, 'what').map((given) => resolveSchedule(given, args)));

@@ -98,7 +98,7 @@ function subjectOf(system: System, settings: CheckSettings): Subject {
     throw new UsageError(
       `check takes a system file; to try ${system.name}, use faultline ${system.stdio.protocol.toLowerCase()} test`,
     );
-  if (system.placeOf === undefined)
+  if (system.source === undefined)
     throw new UsageError(`system '${system.name}' is built in; check takes a system of your own`);
   const checked = inEnvironment(system, settings.environment ?? defaultEnvironmentFor(system));
   const name = settings.workload ?? (system.application && 'requests');

@@ -10,7 +10,7 @@ export function withRequestTimeout(system: System, given: string | undefined): S
   const requestTimeoutMs = given === undefined ? system.requestTimeoutMs : durationMs(given, '--request-timeout');
   if (requestTimeoutMs === undefined) return system;
   if (requestTimeoutMs <= maxTimeoutMs) return { ...system, requestTimeoutMs };
-  const place = given === undefined ? system.placeOf?.(['requestTimeout']) : '--request-timeout';
+  const place = given === undefined ? system.source?.placeOf(['requestTimeout']) : '--request-timeout';
   throw new UsageError(`${place}: expected a timeout of at most 60m, found ${requestTimeoutMs / 1000} s`);
 }
 

@@ -2,7 +2,7 @@
  * Clients in any language: one process per connection, which reads operations from stdin and writes results to stdout.
  */
 import { misspelledName } from '../../checkers/history/misspelling.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
+import type { Connections } from '../../system-under-test/contract/system.ts';
 import type { Awaitable } from '../../system-under-test/define/awaitable.ts';
 import type { ClientAddress, SystemDefinition } from '../../system-under-test/define/definition.ts';
 import { didNotHappen } from '../../system-under-test/define/did-not-happen.ts';
@@ -60,10 +60,10 @@ export const clientsByProgram = ({
   readonly operations: ClientProgramOptions['operations'];
   readonly directory?: string;
 }): ClientsByProgram => ({
-  connect: Object.assign<ClientsByProgram['connect'], Pick<System, 'clientCommand'>>(
+  connect: Object.assign<ClientsByProgram['connect'], Pick<Connections<unknown>, 'command'>>(
     async ({ host, port, view = {} }: ClientAddress & { readonly view?: ViewEntry }, attempt) =>
       ClientProgram.start({ words: [...(await command()), host, String(port)], directory, view }, attempt?.signal),
-    { clientCommand: async () => ({ words: await command(), directory }) },
+    { command: async () => ({ words: await command(), directory }) },
   ),
   close: (program) => program.end(),
   operations: Object.fromEntries(

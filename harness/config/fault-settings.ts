@@ -12,7 +12,7 @@ import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 
 /** The names that `--nemesis` can target in this system. */
 export function faultSettingsFor(
-  { health, simulation, topology, processes, hasRecovered }: System,
+  { health, simulation, topology, processes }: System,
   nodes: readonly string[],
 ): FaultSettings {
   const single = [...nodes, ...unmanagedNodes(topology)].map((node) => [node, [node]]);
@@ -21,7 +21,7 @@ export function faultSettingsFor(
     ...defaultFaultSettings,
     roles: Object.keys(health.roles ?? {}),
     nodes,
-    sizes: clusterSizes(processes) ?? (hasRecovered && majoritiesOf(nodes)),
+    sizes: clusterSizes(processes) ?? (health.hasRecovered && majoritiesOf(nodes)),
     groups: Object.fromEntries([...roles, ...single]),
     pluggedIn: simulation === undefined,
   };

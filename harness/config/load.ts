@@ -64,8 +64,9 @@ export function configFrom(config: unknown, absolute: string): LoadedConfig {
       .filter((one) => typeof one !== 'string')
       .map((defined) => {
         const system = systemIn(defined);
-        const placeOf = (field: readonly string[]): string => `${displayPath}: ${system.placeOf!(field)}`;
-        return startedIn(dirname(absolute), { ...system, placeOf }) as unknown as DefinedSystem;
+        const source = system.source!;
+        const placeOf = (field: readonly string[]): string => `${displayPath}: ${source.placeOf(field)}`;
+        return startedIn(dirname(absolute), { ...system, source: { ...source, placeOf } }) as unknown as DefinedSystem;
       }),
     workloads: (config.workloads ?? []).map((workload, at) =>
       parseWorkload(workload, `config file ${displayPath}: workloads[${at}]`),

@@ -10,9 +10,10 @@ export function whyNotDirect({ processes, topology }: System): string | undefine
 }
 
 /** Why the nodes cannot each have a network namespace, if so. */
-export function whyNotNamespaces({ topology, application, allowedServers = [] }: System): string | undefined {
+export function whyNotNamespaces({ topology, application, guard }: System): string | undefined {
   if (application !== undefined) return "an application's connections are watched on the machine's network";
-  if (allowedServers.some((server) => !server.startsWith('/'))) return "'allowServers' needs the machine's network";
+  if (guard?.allowedServers?.some((server) => !server.startsWith('/')))
+    return "'allowServers' needs the machine's network";
   const role = topology?.roles.find((one) => (one.service ?? one.endpoint ?? one.recordedCalls) !== undefined);
   return role && `role '${role.name}' is reached through a proxy`;
 }

@@ -17,6 +17,7 @@ import type { Driver } from '../run/driver.ts';
 import type { JobKind } from '../run/jobs/job.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import type { Observer } from '../run/observer.ts';
+import type { StoredReader } from '../report/stored-reader.ts';
 
 /**
  * Every command loads all of these objects. So the file that declares one imports little but types, and its members
@@ -24,8 +25,10 @@ import type { Observer } from '../run/observer.ts';
  */
 export interface Extension {
   readonly commands?: readonly (CommandEntry & { readonly group: GroupTitle })[];
+  /** For `faultline init`. */
   readonly drafter?: () => Promise<ProjectDrafter>;
   readonly wireProtocols?: () => Promise<WireProtocols>;
+  readonly stored?: StoredReader;
   readonly environments?: readonly EnvironmentDescriptor[];
   readonly exactReplayer?: ExactReplayer;
   /** For `faultline serve`: follows the extension's records in a store. */

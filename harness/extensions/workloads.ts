@@ -3,3 +3,4 @@
  * and commands such as `--help` must not load them.
  */
 export { maelstromWorkloads } from './maelstrom/workloads/catalogue.ts';
+export { requestsWorkload } from './web-apps/load/requests-workload.ts';

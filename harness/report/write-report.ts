@@ -1,11 +1,9 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
-import { racePage } from '../extensions/web-apps/report/page.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
-import { readRaceRecord } from '../store/race-record.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
 import { verdictLine } from '../store/run-summary.ts';
 import { kindOf } from '../store/stored-directory.ts';
@@ -18,6 +16,7 @@ import { readMessages } from './messages/read-messages.ts';
 import { plainPage } from './plain-page.ts';
 import { readRunFiles, reportOfHistory } from './run-files.ts';
 import { shippedBundle } from './shipped-bundle.ts';
+import { readerOf } from './stored-reader.ts';
 
 const logFailure = (message: string): void => void process.stderr.write(`faultline: ${message}\n`);
 
@@ -45,7 +44,8 @@ async function plainPageOf(directory: string, message: string): Promise<string> 
 /** @throws UsageError for races without a readable record. An interrupted run has a page. */
 export async function reportPage(directory: string): Promise<string> {
   const bundle = await shippedBundle('report');
-  if (kindOf(directory) === 'races') return racePage(readRaceRecord(join(directory, files.races)), bundle.css);
+  const kind = kindOf(directory) ?? 'run';
+  if (kind !== 'run') return readerOf(kind).page(directory, bundle.css);
   const report = await readRunFiles(directory);
   const problems = [...report.problems];
   const messages = await readMessages(join(directory, files.messages), citedOperations(report)).catch(

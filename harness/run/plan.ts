@@ -309,11 +309,11 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
   const routed = system.topology?.roles.find(({ hosts }) => hosts !== undefined);
   if (routed !== undefined && !hasVirtualTime(name))
     throw new UsageError(
-      `${defined(system.placeOf, 'the system comes from a definition')(['roles', routed.name, 'hosts'])}: in the environment ${name}, the nodes would call the real ${defined(routed.hosts, 'the role has hosts').join(', ')}; use ${setting('environment', 'simulated')}, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
+      `${defined(system.source, 'the system comes from a definition').placeOf(['roles', routed.name, 'hosts'])}: in the environment ${name}, the nodes would call the real ${defined(routed.hosts, 'the role has hosts').join(', ')}; use ${setting('environment', 'simulated')}, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
     );
   if (system.generatedTls !== undefined && !['processes', 'containers'].includes(environment.nodes))
     throw new UsageError(
-      `${defined(system.placeOf, 'the system comes from a definition')(['tls', 'generate'])}: in the environment ${name}, nodes cannot get generated certificates; use ${setting('environment', 'local')} or docker, or name your own with 'tls.ca'`,
+      `${defined(system.source, 'the system comes from a definition').placeOf(['tls', 'generate'])}: in the environment ${name}, nodes cannot get generated certificates; use ${setting('environment', 'local')} or docker, or name your own with 'tls.ca'`,
     );
   if (field !== undefined || system.processes !== undefined) return;
   const other = environments.find((one) => one.field !== undefined && system[one.field] !== undefined);
@@ -325,7 +325,7 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
 
 /** The first half of an error message, including the location in the system file. */
 export const missingStartMessage = (system: System): string =>
-  `${defined(system.placeOf, 'the system comes from a definition')(['start'])}: system '${system.name}' has no start command`;
+  `${defined(system.source, 'the system comes from a definition').placeOf(['start'])}: system '${system.name}' has no start command`;
 
 /** Returns the options of the workload, and the request without them. */
 function splitOptions(request: RunRequest, system: System, workload?: Workload): [Record<string, string>, RunRequest] {

@@ -15,7 +15,7 @@ import type { WorkloadDefinition } from './workload-file.ts';
 export function builtInWorkload(name: string): WorkloadDefinition {
   const found = workloads.find((workload) => workload.name === name);
   if (found !== undefined) {
-    const { traits: _, ...definition } = found;
+    const { traits: _, fromSystem: __, ...definition } = found;
     return definition;
   }
   throw unknownName(

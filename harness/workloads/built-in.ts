@@ -1,3 +1,4 @@
+import * as ofExtensions from '../extensions/workloads.ts';
 import { append } from './append.ts';
 import { archive } from './archive.ts';
 import { bank } from './bank.ts';
@@ -19,7 +20,6 @@ import { placement } from './placement.ts';
 import { pnCounterWorkload } from './pn-counter.ts';
 import { fifoQueueWorkload, queueWorkload } from './queue.ts';
 import { register } from './register.ts';
-import { requestsWorkload } from './requests.ts';
 import { sagaWorkload } from './saga.ts';
 import { sessions } from './sessions.ts';
 import { set } from './set.ts';
@@ -33,13 +33,23 @@ import { wr } from './wr.ts';
 import { writeOnce } from './write-once.ts';
 import { writeSkew } from './write-skew.ts';
 
+/** Gets the system's options. The checkers must not depend on them, because `check` has none. */
+export type StdioWorkload = (options: Readonly<Record<string, string>>) => Workload;
+
+type StdioTable = Readonly<Record<string, StdioWorkload>>;
+
+const added = Object.values<Workload | StdioTable>(ofExtensions);
+const isWorkload = (one: Workload | StdioTable): one is Workload => typeof one.name === 'string';
+
+export const stdioTables = added.filter((one): one is StdioTable => !isWorkload(one));
+
 /** Every workload, in the order in which a campaign runs them. */
 export const workloads: readonly Workload[] = [
   ...[register, multiRegister, append, wr, writeSkew, longFork, bank],
   ...[sessions, set, counter, lock, fencedLock, unfencedLock, writeOnce, pnCounterWorkload, uniqueIdsWorkload],
   ...[archive, placement, snapshotWorkload, sagaWorkload, tccWorkload, ledgerWorkload, jobsWorkload, callsWorkload],
   ...[queueWorkload, fifoQueueWorkload, logWorkload, idempotencyWorkload, jobQueueWorkload, watchWorkload],
-  requestsWorkload,
+  ...added.filter(isWorkload),
   deletes,
   keyspace,
   listing,

@@ -1,11 +1,9 @@
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import { offersOperation, type System } from '../../system-under-test/contract/system.ts';
-import * as ofExtensions from '../extensions/workloads.ts';
 import { unknownName } from '../support/errors.ts';
 import { isModulePath } from '../support/module-file.ts';
-import { workloads } from './built-in.ts';
+import { type StdioWorkload, stdioTables, workloads } from './built-in.ts';
 import { exclusionOf, type RunContext } from './exclusions.ts';
-import { requestsWorkload } from './requests.ts';
 import type { Workload } from './workload.ts';
 import { loadWorkloadFile } from './workload-file.ts';
 
@@ -31,12 +29,9 @@ export const knownWorkloads = (): readonly Workload[] => [
   ...userWorkloads,
 ];
 
-/** Gets the system's options. The checkers must not depend on them, because `check` has none. */
-export type StdioWorkload = (options: Readonly<Record<string, string>>) => Workload;
-
 /** The workloads for systems with `System.stdio`, by name. */
 export const stdioWorkloads = (): ReadonlyMap<string, StdioWorkload> =>
-  new Map(Object.values<Readonly<Record<string, StdioWorkload>>>(ofExtensions).flatMap((own) => Object.entries(own)));
+  new Map(stdioTables.flatMap((table) => Object.entries(table)));
 
 /** Looks up a workload by name, or loads it from the module at that path. @throws UsageError */
 export function workloadNamed(name: string): Workload {
@@ -62,7 +57,7 @@ export const supportedWorkloads = (system: System): readonly Workload[] =>
   workloads.filter(
     (workload) =>
       workload.onRequest !== true &&
-      (workload !== requestsWorkload || system.application !== undefined) &&
+      (workload.fromSystem === undefined || workload.fromSystem(system) !== undefined) &&
       requiredOperations(workload).every((name) => offersOperation(system, name)),
   );
 

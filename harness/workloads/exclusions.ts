@@ -151,7 +151,7 @@ function ofFastClocks({ cluster, ...context }: RunContext): Exclusion | undefine
   const remedy = `use ${setting('speed')}`;
   const excluded = delayingFaults.find((fault) => !allowsFault(fault, context));
   if (excluded !== undefined) return notPromised(`${excluded} is excluded, and fast clocks act like it`, remedy);
-  if (system.clientsReadClock === 'yes') return notPromised('$millis() and $now() stay on real time', remedy);
+  if (system.clientClock?.isRead === 'yes') return notPromised('$millis() and $now() stay on real time', remedy);
   if (workload?.isOwn) return notPromised('your workload may measure time on its own clock', remedy);
   const mayHaveSessions = system.leases?.session ?? system.leases?.mayIgnoreTtl;
   if (workload?.leaseMs !== undefined && mayHaveSessions && system.connections !== undefined)

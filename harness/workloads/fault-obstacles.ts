@@ -82,7 +82,7 @@ function whyInapplicable(need: FaultKind['needs'], { system, workload, cluster }
       );
     case 'dataLoss':
       return unless(
-        system.hasRecovered !== undefined || system.includedFaults?.includes('data-loss') === true,
+        system.health.hasRecovered !== undefined || system.includedFaults?.includes('data-loss') === true,
         'nodes do not restore their data from their peers',
       );
     case 'clientProcesses':
@@ -140,7 +140,7 @@ export function obstacleToFastClocks(
   if (hosting === 'existing') return 'faultline does not start the processes of an existing cluster';
   if (outside !== undefined) return `the outside service ${outside} stays on real time`;
   if (system.stdio !== undefined) return `${system.stdio.protocol} nodes run without the tracer`;
-  if (system.signsRequests) return 'requests are signed with the real time';
+  if (system.clientClock?.isSigned) return 'requests are signed with the real time';
   const hasDeadlines = system.application !== undefined || Object.hasOwn(system.operations, 'job-submit');
   return hasDeadlines ? 'the deadlines of invariants and jobs stay on real time' : undefined;
 }

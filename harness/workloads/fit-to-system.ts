@@ -5,7 +5,6 @@ import { operationNames, requiredOperations } from './catalogue.ts';
 import { without } from './generator/combinators.ts';
 import { withJobGuarantees } from './job-queue.ts';
 import { onSystem } from './lock-generators.ts';
-import { requestsWorkload, withRequestsOf } from './requests.ts';
 import type { Workload } from './workload.ts';
 
 /** Adapts a workload to the system's operations and guarantees. @throws UsageError if it lacks a required operation */
@@ -16,16 +15,19 @@ export function fitToSystem(
 ): Workload {
   if (workload.protocol !== undefined)
     throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected the system maelstrom:PATH`);
-  if (workload === requestsWorkload) {
-    if (system.application !== undefined) return withRequestsOf(workload, system.application);
-    throw new UsageError(`system '${system.name}' has no field 'requests', which workload 'requests' requires`);
+  if (workload.fromSystem !== undefined) {
+    const { name } = workload;
+    const fitted = workload.fromSystem(system);
+    if (fitted !== undefined) return fitted;
+    throw new UsageError(`system '${system.name}' has no field '${name}', which workload '${name}' requires`);
   }
   const hasIds = operationNames(workload).some((name) => system.requestIds?.operations?.includes(name));
   const attempts = Math.max(workload.attempts, hasIds ? 2 : 1);
   const configured = { ...workload, attempts, ...workload.configured?.(options, system) };
   const supported = withoutUnsupported(system, workload.isOwn ? withSystem(system, configured) : configured);
   const submitsJobs = supported.operations.includes('job-submit');
-  return submitsJobs && system.jobs !== undefined ? withJobGuarantees(supported, system.jobs) : supported;
+  const jobs = system.guarantees?.jobs;
+  return submitsJobs && jobs !== undefined ? withJobGuarantees(supported, jobs) : supported;
 }
 
 const withSystem = (system: System, workload: Workload): Workload => ({

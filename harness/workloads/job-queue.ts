@@ -52,8 +52,8 @@ export const jobQueueWorkload: Workload = {
     }),
   final: (nodes, keys) =>
     phases([finalStatuses(keys, ({ nowMs }) => nowMs >= finalWaitMs), ...ofAllNodes(nodes, keys)]),
-  configured(_options, { jobs }) {
-    const withinMs = parseDurationMs(jobs?.within);
+  configured(_options, { guarantees }) {
+    const withinMs = parseDurationMs(guarantees?.jobs?.within);
     if (withinMs === undefined || this.final !== jobQueueWorkload.final) return {};
     const isOver: IsOver = ({ roundStartMs }) => roundStartMs >= withinMs + afterDeadlineMs;
     // The newest jobs come first: the load has not seen them finish, so they need a read before the deadline.

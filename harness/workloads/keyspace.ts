@@ -1,3 +1,4 @@
+import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import { linearizable } from '../../checkers/linearizability/checker.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
@@ -22,9 +23,9 @@ export const keyspace: Workload = {
   occasional: ['delete'],
   traits: { weakReadCheckers: weakRegisterCheckers },
   options: { 'value-bytes': valueBytesOption },
-  configured(options, { reads, hasOwnDelete }) {
+  configured(options, system) {
     // As in `register`.
-    const mayDelete = !areWeak(reads) && !hasOwnDelete;
+    const mayDelete = !areWeak(system.reads) && !hasOwnDelete(system);
     return { load: loadWith(mayDelete), ...paddingOf(options) };
   },
   clients: 'in-process',

@@ -1,3 +1,4 @@
+import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/linearizability/checker.ts';
 import { defined } from '../support/defined.ts';
@@ -38,10 +39,11 @@ export const register: Workload = {
     },
     'value-bytes': valueBytesOption,
   },
-  configured(options, { operations, reads, hasOwnDelete, reusesVersions }) {
+  configured(options, system) {
+    const { operations, reads, reusesVersions } = system;
     const has = (name: string): boolean => Object.hasOwn(operations, name);
     // The checkers for stale reads take a missing key for one that was never written.
-    const mayDelete = !areWeak(reads) && !hasOwnDelete;
+    const mayDelete = !areWeak(reads) && !hasOwnDelete(system);
     const features = {
       cas: has('cas'),
       delete: mayDelete && has('delete'),

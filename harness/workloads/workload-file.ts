@@ -62,7 +62,7 @@ const keepingReplacements =
     const configured = defined(original.configured, 'the workload can be configured').call(
       original,
       options,
-      isKept('checkers') ? system : { ...system, hasOwnDelete: true },
+      isKept('checkers') ? system : { ...system, ownOperationNames: [...(system.ownOperationNames ?? []), 'delete'] },
     );
     const followsLoad = ['situations', 'valueBytes', 'unchecked'];
     return Object.fromEntries(
@@ -72,7 +72,7 @@ const keepingReplacements =
     );
   };
 
-type Field = Exclude<keyof Workload, 'isOwn' | 'finalDeadlineMs' | 'traits'>;
+type Field = Exclude<keyof Workload, 'isOwn' | 'finalDeadlineMs' | 'traits' | 'fromSystem'>;
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
 const text: Rule = ['a string', (value) => typeof value === 'string'];

@@ -58,18 +58,11 @@ export interface Workload {
     options: Readonly<Record<string, string>>,
     system: Pick<
       System,
-      | 'operations'
-      | 'ownOperationNames'
-      | 'listings'
-      | 'watch'
-      | 'jobs'
-      | 'leases'
-      | 'speed'
-      | 'reads'
-      | 'hasOwnDelete'
-      | 'reusesVersions'
+      'operations' | 'ownOperationNames' | 'guarantees' | 'leases' | 'speed' | 'reads' | 'reusesVersions'
     >,
   ): Generators & Pick<Workload, 'settleMs' | 'leaseMs' | 'situations' | 'valueBytes' | 'recordedOperation'>;
+  /** Present if the system's field of the same name defines the load. Undefined for a system without it. @internal */
+  readonly fromSystem?: (system: System) => Workload | undefined;
   /** A user's copy inherits them. @internal */
   readonly assumptions?: (system: Pick<System, 'operations' | 'application'>) => Assumptions;
   /** What the load exists to bring about. `configured` may select among them. @internal */

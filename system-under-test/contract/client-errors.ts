@@ -61,3 +61,7 @@ export const statusOfError: Readonly<Record<string, number>> = {
   'out-of-range': 422,
   timeout: 504,
 };
+
+/** The server accepted or refused the request. */
+export const isAnswered = ({ type, error }: { readonly type: string; readonly error?: unknown }): boolean =>
+  type === 'ok' || (type === 'fail' && httpStatusIn(error) !== undefined);

@@ -44,6 +44,11 @@ export interface Health {
   unrecovered?(statuses: Statuses, earlier?: Statuses): string | undefined;
   /** The statuses of a node's replicas, one for each of its groups. Absent if there is nothing to compare. */
   replicas?(status: NodeStatus): readonly NodeStatus[];
+  /**
+   * Whether a node has restored its data from its peers. Present if nodes may lose their data and restart under the
+   * same name.
+   */
+  hasRecovered?(status: NodeStatus): boolean;
   /** By role name, the nodes that currently have the role. Faults can target roles. */
   readonly roles?: Readonly<Record<string, (statuses: Statuses) => readonly string[]>>;
   /** Declares statically that one node will report itself as leader. */

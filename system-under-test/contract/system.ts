@@ -3,7 +3,7 @@ import type { Application } from './application.ts';
 import type { DiskHooks, LogOnDisk, NodeClocks } from './clocks-and-disks.ts';
 import type { ComposeProject, InFolder, SshHosts } from './existing-cluster.ts';
 import type { External } from './external.ts';
-import type { Health, NodeStatus } from './health.ts';
+import type { Health } from './health.ts';
 import type { Tls } from './http.ts';
 import type { JobGuarantees } from './jobs.ts';
 import type { KnownLimit, OptInFault } from './known-limit.ts';
@@ -46,8 +46,6 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly operations: Readonly<Record<string, Perform<Connection>>>;
   /** The names of its `ownOperations`, which may mean something other than the built-in operations of the same names. */
   readonly ownOperationNames?: readonly string[];
-  /** Its `delete` or `compare-and-delete` is among them. */
-  readonly hasOwnDelete?: true;
   readonly options: Readonly<Record<string, OptionDeclaration>>;
   readonly bugs: readonly PlantedBug[];
   /** Limits of its guarantees. `all` excludes faults beyond these limits, and violations under them are expected. */
@@ -60,33 +58,22 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly isolation?: string;
   /** What its reads outside of transactions guarantee. Default: `linearizable`. */
   readonly reads?: ReadGuarantee;
-  /** Regular expressions for the lines of a node's log that are a violation. */
-  readonly logErrors?: readonly string[];
+  readonly logPatterns?: LogPatterns;
   /** The kinds of doubt that are normal for this system, and do not keep a run from passing. */
   readonly allowDoubts?: readonly (typeof allowableDoubts)[number][];
-  /** Regular expressions for the lines that a run counts, by name. */
-  readonly logEvents?: Readonly<Record<string, string>>;
-  /** False gives its local processes the machine's own files and servers. True also guards the command of `--record`. */
-  readonly isGuarded?: boolean;
-  /** The servers outside the run that its local processes may reach: `host:port`, or the path of a Unix socket. */
-  readonly allowedServers?: readonly string[];
-  /** The paths at which its local processes change the machine's own files. */
-  readonly allowedWrites?: readonly string[];
+  readonly guard?: Guard;
   /** How long a client waits for a response. Default: the timeout of the workload. */
   readonly requestTimeoutMs?: number;
   /** How many times as fast as real time its clocks are in this run. Absent for 1. @internal */
   readonly speed?: number;
-  /** Its requests carry a signed time, which the nodes compare with their own. @internal */
-  readonly signsRequests?: true;
-  /** Whether its clients read their own clock. Absent if they do not. @internal */
-  readonly clientsReadClock?: 'yes' | 'unknown';
+  /** How its clients depend on their own clock. @internal */
+  readonly clientClock?: ClientClock;
   readonly leases?: Leases;
   /** A key that is deleted and created again may get a version that it had before. */
   readonly reusesVersions?: true;
   readonly requestIds?: RequestIds;
-  readonly listings?: ListingGuarantees;
-  readonly jobs?: JobGuarantees;
-  readonly watch?: WatchGuarantees;
+  /** What its listings, job queues and change feeds guarantee. */
+  readonly guarantees?: Guarantees;
   /** Present if it declares `requests`. It holds the state of one run. */
   readonly application?: Application;
   readonly health: Health;
@@ -105,8 +92,6 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly ssh?: InFolder<SshHosts>;
   /** For systems whose clients do not speak HTTP. */
   readonly connections?: Connections<Connection>;
-  /** Present if its clients are an external program, so that a run can record which. */
-  clientCommand?(): Promise<ProgramCommand>;
   /** Opens a session and returns its client id. Absent if the system has no sessions. */
   openSession?(context: NodeContext<Connection>): Promise<string>;
   /** One-time initialisation through one node, after the cluster is ready and before clients start. */
@@ -119,17 +104,10 @@ export interface System<Connection = unknown> extends StartSteps {
   /** The node's on-disk log and the ways in which the harness may corrupt it. */
   readonly log?: LogOnDisk;
   /**
-   * Whether a node has restored its data from its peers. Present if nodes may lose their data and restart under the
-   * same name.
-   */
-  hasRecovered?(status: NodeStatus): boolean;
-  /**
    * An end-to-end link probe for the peer port: after receiving `request`, a live peer sends bytes that contain `reply`
    * on the same connection.
    */
   readonly linkProbe?: (nonce: string) => LinkProbeBytes;
-  /** The probe goes through the link to an echo server of the harness, and not to the node. */
-  readonly probesEcho?: true;
   /** Present if clients use HTTPS. */
   readonly tls?: Tls;
   /** The environment issues certificates for each run, with these additional host names, and may then set `tls`. */
@@ -146,21 +124,62 @@ export interface System<Connection = unknown> extends StartSteps {
    * some are client-side.
    */
   configured?(options: Readonly<Record<string, string>>, scope?: string, bugs?: readonly string[]): System<Connection>;
-  /** The location of a field in the plug-in file: file, line and column. */
-  placeOf?(field: readonly string[]): string;
-  /** For advice: the name and location of a field of a system file, or of its counterpart in TypeScript. */
-  readonly describeField?: (field: readonly string[]) => string;
+  /** Present if it is defined in a system file or in TypeScript. */
+  readonly source?: FieldPlaces;
 }
+
+export interface Guarantees {
+  readonly listings?: ListingGuarantees | undefined;
+  readonly jobs?: JobGuarantees | undefined;
+  readonly watch?: WatchGuarantees | undefined;
+}
+
+/** Regular expressions for the lines of a node's log. */
+export interface LogPatterns {
+  /** The lines that are a violation. */
+  readonly errors?: readonly string[] | undefined;
+  /** The lines that a run counts, by name. */
+  readonly events?: Readonly<Record<string, string>> | undefined;
+}
+
+/** What keeps local processes from the machine's own files and servers. */
+export interface Guard {
+  /** False turns it off. True also guards the command of `--record`. */
+  readonly isEnabled?: boolean | undefined;
+  /** The servers outside the run that they may reach: `host:port`, or the path of a Unix socket. */
+  readonly allowedServers?: readonly string[] | undefined;
+  /** The paths at which they change the machine's own files. */
+  readonly allowedWrites?: readonly string[] | undefined;
+}
+
+export interface ClientClock {
+  /** Absent if the clients do not read it. */
+  readonly isRead?: 'yes' | 'unknown' | undefined;
+  /** Requests carry a signed time, which the nodes compare with their own. */
+  readonly isSigned?: boolean;
+}
+
+export interface FieldPlaces {
+  /** The location of a field: file, line and column. */
+  readonly placeOf: (field: readonly string[]) => string;
+  /** For advice: the name and location of a field of a system file, or of its counterpart in TypeScript. */
+  readonly describeField: (field: readonly string[]) => string;
+}
+
+export const hasOwnDelete = ({ ownOperationNames = [] }: Pick<System, 'ownOperationNames'>): boolean =>
+  ownOperationNames.some((name) => deletes.includes(name));
+
+const deletes = ['delete', 'compare-and-delete'];
 
 /** Whether the system has this operation, with the meaning that the built-in workloads assume. */
 export const hasBuiltIn = (system: Pick<System, 'operations' | 'ownOperationNames'>, name: string): boolean =>
   Object.hasOwn(system.operations, name) && !system.ownOperationNames?.includes(name);
 
 /** An own `read` or `write` is what the workloads of that name use, but an own delete, scan or abort may differ. */
-export const isOwnVersion = ({ hasOwnDelete, ownOperationNames }: System, name: string): boolean =>
-  ['delete', 'compare-and-delete'].includes(name)
-    ? hasOwnDelete === true
-    : /^scan-|-abort$/.test(name) && ownOperationNames?.includes(name) === true;
+export const isOwnVersion = (system: System, name: string): boolean =>
+  deletes.includes(name)
+    ? hasOwnDelete(system)
+    : /^scan-|-abort$/.test(name) && system.ownOperationNames?.includes(name) === true;
 
 /** Like `hasBuiltIn`, but accepts the own operations that `isOwnVersion` does not name. */
 export const offersOperation = (system: System, name: string): boolean =>
@@ -172,7 +191,11 @@ export interface LinkProbeBytes {
   readonly reply: string;
   /** The encoding of `request`. Default: UTF-8. */
   readonly encoding?: 'latin1';
+  /** The probe goes through the link to an echo server of the harness, and not to the node. */
+  readonly isEchoed?: true;
 }
+
+export const probesEcho = ({ linkProbe }: Pick<System, 'linkProbe'>): boolean => linkProbe?.('').isEchoed === true;
 
 /** Connects the clients of a non-HTTP system. Each client has its own connection to each node. */
 export interface Connections<Connection> {
@@ -182,4 +205,6 @@ export interface Connections<Connection> {
     signal: AbortSignal,
   ): Promise<Connection>;
   close(connection: Connection): void | Promise<void>;
+  /** Present if the clients are an external program, so that a run can record which. */
+  command?(): Promise<ProgramCommand>;
 }

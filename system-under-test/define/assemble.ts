@@ -6,7 +6,7 @@ import type { Progress } from '../contract/health.ts';
 import type { Signing } from '../contract/http.ts';
 import { withUnknowns } from '../contract/leases.ts';
 import type { StartSteps } from '../contract/start-steps.ts';
-import type { System } from '../contract/system.ts';
+import type { ClientClock, System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
 import { compileMembers } from './actions/members.ts';
 import { compileStartSteps, hasStartSteps, savedSecretNames } from './actions/start-steps.ts';
@@ -33,7 +33,7 @@ export interface Surroundings {
   readonly secrets: Readonly<Record<string, string>>;
   /** Templates of the credentials that sign every request. */
   readonly sign?: Signing | undefined;
-  readonly clientsReadClock?: System['clientsReadClock'] | undefined;
+  readonly clientsReadClock?: ClientClock['isRead'];
   /** Reads a file by its path relative to the definition's directory. */
   readonly textOf: (path: string) => string;
 }
@@ -124,14 +124,15 @@ export function assemble(
       health: { ...health, ...(progress && { progress }) },
       ...(topology && { topology, ...echoProbe }),
       ...(reads && { reads }),
-      ...(logErrors && { logErrors }),
-      ...(logEvents && { logEvents }),
+      logPatterns: { errors: logErrors, events: logEvents },
       ...(allowDoubts && { allowDoubts }),
       ...(knownLimits.length > 0 && { knownLimits }),
       ...(definition.includeFaults && { includedFaults: definition.includeFaults }),
-      ...(definition.guard !== undefined && { isGuarded: definition.guard }),
-      ...(definition.allowServers && { allowedServers: definition.allowServers }),
-      ...(definition.allowWrites && { allowedWrites: definition.allowWrites }),
+      guard: {
+        isEnabled: definition.guard,
+        allowedServers: definition.allowServers,
+        allowedWrites: definition.allowWrites,
+      },
       ...stepsOf(),
       ...(hasSteps && { savedSecrets: secrets }),
       ...tls,
@@ -139,19 +140,17 @@ export function assemble(
       ...(requestTimeoutMs !== undefined && { requestTimeoutMs }),
       ...(membersFor && { members: membersFor({ globals, redact }) }),
       ...(adminFor && { admin: adminFor({ globals, redact }) }),
-      ...((ownOperations.delete ?? ownOperations['compare-and-delete']) !== undefined && { hasOwnDelete: true }),
-      ...(sign && { signsRequests: true }),
-      ...(clientsReadClock && { clientsReadClock }),
+      clientClock: { isRead: clientsReadClock, isSigned: sign !== undefined },
       ownOperationNames: Object.keys(ownOperations),
       ...(leases && { leases }),
-      ...(listings && { listings }),
+      guarantees: { listings, jobs, watch },
       ...(requestIds && { requestIds }),
-      ...(jobs && { jobs }),
-      ...(watch && { watch }),
       ...(compose && { compose: { ...compose, ...inFolder } }),
       ...(ssh && { ssh: { ...ssh, ...inFolder } }),
-      placeOf: (field) => source.placeOf(field),
-      describeField: (field) => source.describeField?.(field) ?? `'${field.join('.')}' (${source.placeOf(field)})`,
+      source: {
+        placeOf: (field) => source.placeOf(field),
+        describeField: (field) => source.describeField?.(field) ?? `'${field.join('.')}' (${source.placeOf(field)})`,
+      },
       configured: (given, scope = '') => systemOf({ options: { ...setting.options, ...given }, scope }),
     };
     return system;

@@ -1,4 +1,4 @@
-import type { System } from '../contract/system.ts';
+import type { Connections, System } from '../contract/system.ts';
 import { replicaHealth } from '../kit/client/consensus-health.ts';
 import { ClientSlot, noop, withTimeout } from './client-slot.ts';
 import { type AnyCall, adaptCustomOperation, adaptOperation, type Setting } from './defined-operation.ts';
@@ -19,14 +19,13 @@ const statusTimeoutMs = 1000;
 export function clientSide<Client>(
   definition: ClientDefinition<Client>,
   setting: Setting,
-): Pick<System<ClientSlot<Client>>, 'operations' | 'connections' | 'health' | 'clientCommand'> {
+): Pick<System<ClientSlot<Client>>, 'operations' | 'connections' | 'health'> {
   const { operations, ownOperations = {} } = definition;
   const { options, secrets } = setting;
   const calls = Object.entries(operations) as [OperationName, AnyCall<Client>][];
   // `clientProgram` puts its command on `connect`, because users spread its result into their definitions.
-  const { clientCommand } = definition.connect as Pick<System, 'clientCommand'>;
+  const { command } = definition.connect as Pick<Connections<unknown>, 'command'>;
   return {
-    ...(clientCommand && { clientCommand }),
     operations: Object.fromEntries([
       ...calls.map(([name, call]) => [
         name,
@@ -46,6 +45,7 @@ export function clientSide<Client>(
           ...(view && { view }),
         }),
       close: (slot) => slot.close(),
+      ...(command && { command }),
     },
     health: {
       async status({ node, connection }) {

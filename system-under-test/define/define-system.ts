@@ -85,7 +85,7 @@ const definitionFieldOf = (field: Field, added: readonly SystemFields[]): Field 
   return part === undefined ? [] : [part === 'setup' ? 'setUp' : part];
 };
 
-function probeOf({ probe }: Pick<SystemDefinition<unknown>, 'probe'>): Pick<System, 'linkProbe' | 'probesEcho'> {
+function probeOf({ probe }: Pick<SystemDefinition<unknown>, 'probe'>): Pick<System, 'linkProbe'> {
   if (probe === undefined) return echoProbe;
   const latin1 = (bytes: string | Uint8Array): string => Buffer.from(bytes).toString('latin1');
   const reply = typeof probe.expect === 'string' ? probe.expect : latin1(probe.expect);

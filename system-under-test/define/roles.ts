@@ -256,16 +256,14 @@ export function parseEndpoint(text: unknown, role: string): Endpoint {
 }
 
 /** Measures links without speaking the system's protocol. */
-export const echoProbe: Pick<System, 'linkProbe' | 'probesEcho'> = {
-  linkProbe: (nonce) => ({ request: `${nonce}\n`, reply: '\n' }),
-  probesEcho: true,
+export const echoProbe: Pick<System, 'linkProbe'> = {
+  linkProbe: (nonce) => ({ request: `${nonce}\n`, reply: '\n', isEchoed: true }),
 };
 
 /** Where an echo server can stand at the end of each link. It replaces the guess that peers respond to HTTP. */
-export function declaredOrEchoProbe(system: System): typeof echoProbe {
-  const { linkProbe, probesEcho } = system;
+export function declaredOrEchoProbe({ linkProbe }: System): typeof echoProbe {
   if (linkProbe === undefined || linkProbe('').request === httpProbe('')) return echoProbe;
-  return { linkProbe, ...(probesEcho && { probesEcho }) };
+  return { linkProbe };
 }
 
 /** Restricts a launch to the node's own role. If the role has a second port, its peers use that one. */

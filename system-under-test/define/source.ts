@@ -5,7 +5,7 @@ export type Field = readonly PropertyKey[];
 
 export interface Source {
   placeOf(field: Field): string;
-  /** See `System.describeField`. Default: the field's path and place. */
+  /** See `FieldPlaces.describeField`. Default: the field's path and place. */
   describeField?(field: Field): string;
   error(field: Field, what: string, options?: ErrorOptions): Error;
 }

@@ -43,7 +43,10 @@ const inSource = (): Record<string, number> => ({
   'time to make up for missing evidence': constant('harness/run/drivers/missing-evidence.ts', 'maxMakeUpMs'),
   'wait without an improvement': constant('harness/run/phases/recovery-timeout.ts', 'usualQuietMs'),
   "block of a run's process": 1000 * constant('harness/run/jobs/run-watchdog.ts', 'maxSilentSeconds'),
-  'time for a request of an application': evaluated('harness/workloads/requests.ts', /timeoutMs: (\w+)/),
+  'time for a request of an application': evaluated(
+    'harness/extensions/web-apps/load/requests-workload.ts',
+    /timeoutMs: (\w+)/,
+  ),
   'time for an invariant': constant('harness/extensions/web-apps/observer/invariant-checks.ts', 'timeoutMs'),
   "rows of an invariant's query": constant('harness/environments/services/drivers/rows.ts', 'maxRows'),
   'requests in a recording': constant(

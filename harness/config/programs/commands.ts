@@ -11,9 +11,9 @@ export const nodeProgram = (
 ): StartedProgram => ({ words: [program, ...args], environment, directory: folder, dataDirectory, isInContainer });
 
 /** The programs that need no `NodeLaunch`: those of clients and `System.stdio`. */
-export async function otherPrograms({ clientCommand, stdio }: System): Promise<StartedProgram[]> {
+export async function otherPrograms({ connections, stdio }: System): Promise<StartedProgram[]> {
   return [
-    ...(clientCommand === undefined ? [] : [await clientCommand()]),
+    ...(connections?.command === undefined ? [] : [await connections.command()]),
     ...(stdio === undefined ? [] : [{ words: [stdio.path, ...stdio.arguments] }]),
   ];
 }

@@ -90,13 +90,14 @@ export class LogScanner {
   constructor(node: string, system: System) {
     this.#node = node;
     this.#system = system;
-    this.#events = Object.entries(system.logEvents ?? {}).map(([name, text]) => ({
+    this.#events = Object.entries(system.logPatterns?.events ?? {}).map(([name, text]) => ({
       name,
       pattern: new RegExp(text),
       count: 0,
     }));
     const isPluggedIn = (system.simulation ?? system.stdio) === undefined;
-    this.#patterns = system.logErrors?.map((pattern) => new RegExp(pattern)) ?? (isPluggedIn ? usualErrors : []);
+    this.#patterns =
+      system.logPatterns?.errors?.map((pattern) => new RegExp(pattern)) ?? (isPluggedIn ? usualErrors : []);
   }
 
   write(text: string, atNs: number): void {

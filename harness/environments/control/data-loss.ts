@@ -4,7 +4,7 @@ import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 export interface DataLossContext {
   readonly nodes: readonly NodeName[];
   status(node: NodeName): Promise<NodeStatus | undefined>;
-  /** `System.hasRecovered`. */
+  /** `Health.hasRecovered`. */
   hasRecovered(status: NodeStatus): boolean;
   /** Kills the node's process, if it is running, and deletes its data. */
   wipe(node: NodeName): Promise<void>;

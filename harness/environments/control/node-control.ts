@@ -105,7 +105,7 @@ export class NodeControl {
 
   get #dataLoss(): DataLossTracker | undefined {
     const { system, nodes, wipe } = this.#env;
-    const { hasRecovered } = system;
+    const { hasRecovered } = system.health;
     const status = (node: NodeName) => this.status(node, readTimeoutMs);
     return hasRecovered && new DataLossTracker({ nodes, wipe, status, hasRecovered });
   }

@@ -24,7 +24,7 @@ export interface UserImage {
 /** Undefined for a system without an image. @throws UsageError, EnvironmentError */
 export async function userImageOf(
   engine: Docker,
-  { processes, placeOf }: System,
+  { processes, source }: System,
   notify: Notify,
   signal?: AbortSignal,
 ): Promise<UserImage | undefined> {
@@ -33,7 +33,7 @@ export async function userImageOf(
   const name = await image.source();
   const directory = resolve(folder, name);
   if (image.isBuilt && !existsSync(join(directory, 'Dockerfile')))
-    throw new UsageError(`${placeOf?.(['start', 'build'])}: expected a Dockerfile in ${directory}, found none`);
+    throw new UsageError(`${source?.placeOf(['start', 'build'])}: expected a Dockerfile in ${directory}, found none`);
   const reference = image.isBuilt ? await build(directory, notify, signal) : name;
   const { Id, Config } = await inspectOrPull(engine, reference, notify, signal);
   return { name, id: Id, user: user ?? (Config.User || '0'), config: Config };

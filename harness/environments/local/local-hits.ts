@@ -158,11 +158,11 @@ export class LocalHits {
   }
 
   get #tcpRemedy(): string {
-    const { topology, processes, describeField } = this.#options.plan.system;
+    const { topology, processes, source } = this.#options.plan.system;
     if (processes?.direct)
       return `make each node listen only on the host that it is given, or use ${setting('environment', 'docker')}`;
-    if (topology !== undefined || describeField === undefined) return remedies().tcp;
-    return `${remedies().tcp}. If they must advertise their listen addresses, set direct: true; see ${describeField(['start', 'direct'])}`;
+    if (topology !== undefined || source === undefined) return remedies().tcp;
+    return `${remedies().tcp}. If they must advertise their listen addresses, set direct: true; see ${source.describeField(['start', 'direct'])}`;
   }
 
   /** The tracer drops the datagrams to a UDP server, unless their sender has connected its socket. */

@@ -27,7 +27,7 @@ const isLocal = (to: Endpoint): boolean => isWildcard(to) || isThisHost(to.host)
 
 export class TracedNetwork implements Links {
   /** Unless the system has a probe of its own, the protocol of its peer port does not matter. */
-  readonly probe: Pick<System, 'linkProbe' | 'probesEcho'>;
+  readonly probe: Pick<System, 'linkProbe'>;
   readonly #options: TracedNetworkOptions;
   readonly #routes: readonly Link[];
   readonly #sockets: ReadonlyMap<NodeName, TracedSockets>;

@@ -16,6 +16,11 @@ export const webApps: Extension = {
       load: async () => (await import('./cli/race.ts')).race,
     },
   ],
+  stored: {
+    kind: 'races',
+    page: async (directory, css) => (await import('./report/page.ts')).storedRacePage(directory, css),
+    replay: async (directory, args) => (await import('./cli/race.ts')).replayRaces(directory, args),
+  },
   drafter: async () => (await import('./init/init.ts')).drafter,
   wireProtocols: async () => (await import('./databases/index.ts')).wireProtocols,
   observers: (plan) =>

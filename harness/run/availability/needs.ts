@@ -70,7 +70,7 @@ export function requirementOf(system: System, started: readonly string[]): Requi
     const found = nodes.includes(name) ? [name] : roles.find((role) => role.name === name)?.nodes;
     if (found !== undefined) return found;
     const known = [...roles.map((role) => role.name), ...nodes].join(', ');
-    throw new UsageError(`${system.placeOf?.(['progress', 'needs'])}: expected one of ${known}, found '${name}'`);
+    throw new UsageError(`${system.source?.placeOf(['progress', 'needs'])}: expected one of ${known}, found '${name}'`);
   });
   return { serving, required, quorum: 'any' };
 }
@@ -78,7 +78,7 @@ export function requirementOf(system: System, started: readonly string[]): Requi
 /** @throws UsageError if the system needs its leader, because no node would ever count as healthy */
 export function rejectNeedOfLeader(system: System): void {
   if (needsOf(system) !== 'leader') return;
-  const place = system.placeOf?.(['progress', 'needs']);
+  const place = system.source?.placeOf(['progress', 'needs']);
   throw new UsageError(
     `${place}: no node reports that it leads; add 'leads' to the status, or list the nodes, as in [n1]`,
   );

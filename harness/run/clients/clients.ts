@@ -1,3 +1,4 @@
+import { isAnswered } from '../../../system-under-test/contract/client-errors.ts';
 import type { Operation } from '../../../system-under-test/contract/operation.ts';
 import { clientNodes } from '../../../system-under-test/contract/topology.ts';
 import { Client, type ClientOptions, type ClientResult, type ProtocolError } from '../../client/client.ts';
@@ -16,7 +17,6 @@ import { abortOperation } from '../../workloads/aborts.ts';
 import { isRead } from '../../workloads/effects.ts';
 import type { ClientOperation, Generator } from '../../workloads/generator/generator.ts';
 import { isOwnChecker } from '../../workloads/own-checkers.ts';
-import { isAnswered } from '../../workloads/requests.ts';
 import { isFailure } from '../availability/failures.ts';
 import { expectationOf, ServiceLog } from '../availability/service-log.ts';
 import type { Observer } from '../observer.ts';

@@ -35,7 +35,7 @@ export function abortAtLogError(
   found: AbortController,
   over: AbortSignal,
 ): void {
-  const patterns = state.options.plan.system.logErrors?.map((pattern) => new RegExp(pattern)) ?? [];
+  const patterns = state.options.plan.system.logPatterns?.errors?.map((pattern) => new RegExp(pattern)) ?? [];
   if (patterns.length === 0) return;
   const mayBeExcused = new Set<string>();
   logsOf(state.options, running).follow?.((node, line) => {

@@ -60,8 +60,8 @@ function collectReports(state: RunState): void {
   // A guard may have stopped a node since the last look.
   if (running?.outsideServers !== undefined && !observations.has('infrastructure-error', 'failed-start'))
     observations.report('infrastructure-error', running.infrastructureError());
-  const { speed, clientsReadClock } = state.options.plan.system;
-  const sendsRealTime = speed !== undefined && clientsReadClock === 'yes';
+  const { speed, clientClock } = state.options.plan.system;
+  const sendsRealTime = speed !== undefined && clientClock?.isRead === 'yes';
   const ofClients = sendsRealTime ? 'the system file uses $millis() or $now(), which stay on real time' : undefined;
   observations.report('inaccuracy', running?.inaccuracy?.() ?? ofClients);
   observations.report('obstruction', running?.obstruction?.());
@@ -107,7 +107,7 @@ function guaranteesOf({ options, progressBound, observations }: RunState): Guara
     timeDependent: timeDependentFindings(options.plan, observations.has('inaccuracy')),
     needs: requirementOf(system, nodes),
     progress: progressBound,
-    logErrors: system.logErrors,
+    logErrors: system.logPatterns?.errors,
     allowDoubts: system.allowDoubts,
     invariants: system.application?.invariants.map(({ name }) => name),
     limits: system.stdio?.limits,

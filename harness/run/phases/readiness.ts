@@ -104,7 +104,7 @@ const haveDiverged = (health: Health, statuses: Statuses): boolean =>
 async function explainUnready(wait: WaitOptions, statuses: Statuses, within: string): Promise<string | undefined> {
   const { system, running, time } = wait;
   const unready = withoutStatus(statuses);
-  if (system?.placeOf === undefined || unready.length === 0) return undefined;
+  if (system?.source === undefined || unready.length === 0) return undefined;
   const reasons = await Promise.all(
     unready.map((node) =>
       whyNotReady({ system, node, endpoint: running.cluster.addressOf?.(node), transport: running.transport(), time }),

@@ -42,7 +42,8 @@ export class StartedSystem {
   get notes(): string[] {
     const { running } = this;
     const isUnguarded =
-      this.#wait.system.isGuarded && !['processes', 'virtual'].includes(environmentNamed(this.#environment).nodes);
+      this.#wait.system.guard?.isEnabled &&
+      !['processes', 'virtual'].includes(environmentNamed(this.#environment).nodes);
     return [
       ...(running.notes?.() ?? []),
       ...(running.assertions?.().notes ?? []),

@@ -26,7 +26,8 @@ export function requireSpeed({ speed = 1, environment, at }: RunRequest, system:
 /** The system with its declared bounds in real time. */
 export function atSpeed(system: System, speed = 1): System {
   if (speed === 1) return system;
-  const { health, watch } = system;
+  const { health, guarantees } = system;
+  const watch = guarantees?.watch;
   const withinMs = health.progress?.withinMs;
   const progress = withinMs && {
     ...health.progress,
@@ -36,7 +37,9 @@ export function atSpeed(system: System, speed = 1): System {
     ...system,
     speed,
     health: { ...health, ...(progress && { progress }) },
-    ...(watch?.withinMs !== undefined && { watch: { ...watch, withinMs: Math.ceil(watch.withinMs / speed) } }),
+    ...(watch?.withinMs !== undefined && {
+      guarantees: { ...guarantees, watch: { ...watch, withinMs: Math.ceil(watch.withinMs / speed) } },
+    }),
   };
 }
 
@@ -52,7 +55,7 @@ export function timeDependentFindings(
   const hasDeadlines =
     workload.leaseMs !== undefined || workload.object === 'feed' || workload.operations.includes('dequeue');
   const assumesTiming = exclusionOf({ kind: 'fast-clocks' }, { system, workload, options }) !== undefined;
-  return hasDeadlines || assumesTiming || usedRealTime || system.clientsReadClock !== undefined
+  return hasDeadlines || assumesTiming || usedRealTime || system.clientClock?.isRead !== undefined
     ? 'nodes and history'
     : 'nodes';
 }

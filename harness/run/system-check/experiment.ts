@@ -37,7 +37,8 @@ export class NotTried {
 }
 
 /** The location of a field in the system file. */
-export const placeIn = (system: System, ...field: readonly string[]): string => system.placeOf?.(field) ?? system.name;
+export const placeIn = (system: System, ...field: readonly string[]): string =>
+  system.source?.placeOf(field) ?? system.name;
 
 /** An operation's name in the system file, its key and its value. An operation with an id gets a new one by default. */
 export type Step = readonly [

@@ -44,7 +44,7 @@ export const feedExperiments: readonly Experiment[] = [
           `expected a later write to have a higher position than ${first!.position}, got ${last!.position}`,
         );
       });
-      if (trial.system.watch?.resumable !== false) {
+      if (trial.system.guarantees?.watch?.resumable !== false) {
         const missed = { key: b, value: 6, ...(await write('feed-put', b, 6)) };
         await watching(trial, prefix, position, (expect) => expect(missed));
       }
@@ -62,7 +62,7 @@ async function watching<Result>(
   after: number | null,
   work: (expect: (...changes: Change[]) => Promise<readonly WatchEvent[]>) => Promise<Result>,
 ): Promise<Result> {
-  const { duplicates, withinMs = defaultWatchWithinMs } = trial.system.watch ?? {};
+  const { duplicates, withinMs = defaultWatchWithinMs } = trial.system.guarantees?.watch ?? {};
   const subject = `a watch of ${prefix}${after === null ? '' : ` after ${after}`}`;
   const node = await trial.server();
   const client = trial.client();

@@ -21,7 +21,7 @@ export function linkProbeCheck(
   { cluster, network }: Pick<RunningCluster, 'cluster' | 'network'>,
 ): (() => Promise<NotTried | string | undefined>) | undefined {
   const bytes = system.linkProbe?.('check');
-  if (bytes === undefined || system.probesEcho) return undefined;
+  if (bytes === undefined || bytes.isEchoed) return undefined;
   const isDefault = bytes.request === httpProbe('check');
   // Namespaces have their own probes, but a custom one must work on a machine without them.
   const overLinks = network?.name === 'namespaces' && !isDefault ? undefined : attemptOverLinks(cluster);

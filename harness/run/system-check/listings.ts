@@ -22,7 +22,7 @@ async function expectScan(
   bounds: object,
   expected: readonly Entry[],
 ): Promise<string | undefined> {
-  const { order = 'ascending', duplicates } = trial.system.listings ?? {};
+  const { order = 'ascending', duplicates } = trial.system.guarantees?.listings ?? {};
   const entries: Entry[] = [];
   let cursor: Json = null;
   let pages = 0;

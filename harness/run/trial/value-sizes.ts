@@ -2,7 +2,9 @@
  * Finds out how large the values of a search may be. Only a refusal or slowness limits them. The operations are part of
  * the trial's history, so a damaged value or a crash is a violation.
  */
+
 import type { Value } from '../../../checkers/history/operation.ts';
+import { hasOwnDelete } from '../../../system-under-test/contract/system.ts';
 import { keyOfSize, paddedTo } from '../../client/padded-values.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { nowMs } from '../../support/time.ts';
@@ -99,7 +101,7 @@ async function tryValues(
 ): Promise<{ readonly refusal?: string; readonly wrongRead?: Result | undefined }> {
   const has = (f: string): boolean => Object.hasOwn(options.plan.system.operations, f);
   const mayDelete =
-    has('compare-and-delete') && !options.plan.system.hasOwnDelete && !areWeak(options.plan.system.reads);
+    has('compare-and-delete') && !hasOwnDelete(options.plan.system) && !areWeak(options.plan.system.reads);
   const script: { readonly operation: ClientOperation; readonly reads?: Value }[] = [
     { operation: { f: 'write', value: first }, reads: first },
     ...(has('cas') ? [{ operation: { f: 'cas', value: [first, second] }, reads: second }] : []),

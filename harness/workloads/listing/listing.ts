@@ -52,7 +52,7 @@ export const listing: Workload = {
     }),
     recordedOperation: (operation) =>
       scanOperations.includes(operation.f)
-        ? { ...operation, value: { ...(operation.value as object), ...system.listings } }
+        ? { ...operation, value: { ...(operation.value as object), ...system.guarantees?.listings } }
         : asTransaction(operation),
   }),
   adapt: adaptScan,

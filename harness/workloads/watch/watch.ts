@@ -41,7 +41,7 @@ export const watchWorkload: Workload = {
   options,
   ...generators({}, {}),
   configured(given, system) {
-    const { load, final } = generators(given, system.watch ?? {});
+    const { load, final } = generators(given, system.guarantees?.watch ?? {});
     // A copy from `builtInWorkload` may have replaced either.
     return { ...(this.load === watchWorkload.load && { load }), ...(this.final === watchWorkload.final && { final }) };
   },

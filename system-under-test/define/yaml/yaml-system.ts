@@ -6,7 +6,7 @@ import type { Health } from '../../contract/health.ts';
 import { fieldsIn, type Json } from '../../contract/json.ts';
 import { assumedLeases } from '../../contract/leases.ts';
 import { NoResponse, type OperationContext, OperationError, type Perform } from '../../contract/operation.ts';
-import type { System } from '../../contract/system.ts';
+import type { ClientClock, System } from '../../contract/system.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
 import { replicaHealth } from '../../kit/client/consensus-health.ts';
 import { httpProbe } from '../../kit/client/http-probe.ts';
@@ -76,7 +76,7 @@ export function yamlSystem(yaml: LocatedYaml, fileContext: SystemFileContext): S
 }
 
 /** JSONata reads the clock only through these two functions. */
-function clientsReadClock(declared: SystemFile): System['clientsReadClock'] {
+function clientsReadClock(declared: SystemFile): ClientClock['isRead'] {
   if (/\$(millis|now)\b/.test(JSON.stringify(declared))) return 'yes';
   return declared.clients === undefined ? undefined : 'unknown';
 }
@@ -149,7 +149,7 @@ function clientsIn(
   file: LoadedFile,
   setting: Setting,
   globals: Context,
-): Pick<System, 'operations' | 'health' | 'connections' | 'clientCommand'> {
+): Pick<System, 'operations' | 'health' | 'connections'> {
   const { declared, compiled, folder: directory, clientsOf } = file;
   const { clients } = compiled;
   if (clients === undefined)

@@ -31,7 +31,7 @@ export const servicePartsOf = (program: NodeProgram) =>
     health: consensusHealth,
     leases: { startsAt: 'grant', checksToken: true },
     // A process logs each milestone once.
-    logEvents: { 'processes that installed a snapshot': 'milestone reached: .* installed a snapshot' },
+    logPatterns: { events: { 'processes that installed a snapshot': 'milestone reached: .* installed a snapshot' } },
     ...partsOf(program, logName),
     openSession,
   }) satisfies Partial<System>;

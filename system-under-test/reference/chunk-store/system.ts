@@ -30,11 +30,11 @@ export const chunkStore: System = {
   health: {
     ...consensusHealth,
     unrecovered: (statuses) => consensusHealth.unrecovered(statuses) ?? describeMissingChunks(statuses),
+    hasRecovered: (status: ChunkStatus) => status.isWhole === true,
   },
   ...parts,
   log: { ...parts.log, rotten: rottenLog },
   admin: { drain },
-  hasRecovered: (status: ChunkStatus) => status.isWhole === true,
   configured: ({ chunks }) => (chunks === 'leased' ? leased : chunkStore),
 };
 

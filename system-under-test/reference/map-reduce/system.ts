@@ -14,7 +14,6 @@ export const mapReduce: System = {
   operations,
   options: optionDeclarations,
   bugs: bugs.map(({ description }) => description),
-  health: consensusHealth,
+  health: { ...consensusHealth, hasRecovered: ({ role }) => role !== 'recovering' },
   ...partsOf(program, `jobs-${logName}`),
-  hasRecovered: ({ role }) => role !== 'recovering',
 };

@@ -23,6 +23,6 @@ export const raftKv: System = {
     'scan-prefix': perform,
     'scan-range': perform,
   },
-  listings: { snapshot: 'page' },
+  guarantees: { listings: { snapshot: 'page' } },
   members,
 };

@@ -24,7 +24,10 @@ export const vrKv: System = {
   options: optionDeclarations,
   bugs: bugs.map(({ description }) => description),
   ...parts,
-  health: { ...parts.health, progress: { ...parts.health.progress, disruption } },
+  health: {
+    ...parts.health,
+    progress: { ...parts.health.progress, disruption },
+    hasRecovered: ({ role }) => role !== 'recovering',
+  },
   members,
-  hasRecovered: ({ role }) => role !== 'recovering',
 };

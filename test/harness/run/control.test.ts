@@ -25,7 +25,7 @@ function outcome(
   const actions = faultsAtMs.map((atMs) => ({ kind: 'kill', nodes: ['n1'], atMs, untilMs: atMs }));
   return {
     // So that no test depends on a C compiler.
-    plan: { ...planned, system: { ...planned.system, isGuarded: false } },
+    plan: { ...planned, system: { ...planned.system, guard: { isEnabled: false } } },
     network: { name: network, mayNeedSharing: network === 'namespaces' },
     tracedCalls: callsOfFaults({ plan: planned }),
     observations: { incidents: [] },

@@ -12,6 +12,6 @@ test('a system gets every workload whose operations it has, unless that is only 
 });
 
 test('an own delete or scan, which may mean something else, selects no workload', () => {
-  const own = namesFor({ ...raftKv, hasOwnDelete: true, ownOperationNames: ['delete', 'scan-prefix'] });
+  const own = namesFor({ ...raftKv, ownOperationNames: ['delete', 'scan-prefix'] });
   expect(namesFor(raftKv).filter((name) => !own.includes(name))).toEqual(['deletes', 'listing']);
 });

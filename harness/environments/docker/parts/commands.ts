@@ -3,6 +3,7 @@
 import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { configDirectoryOf, tlsPathsIn } from '../../../../system-under-test/contract/config-files.ts';
 import type { Command, NodeLaunch } from '../../../../system-under-test/contract/nodes.ts';
+import { probesEcho } from '../../../../system-under-test/contract/system.ts';
 import { dependencyAddresses, roleOf } from '../../../../system-under-test/contract/topology.ts';
 import type { NodeStart } from '../../../store/violation-record.ts';
 import { defined } from '../../../support/defined.ts';
@@ -44,7 +45,7 @@ export class NodeCommands {
         ports: this.#addresses.ports,
         supportsFakedClock: system.clocks !== undefined && this.#image === undefined,
         listens: roleOf(system.topology, node)?.listens ?? true,
-        probesEcho: system.probesEcho === true,
+        probesEcho: probesEcho(system),
       },
     };
   }

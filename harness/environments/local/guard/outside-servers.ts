@@ -52,7 +52,7 @@ export class OutsideServers {
 
   /** Resolves the names in `allowServers`. */
   async prepare(): Promise<void> {
-    const servers = (this.#plan.system.allowedServers ?? []).filter((server) => !/^[/@]/.test(server));
+    const servers = (this.#plan.system.guard?.allowedServers ?? []).filter((server) => !/^[/@]/.test(server));
     for (const server of servers) {
       const at = server.lastIndexOf(':');
       const host = server.slice(0, at).replaceAll(/[[\]]/g, '');
@@ -76,7 +76,7 @@ export class OutsideServers {
   }
 
   admitsAbstract(name: string): boolean {
-    return this.#plan.system.allowedServers?.includes(name) === true;
+    return this.#plan.system.guard?.allowedServers?.includes(name) === true;
   }
 
   get uses(): OutsideUse[] {

@@ -82,7 +82,7 @@ export class ClusterClients {
   #addressOf(node: NodeName): Address | undefined {
     const { plan, nodes, view } = this.#options;
     const address = nodes.address(node);
-    return address && plan.system.clientCommand ? { ...address, view: view.entry } : address;
+    return address && plan.system.connections?.command ? { ...address, view: view.entry } : address;
   }
 
   get #started(): LocalClients {

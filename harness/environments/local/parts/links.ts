@@ -1,6 +1,7 @@
 import type { ActivityCounter, Cluster, Link, NodeName } from '../../../../nemesis/cluster.ts';
 import { allLinks } from '../../../../nemesis/faults/partition-shapes.ts';
 import type { ProxyLogin } from '../../../../system-under-test/contract/service.ts';
+import { probesEcho } from '../../../../system-under-test/contract/system.ts';
 import {
   dependenciesOf,
   onceNodes,
@@ -85,7 +86,7 @@ export class ProxyLinks implements ClusterLinks {
       ],
       privateGates: routes.map((route) => ({ ...route, port: portOn(route) })),
       recorded: system.application === undefined ? [] : routesToServices(topology),
-      probesEcho: (network?.probe ?? system).probesEcho === true,
+      probesEcho: probesEcho(network?.probe ?? system),
       gates: [...addresses.ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
     });
     for (const route of routes) {

@@ -36,8 +36,13 @@ export class RunFiles implements FileView {
     const { system, storeDirectory } = this.#plan;
     if (!needsGuard(system)) return;
     const folder = resolved(system.processes?.folder ?? '.');
-    const sockets = (system.allowedServers ?? []).filter((server) => server.startsWith('/') && existsSync(server));
-    this.#shared = [...(system.allowedWrites ?? []).map((path) => created(folder, path)), ...sockets.map(resolved)];
+    const sockets = (system.guard?.allowedServers ?? []).filter(
+      (server) => server.startsWith('/') && existsSync(server),
+    );
+    this.#shared = [
+      ...(system.guard?.allowedWrites ?? []).map((path) => created(folder, path)),
+      ...sockets.map(resolved),
+    ];
     const options = { dataRoot: this.#dataRoot, folder, shared: this.#shared };
     const overlay = await openOverlay(options, parent);
     this.#view =

@@ -1,4 +1,4 @@
-import type { StdioWorkload } from '../../../workloads/catalogue.ts';
+import type { StdioWorkload } from '../../../workloads/built-in.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import type { MaelstromSettings } from '../settings.ts';
 import { settingsOf } from '../system.ts';

@@ -191,7 +191,8 @@ function localJobs(job: RaceJob, args: Args): number {
 }
 
 /** `faultline replay` on the path of a `races.json`. */
-export function replayRaces(path: string, args: Args): Promise<number> {
+export function replayRaces(directory: string, args: Args): Promise<number> {
+  const path = join(directory, files.races);
   const record = readRaceRecord(path);
   warnIgnored(args, [...recordedFlags, 'bug', 'isolation'], 'a replay of races repeats their stored orders');
   const environment = text(args, 'environment') ?? record.settings.environment;

@@ -1,9 +1,12 @@
 /** The report of `faultline race`. It shares the styles of a run's report, and needs no script. */
 
+import { join } from 'node:path';
 import { htmlDocument, selfContained } from '../../../report/html.ts';
 import { type Content, h } from '../../../report/preact.js';
+import { files } from '../../../store/names.ts';
 import { verdictOfRaces } from '../../../store/race-head.ts';
 import type { RaceFinding, RaceRecord, RaceVerdict } from '../../../store/race-record.ts';
+import { readRaceRecord } from '../../../store/race-record.ts';
 import { counted, shellCommand } from '../../../support/format.ts';
 import { replayNeeds } from '../race/recorded-secrets.ts';
 import { details, each, list, muted, table } from './elements.ts';
@@ -189,3 +192,7 @@ const notesOf = (result: RaceVerdict): Content =>
       return shown ? details(`Note: ${note}`, evidenceView(shown, shown.requests)) : `Note: ${note}`;
     }),
   );
+
+/** @throws UsageError for races without a readable record */
+export const storedRacePage = (directory: string, css: string): string =>
+  racePage(readRaceRecord(join(directory, files.races)), css);

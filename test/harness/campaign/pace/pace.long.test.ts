@@ -50,7 +50,7 @@ describe('the speed', () => {
     const reasonWith = (more: object) =>
       exclusionOf({ kind: 'fast-clocks' }, { system: { ...system, ...more } })?.reason;
     expect(reasonWith({})).toBeUndefined();
-    expect(reasonWith({ signsRequests: true })).toContain('signed');
+    expect(reasonWith({ clientClock: { isSigned: true } })).toContain('signed');
     expect(reasonWith({ knownLimits: [{ faults: ['pause'], why: '', source: '' }] })).toContain('pause is excluded');
   });
 

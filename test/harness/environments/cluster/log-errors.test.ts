@@ -9,7 +9,10 @@ function search(system: Partial<System>, ...pieces: string[]) {
 }
 
 test('a line matches in pieces, in colour, with CRLF and without its line break, and secrets are hidden', () => {
-  const system = { logErrors: ['^wal failed: \\w+$'], redact: (text: string) => text.replace('hunter2', '***') };
+  const system = {
+    logPatterns: { errors: ['^wal failed: \\w+$'] },
+    redact: (text: string) => text.replace('hunter2', '***'),
+  };
   expect(search(system, 'ready\r\n\x1b[31mwal fai', 'led: hunter2\x1b[0m\r\n', 'wal failed: again')).toEqual([
     { node: 'n1', atNs: 1, lineNumber: 2, line: 'wal failed: ***', count: 2, lastNs: 2 },
   ]);
@@ -19,8 +22,8 @@ test.each([0, 8997, 9997, 18_997, 50_000])(
   'a long line is searched at offset %i, also if it arrives in pieces',
   (at) => {
     const pieces = ['x'.repeat(at), 'fai', 'led', 'x'.repeat(20_000), '\n'];
-    expect(search({ logErrors: ['failed'] }, ...pieces)).toMatchObject([{ lineNumber: 1, count: 1 }]);
-    expect(search({ logErrors: ['^failed'] }, ...pieces)).toHaveLength(at === 0 ? 1 : 0);
+    expect(search({ logPatterns: { errors: ['failed'] } }, ...pieces)).toMatchObject([{ lineNumber: 1, count: 1 }]);
+    expect(search({ logPatterns: { errors: ['^failed'] } }, ...pieces)).toHaveLength(at === 0 ? 1 : 0);
   },
 );
 
@@ -46,11 +49,11 @@ test.each([
   ['error: no leader; no need to panic: retrying', 0],
 ])('without patterns, %s matches %i times', (line, count) => {
   expect(search({}, `${line}\n`)).toHaveLength(count);
-  expect(search({ logErrors: [] }, `${line}\n`)).toEqual([]);
+  expect(search({ logPatterns: { errors: [] } }, `${line}\n`)).toEqual([]);
 });
 
 test('a long log keeps a bounded number of true times of arrival', () => {
-  const scanner = new LogScanner('n1', { logErrors: [] } as unknown as System);
+  const scanner = new LogScanner('n1', { logPatterns: { errors: [] } } as unknown as System);
   for (let line = 1; line <= 50_000; line++) scanner.write('text\n', 10 * line);
   const { arrivals } = LogScanner.finish([scanner]).nodes.n1!;
   expect(arrivals.length).toBeLessThanOrEqual(maxArrivals);

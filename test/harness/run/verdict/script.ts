@@ -119,7 +119,9 @@ function exitOf({ from, words: [node = '', ...log], fields: { how = 1, under, he
 const logErrorsOf: Record<string, string[] | undefined> = { listed: ['PANIC'], usual: undefined, none: [] };
 
 function logsOf(lines: Line[], nodes: string[], logErrors: string[] | undefined) {
-  const scanners = new Map(nodes.map((node) => [node, new LogScanner(node, { logErrors } as unknown as System)]));
+  const scanners = new Map(
+    nodes.map((node) => [node, new LogScanner(node, { logPatterns: { errors: logErrors } } as unknown as System)]),
+  );
   for (const { from, words } of lines) scanners.get(words[0] ?? '')?.write(`${words.slice(1).join(' ')}\n`, ns(from));
   return LogScanner.finish([...scanners.values()]);
 }

@@ -11,7 +11,7 @@ const file = (roles: string, rest = 'clientsUse: app\n'): string =>
   `name: it\nsummary: s\nroles:\n  app: { command: [app] }\n${roles}\n${rest}`;
 
 test('a role starts with the addresses of its dependencies and of its own peers', async () => {
-  const { topology, processes, probesEcho, health } = bound(
+  const { topology, processes, linkProbe, health } = bound(
     file(
       `  cache:
     { count: 2, dependsOn: [db], ports: 2, peers: true, user: nobody, environment: { DB: '{{addresses.db[1]}}' },
@@ -26,7 +26,7 @@ test('a role starts with the addresses of its dependencies and of its own peers'
     { nodes: ['cache1', 'cache2'], hasPeers: true, user: 'nobody' },
   ]);
   expect(health.roles!.db!(new Map())).toEqual(['db1', 'db2']);
-  expect(probesEcho).toBe(true);
+  expect(linkProbe?.('').isEchoed).toBe(true);
   expect(processes).toMatchObject({ install: 'make', readyWithinMs: 120_000, furtherPorts: ['peer'] });
   const launch = {
     id: 'cache1',

@@ -437,7 +437,7 @@ ${head}
   const job = { finished: true, effects: 1, executions: [{ worker: '4711', startedMs: 1 }] };
 
   test('jobs declares the guarantees', () =>
-    expect(system.jobs).toEqual({ effects: 'exactly-once', mayOverlap: false, within: '500ms' }));
+    expect(system.guarantees?.jobs).toEqual({ effects: 'exactly-once', mayOverlap: false, within: '500ms' }));
 
   test.each<[string, HttpResponse, object]>([
     ['idempotent-request', responseWith(200, { id: '12' }), { result: { reply: { id: '12' } } }],

@@ -27,7 +27,7 @@ const inScript = new RegExp(String.raw`(?:^|\bexec|&&|;)\s*["']?(?:[^\s=:]*/)?${
 /** @throws Refusal if the role is a service that cannot run in lockstep */
 export function requireSimulable(system: System, { name, service, endpoint }: Role): void {
   const refuse = (what: string, advice?: string): never => {
-    throw new Refusal(`role '${name}'`, what, system.placeOf?.(['roles', name]) ?? '', advice);
+    throw new Refusal(`role '${name}'`, what, system.source?.placeOf(['roles', name]) ?? '', advice);
   };
   if (endpoint !== undefined)
     refuse('is a service outside the cluster', service ? "remove its 'url'" : "replace its 'address' with a 'mock'");

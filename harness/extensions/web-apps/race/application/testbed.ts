@@ -181,7 +181,7 @@ export class Testbed {
     if (started === undefined) return [];
     // Stopping scans the connections once more.
     const failure = started.running.infrastructureError();
-    const ignored = this.#plan.system.logErrors?.length ? ["races do not search the logs for 'logErrors'"] : [];
+    const ignored = this.#plan.system.logPatterns?.errors?.length ? ["races do not search the logs for 'logErrors'"] : [];
     return [...(failure === undefined ? [] : [failure]), ...started.notes, ...this.#securityNotes, ...ignored];
   }
 
@@ -201,7 +201,7 @@ export class Testbed {
   }
 
   get isGuarded(): boolean {
-    return this.#plan.system.isGuarded === true;
+    return this.#plan.system.guard?.isEnabled === true;
   }
 
   /** The application's working directory. */

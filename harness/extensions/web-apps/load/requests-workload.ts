@@ -1,15 +1,19 @@
 /** The load of an ordinary application: the `requests` of its system file. */
 
-import { invariants } from '../../checkers/properties/applications/invariants.ts';
-import type { Application, DeclaredRequest, RequestChoice } from '../../system-under-test/contract/application.ts';
-import { httpStatusIn } from '../../system-under-test/contract/client-errors.ts';
-import { defined } from '../support/defined.ts';
-import { integer, type Random } from '../support/random.ts';
-import { nsPerMs } from '../support/time.ts';
-import { list } from './generator/combinators.ts';
-import type { ClientOperation, Completed, Generator, Next } from './generator/generator.ts';
-import { postponedWork } from './job-queue.ts';
-import type { Workload } from './workload.ts';
+import { invariants } from '../../../../checkers/properties/applications/invariants.ts';
+import type {
+  Application,
+  DeclaredRequest,
+  RequestChoice,
+} from '../../../../system-under-test/contract/application.ts';
+import { isAnswered } from '../../../../system-under-test/contract/client-errors.ts';
+import { defined } from '../../../support/defined.ts';
+import { integer, type Random } from '../../../support/random.ts';
+import { nsPerMs } from '../../../support/time.ts';
+import { list } from '../../../workloads/generator/combinators.ts';
+import type { ClientOperation, Completed, Generator, Next } from '../../../workloads/generator/generator.ts';
+import { postponedWork } from '../../../workloads/job-queue.ts';
+import type { Workload } from '../../../workloads/workload.ts';
 
 export const requestsWorkload: Workload = {
   name: 'requests',
@@ -29,19 +33,16 @@ export const requestsWorkload: Workload = {
   load: () => list([]),
   final: () => list([]),
   checkers: () => [invariants()],
+  fromSystem: ({ application }) => application && withRequestsOf(application),
 };
 
-export const withRequestsOf = (workload: Workload, { requests }: Application): Workload => ({
-  ...workload,
+export const withRequestsOf = ({ requests }: Application): Workload => ({
+  ...requestsWorkload,
   operations: requests.map(({ name }) => name),
   load: () => load({ requests, succeeded: [], due: [] }),
   final: (nodes) =>
     untilAnswered(nodes.flatMap((node) => requests.map(({ name: f }) => ({ f, node, tries: 0, dueNs: 0 })))),
 });
-
-/** The application accepted or refused the request. */
-export const isAnswered = ({ type, error }: { readonly type: string; readonly error?: unknown }): boolean =>
-  type === 'ok' || (type === 'fail' && httpStatusIn(error) !== undefined);
 
 /** Two requests rarely meet by chance, so this share of them starts together with another one on the same data. */
 const pairChance = 0.25;

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { drive } from '../../../harness/run/clients/workers.ts';
-import { randomFrom } from '../../../harness/support/random.ts';
-import { sleep } from '../../../harness/support/time.ts';
-import { limit, stagger } from '../../../harness/workloads/generator/combinators.ts';
-import type { Generator } from '../../../harness/workloads/generator/generator.ts';
-import { requestsWorkload, withRequestsOf } from '../../../harness/workloads/requests.ts';
-import type { Application, RequestChoice } from '../../../system-under-test/contract/application.ts';
-import { VirtualTime } from '../../support/virtual-time.ts';
+import { withRequestsOf } from '../../../../../harness/extensions/web-apps/load/requests-workload.ts';
+import { drive } from '../../../../../harness/run/clients/workers.ts';
+import { randomFrom } from '../../../../../harness/support/random.ts';
+import { sleep } from '../../../../../harness/support/time.ts';
+import { limit, stagger } from '../../../../../harness/workloads/generator/combinators.ts';
+import type { Generator } from '../../../../../harness/workloads/generator/generator.ts';
+import type { Application, RequestChoice } from '../../../../../system-under-test/contract/application.ts';
+import { VirtualTime } from '../../../../support/virtual-time.ts';
 
 const workloadOf = (...requests: object[]) =>
-  withRequestsOf(requestsWorkload, {
+  withRequestsOf({
     requests: requests.map((request) => ({ weight: 1, retries: 0, needs: [], ...request })),
   } as unknown as Application);
 
