@@ -38,7 +38,7 @@ const pureFiles: readonly RegExp[] = [
   /^harness\/store\/(schedule\/|(run-)?doubts\.ts$)/,
   /^harness\/environments\/cluster\/durability\.ts$/,
   /^harness\/support\/(time|random|units|format|errors|exit-codes)\.ts$/,
-  /^harness\/extensions\/[\w-]+\/(checker|workloads)\//,
+  /^harness\/extensions\/[\w-]+\/(checker|observer|system|workloads)\/(?!mock\/)/,
   /^harness\/extensions\/crash-points\/run\//,
   /^harness\/extensions\/in-process\//,
   // The scheduler and the search receive their time. The order runner needs the wall clock to recognize timestamps in rows.
@@ -47,9 +47,8 @@ const pureFiles: readonly RegExp[] = [
 
 const maxHarnessDirectories = 15;
 
-/** The core finds the extensions here, and each of them imports the core. So only the two lists may close a cycle. */
-const extensionList = 'harness/extensions/index.ts';
-const exportList = 'harness/extensions/api.ts';
+/** The lists of what extensions add, and their type. The core imports these, and the extensions import the core. */
+const isList = (file: string): boolean => dirname(file) === 'harness/extensions';
 
 /** Every command loads each extension's entry point, with all that it imports statically. */
 const maxLinesOfEntryPoint = 600;
@@ -63,8 +62,8 @@ const allowedCycles: readonly RegExp[] = [
   /^system-under-test\/kit\/consensus\//,
   // Each rule that a planted bug can replace takes the types of the part that calls it.
   /^system-under-test\/kit\/service\//,
-  // The check of a service takes a type that is inferred from the schema which calls the check.
-  /^system-under-test\/define\/(services|validate-definition)\.ts$/,
+  // The check of a service takes a type that is inferred from the schema which calls the check, and so do added fields.
+  /^system-under-test\/define\/(services|system-fields|validate-definition)\.ts$/,
   // The table of classes applies reductions that look ahead by that table, and a search refutes with smaller searches.
   /^checkers\/linearizability\/search\//,
 ];
@@ -135,9 +134,9 @@ describe('the architecture', () => {
       expect(readdirSync(join(root, folder)).sort(), folder).toEqual(row.split(/[ |&]/).sort());
   });
 
-  test('only the listed files import each other in a cycle, even for types or lazily', () => {
+  test('only the listed files import each other in a cycle, even for types or lazily, unless through a list of extensions', () => {
     const graph = files
-      .filter((file) => file !== extensionList && file !== exportList)
+      .filter((file) => !isList(file))
       .map((file) => [file, resolved(file, imports(read(file)))] as const);
     expect(graph.flatMap(([, targets]) => targets).length).toBeGreaterThan(500);
     const cycles = cyclesIn(new Map(graph));
@@ -191,22 +190,22 @@ describe('the architecture', () => {
 });
 
 describe('the extensions', () => {
-  test('are reached only through their list, and by each other through their entry points', () => {
+  test('are reached only through their lists, and by each other through their entry points', () => {
     expect(files.flatMap((file) => crossings(file, read(file)))).toEqual([]);
   });
 
   test.each(extensionNames)('%s has a README, and a line in a list', (name) => {
     expect(existsSync(join(root, `harness/extensions/${name}/README.md`))).toBe(true);
-    expect(read('harness/extensions/list.ts') + read('harness/extensions/api.ts')).toContain(`'./${name}/`);
+    expect(files.filter(isList).map(read).join()).toContain(`'./${name}/`);
   });
 
   const entryPoints = files.filter((file) => /^harness\/extensions\/[^/]+\/index\.ts$/.test(file));
 
-  test.each(entryPoints)('%s loads little, and not the list', (entryPoint) => {
+  test.each(entryPoints)('%s loads little, and no list', (entryPoint) => {
     const loaded = new Set([entryPoint]);
     // The loop also visits the files that it adds.
     for (const file of loaded) for (const target of resolved(file, staticImports(read(file)))) loaded.add(target);
-    expect(loaded).not.toContain(extensionList);
+    expect([...loaded].filter(isList)).toEqual([]);
     const lines = [...loaded].flatMap((file) => read(file).split('\n')).length;
     expect(lines, [...loaded].join('\n')).toBeLessThanOrEqual(maxLinesOfEntryPoint);
   });
@@ -294,12 +293,12 @@ const extensionOf = (file: string): string | undefined => /^harness\/extensions\
 function crossings(file: string, source: string): string[] {
   const isAllowed = (target: string): boolean => {
     const extension = extensionOf(target);
-    if (/^harness\/extensions\/(api|list)\.ts$/.test(file)) return true;
+    if (isList(file)) return extension === undefined || !/\/(extension|index)\.ts$/.test(file);
     if (extension !== undefined && extensionOf(file) !== undefined)
       return extension === extensionOf(file) || target === `harness/extensions/${extension}/index.ts`;
     if (target === 'harness/extensions/extension.ts') return !resolved(file, staticImports(source)).includes(target);
-    if (target === exportList) return file.startsWith('harness/api/');
-    return target === extensionList || (file === extensionList && extension === undefined);
+    if (target === 'harness/extensions/api.ts') return file.startsWith('harness/api/');
+    return isList(target) && target !== 'harness/extensions/list.ts';
   };
   const programs = [...source.matchAll(/new URL\('([^']+)'/g)].map((match) => match[1]!);
   return resolved(file, [...imports(source), ...programs])

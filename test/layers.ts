@@ -9,7 +9,7 @@ export const layers: Readonly<Record<string, string>> = {
   'harness/environments/services':
     'provide.ts template.ts server-command.ts wire-protocols.ts|unwatched.ts catalogue.ts mysql|postgres|redis descriptor.ts drivers',
   'harness/extensions/web-apps/databases':
-    'index.ts track.ts existing proxy catalogue.ts mysql|postgres|redis sql tracking statements',
+    'index.ts track.ts existing proxy catalogue.ts mysql|postgres|redis existing-dialect.ts sql tracking statements',
   'harness/extensions/simulation/simulator': 'clients programs lockstep runtime core',
   'harness/environments':
     'catalogue.ts compose|docker|external|local|ssh control|engine tracer processes services network cluster',

@@ -16,9 +16,10 @@ for (const name of readdirSync(join(root, 'node_modules')).filter((name) => !/^\
   symlinkSync(join(root, 'node_modules', name), join(copy, 'node_modules', name));
 
 const extensions = join(copy, 'harness/extensions');
+const lists = readdirSync(extensions).filter((name) => name.endsWith('.ts'));
 for (const name of named.length > 0 ? named : extensionNames) {
   rmSync(join(extensions, name), { recursive: true });
-  for (const list of ['list.ts', 'api.ts']) {
+  for (const list of lists) {
     const lines = readFileSync(join(extensions, list), 'utf8').split('\n');
     writeFileSync(join(extensions, list), lines.filter((line) => !line.includes(`'./${name}/`)).join('\n'));
   }

@@ -1,7 +1,7 @@
 /** The shared code reaches the decoder, the tracking and the dialect of a database only through this table. */
 import type { ServiceKind } from '../../../../system-under-test/contract/service.ts';
 import { servers } from '../../../environments/services/catalogue.ts';
-import type { ExistingDialect } from './existing/dialect.ts';
+import type { ExistingDialect } from './existing-dialect.ts';
 import { MysqlDecoder } from './mysql/decoder.ts';
 import { existing as existingMysql } from './mysql/existing.ts';
 import { PostgresDecoder } from './postgres/decoder.ts';

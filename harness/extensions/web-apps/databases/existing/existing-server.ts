@@ -9,7 +9,7 @@ import type { Target } from '../../../../environments/services/drivers/server.ts
 import { defined } from '../../../../support/defined.ts';
 import { EnvironmentError } from '../../../../support/errors.ts';
 import { databaseOf } from '../catalogue.ts';
-import type { ExistingDialect, Named } from './dialect.ts';
+import type { ExistingDialect, Named } from '../existing-dialect.ts';
 
 /** Dropping a database waits for a checkpoint. */
 const timeoutMs = 30_000;

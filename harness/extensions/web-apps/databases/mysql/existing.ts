@@ -1,5 +1,5 @@
 /** A run on an existing MySQL or MariaDB server. */
-import type { ExistingDialect, SelectionListener } from '../existing/dialect.ts';
+import type { ExistingDialect, SelectionListener } from '../existing-dialect.ts';
 import { type ByteQueue, Fields, type Parsing } from '../statements/byte-queue.ts';
 
 const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;

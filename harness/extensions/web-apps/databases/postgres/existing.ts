@@ -2,7 +2,7 @@
 
 import { tlsOf } from '../../../../environments/services/drivers/tls.ts';
 import { switchingRoleOf } from '../../../../environments/services/postgres/row-security.ts';
-import type { ExistingDialect, SelectionListener } from '../existing/dialect.ts';
+import type { ExistingDialect, SelectionListener } from '../existing-dialect.ts';
 import { inConnectionStrings, onlyAdministers, opensConnection } from '../sql/named-databases.ts';
 import { type ByteQueue, Fields, type Parsing } from '../statements/byte-queue.ts';
 

@@ -1,9 +1,9 @@
 /** How a run gets its own databases and user on an existing server, and stays in them. The user is named like the database. */
-import type { Target } from '../../../../environments/services/drivers/server.ts';
-import type { Syntax } from '../../../../environments/services/drivers/sql-tokens.ts';
-import type { ByteQueue, Parsing } from '../statements/byte-queue.ts';
-import type { Side } from '../statements/decoder.ts';
-import type { Statement } from '../statements/exchange.ts';
+import type { Target } from '../../../environments/services/drivers/server.ts';
+import type { Syntax } from '../../../environments/services/drivers/sql-tokens.ts';
+import type { ByteQueue, Parsing } from './statements/byte-queue.ts';
+import type { Side } from './statements/decoder.ts';
+import type { Statement } from './statements/exchange.ts';
 
 export type Named = { readonly name: string; readonly owner?: string };
 
