@@ -26,7 +26,7 @@ export const webApps: Extension = {
   observers: (plan) =>
     (plan.system.topology ?? plan.system.application) &&
     import('./observer/observers.ts').then(({ observersOf }) => observersOf(plan)),
-  jobKind: async () => (await import('./jobs/race-kind.ts')).raceKind,
-  entryPlanner: async () => (await import('./jobs/campaign-entry.ts')).racesOf,
-  shardMerger: async () => (await import('./jobs/merge-races.ts')).racesMerger,
+  jobKind: async () => (await import('./campaign/race-kind.ts')).raceKind,
+  entryPlanner: async () => (await import('./campaign/campaign-entry.ts')).racesOf,
+  shardMerger: async () => (await import('./campaign/merge-races.ts')).racesMerger,
 };

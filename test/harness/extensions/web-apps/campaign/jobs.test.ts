@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { parseCampaign } from '../../../../../harness/campaign/planning/campaign-file.ts';
 import { registerSystem } from '../../../../../harness/config/in-use.ts';
 import { Slots } from '../../../../../harness/extensions/fleets/slots.ts';
-import { racesOf } from '../../../../../harness/extensions/web-apps/jobs/campaign-entry.ts';
-import { jobOf } from '../../../../../harness/extensions/web-apps/jobs/race-job.ts';
-import { raceRequestOf } from '../../../../../harness/extensions/web-apps/jobs/race-unit.ts';
+import { racesOf } from '../../../../../harness/extensions/web-apps/campaign/campaign-entry.ts';
+import { jobOf } from '../../../../../harness/extensions/web-apps/campaign/race-job.ts';
+import { raceRequestOf } from '../../../../../harness/extensions/web-apps/campaign/race-unit.ts';
 import { planRaces, raceDefaults } from '../../../../../harness/extensions/web-apps/race/plan.ts';
 import { groups, systemOf } from '../race/suite/suite.ts';
 

@@ -1,7 +1,7 @@
 /** Both ends of a `RaceSession` in a child process. Sessions that shared an event loop would delay each other. */
 
-import { Child, Parent } from '../../../run/jobs/child-protocol.ts';
 import { configArguments } from '../../../config/in-use.ts';
+import { Child, Parent } from '../../../run/jobs/child-protocol.ts';
 import type { RaceVerdict } from '../../../store/race-record.ts';
 import { EnvironmentError, UsageError } from '../../../support/errors.ts';
 import { adviseFor, currentInvocation, type Invocation } from '../../../support/settings.ts';
