@@ -22,7 +22,7 @@ const checkDefault = (option: string): string =>
 
 const inSource = (): Record<string, number> => ({
   nodes: constant('system-under-test/contract/nodes.ts', 'maxClusterSize'),
-  'Maelstrom nodes': constant('harness/run/plan.ts', 'maxMaelstromNodes'),
+  'Maelstrom nodes': constant('harness/run/plan.ts', 'maxStdioNodes'),
   clients: constant('harness/support/units.ts', 'maxClients'),
   rate: constant('harness/run/plan.ts', 'maxRate'),
   duration: constant('harness/run/plan.ts', 'maxTimeLimitMs'),

@@ -59,7 +59,7 @@ const isShipped = (path: string): boolean =>
 const sourcePath = /^(?:checkers|docker|examples|harness|nemesis|system-under-test|test)\/[\w./-]+$/;
 const pathsIn = (text: string): string[] =>
   [...text.matchAll(/`([^`\s]+)`/g)].map(([, code]) => code!).filter((code) => sourcePath.test(code));
-const userPages = pages.filter((page) => !/^(?:ARCHITECTURE|CONTRIBUTING|docs\/internals)/.test(page));
+const userPages = pages.filter((page) => !/^(?:ARCHITECTURE|CONTRIBUTING|docs\/internals|harness\/)/.test(page));
 
 test('documents and files that are cited exist', () => {
   const pattern = 'docs/[[:alnum:]/_-]+\\.md|[[:alnum:]/_-]*[A-Z]{4,}\\.md';

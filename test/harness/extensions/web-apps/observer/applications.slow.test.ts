@@ -2,8 +2,8 @@
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { faultline, temporaryStore } from '../../support/command-line.ts';
-import { writeProject } from '../../support/project.ts';
+import { faultline, temporaryStore } from '../../../../support/command-line.ts';
+import { writeProject } from '../../../../support/project.ts';
 
 const server = `import http from 'node:http';
 const seats = [];

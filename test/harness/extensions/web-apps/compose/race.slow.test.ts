@@ -3,11 +3,11 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { findCompose } from '../../../../harness/config/compose-command.ts';
-import { baseImage } from '../../../../harness/environments/engine/base-image.ts';
-import { faultline, temporaryStore } from '../../../support/command-line.ts';
-import { needs } from '../../../system-under-test/plug-in/need-program.ts';
-import { engineFor } from '../engine/need-engine.ts';
+import { findCompose } from '../../../../../harness/config/compose-command.ts';
+import { baseImage } from '../../../../../harness/environments/engine/base-image.ts';
+import { faultline, temporaryStore } from '../../../../support/command-line.ts';
+import { needs } from '../../../../system-under-test/plug-in/need-program.ts';
+import { engineFor } from '../../../environments/engine/need-engine.ts';
 
 /** The image gets this machine's Redis with its libraries and loader, so the test needs no registry. */
 const copyRedis = `mkdir redis; program=$(command -v redis-server)
