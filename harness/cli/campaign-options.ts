@@ -4,7 +4,7 @@ import type { CampaignRecord } from '../campaign/record/record.ts';
 import { shareOf } from '../support/units.ts';
 import { ciOptions } from './ci-reporter.ts';
 import { type Args, number, text, texts } from './command.ts';
-import { executionOptions } from './execution.ts';
+import { executionFlags, executionOptions } from './execution.ts';
 import { acceptFileOption } from './kept-options.ts';
 import {
   environmentOption,
@@ -97,9 +97,7 @@ export const campaignOptions = (argv: Argv): Argv =>
         'plan',
         'jobs',
         'shard',
-        'resume',
-        'queue',
-        'job-timeout',
+        ...executionFlags,
       ],
       'Execution:',
     )

@@ -1,6 +1,6 @@
 /** The flags that decide where a command executes its jobs, and whether it resumes. */
 import { resolve } from 'node:path';
-import type { Argv } from 'yargs';
+import type { Argv, Options } from 'yargs';
 import { Checkpoint, type CheckpointOptions } from '../campaign/resume/checkpoint.ts';
 import type { CodeDigest } from '../campaign/resume/code-digest.ts';
 import { commandCode, reportingChanges } from '../campaign/resume/command-code.ts';
@@ -16,14 +16,13 @@ import type { RemoteExecution } from './remote-execution.ts';
 
 const executorFlags = extensions.flatMap(({ executor }) => executor ?? []);
 
-export const executionOptions = (argv: Argv): Argv =>
-  executorFlags.reduce(
-    (declared, { options }) => options(declared),
-    argv.option('resume', {
-      type: 'boolean',
-      describe: 'continue the interrupted command with the same options',
-    }) as Argv,
-  );
+const options: Readonly<Record<string, Options>> = {
+  resume: { type: 'boolean', describe: 'continue the interrupted command with the same options' },
+  ...Object.fromEntries(executorFlags.flatMap((flags) => Object.entries(flags.options))),
+};
+
+export const executionOptions = (argv: Argv): Argv => argv.options(options);
+export const executionFlags = Object.keys(options);
 
 /** Undefined if this machine executes the jobs. @throws UsageError */
 export const remoteExecution = (args: Args): RemoteExecution | undefined =>

@@ -1,11 +1,13 @@
 /** The flags with which an extension lets other machines execute the jobs of a command. */
-import type { Argv } from 'yargs';
+import type { Options } from 'yargs';
 import type { CodeDigest } from '../campaign/resume/code-digest.ts';
 import type { Executor, WorkUnit } from '../run/jobs/job.ts';
 import type { Args } from './command.ts';
 
 export interface ExecutorFlags {
-  options(argv: Argv): Argv;
+  readonly options: Readonly<Record<string, Options>>;
+  /** The flag that says where the other machines are. Its value is optional, and may contain a password. */
+  readonly addressFlag: string;
   /** Undefined if the flags leave the jobs on this machine. @throws UsageError */
   select(args: Args): RemoteExecution | undefined;
 }

@@ -1,5 +1,6 @@
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
+import { extensions } from '../extensions/index.ts';
 import { UsageError } from '../support/errors.ts';
 import { type Args, texts } from './command.ts';
 
@@ -11,8 +12,7 @@ const accumulatingIn: Readonly<Record<string, readonly string[]>> = {
   campaign: ['workload', 'nemesis'],
 };
 
-/** Its value is optional, and may contain a password. */
-const queue = 'queue';
+const isAddress = (name: string): boolean => extensions.some(({ executor }) => executor?.addressFlag === name);
 
 /**
  * Reduces each repeated option to its last value, and calls `warn` if that discards a different value. `given` is the
@@ -23,7 +23,7 @@ const queue = 'queue';
 export function resolveRepeatedOptions(args: Args, given: readonly string[], warn: (line: string) => void): Args {
   for (const name of namesIn(given)) {
     const values = [args[name]].flat();
-    if (name !== queue && Object.hasOwn(args, name) && values.some((value) => value === undefined || value === ''))
+    if (!isAddress(name) && Object.hasOwn(args, name) && values.some((value) => value === undefined || value === ''))
       throw emptyOption(name);
   }
   const assignments = new Set(texts(args, 'option'));
@@ -67,7 +67,7 @@ const emptyOption = (name: string): UsageError =>
 function repeatedOptionWarning(name: string, values: readonly string[]): string {
   const list = name === 'nemesis' ? combinedFaults(values) : undefined;
   const both = list === undefined ? '' : `; to combine them, use --nemesis ${list}`;
-  return `warning: --${name} was given ${values.length} times; using the last value${name === queue ? '' : `: ${values.at(-1)}`}${both}`;
+  return `warning: --${name} was given ${values.length} times; using the last value${isAddress(name) ? '' : `: ${values.at(-1)}`}${both}`;
 }
 
 /**

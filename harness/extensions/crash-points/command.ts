@@ -9,11 +9,19 @@ import { finishCampaign } from '../../campaign/summary/finish.ts';
 import { formatCampaign } from '../../campaign/summary/summary.ts';
 import { CiReporter, ciOptions } from '../../cli/ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, requiredText, warnIgnored } from '../../cli/command.ts';
-import { endExecution, executionOptions, openCheckpoint, openResumable, remoteExecution } from '../../cli/execution.ts';
+import {
+  endExecution,
+  executionFlags,
+  executionOptions,
+  openCheckpoint,
+  openResumable,
+  remoteExecution,
+} from '../../cli/execution.ts';
 import { warnIgnoredSettings } from '../../cli/ignored-settings.ts';
 import { parallelRuns } from '../../cli/parallel-runs.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { hasRoomInSearch } from '../../run/jobs/pacing.ts';
+import { runKind } from '../../run/jobs/run-kind.ts';
 import { plan } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
 import { formatPoint } from '../../store/crash-record.ts';
@@ -28,7 +36,6 @@ import { CrashSearch, type SearchSettings } from './search/choose-runs.ts';
 import { bestObservation, nextObservations, type ObservationResult } from './search/observations.ts';
 import { resultOfSearch } from './search/result.ts';
 import { runSearch } from './search/run-search.ts';
-import { runKind } from '../../run/jobs/run-kind.ts';
 
 /** The nodes of these short runs spend much of their time waiting for elections and for their point. */
 const nodesPerCore = { min: 4, max: 8 };
@@ -112,18 +119,7 @@ async function observe(request: RunRequest, store: string, signal: AbortSignal):
 }
 
 async function list(args: Args, store: string, { observation, filter = '' }: SearchSettings): Promise<number> {
-  const ofTests = [
-    'nemesis',
-    'accept',
-    'occurrences',
-    'jobs',
-    'shard',
-    'resume',
-    'queue',
-    'job-timeout',
-    'junit',
-    'summary',
-  ];
+  const ofTests = ['nemesis', 'accept', 'occurrences', 'jobs', 'shard', ...executionFlags, 'junit', 'summary'];
   warnIgnored(args, ofTests, '--list tests no point');
   const interrupt = onInterrupt();
   const done = await observe(observation, store, interrupt.signal);

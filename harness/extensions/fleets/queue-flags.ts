@@ -16,13 +16,14 @@ export function queueUrl(args: Args): string | undefined {
 }
 
 export const queueFlags: ExecutorFlags = {
-  options: (argv) =>
-    argv
-      .option('queue', {
-        type: 'string',
-        describe: `let faultline worker do the work, through this Redis or Valkey URL; without a value, ${queueVariable}`,
-      })
-      .option('job-timeout', { type: 'string', describe: 'with --queue: time limit of one job, such as 10m' }),
+  options: {
+    queue: {
+      type: 'string',
+      describe: `let faultline worker do the work, through this Redis or Valkey URL; without a value, ${queueVariable}`,
+    },
+    'job-timeout': { type: 'string', describe: 'with --queue: time limit of one job, such as 10m' },
+  },
+  addressFlag: 'queue',
   select(args) {
     const url = queueUrl(args);
     if (url !== undefined) return onQueue(url, args);

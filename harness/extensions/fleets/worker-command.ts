@@ -6,18 +6,22 @@ import { exitCodes } from '../../support/exit-codes.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { durationMs } from '../../support/units.ts';
 import { connect } from './connection.ts';
+import { jobKinds } from './job-kinds.ts';
 import { Performer } from './performer.ts';
 import { queueUrl, queueVariable } from './queue-flags.ts';
 import { QueueWorker } from './worker.ts';
 
-/** `faultline worker`: executes the seeds, runs and races that other commands submit with `--queue`, until it is stopped. */
+const flagsOfKinds = jobKinds.flatMap(({ remote }) => Object.entries(remote?.workerFlags ?? {}));
+
+/** `faultline worker`: executes the jobs that other commands submit with `--queue`, until it is stopped. */
 export const worker: Command = {
   options: (argv: Argv) =>
     argv
       .option('queue', { type: 'string', describe: `URL of the Redis or Valkey server; default: ${queueVariable}` })
       .option('jobs', { type: 'number', describe: 'number of parallel jobs; default: one per core, but only one race' })
-      .option('record', { type: 'string', describe: 'also take the jobs of race --record with this shell command' })
-      .option('har', { type: 'string', describe: 'also take the jobs of race --har with this file' })
+      .options(
+        Object.fromEntries(flagsOfKinds.map(([name, describe]) => [name, { type: 'string' as const, describe }])),
+      )
       .option('option', {
         type: 'string',
         describe: 'the value of a secret option, which jobs do not carry: NAME=VALUE',

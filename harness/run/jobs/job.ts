@@ -76,6 +76,8 @@ export interface RemoteJobs<Unit extends WorkUnit, Result> {
   /** The fields of a unit, given the schemas of a run's request and of a name. */
   unitFields(request: z.ZodObject, name: z.ZodType<string>): z.ZodRawShape;
   readonly resultSchema: z.ZodType;
+  /** The descriptions of the flags in `JobHost.workerFlags`, by name. Each takes a text. */
+  readonly workerFlags?: Readonly<Record<string, string>>;
   /** Unless it has `--jobs`, a worker executes one at a time, because two may share files or a fixed port. */
   readonly prefersOneAtATime?: true;
   /** For a request that is not that of a run. @throws UsageError if workers cannot each start the cluster */

@@ -66,6 +66,10 @@ export const raceKind: JobKind<RaceUnit, RaceResult> = {
     unitFields: (request, name) => ({ request: requestSchema(request, name), place: z.int().nonnegative() }),
     resultSchema: z.object({ result: z.object({ kind: z.literal('races'), record: raceRecordSchema }) }),
     prefersOneAtATime: true,
+    workerFlags: {
+      record: 'also take the jobs of race --record with this shell command',
+      har: 'also take the jobs of race --har with this file',
+    },
     clusterOf(request) {
       const cluster = clusterOf(request);
       const conflict = whyOneCopy({ environment: request.environment, system: cluster.system });
