@@ -32,7 +32,7 @@ export async function runCampaign(settings: CampaignSettings, openReport: () => 
   // Execute.
   const room = await prepareMachine(planned, settings);
   const { signal, done } = onInterrupt();
-  await using execution = await Execution.open(planned, room, checkpoint, settings, signal);
+  await using execution = await Execution.open({ planned, room, checkpoint, settings, interrupt: signal });
   await execution.testKeptFindings();
   await execution.fitToSystem();
   const executed = await execution.runJobs();

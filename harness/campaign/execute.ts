@@ -56,6 +56,14 @@ export async function prepareMachine(
   return { jobs: machines.parallelRuns(Math.max(1, ...wanted), plans), maxPaced };
 }
 
+interface Start {
+  readonly planned: PlannedCampaign;
+  readonly room: Room;
+  readonly checkpoint: Checkpoint;
+  readonly settings: CampaignSettings;
+  readonly interrupt: AbortSignal;
+}
+
 export class Execution implements AsyncDisposable {
   readonly #settings: CampaignSettings;
   readonly #checkpoint: Checkpoint;
@@ -82,13 +90,7 @@ export class Execution implements AsyncDisposable {
   #hasTrialFailed = false;
   #firstPlan: JobPlan | undefined;
 
-  private constructor(
-    planned: PlannedCampaign,
-    room: Room,
-    checkpoint: Checkpoint,
-    settings: CampaignSettings,
-    interrupt: AbortSignal,
-  ) {
+  private constructor({ planned, room, checkpoint, settings, interrupt }: Start) {
     this.#settings = settings;
     this.#checkpoint = checkpoint;
     this.#room = room;
@@ -100,14 +102,8 @@ export class Execution implements AsyncDisposable {
   }
 
   /** Creates the campaign's record, and opens its executor. */
-  static async open(
-    planned: PlannedCampaign,
-    room: Room,
-    checkpoint: Checkpoint,
-    settings: CampaignSettings,
-    interrupt: AbortSignal,
-  ): Promise<Execution> {
-    const execution = new Execution(planned, room, checkpoint, settings, interrupt);
+  static async open(start: Start): Promise<Execution> {
+    const execution = new Execution(start);
     await execution.#beginRecord();
     await execution.#openExecutor();
     return execution;

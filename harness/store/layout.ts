@@ -30,12 +30,14 @@ export interface RunName {
  * Creates the directory of a new run and returns its absolute path. `mkdir` claims the name atomically, so two runs
  * that start with the same seed in the same millisecond get different directories, even across processes.
  */
-export async function createRunDirectory(store: string, run: RunName): Promise<string> {
-  const group = join(resolve(store), groupName(run));
-  await mkdir(group, { recursive: true });
-  const name = `${compactTime(run.startedAt)}-${run.seed}`;
+export const createRunDirectory = (store: string, run: RunName): Promise<string> =>
+  claimDirectory(join(resolve(store), groupName(run), `${compactTime(run.startedAt)}-${run.seed}`));
+
+/** Creates the directory, with a numeric suffix if the name is taken. */
+export async function claimDirectory(path: string): Promise<string> {
+  await mkdir(dirname(path), { recursive: true });
   for (let attempt = 1; ; attempt++) {
-    const directory = join(group, attempt === 1 ? name : `${name}-${attempt}`);
+    const directory = attempt === 1 ? path : `${path}-${attempt}`;
     try {
       await mkdir(directory);
       return directory;

@@ -4,8 +4,6 @@ import { join } from 'node:path';
 import { markLatest } from '../../store/layout.ts';
 import { storedRuns } from '../../store/stored-runs.ts';
 import { defined } from '../../support/defined.ts';
-import { mergeCampaignRecords, planOf } from './merge-records.ts';
-import { assignToCampaign, copyRuns } from './merge-runs.ts';
 import {
   type CampaignRecord,
   campaignDirectory,
@@ -13,6 +11,8 @@ import {
   readCampaigns,
   writeCampaignRecord,
 } from '../record/record.ts';
+import { mergeCampaignRecords, planOf } from './merge-records.ts';
+import { assignToCampaign, copyRuns } from './merge-runs.ts';
 
 export interface MergeResult {
   /** The campaigns found in the source stores, oldest first. */
@@ -40,16 +40,9 @@ export async function mergeStores(
     if (duplicates > 0) notes.push(`${store}: ${duplicates} of its ${names.size} runs were already merged`);
   }
   const existing = await readCampaigns(target);
-  const groups = Map.groupBy([...existing, ...incoming], planOf);
-  const changed = [...groups.values()].filter(
-    (own) => own.length > 1 || incoming.includes(defined(own[0], 'no group is empty')),
+  const campaigns = await replaceShards(target, existing, incoming, planOf, (own) =>
+    saveCampaign(target, defined(mergeCampaignRecords(own)[0], 'no group is empty')),
   );
-  const campaigns = mergeCampaignRecords(changed.flat());
-  for (const campaign of campaigns) await saveCampaign(target, campaign);
-  const superseded = existing.filter(
-    (one) => changed.flat().includes(one) && !campaigns.some(({ id }) => id === one.id),
-  );
-  for (const { id } of superseded) await rm(campaignDirectory(target, id), { recursive: true, force: true });
   const [newest] = await storedRuns(target, {}, 1);
   if (newest !== undefined) await markLatest(target, newest.directory);
   // Merging a store with only itself reports its latest campaign.
@@ -57,9 +50,27 @@ export async function mergeStores(
   return { campaigns: [...reported].sort((a, b) => (a.id < b.id ? -1 : 1)), notes };
 }
 
-async function saveCampaign(target: string, campaign: CampaignRecord): Promise<void> {
+/** Merges the records with the same key, unless the target has the only one. `save` writes the one that replaces them. */
+export async function replaceShards<Shard extends { readonly id: string }>(
+  target: string,
+  existing: readonly Shard[],
+  incoming: readonly Shard[],
+  keyOf: (shard: Shard) => string,
+  save: (shards: Shard[]) => Promise<Shard>,
+): Promise<Shard[]> {
+  const groups = [...Map.groupBy([...existing, ...incoming], keyOf).values()];
+  const changed = groups.filter((own) => own.length > 1 || own.some((one) => incoming.includes(one)));
+  const merged: Shard[] = [];
+  for (const own of changed) merged.push(await save(own));
+  const superseded = changed.flat().filter((one) => existing.includes(one) && !merged.some(({ id }) => id === one.id));
+  for (const { id } of superseded) await rm(campaignDirectory(target, id), { recursive: true, force: true });
+  return merged;
+}
+
+async function saveCampaign(target: string, campaign: CampaignRecord): Promise<CampaignRecord> {
   for (const { id } of campaign.runs) if (id !== '') await assignToCampaign(join(target, id), campaign.id);
   await writeCampaignRecord(target, campaign);
+  return campaign;
 }
 
 const renamed = (campaign: CampaignRecord, names: ReadonlyMap<string, string>): CampaignRecord => ({

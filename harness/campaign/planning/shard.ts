@@ -38,14 +38,3 @@ export function itemsOfShard<Item>(
   }
   return items.filter((item) => owners.get(item) === index - 1);
 }
-
-/** Returns this shard's part of a seed range. With fewer seeds than shards it may be empty (`to < from`). */
-export function seedRangeOfShard(
-  { from, to }: { readonly from: number; readonly to: number },
-  { index, of }: Shard,
-): { from: number; to: number } {
-  const seeds = to - from + 1;
-  const begin = from + Math.floor(((index - 1) * seeds) / of);
-  const end = from + Math.floor((index * seeds) / of) - 1;
-  return { from: begin, to: end };
-}

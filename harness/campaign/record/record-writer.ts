@@ -1,5 +1,5 @@
-import { mkdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { basename } from 'node:path';
+import { claimDirectory } from '../../store/layout.ts';
 import { compactTime } from '../../store/names.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import {
@@ -42,7 +42,7 @@ export class CampaignRecordWriter {
   ): Promise<CampaignRecordWriter> {
     // Shards may start in the same millisecond, and their records may later be copied into one directory.
     const shard = beginning.sharding === undefined ? '' : `-shard${beginning.sharding.here[0]}`;
-    const id = resumedId ?? (await newId(store, `${compactTime(startedAt)}${shard}`));
+    const id = resumedId ?? basename(await claimDirectory(campaignDirectory(store, compactTime(startedAt) + shard)));
     const writer = new CampaignRecordWriter(store, {
       version: 2,
       id,
@@ -89,20 +89,6 @@ export class CampaignRecordWriter {
       const diskError = describeDiskError(error);
       if (diskError === undefined) throw error;
       return { record, infrastructureError: `the campaign's record is incomplete: ${diskError}` };
-    }
-  }
-}
-
-/** Claims a unique ID atomically with `mkdir`, as for run directories. */
-async function newId(store: string, baseId: string): Promise<string> {
-  await mkdir(dirname(campaignDirectory(store, baseId)), { recursive: true });
-  for (let attempt = 1; ; attempt++) {
-    const id = attempt === 1 ? baseId : `${baseId}-${attempt}`;
-    try {
-      await mkdir(campaignDirectory(store, id));
-      return id;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Both ends of the protocol between a command and the processes that execute its runs and races. Over an IPC channel,
+ * Both ends of the protocol between a command and the processes that execute its jobs. Over an IPC channel,
  * the parent sends calls and the child sends replies. A child stops in order when its channel closes, so it does not
  * outlive a parent that is killed.
  */

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { parseShard, seedRangeOfShard } from '../../../campaign/planning/shard.ts';
+import { parseShard } from '../../../campaign/planning/shard.ts';
 import { CiReporter, ciOptions } from '../../../cli/ci-reporter.ts';
 import {
   type Args,
@@ -13,11 +13,19 @@ import {
   warn,
   warnIgnored,
 } from '../../../cli/command.ts';
+import {
+  endExecution,
+  executionOptions,
+  openCheckpoint,
+  openResumable,
+  remoteExecution,
+} from '../../../cli/execution.ts';
+import { warnIgnoredSettings } from '../../../cli/ignored-settings.ts';
 import { threadsOf } from '../../../cli/parallel-runs.ts';
 import { choiceOptions, givenSettings, runRequest, withSystem } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { withoutSecrets } from '../../../config/secret-options.ts';
-import { defaults, plan, type RunRequest, type RunPlan } from '../../../run/plan.ts';
+import { defaults, plan, type RunPlan, type RunRequest } from '../../../run/plan.ts';
 import { describeDiskError, namesDiskError } from '../../../support/disk-errors.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { exitCodes, mostSevere } from '../../../support/exit-codes.ts';
@@ -31,7 +39,7 @@ import { resultsOfSeeds } from '../seeds/ci-results.ts';
 import { defaultRate } from '../seeds/default-rate.ts';
 import type { SeedReport } from '../seeds/one-run.ts';
 import { type SeedExecutor, seedKindOn } from '../seeds/seed-kind.ts';
-import { isViolation, seedRange } from '../seeds/seeds.ts';
+import { isViolation, seedRange, seedRangeOfShard } from '../seeds/seeds.ts';
 import { writeShardRecord } from '../seeds/seeds-record.ts';
 import { defaultShrinkLimits } from '../seeds/shrink-failure.ts';
 import { formatShrunkSeed } from '../seeds/shrink-seed.ts';
@@ -39,8 +47,6 @@ import { Simulators, threadProgramFor } from '../seeds/simulators.ts';
 import { formatSeedsSummary } from '../seeds/summary.ts';
 import { swarmRequest } from '../seeds/swarm.ts';
 import { sweep } from '../seeds/sweep.ts';
-import { openResumable, endExecution, openCheckpoint, remoteExecution, executionOptions } from '../../../cli/execution.ts';
-import { warnIgnoredSettings } from '../../../cli/ignored-settings.ts';
 
 const progressEveryMs = 1000;
 

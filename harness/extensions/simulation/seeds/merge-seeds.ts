@@ -1,7 +1,6 @@
-import { rm } from 'node:fs/promises';
-import type { ShardMerger } from '../../../campaign/merge/shard-merger.ts';
+import { replaceShards } from '../../../campaign/merge/merge.ts';
+import type { MergedShards, ShardMerger } from '../../../campaign/merge/shard-merger.ts';
 import { missingShards } from '../../../campaign/record/gaps.ts';
-import { campaignDirectory } from '../../../campaign/record/record.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { defined } from '../../../support/defined.ts';
 import { now } from '../../../support/host.ts';
@@ -12,46 +11,27 @@ import { readSeedsRecords, type SeedsRecord, writeSeedsRecord } from './seeds-re
 import { formatSeedsSummary, type SeedsSummary, summarise } from './summary.ts';
 import { isUndecided } from './totals.ts';
 
+/** Summarises the seeds of all shards as if one host had simulated them, and writes the merged record to the target. */
 export const seedsMerger: ShardMerger = {
   recordIds: async (store) => (await readSeedsRecords(store)).map(({ id }) => id),
-  merge: async (stores, target) => ({
-    merged: (await mergeSeeds(stores, target)).map(({ record, summary, notes }) => ({
-      verdict: summary.verdict,
-      notes,
-      text: `\n${printable(formatSeedsSummary(summary))}`,
-      json: summary,
-      results: resultsOfSeeds({ ...record, startedAt: now(), summary }),
-      noun: 'simulation',
-    })),
-    damaged: [],
-  }),
+  async merge(stores, target) {
+    const incoming = (await Promise.all(stores.filter((one) => one !== target).map(readSeedsRecords))).flat();
+    const merged: MergedShards[] = [];
+    await replaceShards(target, await readSeedsRecords(target), incoming, sweepOf, async (shards) => {
+      const { record, summary, notes } = mergeShards(shards);
+      await writeSeedsRecord(target, record);
+      const text = `\n${printable(formatSeedsSummary(summary))}`;
+      const results = resultsOfSeeds({ ...record, startedAt: now(), summary });
+      merged.push({ verdict: summary.verdict, notes, text, json: summary, results, noun: 'simulation' });
+      return record;
+    });
+    return { merged, damaged: [] };
+  },
 };
 
-interface MergedSeeds {
-  readonly record: SeedsRecord;
-  /** Covers the seeds of all shards. */
-  readonly summary: SeedsSummary;
-  readonly notes: readonly string[];
-}
+const sweepOf = ({ question, from, to, of }: SeedsRecord): string => JSON.stringify([question, from, to, of]);
 
-/** Summarises the seeds of all shards as if one host had simulated them, and writes the merged record to the target. */
-async function mergeSeeds(stores: readonly string[], target: string): Promise<MergedSeeds[]> {
-  const existing = await readSeedsRecords(target);
-  const incoming = (await Promise.all(stores.filter((one) => one !== target).map(readSeedsRecords))).flat();
-  const groups = Map.groupBy([...existing, ...incoming], ({ question, from, to, of }) =>
-    JSON.stringify([question, from, to, of]),
-  );
-  const changed = [...groups.values()].filter((own) => own.length > 1 || own.some((one) => incoming.includes(one)));
-  const merged = changed.map(mergeShards);
-  for (const { record } of merged) await writeSeedsRecord(target, record);
-  const superseded = existing.filter(
-    (one) => changed.flat().includes(one) && !merged.some(({ record }) => record.id === one.id),
-  );
-  for (const { id } of superseded) await rm(campaignDirectory(target, id), { recursive: true, force: true });
-  return merged;
-}
-
-function mergeShards(shards: readonly SeedsRecord[]): MergedSeeds {
+function mergeShards(shards: readonly SeedsRecord[]): { record: SeedsRecord; summary: SeedsSummary; notes: string[] } {
   const byId = shards.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const first = defined(byId[0], 'a merge has a shard');
   const reports = new Map<number, SeedReport>();

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { Shard } from '../../../campaign/planning/shard.ts';
 import { keyOf, type Leftovers, NoResult } from '../../../run/jobs/job.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { defined } from '../../../support/defined.ts';
@@ -125,4 +126,15 @@ export function seedRange(given: string, what: string): { from: number; to: numb
   const to = Number(match?.[2] ?? match?.[1]);
   if (match !== null && from <= to && Number.isSafeInteger(to)) return { from, to };
   throw new UsageError(`${what}: expected a range such as 1..1000, or a single seed, got '${given}'`);
+}
+
+/** Returns this shard's part of a seed range. With fewer seeds than shards it may be empty (`to < from`). */
+export function seedRangeOfShard(
+  { from, to }: { readonly from: number; readonly to: number },
+  { index, of }: Shard,
+): { from: number; to: number } {
+  const seeds = to - from + 1;
+  const begin = from + Math.floor(((index - 1) * seeds) / of);
+  const end = from + Math.floor((index * seeds) / of) - 1;
+  return { from: begin, to: end };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { itemsOfShard, parseShard, seedRangeOfShard } from '../../../../harness/campaign/planning/shard.ts';
+import { itemsOfShard, parseShard } from '../../../../harness/campaign/planning/shard.ts';
 import { integer, randomFrom } from '../../../../harness/support/random.ts';
 
 const random = randomFrom(11, 'shards');
@@ -24,17 +24,6 @@ describe('shards', () => {
       const longest = Math.max(0, ...runs.map(({ ms }) => ms));
       expect(Math.max(...loads) - Math.min(...loads)).toBeLessThanOrEqual(longest);
       for (const part of parts) expect([...part].sort((a, b) => a.place - b.place)).toEqual(part);
-    }
-  });
-
-  test('cover every seed once, in contiguous ranges', () => {
-    for (let round = 0; round < 200; round++) {
-      const of = integer(random, 1, 9);
-      const from = integer(random, 0, 100);
-      const to = from + integer(random, 0, 30);
-      const stretches = Array.from({ length: of }, (_, i) => seedRangeOfShard({ from, to }, { index: i + 1, of }));
-      const seeds = stretches.flatMap((own) => Array.from({ length: own.to - own.from + 1 }, (_, i) => own.from + i));
-      expect(seeds).toEqual(Array.from({ length: to - from + 1 }, (_, i) => from + i));
     }
   });
 });

@@ -1,9 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SeedReport, SeedResult } from '../../../../../harness/extensions/simulation/seeds/one-run.ts';
-import { type SeedsOptions, simulateSeeds } from '../../../../../harness/extensions/simulation/seeds/seeds.ts';
+import {
+  type SeedsOptions,
+  seedRangeOfShard,
+  simulateSeeds,
+} from '../../../../../harness/extensions/simulation/seeds/seeds.ts';
 import { keyOf, type Leftovers, NoResult } from '../../../../../harness/run/jobs/job.ts';
 import type { RunRequest } from '../../../../../harness/run/plan.ts';
+import { integer, randomFrom } from '../../../../../harness/support/random.ts';
 
 const outcome = fc.constantFrom(...Array<string>(12).fill('pass'), 'violation', 'violation', 'lost', 'throws');
 
@@ -101,4 +106,16 @@ test.for([
   expect(await verdictsOf(given, {}, { onError })).toEqual(['violation']);
   expect(errors).toEqual([new Error(`seed ${given.indexOf('throws')}`)]);
   await expect(verdictsOf(['pass', 'throws'], {}, { onError })).rejects.toThrow('seed 1');
+});
+
+test('shards cover every seed once, in contiguous ranges', () => {
+  const random = randomFrom(11, 'shards');
+  for (let round = 0; round < 200; round++) {
+    const of = integer(random, 1, 9);
+    const from = integer(random, 0, 100);
+    const to = from + integer(random, 0, 30);
+    const stretches = Array.from({ length: of }, (_, i) => seedRangeOfShard({ from, to }, { index: i + 1, of }));
+    const seeds = stretches.flatMap((own) => Array.from({ length: own.to - own.from + 1 }, (_, i) => own.from + i));
+    expect(seeds).toEqual(Array.from({ length: to - from + 1 }, (_, i) => from + i));
+  }
 });
