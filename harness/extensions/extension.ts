@@ -7,17 +7,19 @@ import type { Args, CommandEntry, GroupTitle } from '../cli/command.ts';
 import type { ExactReplayer } from '../cli/exact-replayer.ts';
 import type { ProjectDrafter } from '../cli/init/init.ts';
 import type { ExecutorFlags } from '../cli/remote-execution.ts';
-import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
-import type { StdioNetwork } from '../environments/cluster/stdio.ts';
 import type { RunPlan } from '../config/request.ts';
 import type { Explainer } from '../diagnosis/run-facts.ts';
+import type { EnvironmentDescriptor } from '../environments/cluster/descriptor.ts';
+import type { RunningCluster } from '../environments/cluster/environment.ts';
+import type { StdioNetwork } from '../environments/cluster/stdio.ts';
 import type { WireProtocols } from '../environments/services/wire-protocols.ts';
 import type { StoreWatcher } from '../report/overview/updates.ts';
 import type { Driver } from '../run/driver.ts';
 import type { JobKind } from '../run/jobs/job.ts';
-import type { RunRecord } from '../store/run-record.ts';
 import type { Observer } from '../run/observer.ts';
 import type { StoredReader } from '../report/stored-reader.ts';
+import type { RunRecord } from '../store/run-record.ts';
+import type { Time } from '../support/time.ts';
 
 /**
  * Every command loads all of these objects. So the file that declares one imports little but types, and its members
@@ -37,6 +39,8 @@ export interface Extension {
   driver?(plan: RunPlan): Promise<Driver> | undefined;
   /** New ones for each attempt at a run. */
   observers?(plan: RunPlan): Promise<readonly Observer[]> | undefined;
+  /** For `system check`, after the setup. */
+  systemCheck?(system: System): Promise<SystemCheck | undefined>;
   /** `Driver.explain`, for a stored run that its driver has driven. */
   explainer?(run: RunRecord): Promise<Explainer> | undefined;
   readonly jobKind?: () => Promise<JobKind>;
@@ -59,4 +63,11 @@ export interface StdioSystems {
   /** @throws UsageError */
   systemNamed(name: string): System;
   network(): Promise<StdioNetwork>;
+}
+
+export interface SystemCheck {
+  /** States what holds if it passes. */
+  readonly title: string;
+  /** @throws SystemFileError */
+  run(running: RunningCluster, time: Time, signal: AbortSignal): Promise<void>;
 }

@@ -187,20 +187,19 @@ const incident = z.discriminatedUnion('kind', [
       'unconverged',
       // See `blamesInstrument`.
       'distortion',
-      // See the methods of `RunningCluster` with these names.
+      // See `ClusterIncidents`.
       'inaccuracy',
       'obstruction',
-      // See `RunningCluster.hiddenTimeouts`.
       'hidden-timeouts',
       // A node stayed unready after a full disk, until the harness restarted it.
       'needs-restart',
       // See `RunningCluster.unfinishedStart`.
       'unfinished-start',
-      // See `RunningCluster.unreachedServer`.
+      // See `ClusterIncidents`.
       'outside-server',
       // The nodes have assertions whose output was not read.
       'unread-assertions',
-      // See `RunningCluster.unrecordedCall`.
+      // See `ClusterIncidents`.
       'unrecorded-call',
       // Only in a replay.
       'missed-roles',

@@ -27,7 +27,7 @@ import type { AssertionReport } from './assertions/tally.ts';
 import type { FollowLog } from './log-watch.ts';
 import type { NetworkRequest, UsedNetwork } from './network-choice.ts';
 import type { NodeLog } from './node-log.ts';
-import type { OptionalTracer, SkipReason, TracerSuspicion } from './tracing.ts';
+import type { SkipReason, TracerSuspicion } from './tracing.ts';
 
 export interface ClusterPlan {
   readonly system: System;
@@ -39,16 +39,10 @@ export interface ClusterPlan {
   readonly protocol?: MessageProtocol | undefined;
   /** For local processes. Without it, they get proxies, unless they need namespaces. */
   readonly network?: NetworkRequest | undefined;
-  /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
-  readonly proxiesNodes?: boolean;
-  /** The run names a fault that only datagrams can have. */
-  readonly needsDatagrams?: boolean;
-  /** If set, the run's faults use only these, and an environment may omit what makes others costly. */
-  readonly usedCapabilities?: readonly CapabilityName[] | undefined;
+  /** What the run's faults need besides `traced` and `proxiesClients`. */
+  readonly faults?: FaultNeeds;
   /** What the run's faults need from a tracer, in an environment that has no other means. */
   readonly traced?: TracedCalls;
-  /** The run needs `Cluster.fileDamage`. */
-  readonly damagesFiles?: boolean;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
   readonly intercept?: (link: Link, client: Duplex, server: Upstream) => void;
   /** For local processes. While `isBlocked` is set, they are guarded in any case, and the caller reports the refusals. */
@@ -77,6 +71,17 @@ export interface ClusterPlan {
   readonly onProcess?: ((node: string, event: 'start' | 'exit', how?: string) => void) | undefined;
   /** For environments whose nodes outlive the harness. */
   readonly journal?: Journal | undefined;
+}
+
+export interface FaultNeeds {
+  /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
+  readonly proxiesNodes?: boolean;
+  /** The run names a fault that only datagrams can have. */
+  readonly needsDatagrams?: boolean;
+  /** If set, the run's faults use only these, and an environment may omit what makes others costly. */
+  readonly usedCapabilities?: readonly CapabilityName[] | undefined;
+  /** The run needs `Cluster.fileDamage`. */
+  readonly damagesFiles?: boolean;
 }
 
 /** Keeps the data of the nodes after they have stopped. */
@@ -139,8 +144,6 @@ export interface Environment {
 export interface RunningCluster {
   /** Present if the environment has evaluated the user's code again. The run must then use these definitions. */
   readonly definitions?: Definitions | undefined;
-  /** In a simulation: the reason that the clients share their modules with earlier runs, if they do. */
-  readonly whyShared?: string | undefined;
   readonly cluster: Cluster;
   /** Present for local processes, unless there is only one on the machine's network. */
   readonly network?: UsedNetwork | undefined;
@@ -171,58 +174,75 @@ export interface RunningCluster {
   readonly followLog?: FollowLog | undefined;
   /** The minority that does not serve because of damaged files, and need not recover. */
   lostToDamage?(): readonly string[];
-  /** Present if the harness can observe them: the links over which a connection has been opened. */
-  usedLinks?(): Promise<readonly Link[]>;
-  /** Whether the nodes have sockets over which they could communicate without `usedLinks` showing it. */
-  mayBypassLinks?(): Promise<boolean>;
-  /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot observe it. */
-  isBusy?(node: string): boolean | undefined;
-  /** The node's processes on this machine. Empty if it is down, or if the harness cannot see them. */
-  pidsOf?(node: string): readonly number[];
-  /** The recent share of busy CPU time on the machine of the nodes, if that may be another one. */
-  engineLoad?(): number | undefined;
-  /** Present if the harness routes the nodes' messages. */
-  messageCounts?(): MessageCounts;
-  /** Describes the messages of nodes that violated their protocol. */
-  protocolErrors?(): readonly string[];
-  /** Identifies what the nodes run, such as their images, if their start commands do not show it. */
-  tested?(): readonly { readonly name: string; readonly digest: string }[];
-  /** How the nodes were started, if not by the system's commands. Not redacted. */
-  starts?(): readonly NodeStart[] | undefined;
+  /** Present if the harness can observe the connections of the nodes. */
+  readonly traffic?: Traffic;
+  /** Present if the nodes are real processes. */
+  readonly machine?: Machine;
+  /** Present if the harness routes the nodes' messages. `errors` describes those that violated the protocol. */
+  messages?(): { readonly counts: MessageCounts; readonly errors: readonly string[] };
+  /** What the system's commands do not show about the programs that the nodes run. */
+  programs?(): Programs;
   /** Describes an `afterStart` that has not succeeded yet. */
   unfinishedStart?(): string | undefined;
   /** Remarks on what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
-  /** What the tracer saw a node do, and cannot model. It calls for a control experiment. Read after `stop`. */
-  inaccuracy?(): string | undefined;
-  /** What a node needed and was denied, such as a path that the system does not allow. Read after `stop`. */
-  obstruction?(): string | undefined;
-  /** Describes a node that relies on timeouts of TCP, which do not expire in this environment's cuts. Read after `stop`. */
-  hiddenTimeouts?(): string | undefined;
+  /** Complete after `stop`. */
+  incidents?(): ClusterIncidents;
   /** What the run has changed in its private view of the files. Also after `stop`. */
   changedFiles?(): readonly ChangedFile[];
-  /** The servers of `allowServers` to which nodes have connected, such as "127.0.0.1:9200". Also after `stop`. */
-  outsideServers?(): readonly string[];
-  /** Describes a server on this machine that a faulted node uses, and that belongs to no node. Read after `stop`. */
-  unreachedServer?(): string | undefined;
   /** The latest statements that an application sent to its services and mocks, not redacted. Read after `stop`. */
   statements?(): readonly RecordedStatement[];
   /** Present if the environment searches the nodes' output itself, as it is written. Read after `stop`. */
   logSearch?(): LogSearch;
-  /** Describes a request that a mock did not record as a call. */
-  unrecordedCall?(): string | undefined;
   /** What the assertions inside the nodes reported. Complete after `stop`. */
   assertions?(): AssertionReport;
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */
   infrastructureError(): string | undefined;
-  /** Defined if the nodes are traced and the run could do without. */
-  optionalTracer?(): OptionalTracer | undefined;
-  /** Defined if the run needs the tracer, and it could explain a failed start. Also after `stop`. */
-  requiredTracer?(): TracerSuspicion | undefined;
+  /** Defined if the nodes are traced, and the tracer could explain a failure. Also after `stop`. */
+  tracer?(): TracerSuspicion | undefined;
   /** Explains why the cluster lacks a fault, where the environment knows more than the fault does. */
   whySkipped?(fault: string): SkipReason | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */
   stop(): Promise<void>;
+}
+
+export interface Traffic {
+  /** The links over which a connection has been opened. */
+  usedLinks(): Promise<readonly Link[]>;
+  /** Whether the nodes have sockets over which they could communicate without `usedLinks` showing it. */
+  mayBypassLinks?(): Promise<boolean>;
+  /** The servers of `allowServers` to which nodes have connected, such as "127.0.0.1:9200". Also after `stop`. */
+  outsideServers?(): readonly string[];
+}
+
+export interface Machine {
+  /** The node's processes on this machine. Empty if it is down, or if the harness cannot see them. */
+  pidsOf(node: string): readonly number[];
+  /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot observe it. */
+  isBusy?(node: string): boolean | undefined;
+  /** The recent share of busy CPU time on the machine of the nodes, if that may be another one. */
+  engineLoad?(): number | undefined;
+}
+
+export interface Programs {
+  /** Identifies them, as by their images. */
+  readonly tested: readonly { readonly name: string; readonly digest: string }[];
+  /** How the nodes were started. Not redacted. */
+  readonly starts?: readonly NodeStart[] | undefined;
+}
+
+/** Describes what the environment has seen that puts a verdict in doubt, by kind of incident. */
+export interface ClusterIncidents {
+  /** What the tracer saw a node do, and cannot model. It calls for a control experiment. */
+  readonly inaccuracy?: string | undefined;
+  /** What a node needed and was denied, such as a path that the system does not allow. */
+  readonly obstruction?: string | undefined;
+  /** A node that relies on timeouts of TCP, which do not expire in this environment's cuts. */
+  readonly 'hidden-timeouts'?: string | undefined;
+  /** A server on this machine that a faulted node uses, and that belongs to no node. */
+  readonly 'outside-server'?: string | undefined;
+  /** A request that a mock did not record as a call. */
+  readonly 'unrecorded-call'?: string | undefined;
 }
 
 /** A node process that exited without being killed by the harness. */

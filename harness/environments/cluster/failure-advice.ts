@@ -19,7 +19,7 @@ export function withAdvice(message: string, cluster: FailedCluster, { hasTimedOu
 }
 
 function adviceFor(cluster: FailedCluster, hasTimedOut: boolean): (string | undefined)[] {
-  if (cluster.optionalTracer?.()?.obstacle !== undefined) return [`To run without the tracer, set ${withoutTracer}`];
+  if (cluster.tracer?.()?.obstacle !== undefined) return [`To run without the tracer, set ${withoutTracer}`];
   const lacksProgram = cluster.crashes?.().some(({ how }) => commandNotFound.test(how));
   if (lacksProgram || cluster.infrastructureError?.() !== undefined) return [];
   const ofNetwork = cluster.network?.mayNeedSharing

@@ -17,17 +17,24 @@ import type { Transport } from '../../client/transport.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import type { ExitUnderFault } from '../../store/observations.ts';
-import type { NodeStart } from '../../store/violation-record.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { pidsInContainer } from '../../support/process-scan.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
-import type { ClusterPlan, Crash, Environment, RunningCluster } from '../cluster/environment.ts';
+import type {
+  ClusterIncidents,
+  ClusterPlan,
+  Crash,
+  Environment,
+  Machine,
+  Programs,
+  RunningCluster,
+} from '../cluster/environment.ts';
 import type { NodeLog } from '../cluster/node-log.ts';
 import { startOrStop } from '../cluster/start-or-stop.ts';
 import { startInOrder } from '../cluster/start-order.ts';
-import { notInAll, type OptionalTracer, type SkipReason } from '../cluster/tracing.ts';
+import { notInAll, type SkipReason, type TracerSuspicion } from '../cluster/tracing.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { imageExists } from '../engine/base-image.ts';
 import { buildImage, ensureImage, engine as reachEngine } from '../engine/image.ts';
@@ -241,14 +248,11 @@ class ComposeCluster implements RunningCluster {
     ];
   }
 
-  tested(): readonly { readonly name: string; readonly digest: string }[] {
-    return this.#tested;
-  }
-
-  starts(): readonly NodeStart[] {
-    return this.#compose.nodes.map(({ name }) =>
+  programs(): Programs {
+    const starts = this.#compose.nodes.map(({ name }) =>
       startOfContainer(name, this.#traced.originals.get(name) ?? this.#nodes.get(name).inspection),
     );
+    return { tested: this.#tested, starts };
   }
 
   /** Without the services that have turned out to run only once. */
@@ -272,7 +276,7 @@ class ComposeCluster implements RunningCluster {
   }
 
   async #attachNetwork(): Promise<void> {
-    const { system, seed, proxiesNodes = false } = this.#plan;
+    const { system, seed, faults: { proxiesNodes = false } = {} } = this.#plan;
     const nodes = this.#liveNodes;
     const startOf = (node: NodeName): string => this.#nodes.get(node).inspection.State.StartedAt;
     const containers = new Map(nodes.map((node) => [node, this.#nodes.get(node).inspection.Id]));
@@ -337,14 +341,15 @@ class ComposeCluster implements RunningCluster {
     return this.#traced.tracers.beginLoad();
   }
 
-  inaccuracy(): string | undefined {
-    return this.#traced.tracers.inaccuracy;
+  incidents(): ClusterIncidents {
+    return { inaccuracy: this.#traced.tracers.inaccuracy };
   }
 
-  optionalTracer(): OptionalTracer | undefined {
-    const { optional } = this.#traced.tracers;
+  tracer(): TracerSuspicion | undefined {
+    const { suspicion } = this.#traced.tracers;
+    if (!suspicion?.isOptional) return undefined;
     // The tracer's memory counts towards the limit of the service.
-    return optional && this.#nodes.lackedMemory ? { obstacle: this.#nodes.error } : optional;
+    return this.#nodes.lackedMemory ? { isOptional: true, obstacle: this.#nodes.error } : suspicion;
   }
 
   whySkipped(fault: string): SkipReason | undefined {
@@ -372,9 +377,7 @@ class ComposeCluster implements RunningCluster {
     return this.#nodes.logOf(node);
   }
 
-  pidsOf(node: NodeName): readonly number[] {
-    return pidsInContainer(this.#nodes.get(node).inspection.Id);
-  }
+  readonly machine: Machine = { pidsOf: (node) => pidsInContainer(this.#nodes.get(node).inspection.Id) };
 
   exitsUnderFaults(): readonly ExitUnderFault[] {
     return this.#nodes.exitsUnderFaults();

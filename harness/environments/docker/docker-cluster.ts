@@ -10,11 +10,17 @@ import type { NodeContainer } from '../../../system-under-test/contract/operator
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ExitUnderFault } from '../../store/observations.ts';
-import type { Tested } from '../../store/run-record.ts';
-import type { NodeStart } from '../../store/violation-record.ts';
 import { pidsInContainer } from '../../support/process-scan.ts';
 import type { Time } from '../../support/time.ts';
-import type { ClusterPlan, Crash, RunningCluster, StatusListener } from '../cluster/environment.ts';
+import type {
+  ClusterIncidents,
+  ClusterPlan,
+  Crash,
+  Machine,
+  Programs,
+  RunningCluster,
+  StatusListener,
+} from '../cluster/environment.ts';
 import { type NodeLog, readLog } from '../cluster/node-log.ts';
 import { startInOrder } from '../cluster/start-order.ts';
 import type { SkipReason } from '../cluster/tracing.ts';
@@ -193,7 +199,7 @@ export class DockerCluster implements RunningCluster {
     const warning =
       images.own && portWarning(images.own, this.#addresses.ports.clientPort, this.#commands.latestOf(plan.nodes[0]!));
     for (const line of [warning, this.#tracers.fallbackNote]) if (line !== undefined) notify(line);
-    if (plan.damagesFiles)
+    if (plan.faults?.damagesFiles)
       this.#damaged = new DamagedNodes({
         plan,
         time,
@@ -346,21 +352,14 @@ export class DockerCluster implements RunningCluster {
     return readLog(this.#hosts.logPathOf(node), this.#options.plan.system);
   }
 
-  pidsOf(node: NodeName): readonly number[] {
-    return pidsInContainer(this.#hosts.containerOf(node).id);
-  }
+  readonly machine: Machine = {
+    pidsOf: (node) => pidsInContainer(this.#hosts.containerOf(node).id),
+    engineLoad: () => this.#load.share,
+  };
 
-  engineLoad(): number | undefined {
-    return this.#load.share;
-  }
-
-  tested(): readonly Tested[] {
+  programs(): Programs {
     const { own } = this.#options.images;
-    return own === undefined ? [] : [{ name: `image ${own.name}`, digest: own.id }];
-  }
-
-  starts(): readonly NodeStart[] | undefined {
-    return this.#commands.starts;
+    return { tested: own ? [{ name: `image ${own.name}`, digest: own.id }] : [], starts: this.#commands.starts };
   }
 
   exitsUnderFaults(): readonly ExitUnderFault[] {
@@ -377,16 +376,12 @@ export class DockerCluster implements RunningCluster {
     return oomError ?? this.#hosts.failure ?? this.#tracers.failure;
   }
 
-  inaccuracy(): string | undefined {
-    return this.#tracers.inaccuracy;
+  incidents(): ClusterIncidents {
+    return { inaccuracy: this.#tracers.inaccuracy };
   }
 
-  optionalTracer(): ContainerTracers['optional'] {
-    return this.#tracers.optional;
-  }
-
-  requiredTracer(): ContainerTracers['required'] {
-    return this.#tracers.required;
+  tracer(): ContainerTracers['suspicion'] {
+    return this.#tracers.suspicion;
   }
 
   whySkipped(fault: string): SkipReason | undefined {

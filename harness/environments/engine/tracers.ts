@@ -7,13 +7,7 @@ import { givenSetting } from '../../support/settings.ts';
 import { nowMs, type Time } from '../../support/time.ts';
 import type { ClusterPlan } from '../cluster/environment.ts';
 import { noDataWritten, observeClockReads } from '../cluster/misses.ts';
-import {
-  notInAll,
-  type OptionalTracer,
-  type SkipReason,
-  type TracerSuspicion,
-  withoutFastClocks,
-} from '../cluster/tracing.ts';
+import { notInAll, type SkipReason, type TracerSuspicion, withoutFastClocks } from '../cluster/tracing.ts';
 import { settingObstacle } from '../tracer/build.ts';
 import { mergeDiskNotes } from '../tracer/traced-disks.ts';
 import type { TracerAction, TracerCalls, TracerReport, TracerSettings } from './tracer-calls.ts';
@@ -100,13 +94,10 @@ export class ContainerTracers {
     return [...new Set([...this.#reports.values()].flatMap(({ disk }) => disk?.denied ?? []))];
   }
 
-  get optional(): OptionalTracer | undefined {
-    return this.isActive && this.#isOptional ? { obstacle: this.failure, denied: this.#denied } : undefined;
-  }
-
-  /** A failure of the tracer itself has its own message. */
-  get required(): TracerSuspicion | undefined {
-    return this.isActive && !this.#isOptional && this.failure === undefined ? { denied: this.#denied } : undefined;
+  get suspicion(): TracerSuspicion | undefined {
+    if (!this.isActive) return undefined;
+    if (this.#isOptional) return { isOptional: true, obstacle: this.failure, denied: this.#denied };
+    return this.failure === undefined ? { denied: this.#denied } : undefined;
   }
 
   whySkipped(fault: string): SkipReason | undefined {

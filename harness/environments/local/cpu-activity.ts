@@ -1,4 +1,4 @@
-/** Implements `RunningCluster.isBusy` with /proc/PID/task/TID/stat; see proc(5). */
+/** Implements `Machine.isBusy` with /proc/PID/task/TID/stat; see proc(5). */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { namesIn, type ProcessScanner, type SessionLeader } from '../../support/process-scan.ts';
 

@@ -6,7 +6,7 @@
  * stop.
  */
 
-import type { Cluster, Link, NodeName } from '../../../nemesis/cluster.ts';
+import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
 import { type JournalEntry, readJournal } from '../../../system-under-test/define/mock/journal.ts';
@@ -24,11 +24,14 @@ import type { Time } from '../../support/time.ts';
 import type { AssertionReport } from '../cluster/assertions/tally.ts';
 import type {
   ChangedFile,
+  ClusterIncidents,
   ClusterPlan,
   Crash,
   Environment,
+  Machine,
   RunningCluster,
   StatusListener,
+  Traffic,
 } from '../cluster/environment.ts';
 import type { UsedNetwork } from '../cluster/network-choice.ts';
 import type { NodeLog } from '../cluster/node-log.ts';
@@ -45,7 +48,6 @@ import { clockCapabilities } from './parts/clocks.ts';
 import { startNodes } from './parts/first-start.ts';
 import { processCapabilities } from './parts/processes.ts';
 import { havePeerSockets } from './peer-sockets.ts';
-import type { TracedNodes } from './traced-nodes.ts';
 import { type TracerChoice, tracerFor, whySkipped } from './tracer-choice.ts';
 
 export interface LocalOptions {
@@ -274,10 +276,6 @@ export class LocalCluster implements RunningCluster {
     return this.#parts.nodes.logOf(node);
   }
 
-  unrecordedCall(): string | undefined {
-    return this.#journals.map((journal) => unrecordedCall(...journal)).find(Boolean);
-  }
-
   get #journals(): readonly (readonly [role: string, entries: JournalEntry[]])[] {
     const entriesOf = ([node]: readonly string[]) =>
       readJournal(this.#parts.data.of(defined(node, 'a mock has one node')));
@@ -309,53 +307,38 @@ export class LocalCluster implements RunningCluster {
     ];
   }
 
-  inaccuracy(): string | undefined {
-    return this.#parts.traced?.inaccuracy;
-  }
-
-  obstruction(): string | undefined {
-    const { hosts, outside, guard, view, exits } = this.#parts;
+  incidents(): ClusterIncidents {
+    const { hosts, outside, guard, view, exits, traced, links, hits } = this.#parts;
     const [beforeCrash] = exits.crashes.flatMap(
       ({ node, logTail }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? view.limitIn(logTail) ?? [],
     );
-    return hosts?.sighting('unpublished') ?? guard.obstruction ?? beforeCrash;
-  }
-
-  hiddenTimeouts(): string | undefined {
-    return this.#parts.links.hiddenTimeouts;
-  }
-
-  outsideServers(): readonly string[] {
-    return [...new Set(this.#parts.outside.uses.map(({ endpoint }) => addressOf(endpoint)))];
+    return {
+      inaccuracy: traced?.inaccuracy,
+      obstruction: hosts?.sighting('unpublished') ?? guard.obstruction ?? beforeCrash,
+      'hidden-timeouts': links.hiddenTimeouts,
+      'outside-server': hits.unreachedServer,
+      'unrecorded-call': this.#journals.map((journal) => unrecordedCall(...journal)).find(Boolean),
+    };
   }
 
   changedFiles(): readonly ChangedFile[] {
     return this.#parts.view.changedFiles();
   }
 
-  unreachedServer(): string | undefined {
-    return this.#parts.hits.unreachedServer;
-  }
-
   statements(): readonly RecordedStatement[] {
     return this.#parts.supervisor.statements;
   }
 
-  usedLinks(): Promise<readonly Link[]> {
-    return this.#parts.links.used();
-  }
+  readonly traffic: Traffic = {
+    usedLinks: () => this.#parts.links.used(),
+    mayBypassLinks: () => havePeerSockets(this.#plan.nodes.map(this.machine.pidsOf)),
+    outsideServers: () => [...new Set(this.#parts.outside.uses.map(({ endpoint }) => addressOf(endpoint)))],
+  };
 
-  mayBypassLinks(): Promise<boolean> {
-    return havePeerSockets(this.#plan.nodes.map((node) => this.#parts.trees.pidsOf(node)));
-  }
-
-  pidsOf(node: NodeName): readonly number[] {
-    return this.#parts.trees.pidsOf(node);
-  }
-
-  isBusy(node: NodeName): boolean | undefined {
-    return this.#parts.trees.isBusy(node);
-  }
+  readonly machine: Machine = {
+    pidsOf: (node) => this.#parts.trees.pidsOf(node),
+    isBusy: (node) => this.#parts.trees.isBusy(node),
+  };
 
   infrastructureError(): string | undefined {
     const { supervisor, hosts, traced, launchers } = this.#parts;
@@ -363,16 +346,13 @@ export class LocalCluster implements RunningCluster {
     return supervisorExit ?? hosts?.sighting('failure') ?? this.#trespass ?? traced?.failure ?? launchers.failure;
   }
 
-  optionalTracer(): TracedNodes | undefined {
-    // A node that has reached a database outside the run must not be started again.
-    return this.#plan.traced?.isOptional && this.#trespass === undefined ? this.#parts.traced : undefined;
-  }
-
-  requiredTracer(): TracerSuspicion | undefined {
+  tracer(): TracerSuspicion | undefined {
     const { traced } = this.#parts;
-    // A failure of the tracer itself has its own message.
-    const isSuspect = !this.#plan.traced?.isOptional && (this.#trespass ?? traced?.failure) === undefined;
-    return isSuspect ? traced : undefined;
+    // A node that has reached a database outside the run must not be started again.
+    if (traced === undefined || this.#trespass !== undefined) return undefined;
+    const { denied } = traced;
+    if (this.#plan.traced?.isOptional) return { isOptional: true, obstacle: traced.obstacle, denied };
+    return traced.failure === undefined ? { denied } : undefined;
   }
 
   whySkipped(fault: string): SkipReason | undefined {

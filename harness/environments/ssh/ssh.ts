@@ -155,7 +155,7 @@ class SshCluster implements RunningCluster {
     const hits = { links: links.observe };
     const noNetem = await links.netemObstacle();
     if (noNetem === undefined) return { partitioning, linkQualities, hits };
-    if (this.#plan.proxiesNodes) this.#notify(`slow links cannot be tested: ${noNetem}`);
+    if (this.#plan.faults?.proxiesNodes) this.#notify(`slow links cannot be tested: ${noNetem}`);
     return { partitioning, hits, networkObstacle: noNetem };
   }
 

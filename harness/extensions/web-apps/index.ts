@@ -23,6 +23,8 @@ export const webApps: Extension = {
   },
   drafter: async () => (await import('./init/init.ts')).drafter,
   wireProtocols: async () => (await import('./databases/index.ts')).wireProtocols,
+  systemCheck: async (system) =>
+    system.application && (await import('./observer/system-check.ts')).invariantsCheck(system, system.application),
   observers: (plan) =>
     (plan.system.topology ?? plan.system.application) &&
     import('./observer/observers.ts').then(({ observersOf }) => observersOf(plan)),

@@ -52,7 +52,7 @@ export class HostMonitor {
     this.#cpuWaits.set(node, () => meter(pids()));
   }
 
-  /** The samples then show the busier of the two machines. See `RunningCluster.engineLoad`. */
+  /** The samples then show the busier of the two machines. See `Machine.engineLoad`. */
   watchEngine(load: () => number | undefined): void {
     this.#engineLoad = load;
   }

@@ -19,7 +19,7 @@ export function observationsOf(
 ): Observations {
   const { observations, clients, cluster: running } = state;
   collectReports(state);
-  const ofNodes = running?.protocolErrors?.() ?? [];
+  const ofNodes = running?.messages?.().errors ?? [];
   return {
     version: 2,
     isVirtualTime: state.isVirtualTime || undefined,
@@ -58,20 +58,21 @@ function collectReports(state: RunState): void {
   const { observations, clients, nemesis, cluster: running } = state;
   const { driver } = state.options;
   // A guard may have stopped a node since the last look.
-  if (running?.outsideServers !== undefined && !observations.has('infrastructure-error', 'failed-start'))
+  if (running?.traffic?.outsideServers !== undefined && !observations.has('infrastructure-error', 'failed-start'))
     observations.report('infrastructure-error', running.infrastructureError());
   const { speed, clientClock } = state.options.plan.system;
   const sendsRealTime = speed !== undefined && clientClock?.isRead === 'yes';
   const ofClients = sendsRealTime ? 'the system file uses $millis() or $now(), which stay on real time' : undefined;
-  observations.report('inaccuracy', running?.inaccuracy?.() ?? ofClients);
-  observations.report('obstruction', running?.obstruction?.());
-  observations.report('hidden-timeouts', running?.hiddenTimeouts?.());
+  const seen = running?.incidents?.() ?? {};
+  observations.report('inaccuracy', seen.inaccuracy ?? ofClients);
+  observations.report('obstruction', seen.obstruction);
+  observations.report('hidden-timeouts', seen['hidden-timeouts']);
   const hasFaults = nemesis === undefined || nemesis.faults.length > 0 || driver.replayed !== undefined;
   observations.report('unrecognised-responses', clients?.misread.describe(Object.values(clients.counts), hasFaults));
   for (const [subject, miss] of nemesis?.misses ?? [])
     observations.incidents.push({ kind: 'missed-fault', subject, what: describeMiss('a replayed fault', miss) });
-  observations.report('outside-server', running?.unreachedServer?.());
-  observations.report('unrecorded-call', running?.unrecordedCall?.());
+  observations.report('outside-server', seen['outside-server']);
+  observations.report('unrecorded-call', seen['unrecorded-call']);
   const unread = running?.assertions ? running.assertions().loss : unreadAssertionsOf(state.options.plan.system);
   observations.report('unread-assertions', running && unread && `${unread} (remedy: ${toAllowUnread})`);
   observations.note(clockSkewNotes(state), ['violation']);

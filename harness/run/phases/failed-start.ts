@@ -35,7 +35,7 @@ function otherAddressOf(node: string, running: RunningCluster, environment: stri
   const endpoint = findEnvironment(environment)?.nodes === 'processes' ? running.cluster.addressOf?.(node) : undefined;
   if (endpoint === undefined) return undefined;
   // The node may have a network namespace of its own.
-  const hosts = tcpListeners(running.pidsOf?.(node)[0]).flatMap(({ local }) =>
+  const hosts = tcpListeners(running.machine?.pidsOf(node)[0]).flatMap(({ local }) =>
     local.port === endpoint.port ? local.host : [],
   );
   if (hosts.length === 0 || hosts.some((host) => [endpoint.host, '0.0.0.0', '::'].includes(host))) return undefined;

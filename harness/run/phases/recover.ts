@@ -121,7 +121,7 @@ function whileImproving(state: RunState): WaitOptions['goesOn'] {
 
 /** Lets the samples of the host show how long each node waits for a CPU. That scans all processes. */
 export function watchCpuWaits({ observations, options, running }: RunState): void {
-  for (const node of options.plan.nodes) observations.host?.watchNode(node, () => running.pidsOf?.(node) ?? []);
+  for (const node of options.plan.nodes) observations.host?.watchNode(node, () => running.machine?.pidsOf(node) ?? []);
 }
 
 /** The host will take some of the extra time too. */

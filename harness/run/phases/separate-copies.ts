@@ -8,14 +8,14 @@ import { notListeningNote } from './failed-start.ts';
 export async function separateCopies(
   { source, topology, bootstrap, processes }: System,
   nodes: readonly string[],
-  running: Pick<RunningCluster, 'usedLinks' | 'outsideServers' | 'mayBypassLinks' | 'network'>,
+  running: Pick<RunningCluster, 'traffic' | 'network'>,
 ): Promise<string | undefined> {
   const isDeclaredCluster = (topology ?? bootstrap ?? processes?.maxNodes) !== undefined || processes?.direct === true;
   if (source === undefined || nodes.length < 2 || isDeclaredCluster) return undefined;
-  const links = await running.usedLinks?.().catch(() => undefined);
+  const links = await running.traffic?.usedLinks().catch(() => undefined);
   if (links === undefined || links.some(({ from, to }) => from !== to && nodes.includes(from))) return undefined;
   // The nodes may also share their state through another server.
-  if (running.outsideServers?.().length || (await running.mayBypassLinks?.())) return undefined;
+  if (running.traffic?.outsideServers?.().length || (await running.traffic?.mayBypassLinks?.())) return undefined;
   const lock =
     running.network?.name === 'namespaces' && processes?.stockPorts === undefined
       ? ` If they need one shared network, as for abstract Unix sockets or a lock on a port, use ${setting('network', 'proxies')}.`

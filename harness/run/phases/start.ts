@@ -25,9 +25,9 @@ export async function start(state: RunState): Promise<void> {
   state.options = { ...options, plan };
   state.system = new StartedSystem(running, environment, plan, signal);
   redactor.system = plan.system;
-  observations.host?.watchEngine(() => running.engineLoad?.());
-  state.tested = running.tested?.() ?? [];
-  const starts = running.starts?.();
+  observations.host?.watchEngine(() => running.machine?.engineLoad?.());
+  const { tested = [], starts } = running.programs?.() ?? {};
+  state.tested = tested;
   for (const one of starts ?? []) redactor.start(one);
   if (violationRecorder !== undefined) violationRecorder.givenStarts = starts;
   options.driver.prepare?.(state);

@@ -39,7 +39,7 @@ export async function stop(state: RunState, searchLogs: (() => LogSearch) | unde
     logs = searchLogs?.() ?? running?.logSearch?.();
   }
   state.changedFiles = running?.changedFiles?.() ?? [];
-  state.messages = running?.messageCounts?.();
+  state.messages = running?.messages?.().counts;
   state.end();
   return { ...exits, logs };
 }

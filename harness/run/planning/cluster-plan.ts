@@ -37,11 +37,13 @@ export function clusterPlanOf(state: RunState): ClusterPlan {
     network: networkRequestOf({ ...state.options, schedule }),
     traced: tracedCallsOf({ ...state.options, schedule, startedAt: origin.startedAt }),
     proxiesClients,
-    proxiesNodes: proxiesClients || shapesLinks(nemesis),
-    needsDatagrams: needsDatagrams(nemesis, system),
-    // A schedule may have been edited.
-    usedCapabilities: schedule === undefined ? capabilitiesUsedBy(nemesis) : undefined,
-    damagesFiles: damagesFiles(nemesis, system),
+    faults: {
+      proxiesNodes: proxiesClients || shapesLinks(nemesis),
+      needsDatagrams: needsDatagrams(nemesis, system),
+      // A schedule may have been edited.
+      usedCapabilities: schedule === undefined ? capabilitiesUsedBy(nemesis) : undefined,
+      damagesFiles: damagesFiles(nemesis, system),
+    },
     heldData: violationRecorder?.data,
     onProcess: (node, event, how) => state.observations.recordProcess({ node, atNs: state.nowNs, event, how }),
   };

@@ -10,6 +10,7 @@ import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../envi
 import { withAdvice } from '../../environments/cluster/failure-advice.ts';
 import { describeTail } from '../../environments/cluster/node-log.ts';
 import { tracerFor, whySkipped } from '../../environments/local/tracer-choice.ts';
+import { extensions } from '../../extensions/index.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { setting } from '../../support/settings.ts';
@@ -20,7 +21,6 @@ import type { Workload } from '../../workloads/workload.ts';
 import { notListeningNote } from '../phases/failed-start.ts';
 import { setUp } from '../phases/set-up.ts';
 import { StartedSystem } from '../phases/started-system.ts';
-import { checkInvariants, hasOnlyRequests } from './application.ts';
 import { NotTried, placeIn, SystemFileError, Trial, type TrialOptions } from './experiment.ts';
 import { experiments } from './experiments.ts';
 import { observeFollowers } from './followers.ts';
@@ -173,8 +173,10 @@ async function checkOnce(options: SystemCheck): Promise<CheckResult> {
           throw new SystemFileError(placeIn(system, 'setup'), error.message, { cause: error });
         });
       }));
-    if (isSetUp && system.application !== undefined)
-      await check('every invariant can be evaluated', () => checkInvariants(system, started, environment.time, signal));
+    for (const extension of isSetUp ? extensions : []) {
+      const own = await extension.systemCheck?.(system);
+      if (own !== undefined) await check(own.title, () => own.run(started, environment.time, signal));
+    }
     if (isSetUp && system.clocks !== undefined && !isExisting)
       await check('a node reports its clock', () => checkClock(system, started, environment.time));
     if (isSetUp && started.cluster.membership !== undefined)
@@ -425,3 +427,6 @@ async function failsRoleCheck(
     limit.close();
   }
 }
+
+const hasOnlyRequests = ({ application, operations }: System): boolean =>
+  application?.requests.length === Object.keys(operations).length;

@@ -36,7 +36,7 @@ export async function measure(state: RunState, started: StartedSystem, result: T
   result.startMs = nowMs(environment.time);
   const leadership = async (): Promise<string> => `${await cluster.leader()} ${await cluster.roles?.term?.()}`;
   const before = await leadership();
-  const nodesCpuMs = (): number => cpuMsOf(plan.nodes.flatMap((node) => started.running.pidsOf?.(node) ?? []));
+  const nodesCpuMs = (): number => cpuMsOf(plan.nodes.flatMap((node) => started.running.machine?.pidsOf(node) ?? []));
   result.startCpuMs = nodesCpuMs();
   const blindLinks = await observeLinks(cluster);
   const loadCores = coresSince(environment.time, () => nodesCpuMs() + ownCpuMs());

@@ -9,7 +9,7 @@ import type { LinkCalls } from '../host.ts';
 import { mayUse } from './may-use.ts';
 
 export interface LinksOptions {
-  readonly plan: Pick<ClusterPlan, 'system' | 'nodes' | 'usedCapabilities'>;
+  readonly plan: Pick<ClusterPlan, 'system' | 'nodes' | 'faults'>;
   /** The proxies between the clients and the nodes. */
   readonly clientProxies: { readonly routes: readonly Link[]; readonly control: ProxyControl };
   hostOf(node: NodeName): LinkCalls;

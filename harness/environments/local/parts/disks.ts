@@ -34,7 +34,7 @@ export class LocalDisks {
   constructor(options: LocalDisksOptions) {
     const { plan, time, nodes, start, isReady } = options;
     this.#options = options;
-    if (!plan.damagesFiles) return;
+    if (!plan.faults?.damagesFiles) return;
     const files = damageableFiles(options);
     this.damaged = new DamagedNodes({ plan, time, files, start, state: (node) => nodes.state(node), isReady });
   }

@@ -144,7 +144,8 @@ export class HostLinks implements ClusterLinks {
   #withVolleys(qualities: LinkQualities): LinkQualities {
     const volley: LinkQualities['volley'] = (links, probes) =>
       Promise.all(links.map((link) => this.call('volley', link, probes)));
-    const hasDatagrams = (): boolean => this.#options.plan.needsDatagrams === true || this.#sightings.has('datagrams');
+    const hasDatagrams = (): boolean =>
+      this.#options.plan.faults?.needsDatagrams === true || this.#sightings.has('datagrams');
     return Object.defineProperty({ ...qualities }, 'volley', { get: () => (hasDatagrams() ? volley : undefined) });
   }
 }

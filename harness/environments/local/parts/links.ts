@@ -53,7 +53,7 @@ export interface ClusterLinks {
   traffic(): Promise<readonly ActivityCounter[]>;
   capabilities(ofClients: ClientProxies): Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'connections'>;
   readonly notes?: readonly string[];
-  /** See `RunningCluster.hiddenTimeouts`. */
+  /** See `ClusterIncidents`. */
   readonly hiddenTimeouts?: string | undefined;
   /** Called while the nodes still run. */
   beforeStop(): Promise<void>;

@@ -203,7 +203,7 @@ export class CrashStage {
   async #doubtAboutTimeout(node: string): Promise<string | undefined> {
     let busy = 0;
     for (let sample = 0; sample < busySamples; sample++) {
-      if (this.running.isBusy?.(node) !== false) busy++;
+      if (this.running.machine?.isBusy?.(node) !== false) busy++;
       await sleep(this.time, pollMs, this.stop);
     }
     if (this.stop.aborted) return 'the wait was cut short';

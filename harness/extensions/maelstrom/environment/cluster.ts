@@ -152,12 +152,8 @@ export class MaelstromCluster implements RunningCluster {
     return [...this.#crashes];
   }
 
-  messageCounts(): MessageCounts {
-    return this.#router.counts;
-  }
-
-  protocolErrors(): readonly string[] {
-    return this.#protocolErrors;
+  messages(): { counts: MessageCounts; errors: readonly string[] } {
+    return { counts: this.#router.counts, errors: this.#protocolErrors };
   }
 
   infrastructureError(): string | undefined {

@@ -1,7 +1,7 @@
 /** A cluster of unchanged programs on virtual time. As in the local environment, each has its ports on 127.0.0.1. */
 
 import { join } from 'node:path';
-import { type Cluster, clientsEnd, type HitObserver, type Link, type NodeName } from '../../../../nemesis/cluster.ts';
+import { type Cluster, clientsEnd, type HitObserver, type NodeName } from '../../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../../system-under-test/contract/health.ts';
 import { clientNodes, roleOf } from '../../../../system-under-test/contract/topology.ts';
 import { addressBookOf, combinations } from '../../../client/address-book.ts';
@@ -10,7 +10,14 @@ import { DirectPerformer, type Performer } from '../../../client/performer.ts';
 import { TimeLimit } from '../../../client/time-limit.ts';
 import type { Transport } from '../../../client/transport.ts';
 import type { RecordedStatement } from '../../../diagnosis/statements.ts';
-import type { ClusterPlan, Crash, RunningCluster } from '../../../environments/cluster/environment.ts';
+import type {
+  ClusterIncidents,
+  ClusterPlan,
+  Crash,
+  Programs,
+  RunningCluster,
+  Traffic,
+} from '../../../environments/cluster/environment.ts';
 import { LogScanner } from '../../../environments/cluster/log-errors.ts';
 import type { FollowLog } from '../../../environments/cluster/log-watch.ts';
 import { noFailedWrite, unlessUsed, untilCountRises } from '../../../environments/cluster/misses.ts';
@@ -25,7 +32,6 @@ import { runOnceRole } from '../../../environments/processes/once-role.ts';
 import type { StatementLog } from '../../../environments/services/wire-protocols.ts';
 import { files } from '../../../store/names.ts';
 import type { ExitFault, ExitUnderFault, LogSearch } from '../../../store/observations.ts';
-import type { Tested } from '../../../store/run-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { sleep } from '../../../support/time.ts';
@@ -195,20 +201,20 @@ export class ProgramCluster implements RunningCluster {
     return LogScanner.finish(this.#logScanners);
   }
 
-  async usedLinks(): Promise<readonly Link[]> {
-    return this.#network.usedLinks;
-  }
+  readonly traffic: Traffic = { usedLinks: async () => this.#network.usedLinks };
 
-  tested(): readonly Tested[] {
-    return Array.from(this.#servers.homes, ([node, { digest }]) => ({ name: `the server of ${node}`, digest }));
+  programs(): Programs {
+    return {
+      tested: Array.from(this.#servers.homes, ([node, { digest }]) => ({ name: `the server of ${node}`, digest })),
+    };
   }
 
   statements(): readonly RecordedStatement[] {
     return this.#statements?.statements ?? [];
   }
 
-  unrecordedCall(): string | undefined {
-    return this.#mocks.map((mock) => mock.unrecordedCall()).find(Boolean);
+  incidents(): ClusterIncidents {
+    return { 'unrecorded-call': this.#mocks.map((mock) => mock.unrecordedCall()).find(Boolean) };
   }
 
   unfinishedStart(): string | undefined {

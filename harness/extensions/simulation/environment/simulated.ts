@@ -29,14 +29,18 @@ export interface SimulatedEnvironment extends Environment {
   readonly drive: NonNullable<Environment['drive']>;
   /** How often nodes have reached each of the system's milestones. Unreached milestones are absent. */
   readonly reached: ReadonlyMap<string, number>;
+  /** The reason that the clients share their modules with earlier runs, if they do. */
+  whyShared(): string | undefined;
 }
 
 /** Virtual time starts at 0, and `drive` advances it. For `callbackTimeoutMs`, see `RuntimeOptions`. */
 export function simulatedEnvironment(wire: Wire = (value) => value, callbackTimeoutMs?: number): SimulatedEnvironment {
   const simulation = new Simulation();
   const reached = new Map<string, number>();
+  let whyShared: string | undefined;
   return {
     reached,
+    whyShared: () => whyShared,
     name: 'simulated',
     time: simulation,
     isVirtualTime: true,
@@ -52,7 +56,9 @@ export function simulatedEnvironment(wire: Wire = (value) => value, callbackTime
       }
       if (plan.system.simulation === undefined) {
         const { startPrograms } = await simulation.waitFor(import('./start-programs.ts'));
-        return startPrograms(plan, { simulation, callbackTimeoutMs }, signal);
+        return startPrograms(plan, { simulation, callbackTimeoutMs }, signal, (why) => {
+          whyShared = why;
+        });
       }
       const note = (milestone: string): void => void reached.set(milestone, (reached.get(milestone) ?? 0) + 1);
       const cluster = new SimulatedCluster(plan, simulation, { wire, reached: note });

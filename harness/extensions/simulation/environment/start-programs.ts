@@ -19,9 +19,15 @@ type Options = Omit<RuntimeOptions, 'seed'>;
 const migrationLeadMs = 10_000;
 
 /** @throws Refusal if the system cannot be simulated; EnvironmentError if a node does not start */
-export async function startPrograms(plan: ClusterPlan, options: Options, signal: AbortSignal): Promise<RunningCluster> {
+export async function startPrograms(
+  plan: ClusterPlan,
+  options: Options,
+  signal: AbortSignal,
+  onShared: (why: string | undefined) => void,
+): Promise<RunningCluster> {
   const { simulation } = options;
   const { launches, file, whyShared, servers } = await simulation.waitFor(prepare(plan, options, signal));
+  onShared(whyShared);
   const machine = new ProgramMachine({ ...options, seed: plan.seed }, launches);
   // The nodes exit right after the clients.
   machine.runtime.clients.onExit(() => queueMicrotask(servers.release));
@@ -37,7 +43,7 @@ export async function startPrograms(plan: ClusterPlan, options: Options, signal:
     await cluster.stop();
     throw error;
   }
-  return Object.assign(cluster, { definitions, whyShared });
+  return Object.assign(cluster, { definitions });
 }
 
 /** This runs other simulations, so it must precede the runtime of the seed. */

@@ -129,7 +129,7 @@ async function attemptRun(
   const trace = {
     history: sink.readBack().toString(),
     crashes: startLog.redactor.record(crashesIn(run.observations)),
-    whyShared: run.state.cluster?.whyShared,
+    whyShared: environment.whyShared(),
   };
   return { ...trace, check: () => ({ ...outcomeOf(run), ...trace, events, virtualSeconds, reached }) };
 }

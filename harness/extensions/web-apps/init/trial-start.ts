@@ -76,7 +76,7 @@ async function usedLinks(plan: ClusterPlan, notes: string[], signal: AbortSignal
       const failure = failureOf(running) ?? missing;
       if (failure !== undefined) throw new EnvironmentError(failure);
       if (nowMs(time) >= endMs || signal.aborted)
-        return await defined(running.usedLinks?.(), 'a local cluster reports its used links');
+        return await defined(running.traffic?.usedLinks(), 'a local cluster reports its used links');
       await sleep(time, pollMs, signal);
     }
   } finally {

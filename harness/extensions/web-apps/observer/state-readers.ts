@@ -63,7 +63,7 @@ export function openReaders(
   }
 
   async function connectedNodes(): Promise<string[] | undefined> {
-    const links = await running.usedLinks?.();
+    const links = await running.traffic?.usedLinks();
     return links?.filter(({ from }) => running.cluster.nodes.includes(from)).map(({ to }) => to);
   }
 

@@ -93,7 +93,7 @@ async function start(nemesis = 'none'): Promise<RunningCluster> {
   const where = { runDirectory: folder, storeDirectory: folder, clientProcesses: 0 };
   const { system, nodes, options, bugs, seed, compose } = planned;
   const running = await composeEnvironment((line) => notices.push(line)).start(
-    { system, nodes, options, bugs, seed, compose, proxiesNodes: nemesis !== 'none', ...where },
+    { system, nodes, options, bugs, seed, compose, faults: { proxiesNodes: nemesis !== 'none' }, ...where },
     new AbortController().signal,
   );
   cleanUps.push(() => running.stop());
@@ -308,7 +308,7 @@ describe('Compose', () => {
         `'app' may be out of date: ${join(folder, 'version')} changed after its image was built`,
       );
       expect(joined.notes!()).toEqual([expect.stringContaining("'app' may be out of date")]);
-      expect(joined.tested!()).toEqual([{ name: 'app', digest: before }]);
+      expect(joined.programs!().tested).toEqual([{ name: 'app', digest: before }]);
       await joined.stop();
 
       write({ version: '3.8', services: { app } }, { file: 'other.yaml', project: own, join: true });
@@ -316,7 +316,7 @@ describe('Compose', () => {
       const copy = await start();
       expect(notices.join()).toContain(`not joining the running Compose project '${own}'`);
       await expect.poll(() => logOf('app1'), slowly).toContain(`new ${own}`);
-      expect(copy.tested!()).toEqual([{ name: 'app', digest: (await containersOf(startedName()))[0]!.ImageID }]);
+      expect(copy.programs!().tested).toEqual([{ name: 'app', digest: (await containersOf(startedName()))[0]!.ImageID }]);
       await copy.stop();
       expect(await resourcesOf(startedName())).toEqual([]);
       writeFileSync(

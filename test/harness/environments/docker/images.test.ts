@@ -69,7 +69,7 @@ test.each([
 ])('%s under %s asks for %j', (name, nemesis, expected) => {
   const system = systemNamed(name);
   const traced = tracedCallsFor(nemesis, system, ['n1']);
-  const privileges = privilegesFor({ system, traced, usedCapabilities: capabilitiesUsedBy(nemesis) });
+  const privileges = privilegesFor({ system, traced, faults: { usedCapabilities: capabilitiesUsedBy(nemesis) } });
   expect(Object.entries(privileges).flatMap(([privilege, isNeeded]) => (isNeeded ? privilege : []))).toEqual(expected);
 });
 

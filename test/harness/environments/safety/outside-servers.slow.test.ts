@@ -72,7 +72,7 @@ test('allows the server of a role, and lists those of allowServers that were use
   const { running } = await startRoles(onTestFinished, roles, `${connectTo(port)}; ${connectTo(other)}`, {
     allowServers,
   });
-  await expect.poll(() => running.outsideServers!(), patiently).toEqual([`127.0.0.1:${other}`]);
+  await expect.poll(() => running.traffic!.outsideServers!(), patiently).toEqual([`127.0.0.1:${other}`]);
   expect(running.infrastructureError()).toBeUndefined();
 });
 

@@ -82,15 +82,15 @@ test.each([
   [plain, "set nodes: 1; see 'start.nodes' (it.yaml:3:1)"],
   [inTypeScript, "set nodes: 1; see 'nodes' in the definition of system 'it'"],
 ])('suggests one node if the nodes never connect', async (system, advice) => {
-  expect(await separateCopies(system, pair, unconnected)).toContain(advice);
+  expect(await separateCopies(system, pair, { traffic: unconnected })).toContain(advice);
 });
 
 test.each([
   ['have used a link', plain, { usedLinks: async () => [{ from: 'n1', to: 'n2' }] }],
-  ['cannot be observed', plain, {}],
+  ['cannot be observed', plain, undefined],
   ['may bypass the links', plain, { ...unconnected, mayBypassLinks: async () => true }],
   ['use another server', plain, { ...unconnected, outsideServers: () => ['127.0.0.1:5432'] }],
   ['have a declared number', fileWith('start: { command: [server], nodes: 2 }'), unconnected],
-])('does not suggest one node if the nodes %s', async (_, system, running) => {
-  expect(await separateCopies(system, pair, running)).toBeUndefined();
+])('does not suggest one node if the nodes %s', async (_, system, traffic) => {
+  expect(await separateCopies(system, pair, traffic ? { traffic } : {})).toBeUndefined();
 });

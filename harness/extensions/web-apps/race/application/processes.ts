@@ -95,7 +95,7 @@ export class Processes {
     const running = await environment.start(this.#plan, this.#signal);
     this.started = new StartedSystem(running, environment, this.#plan, this.#signal);
     await this.#untilReady(running.cluster.nodes);
-    this.seesCpu = running.isBusy?.(this.#activity.servers[0]!) !== undefined;
+    this.seesCpu = running.machine?.isBusy?.(this.#activity.servers[0]!) !== undefined;
     await this.#untilWorking(this.#topology.roles.filter(({ listens }) => !listens).flatMap(({ nodes }) => nodes));
     return this.started;
   }

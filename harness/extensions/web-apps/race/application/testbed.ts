@@ -143,7 +143,8 @@ export class Testbed {
 
   /** If that changes anything, the application is killed. @throws UsageError */
   async setOutsideBlocked(isBlocked: boolean): Promise<void> {
-    if (!(await this.outside.setBlocked(isBlocked, this.processes.running.outsideServers !== undefined))) return;
+    if (!(await this.outside.setBlocked(isBlocked, this.processes.running.traffic?.outsideServers !== undefined)))
+      return;
     this.#isFresh = false;
     await this.processes.kill(this.processes.programs);
   }
@@ -151,7 +152,7 @@ export class Testbed {
   /** If that changes anything, the application is killed. @throws UsageError */
   async setVariables(variables: Variables): Promise<void> {
     if (isDeepStrictEqual(variables, this.variables.current)) return;
-    if (this.processes.running.outsideServers === undefined)
+    if (this.processes.running.traffic?.outsideServers === undefined)
       throw new UsageError(`the 'environment' of a race needs local processes, not '${this.#plan.environment}'`);
     this.#isFresh = false;
     await this.processes.kill(this.processes.programs);
@@ -188,7 +189,7 @@ export class Testbed {
   /** Describes calls or assertions of the application that no outcome has. */
   get unseen(): string | undefined {
     const running = this.processes.started?.running;
-    const call = running?.unrecordedCall?.();
+    const call = running?.incidents?.()['unrecorded-call'];
     if (call !== undefined) return `${call}; add or correct the route`;
     const loss = this.#plan.system.allowDoubts?.includes('unread-assertions')
       ? undefined
@@ -250,7 +251,7 @@ export class Testbed {
   }
 
   isBusy(nodes: readonly string[]): boolean {
-    return this.traffic.isBusy || nodes.some((node) => this.processes.running.isBusy?.(node));
+    return this.traffic.isBusy || nodes.some((node) => this.processes.running.machine?.isBusy?.(node));
   }
 
   async areBlocked(steps: readonly Step[]): Promise<boolean> {

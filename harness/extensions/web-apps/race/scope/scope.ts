@@ -44,7 +44,7 @@ export class Scope {
     );
     const jobs = this.#jobs.take(list, files !== undefined, traffic.queues);
     if (result.verdict === 'violation') return result;
-    const outside = canIdentifySocketOwners ? processes.running.outsideServers?.() : undefined;
+    const outside = canIdentifySocketOwners ? processes.running.traffic?.outsideServers?.() : undefined;
     const unobserved = [
       ...(files === undefined ? ['files'] : canIdentifySocketOwners ? [] : ['open files']),
       ...(outside === undefined ? ['outside servers'] : []),
@@ -70,7 +70,7 @@ export class Scope {
     const { traffic } = this.#testbed;
     const { running } = this.#testbed.processes;
     const { roles, clientsUse } = this.#topology;
-    const links = await running.usedLinks?.().catch(() => undefined);
+    const links = await running.traffic?.usedLinks().catch(() => undefined);
     return roles
       .filter(({ name, service, recordedCalls }) => name !== clientsUse && (service ?? recordedCalls) === undefined)
       .filter(({ nodes }) => links?.some(({ to }) => nodes.includes(to)) ?? true)
