@@ -14,10 +14,10 @@ import type { RunningCluster } from '../environments/cluster/environment.ts';
 import type { StdioNetwork } from '../environments/cluster/stdio.ts';
 import type { WireProtocols } from '../environments/services/wire-protocols.ts';
 import type { StoreWatcher } from '../report/overview/updates.ts';
+import type { StoredReader } from '../report/stored-reader.ts';
 import type { Driver } from '../run/driver.ts';
 import type { JobKind } from '../run/jobs/job.ts';
 import type { Observer } from '../run/observer.ts';
-import type { StoredReader } from '../report/stored-reader.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
 

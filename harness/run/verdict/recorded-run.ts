@@ -1,11 +1,19 @@
 import type { History } from '../../../checkers/history/history.ts';
 import type { Action, ActionKind } from '../../../nemesis/actions/action.ts';
+import type { CoverageCheck } from '../../store/conditions.ts';
 import { incidentIn, type Observations } from '../../store/observations.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import type { FaultSchedule } from '../../store/schedule/schedule.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { Interval } from '../availability/periods.ts';
+
+/** A built-in workload may set further conditions for a pass, given a history and its kinds of operation. */
+export interface JudgedWorkload extends Workload {
+  readonly traits?: Workload['traits'] & {
+    coverage?(history: History, operations: readonly string[], isOverloaded: boolean): CoverageCheck[];
+  };
+}
 
 /** Everything that a verdict depends on: the files of a run, and its workload. */
 export interface RecordedRun {
@@ -14,7 +22,7 @@ export interface RecordedRun {
   readonly observations: Observations;
   /** Undefined if the load never started. */
   readonly schedule: FaultSchedule | undefined;
-  readonly workload: Workload;
+  readonly workload: JudgedWorkload;
 }
 
 export function phaseOf({ phases }: RunRecord, name: string): Interval | undefined {

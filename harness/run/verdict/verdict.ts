@@ -2,7 +2,6 @@
 
 import { type Checker, judge } from '../../../checkers/checker.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
-import { requestCoverage } from '../../extensions/web-apps/observer/request-coverage.ts';
 import { latenessNotes } from '../../store/availability.ts';
 import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn } from '../../store/observations.ts';
@@ -91,7 +90,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
     ...memoryChecks(observations),
     ...comparisonChecks(recordedRun),
     ...unreadKeyChecks(recordedRun),
-    ...(workload.object === 'request' ? requestCoverage(history, operations, isOverloaded(recordedRun)) : []),
+    ...(workload.traits?.coverage?.(history, operations, isOverloaded(recordedRun)) ?? []),
     ...(earlyEnd === undefined ? walkCoverage(history.named, availability?.leaderChanges) : []),
     ...(earlyEnd === undefined ? resizeCoverage(history.named) : []),
     ...(earlyEnd === undefined ? situationChecks(recordedRun) : []),

@@ -2,9 +2,9 @@ import type { Checker } from '../../../checkers/checker.ts';
 import { type History, OK } from '../../../checkers/history/history.ts';
 import { pass, undecided } from '../../../checkers/verdict.ts';
 import { operationName } from '../../diagnosis/history-columns.ts';
-import { requestCoverage } from '../../extensions/web-apps/observer/request-coverage.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { failedFinalOperations } from './final-operations.ts';
+import type { JudgedWorkload } from './recorded-run.ts';
 
 const name = 'workload evidence';
 
@@ -12,15 +12,13 @@ const name = 'workload evidence';
  * The coverage that a history must have without the records of its run. A workload's checkers rely on coverage: they pass a
  * history without reads, and leave operations that they do not know to each other.
  */
-export const workloadCoverage = (workload: Workload): Checker => ({
+export const workloadCoverage = (workload: JudgedWorkload): Checker => ({
   name,
   check(history) {
     const why =
       unknownOperation(workload, history) ??
       missingOperation(workload, history) ??
-      (workload.object === 'request'
-        ? requestCoverage(history, namesIn(history), false).find(({ ok }) => !ok)?.what
-        : undefined) ??
+      workload.traits?.coverage?.(history, namesIn(history), false).find(({ ok }) => !ok)?.what ??
       failedFinalOperations(history, workload)?.what;
     return { checker: name, verdict: why === undefined ? pass : undecided(why) };
   },

@@ -7,6 +7,7 @@ import type {
   RequestChoice,
 } from '../../../../system-under-test/contract/application.ts';
 import { isAnswered } from '../../../../system-under-test/contract/client-errors.ts';
+import type { JudgedWorkload } from '../../../run/verdict/recorded-run.ts';
 import { defined } from '../../../support/defined.ts';
 import { integer, type Random } from '../../../support/random.ts';
 import { nsPerMs } from '../../../support/time.ts';
@@ -14,8 +15,9 @@ import { list } from '../../../workloads/generator/combinators.ts';
 import type { ClientOperation, Completed, Generator, Next } from '../../../workloads/generator/generator.ts';
 import { postponedWork } from '../../../workloads/job-queue.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import { requestCoverage } from '../observer/request-coverage.ts';
 
-export const requestsWorkload: Workload = {
+export const requestsWorkload: JudgedWorkload = {
   name: 'requests',
   summary: "an application's own requests, checked by its invariants",
   operations: [],
@@ -33,6 +35,7 @@ export const requestsWorkload: Workload = {
   load: () => list([]),
   final: () => list([]),
   checkers: () => [invariants()],
+  traits: { coverage: requestCoverage },
   fromSystem: ({ application }) => application && withRequestsOf(application),
 };
 

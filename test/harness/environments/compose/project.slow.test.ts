@@ -316,7 +316,9 @@ describe('Compose', () => {
       const copy = await start();
       expect(notices.join()).toContain(`not joining the running Compose project '${own}'`);
       await expect.poll(() => logOf('app1'), slowly).toContain(`new ${own}`);
-      expect(copy.programs!().tested).toEqual([{ name: 'app', digest: (await containersOf(startedName()))[0]!.ImageID }]);
+      expect(copy.programs!().tested).toEqual([
+        { name: 'app', digest: (await containersOf(startedName()))[0]!.ImageID },
+      ]);
       await copy.stop();
       expect(await resourcesOf(startedName())).toEqual([]);
       writeFileSync(

@@ -182,7 +182,9 @@ export class Testbed {
     if (started === undefined) return [];
     // Stopping scans the connections once more.
     const failure = started.running.infrastructureError();
-    const ignored = this.#plan.system.logPatterns?.errors?.length ? ["races do not search the logs for 'logErrors'"] : [];
+    const ignored = this.#plan.system.logPatterns?.errors?.length
+      ? ["races do not search the logs for 'logErrors'"]
+      : [];
     return [...(failure === undefined ? [] : [failure]), ...started.notes, ...this.#securityNotes, ...ignored];
   }
 
