@@ -1,10 +1,11 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
+import { judgeCampaign } from '../campaign/judge.ts';
 import { damagedRecords, findStores, shardMergers } from '../campaign/merge/find-stores.ts';
 import { mergeStores } from '../campaign/merge/merge.ts';
 import type { MergedShards } from '../campaign/merge/shard-merger.ts';
-import { resultsOf, verdictOfCampaign } from '../campaign/summary/ci-results.ts';
+import { resultsOf } from '../campaign/summary/ci-results.ts';
 import { finishCampaign } from '../campaign/summary/finish.ts';
 import { formatCampaign } from '../campaign/summary/summary.ts';
 import { mergeResults, resultsOfError } from '../report/ci/results.ts';
@@ -78,7 +79,7 @@ export const merge: Command = {
     interrupt.done();
     const unread: ExitOutcome[] = damaged.length > 0 ? ['error'] : [];
     const missing: ExitOutcome[] = isEmpty ? ['undecided'] : [];
-    const ended = [...campaigns.map(verdictOfCampaign), ...others.map(({ verdict }) => verdict)];
-    return exitCodes[mostSevere([...ended, ...missing, ...unread, ciOutcome])];
+    const ended = [...finished.map(({ conclusion, record }) => conclusion ?? judgeCampaign(record)), ...others];
+    return exitCodes[mostSevere([...ended.map(({ verdict }) => verdict), ...missing, ...unread, ciOutcome])];
   },
 };

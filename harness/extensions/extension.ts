@@ -3,6 +3,8 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { ShardMerger } from '../campaign/merge/shard-merger.ts';
 import type { EntryPlanner } from '../campaign/planning/job-plan.ts';
+import type { CampaignRecord } from '../campaign/record/record.ts';
+import type { Conclusion } from '../campaign/summary/conclusion.ts';
 import type { Args, CommandEntry, GroupTitle } from '../cli/command.ts';
 import type { ExactReplayer } from '../cli/exact-replayer.ts';
 import type { ProjectDrafter } from '../cli/init/init.ts';
@@ -46,6 +48,7 @@ export interface Extension {
   readonly jobKind?: () => Promise<JobKind>;
   /** Loaded only for a campaign with an entry that lists no runs. */
   readonly entryPlanner?: () => Promise<EntryPlanner>;
+  conclusion?(record: CampaignRecord): Promise<Conclusion> | undefined;
   readonly shardMerger?: () => Promise<ShardMerger>;
   readonly executor?: ExecutorFlags;
   readonly stdioSystems?: StdioSystems;

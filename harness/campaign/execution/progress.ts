@@ -1,4 +1,3 @@
-import { listsPoints } from '../../extensions/crash-points/point-syntax.ts';
 import { describeWait, type Wait } from '../../run/attempts/waits.ts';
 import type { RunPlan } from '../../run/plan.ts';
 import { describeNemesis } from '../../support/format.ts';
@@ -25,12 +24,10 @@ export const silentProgress: Progress = {
   drop: () => undefined,
 };
 
-function nameOf(plan: JobPlan): string {
-  if (!isRun(plan)) return oneLine(`${plan.system.name} ${plan.label} ${plan.nemesis}`);
-  const { at } = plan.request;
-  if (at === undefined) return oneLine(`${plan.system.name} ${plan.workload.name} ${describeNemesis(plan.nemesis)}`);
-  return listsPoints(at) ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
-}
+const usualName = (plan: JobPlan): string =>
+  isRun(plan)
+    ? `${plan.system.name} ${plan.workload.name} ${describeNemesis(plan.nemesis)}`
+    : `${plan.system.name} ${plan.label} ${plan.nemesis}`;
 
 /** A log has no line to rewrite, so it gets the status at this interval. */
 const logEveryMs = 30_000;
@@ -41,6 +38,7 @@ export interface Tally {
   readonly timeLeft: TimeLeft<JobPlan>;
   /** Returns the label of the run's line, such as `3/10`. A run that replaces another one is not new. */
   count(plan: JobPlan, isNew: boolean): string;
+  nameOf(plan: JobPlan): string;
   /** Such as `3/10 done`. */
   status(): string;
   /** Replaces the estimate of `timeLeft`. */
@@ -65,6 +63,7 @@ export function progressOf(plans: readonly JobPlan[], { leftMs, measured, waitOf
   return showProgress({
     timeLeft: new TimeLeft(plans, lengthMsOf, measured?.jobs),
     waitOf,
+    nameOf: usualName,
     count(_, isNew) {
       if (isNew) ended++;
       return `${ended}${total}`;
@@ -77,6 +76,7 @@ export function progressOf(plans: readonly JobPlan[], { leftMs, measured, waitOf
 /** Prints one line per finished run, and a status with the active runs and the time left. */
 export function showProgress(tally: Tally): Progress {
   const line = new StatusLine(process.stderr);
+  const nameOf = (plan: JobPlan): string => oneLine(tally.nameOf(plan));
   const status = (): string => {
     const { timeLeft, waitOf } = tally;
     // A wait often ends before its deadline.

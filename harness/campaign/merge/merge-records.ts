@@ -1,6 +1,12 @@
-import { mergeSearches, searchOf } from '../../extensions/crash-points/search/record.ts';
+import { mergeSearches } from '../../store/search-record.ts';
 import { defined } from '../../support/defined.ts';
-import { type CampaignRecord, type CampaignRun, inPlanOrder, type Sharding, withPlannedByShard } from '../record/record.ts';
+import {
+  type CampaignRecord,
+  type CampaignRun,
+  inPlanOrder,
+  type Sharding,
+  withPlannedByShard,
+} from '../record/record.ts';
 
 /**
  * Merges the shards of each campaign into the record that a single host would have written. Shards belong together if
@@ -32,7 +38,7 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
     ...(whole && { planned: whole.planned, sharding: whole }),
     ...(required.size > 0 && { required: [...required.values()].sort((a, b) => a.place - b.place) }),
     ...(kept.size > 0 && { kept: [...kept.values()] }),
-    ...(first.crash && { planned: runs.length, crash: mergeSearches(records.map(searchOf)) }),
+    ...(first.crash && { planned: runs.length, crash: mergeSearches(records.flatMap(({ crash }) => crash ?? [])) }),
   };
 }
 

@@ -1,12 +1,12 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { crashRunSchema, searchRecordSchema } from '../../extensions/crash-points/search/record.ts';
 import { keptResultSchema } from '../../findings/kept/result.ts';
 import { availabilitySchema } from '../../store/availability.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';
 import { reachedSchema } from '../../store/reached.ts';
 import { skippedFaultSchema } from '../../store/run-record.ts';
+import { crashRunSchema, searchRecordSchema } from '../../store/search-record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import { resultOfSearch } from '../../extensions/crash-points/search/result.ts';
+import { extensions } from '../../extensions/index.ts';
 import { describeKept, labelOfKept } from '../../findings/kept/output.ts';
 import { availabilityTable } from '../../report/data/availability.ts';
 import { pageDocument } from '../../report/html.ts';
@@ -9,14 +9,19 @@ import type { CampaignData, CampaignHead } from '../../report/overview/updates.t
 import { shippedBundle } from '../../report/shipped-bundle.ts';
 import { writeFileAtomic } from '../../store/atomic-file.ts';
 import { files } from '../../store/names.ts';
-import { coverageOf } from './coverage.ts';
-import { gapsOf } from '../record/gaps.ts';
 import { judgeCampaign } from '../judge.ts';
+import { gapsOf } from '../record/gaps.ts';
+import { type CampaignRecord, campaignDirectory } from '../record/record.ts';
+import type { Conclusion } from './conclusion.ts';
+import { coverageOf } from './coverage.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
-import { type CampaignRecord, campaignDirectory } from '../record/record.ts';
 import { checkedIn, faultsIn } from './totals.ts';
 import { describeUntested, untestedIn } from './untested.ts';
+
+/** Undefined for an ordinary campaign. */
+export const conclusionOf = async (record: CampaignRecord): Promise<Conclusion | undefined> =>
+  extensions.flatMap(({ conclusion }) => conclusion?.(record) ?? [])[0];
 
 /** Writes the campaign's HTML page next to its record. */
 export async function writeCampaignPage(
@@ -24,25 +29,26 @@ export async function writeCampaignPage(
   campaign: CampaignRecord,
 ): Promise<{ readonly path: string; readonly overview: Overview }> {
   const overview = overviewOf(campaign.runs);
+  const conclusion = await conclusionOf(campaign);
   const path = join(campaignDirectory(store, campaign.id), files.report);
   const parts = {
     title: `Campaign ${campaign.startedAt.slice(0, 16).replace('T', ' ')}`,
-    headline: campaign.crash === undefined ? summarizeCampaign(campaign.runs, campaign) : resultOfSearch(campaign).why,
+    headline: conclusion?.headline ?? summarizeCampaign(campaign.runs, campaign),
     noscript: 'The rest of this page needs JavaScript. The same data is in campaign.json in this directory.',
-    data: new TextEncoder().encode(JSON.stringify(dataOf(store, campaign))),
+    data: new TextEncoder().encode(JSON.stringify(dataOf(store, campaign, conclusion))),
   };
   await writeFileAtomic(path, pageDocument(parts, await shippedBundle('overview')));
   return { path, overview };
 }
 
-const dataOf = (store: string, campaign: CampaignRecord): CampaignData => ({
-  ...headOf(campaign),
+const dataOf = (store: string, campaign: CampaignRecord, conclusion: Conclusion | undefined): CampaignData => ({
+  ...headOf(campaign, conclusion),
   storePath: relative('', store) || '.',
   runs: campaign.runs,
 });
 
 /** The campaign's metadata, without its runs. */
-export function headOf(campaign: CampaignRecord): CampaignHead {
+export function headOf(campaign: CampaignRecord, conclusion: Conclusion | undefined): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
   const notes = notesInCampaign(campaign);
   const reached = reachedInCampaign(campaign);
@@ -71,12 +77,6 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
     ...(triagedRuns.length > 0 && { triagedRuns }),
     ...(kept && { kept }),
     ...(tolerance.length > 0 && { tolerance }),
-    ...(endedAt === undefined ? {} : { endedAt, ...outcomeOf(campaign) }),
+    ...(endedAt === undefined ? {} : { endedAt, ...(conclusion?.head ?? { gaps: gapsOf(campaign) }) }),
   };
-}
-
-function outcomeOf(campaign: CampaignRecord): Pick<CampaignHead, 'gaps' | 'crash'> {
-  if (campaign.crash === undefined) return { gaps: gapsOf(campaign) };
-  const crash = resultOfSearch(campaign);
-  return { gaps: crash.gaps, crash };
 }

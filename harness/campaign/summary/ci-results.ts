@@ -1,13 +1,10 @@
 import { join, relative } from 'node:path';
 import { walkIn } from '../../../nemesis/fault-list.ts';
-import { ciResultsOfSearch } from '../../extensions/crash-points/search/output.ts';
-import { resultOfSearch } from '../../extensions/crash-points/search/result.ts';
 import { resultsOfKept } from '../../findings/kept/output.ts';
 import type { CiCase, CiProblem, CiResults } from '../../report/ci/results.ts';
 import { isReplayable, nextCommand, type Overview, type RunDot } from '../../report/overview/overview.ts';
 import { seedOrRaces, summarizeAccepted, summarizeCell } from '../../report/overview/summaries.ts';
 import { isSuspect } from '../../store/doubts.ts';
-import type { ExitOutcome } from '../../support/exit-codes.ts';
 import { shellCommand } from '../../support/format.ts';
 import { endedAs, judgeCampaign } from '../judge.ts';
 import type { PlannedRun } from '../plan.ts';
@@ -21,8 +18,9 @@ import { formatFailureGroup } from './format.ts';
  * Converts a campaign to CI results: each run is a case, each kind of failure a problem. Runs that were not executed
  * are undecided cases; `planned` supplies their names, which a stored record does not have.
  */
-export function resultsOf({ store, record, overview }: FinishedCampaign, planned?: readonly PlannedRun[]): CiResults {
-  if (record.crash !== undefined) return ciResultsOfSearch(record, resultOfSearch(record));
+export function resultsOf(campaign: FinishedCampaign, planned?: readonly PlannedRun[]): CiResults {
+  const { store, record, overview, conclusion } = campaign;
+  if (conclusion !== undefined) return conclusion.ciResults();
   const { runs, command, startedAt } = record;
   const gaps = gapsOf(record);
   const pathOf = (id: string): string => relative('', join(store, id));
@@ -120,10 +118,6 @@ function caseOf(run: CampaignRun, pathOf: (id: string) => string): CiCase {
     ],
   };
 }
-
-/** The verdict of a finished or merged campaign. */
-export const verdictOfCampaign = (record: CampaignRecord): ExitOutcome =>
-  record.crash === undefined ? judgeCampaign(record).verdict : resultOfSearch(record).verdict;
 
 /** One row per system and workload, one column per nemesis. */
 function tableOf({ cells }: Overview): string[][] {

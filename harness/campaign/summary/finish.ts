@@ -3,13 +3,15 @@ import { isReplayable, type Overview, overviewOf } from '../../report/overview/o
 import { markLatest } from '../../store/layout.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { describeCaughtError } from '../../support/terminal.ts';
-import { writeCampaignPage } from './campaign-page.ts';
 import type { CampaignRecord } from '../record/record.ts';
+import { conclusionOf, writeCampaignPage } from './campaign-page.ts';
+import type { Conclusion } from './conclusion.ts';
 
 export interface FinishedCampaign {
   readonly store: string;
   readonly record: CampaignRecord;
   readonly overview: Overview;
+  readonly conclusion?: Conclusion | undefined;
   /** Absent if the page could not be written. */
   readonly page?: string | undefined;
   readonly pageError?: string;
@@ -18,11 +20,12 @@ export interface FinishedCampaign {
 /** Builds the overview and page of a campaign that has finished or been merged. */
 export async function finishCampaign(store: string, record: CampaignRecord): Promise<FinishedCampaign> {
   const overview = inPlanOrder(overviewOf(record.runs), record);
+  const finished = { store, record, overview, conclusion: await conclusionOf(record) };
   try {
-    return { store, record, overview, page: (await writeCampaignPage(store, record)).path };
+    return { ...finished, page: (await writeCampaignPage(store, record)).path };
   } catch (error) {
     // The results remain valid without the page.
-    return { store, record, overview, pageError: describeCaughtError('the page could not be written', error) };
+    return { ...finished, pageError: describeCaughtError('the page could not be written', error) };
   }
 }
 

@@ -1,8 +1,6 @@
 /** The terminal summary of a campaign. That of a pass fits 15 lines, and the page and `--details` have the rest. */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { searchSections } from '../../extensions/crash-points/search/output.ts';
-import { resultOfSearch } from '../../extensions/crash-points/search/result.ts';
 import { keptLines } from '../../findings/kept/output.ts';
 import { tally } from '../../report/ci/results.ts';
 import { summarizeAccepted } from '../../report/overview/summaries.ts';
@@ -37,12 +35,11 @@ interface SummaryOptions extends TextOptions {
 const maxPassLines = 15;
 
 export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptions = {}): string {
-  const { store, record, page, pageError } = campaign;
+  const { store, record, conclusion, page, pageError } = campaign;
   const paint = painter(options.colour ?? false);
   const place = page === undefined ? pageError : shownPath(page);
   const pageLines = place === undefined ? [] : [`campaign  ${place}`];
-  if (record.crash !== undefined)
-    return joined([...searchSections(resultOfSearch(record), paint, (id) => reportOf(store, id)), pageLines]);
+  if (conclusion !== undefined) return joined([...conclusion.sections(paint, (id) => reportOf(store, id)), pageLines]);
   const verdict = options.verdict ?? judgeCampaign(record).verdict;
   const end = [
     ...(options.next === undefined ? [] : [`try       ${options.next}`]),

@@ -1,5 +1,5 @@
-import { headOf } from '../../campaign/summary/campaign-page.ts';
 import { campaignDirectory, campaignIds, readCampaign } from '../../campaign/record/record.ts';
+import { conclusionOf, headOf } from '../../campaign/summary/campaign-page.ts';
 import type { CampaignHead } from '../../report/overview/updates.ts';
 import { skipNewer } from '../../store/migrate.ts';
 import { lastChangeMs } from './last-change.ts';
@@ -41,7 +41,7 @@ export class CampaignIndex {
   async #read(id: string): Promise<void> {
     const campaign = await readCampaign(this.#store, id).catch(skipNewer);
     if (campaign === undefined) return;
-    this.#heads.set(id, headOf(campaign));
+    this.#heads.set(id, headOf(campaign, await conclusionOf(campaign)));
     for (const [i, run] of campaign.runs.entries()) {
       if (this.#runs.has(run.id)) continue;
       this.#runs.put({ ...run, id: run.id === '' ? `campaigns/${id}/${i}` : run.id, campaign: id, missing: true });

@@ -20,4 +20,6 @@ export const crashPoints: Extension = {
     plan.request.at === undefined ? undefined : import('./run/driver.ts').then(({ crashDriver }) => crashDriver(plan)),
   explainer: ({ nemesis, crash }) =>
     crash && import('./run/explain.ts').then(({ explainerOf }) => explainerOf({ nemesis, crash })),
+  conclusion: (record) =>
+    record.crash && import('./search/output.ts').then(({ conclusionOfSearch }) => conclusionOfSearch(record)),
 };

@@ -9,6 +9,7 @@ import type { RunRequest } from '../../../config/request.ts';
 import type { CrashRecord, ObservedPoint } from '../../../store/crash-record.ts';
 import { formatPoint } from '../../../store/crash-record.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';
+import type { SearchRecord } from '../../../store/search-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { count } from '../../../support/format.ts';
 import { durationMs } from '../../../support/units.ts';
@@ -18,7 +19,7 @@ import { steadyOf } from '../run/points.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
 import { bestObservation, nextObservations } from './observations.ts';
 import { pointsWithPatterns, randomPatternsOf } from './random-names.ts';
-import { crashOf, type SearchRecord } from './record.ts';
+import { crashOf } from './record.ts';
 import { notesOfTests, scopeNotes } from './scope.ts';
 import { lateMinorityTests, shardOf, type TestSettings, testsOf, withSteadyPowerLoss } from './tests.ts';
 

@@ -4,10 +4,11 @@ import type { CampaignRun } from '../../../campaign/record/record.ts';
 import { rankOf } from '../../../diagnosis/failures/rank.ts';
 import { formatPoint } from '../../../store/crash-record.ts';
 import { isSuspect } from '../../../store/doubts.ts';
+import type { SearchRecord } from '../../../store/search-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { type CrashTarget, lateMinority, listsPoints, parseCrashPlan } from '../point-syntax.ts';
 import { failedFirstStart, failedRestart, faultNameOf } from '../run/explain.ts';
-import { crashOf, type SearchRecord } from './record.ts';
+import { crashOf } from './record.ts';
 
 /** One crash at one point, with all attempts at it. */
 export interface CrashTest {

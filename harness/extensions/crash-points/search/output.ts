@@ -1,13 +1,15 @@
 /** The result of a crash search for the terminal and for CI. */
 
-import type { CiCase, CiProblem, CiResults } from '../../../report/ci/results.ts';
 import type { CampaignRecord } from '../../../campaign/record/record.ts';
+import type { Conclusion } from '../../../campaign/summary/conclusion.ts';
 import { briefLine } from '../../../report/brief.ts';
+import type { CiCase, CiProblem, CiResults } from '../../../report/ci/results.ts';
 import type { CrashFinding, CrashSearchResult, PointResult } from '../../../report/overview/crash-search.ts';
 import { wrapWithPrefix } from '../../../report/wrap.ts';
 import { defined } from '../../../support/defined.ts';
 import { count, shellCommand } from '../../../support/format.ts';
 import { oneLine, type Paint, printable, table, verdictStyle } from '../../../support/terminal.ts';
+import { resultOfSearch } from './result.ts';
 
 const width = 80;
 const maxListed = 10;
@@ -21,7 +23,7 @@ const listed = (label: string, lines: readonly string[]): string[] =>
   limited(lines).flatMap((line) => wrapWithPrefix(`${label}  `, oneLine(line), width));
 
 /** The sections of the terminal summary. */
-export function searchSections(
+function searchSections(
   { verdict, why, findings, points, gaps, notes }: CrashSearchResult,
   paint: Paint,
   reportOf: (id: string) => string | undefined,
@@ -69,7 +71,7 @@ function tableOf(points: readonly PointResult[]): string[][] {
 }
 
 /** Each finding and each point that passed is a case. One more case has the search's own completeness. */
-export function ciResultsOfSearch(record: CampaignRecord, result: CrashSearchResult): CiResults {
+function ciResultsOfSearch(record: CampaignRecord, result: CrashSearchResult): CiResults {
   const { findings, points, gaps, notes } = result;
   const group = `${record.runs[0]?.system ?? 'faultline'}.crash`;
   const verdicts = { violation: 'violation', accepted: 'pass', unconfirmed: 'undecided' } as const;
@@ -108,5 +110,16 @@ export function ciResultsOfSearch(record: CampaignRecord, result: CrashSearchRes
       verdict === 'pass' ? [] : { verdict, title: name, text: explanation.join('\n'), repeat },
     ),
     table: tableOf(points),
+  };
+}
+
+export function conclusionOfSearch(record: CampaignRecord): Conclusion {
+  const result = resultOfSearch(record);
+  return {
+    verdict: result.verdict,
+    headline: result.why,
+    head: { gaps: result.gaps, crash: result },
+    sections: (paint, reportOf) => searchSections(result, paint, reportOf),
+    ciResults: () => ciResultsOfSearch(record, result),
   };
 }

@@ -1,5 +1,7 @@
 /** Executes a crash search as a campaign that grows while it runs. */
 
+import { type DispatchOptions, dispatchJobs } from '../../../campaign/execution/dispatch.ts';
+import type { FinishedRun } from '../../../campaign/execution/finished-run.ts';
 import type { Progress, Tally } from '../../../campaign/execution/progress.ts';
 import { campaignRun } from '../../../campaign/record/entry.ts';
 import type { CampaignRecordWriter } from '../../../campaign/record/record-writer.ts';
@@ -7,14 +9,12 @@ import type { RunRequest } from '../../../config/request.ts';
 import { summaryIn } from '../../../run/jobs/run-unit.ts';
 import { plan, type RunPlan } from '../../../run/plan.ts';
 import type { RunSummary } from '../../../store/run-summary.ts';
+import type { CrashRun } from '../../../store/search-record.ts';
 import { defined } from '../../../support/defined.ts';
 import { durationMs } from '../../../support/units.ts';
 import { pointOf } from '../run/crash-plan.ts';
 import type { CrashSearch, SearchJob, SearchRun } from './choose-runs.ts';
-import type { CrashRun } from './record.ts';
 import { SearchTally } from './tally.ts';
-import { dispatchJobs, type DispatchOptions } from '../../../campaign/execution/dispatch.ts';
-import type { FinishedRun } from '../../../campaign/execution/finished-run.ts';
 
 export interface SearchOptions extends Pick<DispatchOptions, 'executor' | 'signal' | 'hasRoom'> {
   readonly store: string;

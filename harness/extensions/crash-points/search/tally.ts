@@ -37,6 +37,12 @@ export class SearchTally implements Tally {
     this.timeLeft.unplanned = this.#expected.size;
   }
 
+  nameOf(plan: JobPlan): string {
+    return isRun(plan) && !isObservation(plan)
+      ? `${plan.nemesis} at ${pointOf(plan.request)}`
+      : 'observation of the crash points';
+  }
+
   count(plan: JobPlan, isNew: boolean): string {
     if (isObservation(plan)) return 'observe';
     const isTest = this.#tests.has(plan);

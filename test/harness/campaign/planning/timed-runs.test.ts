@@ -2,16 +2,18 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { dispatchJobs } from '../../../../harness/campaign/execution/dispatch.ts';
+import { judgeCampaign } from '../../../../harness/campaign/judge.ts';
 import { mergeCampaignRecords } from '../../../../harness/campaign/merge/merge-records.ts';
 import { type CampaignRequest, planCampaign } from '../../../../harness/campaign/plan.ts';
 import { TimedRuns } from '../../../../harness/campaign/planning/timed-runs.ts';
 import { gapsOf } from '../../../../harness/campaign/record/gaps.ts';
-import type { CampaignRun } from '../../../../harness/campaign/record/record.ts';
-import { verdictOfCampaign as verdictOf } from '../../../../harness/campaign/summary/ci-results.ts';
+import type { CampaignRecord, CampaignRun } from '../../../../harness/campaign/record/record.ts';
 import type { RunResult } from '../../../../harness/run/jobs/run-unit.ts';
 import { summarise } from '../../../../harness/store/run-summary.ts';
 import { writeProject } from '../../../support/project.ts';
 import { sampleRun, sampleVerdict } from '../../store/sample-run.ts';
+
+const verdictOf = (record: CampaignRecord) => judgeCampaign(record).verdict;
 
 const startedAt = '2026-01-01T00:00:00.000Z';
 const summary = summarise({ directory: 'run', reportPath: undefined, record: sampleRun(), verdict: sampleVerdict() });

@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mergeCampaignRecords } from '../../../../../harness/campaign/merge/merge-records.ts';
 import type { CampaignRecord } from '../../../../../harness/campaign/record/record.ts';
-import { resultsOf } from '../../../../../harness/campaign/summary/ci-results.ts';
 import {
   CrashSearch,
   type SearchRun,
   type SearchSettings,
 } from '../../../../../harness/extensions/crash-points/search/choose-runs.ts';
+import { conclusionOfSearch } from '../../../../../harness/extensions/crash-points/search/output.ts';
 import { resultOfSearch } from '../../../../../harness/extensions/crash-points/search/result.ts';
 import { defaults } from '../../../../../harness/run/plan.ts';
 import type { ObservedPoint } from '../../../../../harness/store/crash-record.ts';
@@ -232,7 +232,7 @@ test('passes only if every test has passed or missed its point, and its CI resul
       );
       if (verdict === 'pass') expect(unsettled).toEqual([]);
       if (record.runs.some(({ kind }) => kind === 'lost write')) expect(verdict).toBe('violation');
-      const { cases } = resultsOf({ store: 'store', record, overview: { cells: [], groups: [], restated: [] } });
+      const { cases } = conclusionOfSearch(record).ciResults();
       expect(cases.every((one) => one.verdict === 'pass')).toBe(verdict === 'pass');
     }),
     { seed: 1, numRuns: 100 },
