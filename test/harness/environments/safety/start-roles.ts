@@ -6,7 +6,8 @@ import { localEnvironment } from '../../../../harness/environments/local/local.t
 import { serviceProvider } from '../../../../harness/environments/services/provide.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
-import type { Defer } from '../../extensions/web-apps/databases/tracking/start-server.ts';
+
+type Defer = (cleanUp: () => void | Promise<void>) => void;
 
 export function scratchDirectory(defer: Defer): string {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { databaseUrlsIn } from '../../../../harness/environments/local/known-databases.ts';
+import { databaseUrlsIn } from '../../../../../../harness/environments/local/known-databases.ts';
 import {
   namedDatabases,
   onlyAdministers,
-} from '../../../../harness/extensions/web-apps/databases/sql/named-databases.ts';
+} from '../../../../../../harness/extensions/web-apps/databases/sql/named-databases.ts';
 
 test.for([
   ['mysql', 'select 1; USE `Shop`', true],
