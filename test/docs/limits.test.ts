@@ -47,7 +47,7 @@ const inSource = (): Record<string, number> => ({
     'harness/extensions/web-apps/load/requests-workload.ts',
     /timeoutMs: (\w+)/,
   ),
-  'time for an invariant': constant('harness/extensions/web-apps/observer/invariant-checks.ts', 'timeoutMs'),
+  'time for an invariant': constant('harness/extensions/web-apps/load/invariant-checks.ts', 'timeoutMs'),
   "rows of an invariant's query": constant('harness/environments/services/drivers/rows.ts', 'maxRows'),
   'requests in a recording': constant(
     'harness/extensions/web-apps/race/derive/record/recording.ts',

@@ -24,10 +24,10 @@ export const webApps: Extension = {
   drafter: async () => (await import('./init/init.ts')).drafter,
   wireProtocols: async () => (await import('./databases/index.ts')).wireProtocols,
   systemCheck: async (system) =>
-    system.application && (await import('./observer/system-check.ts')).invariantsCheck(system, system.application),
+    system.application && (await import('./load/system-check.ts')).invariantsCheck(system, system.application),
   observers: (plan) =>
     (plan.system.topology ?? plan.system.application) &&
-    import('./observer/observers.ts').then(({ observersOf }) => observersOf(plan)),
+    import('./load/observers.ts').then(({ observersOf }) => observersOf(plan)),
   jobKind: async () => (await import('./campaign/race-kind.ts')).raceKind,
   entryPlanner: async () => (await import('./campaign/campaign-entry.ts')).racesOf,
   shardMerger: async () => (await import('./campaign/merge-races.ts')).racesMerger,

@@ -15,7 +15,7 @@ import { list } from '../../../workloads/generator/combinators.ts';
 import type { ClientOperation, Completed, Generator, Next } from '../../../workloads/generator/generator.ts';
 import { postponedWork } from '../../../workloads/job-queue.ts';
 import type { Workload } from '../../../workloads/workload.ts';
-import { requestCoverage } from '../observer/request-coverage.ts';
+import { requestCoverage } from './request-coverage.ts';
 
 export const requestsWorkload: JudgedWorkload = {
   name: 'requests',

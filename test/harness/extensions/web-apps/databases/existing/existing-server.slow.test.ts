@@ -3,7 +3,7 @@ import mysql from 'mysql2/promise';
 import { expect, type TestContext, test, vi } from 'vitest';
 import { ExistingServer } from '../../../../../../harness/extensions/web-apps/databases/existing/existing-server.ts';
 import { openGuarded } from '../../../../../../harness/extensions/web-apps/databases/existing/guard.ts';
-import { applyRowSecurity } from '../../../../../../harness/extensions/web-apps/observer/row-security.ts';
+import { applyRowSecurity } from '../../../../../../harness/extensions/web-apps/load/row-security.ts';
 import { connectionUrl } from '../../../../../../system-under-test/contract/service.ts';
 import { realMysqlPath } from '../../../../../support/real-mysql.ts';
 import { needs } from '../../../../../system-under-test/plug-in/need-program.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
 import { readHistory } from '../../../../../checkers/history/format.ts';
-import { unconfirmed } from '../../../../../harness/extensions/web-apps/observer/invariant-checks.ts';
-import { requestCoverage } from '../../../../../harness/extensions/web-apps/observer/request-coverage.ts';
+import { unconfirmed } from '../../../../../harness/extensions/web-apps/load/invariant-checks.ts';
+import { requestCoverage } from '../../../../../harness/extensions/web-apps/load/request-coverage.ts';
 
 type Step = readonly object[];
 const times = (count: number, step: Step): Step[] => Array.from({ length: count }, () => step);

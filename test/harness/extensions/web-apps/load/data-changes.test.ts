@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DataChanges } from '../../../../../harness/extensions/web-apps/observer/data-changes.ts';
+import { DataChanges } from '../../../../../harness/extensions/web-apps/load/data-changes.ts';
 
 const tableWith = (rows: readonly object[]) => async (statement: string) =>
   (statement.startsWith('select * from seats') ? rows : [{ name: 'seats' }]) as never;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { IdleGate } from '../../../../../harness/extensions/web-apps/observer/idle-gate.ts';
-import { InvariantChecks } from '../../../../../harness/extensions/web-apps/observer/invariant-checks.ts';
-import type { OpenReaders } from '../../../../../harness/extensions/web-apps/observer/state-readers.ts';
+import { IdleGate } from '../../../../../harness/extensions/web-apps/load/idle-gate.ts';
+import { InvariantChecks } from '../../../../../harness/extensions/web-apps/load/invariant-checks.ts';
+import type { OpenReaders } from '../../../../../harness/extensions/web-apps/load/state-readers.ts';
 import { sleep } from '../../../../../harness/support/time.ts';
 import type { Application } from '../../../../../system-under-test/contract/application.ts';
 import { VirtualTime } from '../../../../support/virtual-time.ts';
