@@ -10,11 +10,11 @@ export interface StdioProgram {
   /** A run that misses one of these limits is a violation. */
   readonly limits: {
     /** The minimum fraction of operations that succeed. */
-    readonly availability: number | undefined;
+    readonly availability?: number | undefined;
     /** The maximum number of messages between servers per operation. */
-    readonly messagesPerOp: number | undefined;
-    readonly medianStableLatencyMs: number | undefined;
-    readonly maxStableLatencyMs: number | undefined;
+    readonly messagesPerOp?: number | undefined;
+    readonly medianStableLatencyMs?: number | undefined;
+    readonly maxStableLatencyMs?: number | undefined;
   };
   /** @throws if the system's options do not fit this size */
   nodeNames(size: number): readonly string[];

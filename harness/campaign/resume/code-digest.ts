@@ -11,7 +11,7 @@ import { withKnownSecrets, withoutSecretOptions } from '../../config/secret-opti
 import type { Notify } from '../../environments/cluster/descriptor.ts';
 import { attempt, isWithin } from '../../support/paths.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { plannedImages, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
+import { plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
 
 const part = z.object({ name: z.string(), digest: z.string() });
 const options = z.record(z.string(), z.string());
@@ -104,12 +104,12 @@ export class CodeDigest {
 
   async #programsOf(setup: Setup): Promise<readonly Program[]> {
     try {
-      const commands = await plannedPrograms(setup);
+      const { commands, images } = await plannedPrograms(setup);
       const { programs, settings, outputs } = fingerprintOf(commands);
       this.#programs.push({ atStart: programs, now: () => attempt(() => fingerprintOf(commands).programs) ?? [] });
       this.#outputs.push(...outputs);
       for (const path of settings) if (!this.#files.has(path)) this.#files.set(path, digestOfFile(path));
-      for (const name of await plannedImages(setup)) {
+      for (const name of images) {
         const id = this.#images.get(name) ?? imageIdOf(name);
         if (id !== undefined) this.#images.set(name, id);
       }

@@ -14,7 +14,6 @@ import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { assignPorts, portsPerNode } from '../../environments/cluster/ports.ts';
 import type { RunRequest } from '../../run/plan.ts';
-import { defined } from '../../support/defined.ts';
 
 /** The part of a request that selects its programs. */
 export type Setup = Pick<RunRequest, 'system' | 'environment' | 'nodes' | 'options'>;
@@ -29,41 +28,34 @@ export const setupOf = ({ system, environment, nodes, options }: Setup): Setup =
 const host = '127.0.0.1';
 const maxWaitMs = 30_000;
 
-/** @throws any error of the system's file or of its start functions */
-export async function plannedPrograms(setup: Setup): Promise<StartedProgram[]> {
+/**
+ * `images` are those that the nodes run and that faultline does not build.
+ *
+ * @throws any error of the system's file or of its start functions
+ */
+export async function plannedPrograms(setup: Setup): Promise<{ commands: StartedProgram[]; images: string[] }> {
   const defined = systemNamed(setup.system, simulatedSecret);
   const { nodes: where } = environmentNamed(setup.environment);
   const commands: StartedProgram[] = [];
+  const images: string[] = [];
   for (const options of versionsOf(defined, setup.options)) {
     const system = defined.configured?.(options) ?? defined;
+    const image = system.processes?.image;
+    if (image !== undefined && !image.isBuilt) images.push(await image.source());
     commands.push(...(await otherPrograms(system)));
     if (where !== 'existing')
       commands.push(...(await nodePrograms(system, setup.nodes, options, where === 'containers')));
   }
-  return commands;
-}
-
-/** The images that the nodes run and that faultline does not build. @throws any error of the system's file */
-export async function plannedImages({ system, options }: Setup): Promise<string[]> {
-  const defined = systemNamed(system, simulatedSecret);
-  const images = versionsOf(defined, options).map((own) => (defined.configured?.(own) ?? defined).processes?.image);
-  return Promise.all(images.flatMap((image) => (image === undefined || image.isBuilt ? [] : image.source())));
+  return { commands, images };
 }
 
 /** The system's own options: before an upgrade and, if one is given as `OLD..NEW`, after it. */
-function versionsOf(system: System, given: Setup['options']): Setup['options'][] {
-  const own = Object.entries(given).filter(([name]) => Object.hasOwn(system.options, name));
-  const sides = own.map(([name, value]) =>
-    defined(system.options[name], 'the option is declared').values?.includes(value) ? [value] : value.split('..'),
-  );
-  return (sides.some(({ length }) => length > 1) ? [0, -1] : [0]).map((side) =>
-    Object.fromEntries(
-      own.map(([name], at) => [
-        name,
-        defined(defined(sides[at], 'each option has its values').at(side), 'an option has a value'),
-      ]),
-    ),
-  );
+function versionsOf({ options }: System, given: Setup['options']): Setup['options'][] {
+  const own = Object.entries(given)
+    .filter(([name]) => Object.hasOwn(options, name))
+    .map(([name, value]) => ({ name, sides: options[name]?.values?.includes(value) ? [value] : value.split('..') }));
+  const versionAt = (side: number) => Object.fromEntries(own.map(({ name, sides }) => [name, sides.at(side) ?? '']));
+  return own.some(({ sides }) => sides.length > 1) ? [versionAt(0), versionAt(-1)] : [versionAt(0)];
 }
 
 /** A start function may write files, so each node gets a temporary data directory. */

@@ -28,24 +28,6 @@ export interface MaelstromSettings {
   readonly limits: StdioProgram['limits'];
 }
 
-export const defaultMaelstromSettings: MaelstromSettings = {
-  latencyMs: 0,
-  latencyDistribution: 'constant',
-  topology: 'grid',
-  keyCount: 10,
-  maxTxnLength: 4,
-  maxWritesPerKey: 16,
-  restMs: 10_000,
-  nodeNames: undefined,
-  logs: { stderr: false, send: false, receive: false },
-  limits: {
-    availability: undefined,
-    messagesPerOp: undefined,
-    medianStableLatencyMs: undefined,
-    maxStableLatencyMs: undefined,
-  },
-};
-
 /** The workloads that use each of these settings. */
 const usedBy = [
   ['topology', /^broadcast$/],

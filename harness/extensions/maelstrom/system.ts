@@ -11,7 +11,6 @@ import { UsageError } from '../../support/errors.ts';
 import { firstLineOf } from '../../support/first-line.ts';
 import { shellCommand } from '../../support/format.ts';
 import {
-  defaultMaelstromSettings,
   latencyDistributions,
   type MaelstromSettings,
   maelstromPrefix,
@@ -19,28 +18,19 @@ import {
   unusedOptions,
 } from './settings.ts';
 
-const defaults = defaultMaelstromSettings;
 const amount = { pattern: /^\d{1,9}(\.\d+)?$/, expected: 'a number of at least 0' };
 const limit = { pattern: /^(none|\d{1,9}(\.\d+)?)$/, expected: 'a number of at least 0, or none' };
 const count = { pattern: /^([1-9]\d{0,3}|10000)$/, expected: 'a whole number from 1 to 10000' };
 const toggle = { default: 'false', values: ['false', 'true'] };
 
 const options = {
-  latency: { summary: 'mean latency of messages, in ms', default: String(defaults.latencyMs), format: amount },
-  'latency-dist': {
-    summary: 'distribution of that latency',
-    default: defaults.latencyDistribution,
-    values: latencyDistributions,
-  },
-  topology: { summary: 'topology that broadcast offers to the nodes', default: defaults.topology, values: topologies },
-  'key-count': { summary: 'keys in use at a time', default: String(defaults.keyCount), format: count },
-  'max-txn-length': { summary: 'max steps per transaction', default: String(defaults.maxTxnLength), format: count },
-  'max-writes-per-key': { summary: 'max writes to one key', default: String(defaults.maxWritesPerKey) },
-  rest: {
-    summary: 'seconds between healing and the final reads',
-    default: String(defaults.restMs / 1000),
-    format: amount,
-  },
+  latency: { summary: 'mean latency of messages, in ms', default: '0', format: amount },
+  'latency-dist': { summary: 'distribution of that latency', default: 'constant', values: latencyDistributions },
+  topology: { summary: 'topology that broadcast offers to the nodes', default: 'grid', values: topologies },
+  'key-count': { summary: 'keys in use at a time', default: '10', format: count },
+  'max-txn-length': { summary: 'max steps per transaction', default: '4', format: count },
+  'max-writes-per-key': { summary: 'max writes to one key', default: '16' },
+  rest: { summary: 'seconds between healing and the final reads', default: '10', format: amount },
   'node-names': {
     summary: 'names of the nodes, separated by commas; auto for n0, n1 and so on',
     default: 'auto',
@@ -124,7 +114,7 @@ export function maelstromSystem(name: string): System {
     bugs: [],
     // The cluster knows which nodes have replied to `init`.
     health: { status: async ({ node }) => ({ id: node }) },
-    stdio: programWith(defaults),
+    stdio: programWith(settingsOf({})),
     configured: (given) => ({ ...system, stdio: programWith(settingsOf(given)) }),
   };
   return system;

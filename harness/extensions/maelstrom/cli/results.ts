@@ -14,7 +14,7 @@ import {
   type VerdictRecord,
 } from '../../../store/run-record.ts';
 import { type ExitOutcome, mostSevere } from '../../../support/exit-codes.ts';
-import { defaultMaelstromSettings, type MaelstromSettings } from '../settings.ts';
+import type { MaelstromSettings } from '../settings.ts';
 import { type Edn, type EdnMap, float, keyword } from './edn.ts';
 import { workloadFields } from './workload-results.ts';
 
@@ -93,9 +93,9 @@ function outcomeOf({ verdict, infrastructureError }: CheckedRun): ExitOutcome {
 /** The findings by the part of the results that reports them. The verdict has one finding for all limits. */
 function partsOf({ findings, figures, ...verdict }: VerdictRecord, { history, limits }: Evidence) {
   const { availability, messagesPerOp, ...latencies } = limits;
-  const compare = (some: Partial<Limits>): Finding[] =>
-    withinLimits({ ...defaultMaelstromSettings.limits, ...some }, figures!, !lacks(verdict, 'completed')).map(
-      (checker) => findingRecord(checker.check(history, noLimits)),
+  const compare = (some: Limits): Finding[] =>
+    withinLimits(some, figures!, !lacks(verdict, 'completed')).map((checker) =>
+      findingRecord(checker.check(history, noLimits)),
     );
   return {
     exceptions: findings.filter(({ checker }) => isWitness(checker) && checker !== limitsChecker),

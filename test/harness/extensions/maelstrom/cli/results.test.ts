@@ -2,10 +2,7 @@ import { expect, test } from 'vitest';
 import { readHistory } from '../../../../../checkers/history/format.ts';
 import { prettyEdn } from '../../../../../harness/extensions/maelstrom/cli/edn.ts';
 import { resultsOf, Stats } from '../../../../../harness/extensions/maelstrom/cli/results.ts';
-import {
-  defaultMaelstromSettings,
-  type MaelstromSettings,
-} from '../../../../../harness/extensions/maelstrom/settings.ts';
+import type { MaelstromSettings } from '../../../../../harness/extensions/maelstrom/settings.ts';
 import type { VerdictChanges } from '../../../store/sample-run.ts';
 import { sampleRun, sampleVerdict } from '../../../store/sample-run.ts';
 
@@ -16,7 +13,7 @@ type Given = VerdictChanges & { readonly limits?: Partial<MaelstromSettings['lim
 function results({ limits: some, ...verdict }: Given, ...completions: Completion[]) {
   const read = readHistory('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"fail","f":"read"}');
   if (read.kind !== 'history') throw new Error('malformed history');
-  const limits = { ...defaultMaelstromSettings.limits, ...some };
+  const limits = some ?? {};
   const stats = new Stats();
   stats.add({ index: 0, time: 0, process: 'nemesis', type: 'info', f: 'kill-start' });
   for (const [f, type] of completions)

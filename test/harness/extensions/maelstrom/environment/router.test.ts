@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { DeliveryQueue } from '../../../../../harness/extensions/maelstrom/environment/delivery-queue.ts';
 import { messageOf } from '../../../../../harness/extensions/maelstrom/environment/message.ts';
 import { Router } from '../../../../../harness/extensions/maelstrom/environment/router.ts';
-import { defaultMaelstromSettings } from '../../../../../harness/extensions/maelstrom/settings.ts';
+import { settingsOf } from '../../../../../harness/extensions/maelstrom/system.ts';
 import { Simulation } from '../../../../../harness/extensions/simulation/simulator/core/simulation.ts';
 import { sleep } from '../../../../../harness/support/time.ts';
 
@@ -13,7 +13,7 @@ function network(settings = {}, runDirectory = '') {
   const time = new Simulation();
   const arrived: { number: number; ms: number }[] = [];
   const router = new Router({ seed: 1, runDirectory } as never, {
-    settings: { ...defaultMaelstromSettings, ...settings },
+    settings: { ...settingsOf({}), ...settings },
     time,
     schedule: new DeliveryQueue(time).schedule,
     overheadMs: () => 0,
