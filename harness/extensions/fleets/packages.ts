@@ -9,8 +9,13 @@ const testedVersions = { bullmq: '6.9.0', ioredis: '6.2.0' };
 
 export const installCommand = `npm install --save-dev --save-exact bullmq@${testedVersions.bullmq} ioredis@${testedVersions.ioredis}`;
 
+interface Packages {
+  readonly bullmq: typeof import('bullmq');
+  readonly Redis: typeof import('ioredis').Redis;
+}
+
 /** Warns about untested versions. @throws UsageError if a package is missing or too old */
-export async function loadPackages(notify: (line: string) => void) {
+export async function loadPackages(notify: (line: string) => void): Promise<Packages> {
   const [bullmq, { Redis }] = await importPackages();
   // A worker returns its jobs with this method.
   if (bullmq.Job.prototype.moveToWait === undefined)
