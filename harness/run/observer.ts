@@ -1,6 +1,5 @@
-import type { ClientResult } from '../client/client.ts';
 import type { Incident } from '../store/observations.ts';
-import type { ClientOperation } from '../workloads/generator/generator.ts';
+import type { OperationWrapper } from './clients/clients.ts';
 import type { RunState } from './run-state.ts';
 
 export type EarlyStop = Omit<Extract<Incident, { kind: 'stopped-early' }>, 'kind'>;
@@ -17,11 +16,8 @@ export interface Observer {
   beforeLoad?(state: RunState): Promise<void>;
   /** Runs until `stop` is aborted, or resolves early to the reason why more load is useless. */
   duringLoad?(stop: AbortSignal): Promise<EarlyStop | undefined>;
-  /** Wraps each operation of the clients, and chooses its form in the history. At most one observer has it. */
-  readonly perform?: (
-    operation: ClientOperation,
-    perform: (recorded: ClientOperation) => Promise<ClientResult>,
-  ) => Promise<ClientResult>;
+  /** Wraps each operation of the clients. At most one observer has it. */
+  readonly perform?: OperationWrapper;
   /** After the final operations, unless the run ends early. */
   afterLoad?(state: RunState): Promise<void>;
   /** Before the nodes stop, also after an error. */

@@ -19,7 +19,6 @@ import type { ClientOperation, Generator } from '../../workloads/generator/gener
 import { isOwnChecker } from '../../workloads/own-checkers.ts';
 import { isFailure } from '../availability/failures.ts';
 import { expectationOf, ServiceLog } from '../availability/service-log.ts';
-import type { Observer } from '../observer.ts';
 import type { NodeAttempts } from '../phases/stayed-down.ts';
 import type { RunPlan } from '../plan.ts';
 import type { Recorder } from '../recording/recorder.ts';
@@ -59,6 +58,12 @@ const increment = (counts: Counts, f: string): void => void counts.set(f, (count
 const interruptGraceMs = 300;
 const maxConcurrentProbes = 10;
 
+/** Calls `perform` with the form that the operation has in the history. */
+export type OperationWrapper = (
+  operation: ClientOperation,
+  perform: (recorded: ClientOperation) => Promise<ClientResult>,
+) => Promise<ClientResult>;
+
 export interface ClientsOptions {
   readonly plan: RunPlan;
   readonly running: RunningCluster;
@@ -68,7 +73,7 @@ export interface ClientsOptions {
   readonly exchangeLog?: ExchangeLog | undefined;
   readonly isReplay: boolean;
   readonly repeatsDuringLoad: boolean;
-  readonly wrapOperation: Observer['perform'];
+  readonly wrapOperation: OperationWrapper | undefined;
   /** Interrupts the clients. */
   readonly signal: AbortSignal;
   /** Called when an operation is invoked, with the node that it is sent to first. */

@@ -13,31 +13,18 @@ import { disrupted } from '../drivers/progress-test.ts';
 import type { RunState } from '../run-state.ts';
 import { whyNotRecovered } from '../verdict/recorded-run.ts';
 import { untilConverged } from './convergence.ts';
+import { idleTimeoutOf, minFinalIdleTimeoutMs } from './idle-timeout.ts';
 import { writeOldKeys } from './old-keys.ts';
 import { stayedDown } from './stayed-down.ts';
 
-/**
- * The final phase is abandoned after this long without a success, unless the system may take longer to recover. Each
- * final operation reads one key on one node, so there may be many.
- */
-const minFinalIdleTimeoutMs = 15_000;
 /**
  * Clients that get wrong responses may continue indefinitely. This limit restarts with each key that is read back, so that a
  * slow system has time for all of them.
  */
 const finalLimitMs = 60_000;
 
-/** For a run that has already waited in vain for its system. */
-const minLastChanceMs = 5000;
 /** An operation that succeeds sooner after its first failure has not waited for a recovery. */
 const minRecoveryMs = 2000;
-
-/** A node may report that it is ready before it serves again. */
-export function idleTimeoutOf({ options: { plan }, extensibleTimeout }: RunState): number {
-  if (extensibleTimeout !== undefined && extensibleTimeout.leftMs <= 0)
-    return Math.max(minLastChanceMs, 3 * plan.workload.timeoutMs);
-  return Math.max(minFinalIdleTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
-}
 
 /** Lets the reads that keep failing wait for the system, and notices when it serves them again. */
 function withRecoveryTimeout(state: RunState, generator: Generator): Generator {

@@ -8,7 +8,7 @@ import { list } from '../../workloads/generator/combinators.ts';
 import { observed } from '../../workloads/generator/observed.ts';
 import type { RunState } from '../run-state.ts';
 import { whyNotRecovered } from '../verdict/recorded-run.ts';
-import { idleTimeoutOf } from './final-phase.ts';
+import { idleTimeoutOf } from './idle-timeout.ts';
 
 const maxKeys = 10;
 const retryMs = 200;

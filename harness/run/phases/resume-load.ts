@@ -10,7 +10,7 @@ import { forLaterPhase } from '../clients/later-phase.ts';
 import { kindsLackingAfterFaults, makeUpMsOf } from '../drivers/missing-evidence.ts';
 import type { RunState } from '../run-state.ts';
 import { minOkOverall } from '../verdict/coverage.ts';
-import { idleTimeoutOf } from './final-phase.ts';
+import { idleTimeoutOf } from './idle-timeout.ts';
 
 const pollMs = 50;
 /** A twentieth of these are ten failures. */

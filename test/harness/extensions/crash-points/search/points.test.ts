@@ -4,6 +4,7 @@ import { losses } from '../../../../../harness/config/losses.ts';
 import { patternOf } from '../../../../../harness/extensions/crash-points/file-names.ts';
 import { StepNames } from '../../../../../harness/extensions/crash-points/nodes/step-names.ts';
 import { formatCrashPlan, parseCrashPlan } from '../../../../../harness/extensions/crash-points/point-syntax.ts';
+import { crashDriver } from '../../../../../harness/extensions/crash-points/run/driver.ts';
 import { pointsIn, pointsOfAdmin, pointsOfLoad } from '../../../../../harness/extensions/crash-points/run/points.ts';
 import { defaults, plan } from '../../../../../harness/run/plan.ts';
 
@@ -88,7 +89,7 @@ describe('--at', () => {
       bugs: [],
       options: {},
     };
-    expect(() => plan({ ...request, at: 'load: before the sync of log', ...given })).toThrow(message);
+    expect(() => crashDriver(plan({ ...request, at: 'load: before the sync of log', ...given }))).toThrow(message);
   });
 });
 
