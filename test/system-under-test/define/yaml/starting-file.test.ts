@@ -16,7 +16,7 @@ test('the optional fields of a starter file are valid once they are uncommented'
     processes: { direct: true, maxNodes: 1 },
     generatedTls: { forClients: true },
     health: { progress: { isDeclared: true } },
-    logErrors: ['panic: '],
+    logPatterns: { errors: ['panic: '] },
     bootstrap: expect.any(Function),
     afterStart: expect.any(Function),
   });
