@@ -16,7 +16,6 @@ import type { RunningCluster } from '../environments/cluster/environment.ts';
 import type { StdioNetwork } from '../environments/cluster/stdio.ts';
 import type { WireProtocols } from '../environments/services/wire-protocols.ts';
 import type { StoreWatcher } from '../report/overview/updates.ts';
-import type { StoredReader } from '../report/stored-reader.ts';
 import type { Driver } from '../run/driver.ts';
 import type { JobKind } from '../run/jobs/job.ts';
 import type { Observer } from '../run/observer.ts';
@@ -73,4 +72,13 @@ export interface SystemCheck {
   readonly title: string;
   /** @throws SystemFileError */
   run(running: RunningCluster, time: Time, signal: AbortSignal): Promise<void>;
+}
+
+/** Opens the directories of a store that hold no run. Both methods may reject with a `UsageError`. */
+export interface StoredReader {
+  /** As `kindOf` returns it. */
+  readonly kind: string;
+  page(directory: string, css: string): Promise<string>;
+  /** Resolves to the exit code of `faultline replay`. */
+  replay(directory: string, args: Args): Promise<number>;
 }
