@@ -11,7 +11,7 @@ const inStore = (line: string) => faultline(...line.split(' '), '--store', store
 
 test(
   "a user's failure is shrunk on real processes, and its fix is confirmed",
-  nightly,
+  { ...nightly, timeout: 400_000 },
   async () => {
     const system = join(import.meta.dirname, 'forgetful.yaml');
     const load = '--workload set --nemesis kill=200ms+1s --rate 50 --concurrency 1 --time-limit 4s --seed 1';
@@ -49,7 +49,6 @@ test(
     const passed = await inStore('replay latest --shrink');
     expect([passed.code, passed.stderr]).toEqual([64, expect.stringContaining('has no violation')]);
   },
-  400_000,
 );
 
 test('a campaign shrinks its finding, and its summary, record and JUnit file offer the replay', {
