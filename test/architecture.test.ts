@@ -28,7 +28,7 @@ const impureFiles: readonly RegExp[] = [
   /^harness\/(api|campaign|cli|config|environments|extensions|findings|package|report|store|support)\//,
   /^harness\/client\/(connector|http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow|jobs)\//,
-  /^harness\/run\/(.*\/)?(host-gauges|run-trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$/,
+  /^harness\/run\/(.*\/)?(attempt|host-gauges|run-trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$/,
   /^harness\/run\/violation\/(held-data|start-log|violation-recorder)\.ts$/,
 ];
 
@@ -64,6 +64,8 @@ const allowedCycles: readonly RegExp[] = [
   /^system-under-test\/kit\/service\//,
   // The check of a service takes a type that is inferred from the schema which calls the check, and so do added fields.
   /^system-under-test\/define\/(services|system-fields|validate-definition)\.ts$/,
+  // The state of a run holds its driver and its observers, whose methods take that state.
+  /^harness\/run\/(driver|observer|run-state)\.ts$/,
   // The table of classes applies reductions that look ahead by that table, and a search refutes with smaller searches.
   /^checkers\/linearizability\/search\//,
 ];

@@ -46,6 +46,7 @@ const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^harness\/cli\/(check\/|history-path)|^checkers\/history\//, ['check']],
   // Only a history from another tool lacks invocations.
   [/^checkers\/(linearizability\/linearizability|transactions\/transactions)\.ts/, ['check']],
+  [/\/maelstrom\/cli\/inferred-model/, ['check']],
   [/\/maelstrom\/cli\//, ['maelstrom']],
   [/\/init\//, ['init']],
   [/^harness\/cli\/export-issue/, ['export']],
@@ -55,7 +56,7 @@ const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   [/\/simulation\/(cli|seeds|soak)\/|\/overview\/page\/soaks|\/shrunk-run\.ts/, ['simulate']],
   [/\/config\/crash-point|\/crash-points\/run\//, ['run', 'crash']],
   [/\/crash-points\//, ['crash']],
-  [/\/web-apps\/(cli\/|race\/derive\/|campaign\/race-command)/, ['race']],
+  [/\/web-apps\/(cli\/|race\/derive\/|campaign\/race-(command|kind))/, ['race']],
   [/^harness\/campaign\/(plan\.ts|planning\/|summary\/)/, ['campaign']],
   [/\/fleets\/worker-command/, ['worker']],
   [/^harness\/(cli\/execution|campaign\/resume\/|extensions\/fleets\/)/, withJobs],

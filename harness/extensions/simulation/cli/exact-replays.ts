@@ -16,7 +16,8 @@ import { withObservedLeaders } from '../seeds/observed-leaders.ts';
 import { historyDigest, simulatedRun } from '../seeds/one-run.ts';
 import { shrinkSeed } from '../seeds/shrink-seed.ts';
 import { Simulators, threadProgramFor } from '../seeds/simulators.ts';
-import { seedRequests, warnIgnoredForSeeds } from './simulate.ts';
+import { warnIgnoredForSeeds } from './ignored-settings.ts';
+import { seedRequests } from './simulate.ts';
 
 export const exactReplays: ExactReplays = {
   scheduleOfSeed,

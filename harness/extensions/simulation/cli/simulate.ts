@@ -10,7 +10,6 @@ import {
   number,
   requiredText,
   text,
-  warn,
   warnIgnored,
 } from '../../../cli/command.ts';
 import {
@@ -20,12 +19,11 @@ import {
   openResumable,
   remoteExecution,
 } from '../../../cli/execution.ts';
-import { warnIgnoredSettings } from '../../../cli/ignored-settings.ts';
 import { threadsOf } from '../../../cli/parallel-runs.ts';
 import { choiceOptions, givenSettings, runRequest, withSystem } from '../../../cli/run-options.ts';
 import { storeOption } from '../../../cli/store-option.ts';
 import { withoutSecrets } from '../../../config/secret-options.ts';
-import { defaults, plan, type RunPlan, type RunRequest } from '../../../run/plan.ts';
+import { defaults, plan, type RunRequest } from '../../../run/plan.ts';
 import { describeDiskError, namesDiskError } from '../../../support/disk-errors.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { exitCodes, mostSevere } from '../../../support/exit-codes.ts';
@@ -47,6 +45,7 @@ import { Simulators, threadProgramFor } from '../seeds/simulators.ts';
 import { formatSeedsSummary } from '../seeds/summary.ts';
 import { swarmRequest } from '../seeds/swarm.ts';
 import { sweep } from '../seeds/sweep.ts';
+import { warnIgnoredForSeeds } from './ignored-settings.ts';
 
 const progressEveryMs = 1000;
 
@@ -192,15 +191,6 @@ const logError = (error: unknown): void =>
 export function seedRequests(args: Args): (seed: number) => RunRequest {
   if (flag(args, 'swarm')) return (seed) => swarmRequest(givenSettings(args), seed);
   return (seed) => runRequest(args, seed, { rate: defaultRate, environment: 'simulated' });
-}
-
-/** `first` is the plan of the first seed. In a swarm, other seeds may have other workloads. */
-export function warnIgnoredForSeeds(args: Args, first: RunPlan): void {
-  warnIgnoredSettings(args, first);
-  if (first.request.isolation === undefined && args.isolation !== undefined)
-    warn(
-      `--isolation is ignored for the seeds whose workload checks no isolation level, such as '${first.workload.name}'`,
-    );
 }
 
 /** Identifies the simulation's settings, apart from the seeds. */

@@ -29,7 +29,7 @@ import { resumableSoak, soakCheckpoint } from '../soak/resume.ts';
 import { removeExample, shrinkInThread } from '../soak/shrink-example.ts';
 import { type SoakOptions, soak } from '../soak/soak.ts';
 import { formatProgress, formatSoak, nameOfGroup, resultsOfSoak, soakJson } from '../soak/summary.ts';
-import { warnIgnoredForSeeds } from './simulate.ts';
+import { warnIgnoredForSeeds } from './ignored-settings.ts';
 
 interface SoakSettings {
   readonly requestOf: (seed: number) => RunRequest;
