@@ -2,12 +2,12 @@
 
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { tally } from '../report/ci/results.ts';
 import { readAcceptance } from '../findings/kept/accepted.ts';
 import { keptDirectory, keptFiles, readKept } from '../findings/kept/kept-file.ts';
 import { keptLines, resultsOfKept } from '../findings/kept/output.ts';
 import { maxRecipeTest } from '../findings/kept/replay-count.ts';
 import { testAll } from '../findings/kept/test-all.ts';
+import { tally } from '../report/ci/results.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { counted } from '../support/format.ts';
 import { now, requireWritable } from '../support/host.ts';

@@ -1,4 +1,3 @@
-import { findBlame } from './control/find-blame.ts';
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { environmentNamed } from '../environments/catalogue.ts';
@@ -13,6 +12,7 @@ import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
 import { type Attempt, attemptRun, newDirectory, type Outcome, replayCommand } from './attempts/attempt.ts';
 import type { RunOutcome } from './check-run.ts';
+import { findBlame } from './control/find-blame.ts';
 import { doubtedInstruments, type Instrument } from './control/instruments.ts';
 import { requestAtNormalSpeed } from './control/normal-speed.ts';
 import { plan as planOf } from './plan.ts';

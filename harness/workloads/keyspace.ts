@@ -1,5 +1,5 @@
-import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import { linearizable } from '../../checkers/linearizability/checker.ts';
+import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';

@@ -1,6 +1,6 @@
-import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/linearizability/checker.ts';
+import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import { defined } from '../support/defined.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';

@@ -3,8 +3,8 @@ import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
 import type { SkippedFault } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
-import { unreachedIn } from './reached.ts';
 import type { CampaignRecord } from '../record/record.ts';
+import { unreachedIn } from './reached.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
 import { injectionsIn, isDecided } from './totals.ts';
 

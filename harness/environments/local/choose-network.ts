@@ -1,6 +1,5 @@
 /** Chooses how local nodes reach each other. */
 
-import type { OperatedPlan } from './disk-operator.ts';
 import { needsGuard } from '../../config/guarded-systems.ts';
 import { hasStockPorts, whyNotDirect, whyNotNamespaces } from '../../config/networks.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -10,6 +9,7 @@ import type { ClusterPlan } from '../cluster/environment.ts';
 import type { UsedNetwork } from '../cluster/network-choice.ts';
 import { maxHosts } from '../network/hosts/layout.ts';
 import { findNamespaceTools, NamespaceTools } from '../processes/namespace-tools.ts';
+import type { OperatedPlan } from './disk-operator.ts';
 import { guardObstacle } from './guard/node-guard.ts';
 
 export interface LocalNetwork extends UsedNetwork {

@@ -7,6 +7,10 @@ import { z } from 'zod';
 import { runsIn } from '../../campaign/merge/merge-runs.ts';
 import { configArguments } from '../../config/in-use.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
+import { replayCommand } from '../../run/attempts/attempt.ts';
+import type { JobKind, JobResult } from '../../run/jobs/job.ts';
+import { type RunResult, summaryIn } from '../../run/jobs/run-unit.ts';
+import { requireNoPaths } from '../../run/jobs/untrusted.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
@@ -18,12 +22,8 @@ import { defined } from '../../support/defined.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { type RunResult, summaryIn } from '../../run/jobs/run-unit.ts';
-import type { JobKind, JobResult } from '../../run/jobs/job.ts';
+import { maxEvidence, packedFiles, packFiles, unpackFiles } from './evidence-files.ts';
 import { kindOf } from './job-kinds.ts';
-import { requireNoPaths } from '../../run/jobs/untrusted.ts';
-import { packFiles, packedFiles, unpackFiles, maxEvidence } from './evidence-files.ts';
-import { replayCommand } from '../../run/attempts/attempt.ts';
 
 const evidenceSchema = packedFiles.extend({
   /** The run's directory within a store. Its group has two dashes, so it is not `latest` or `campaigns`. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { junitOf } from '../../../harness/report/ci/junit.ts';
 import { judgeCampaign } from '../../../harness/campaign/judge.ts';
 import type { CampaignRecord } from '../../../harness/campaign/record/record.ts';
 import { resultsOf } from '../../../harness/campaign/summary/ci-results.ts';
+import { junitOf } from '../../../harness/report/ci/junit.ts';
 import { overviewOf } from '../../../harness/report/overview/overview.ts';
 import { type DoubtKind, doubt } from '../../../harness/store/doubts.ts';
 import { shareOf } from '../../../harness/support/units.ts';

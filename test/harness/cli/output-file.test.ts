@@ -1,9 +1,9 @@
 import { lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { OutputFile } from '../../../harness/cli/output-file.ts';
 import { junitOf } from '../../../harness/report/ci/junit.ts';
 import { mergeResults } from '../../../harness/report/ci/results.ts';
-import { OutputFile } from '../../../harness/cli/output-file.ts';
 import { plainPage } from '../../../harness/report/plain-page.ts';
 import { UsageError } from '../../../harness/support/errors.ts';
 import { temporaryStore } from '../../support/command-line.ts';

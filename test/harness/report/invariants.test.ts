@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readHistory } from '../../../checkers/history/format.ts';
-import { junitOf } from '../../../harness/report/ci/junit.ts';
 import { factsOf } from '../../../harness/diagnosis/run-facts.ts';
+import { junitOf } from '../../../harness/report/ci/junit.ts';
 import { formatOperation } from '../../../harness/report/data/format.ts';
 import { rowOf } from '../../../harness/report/data/operations.ts';
 import { jepsenLines } from '../../../harness/report/export/jepsen.ts';

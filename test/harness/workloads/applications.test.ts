@@ -57,7 +57,10 @@ async function perform(workload: Workload, respond: Respond) {
 }
 
 const jobQueueWith = (jobs: JobGuarantees, workload = workloadNamed('job-queue')): Workload =>
-  fitToSystem({ operations: { 'job-submit': 0, 'job-status': 0 }, jobs } as unknown as System, workload);
+  fitToSystem(
+    { operations: { 'job-submit': 0, 'job-status': 0 }, guarantees: { jobs } } as unknown as System,
+    workload,
+  );
 
 test.each<[jobs: unknown, message: string]>([
   ['exactly-once', 'jobs: expected an object'],

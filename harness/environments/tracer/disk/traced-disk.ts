@@ -1,7 +1,7 @@
 /** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
 
-import { constants } from 'node:os';
 import fs from 'node:fs';
+import { constants } from 'node:os';
 import { defined } from '../../../support/defined.ts';
 import { nsPerMs } from '../../../support/time.ts';
 import { isOnNoDisk } from '../file-view.ts';

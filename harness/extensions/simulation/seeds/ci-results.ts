@@ -1,6 +1,6 @@
+import type { CiProblem, CiResults } from '../../../report/ci/results.ts';
 import { formatDivergence } from './divergence.ts';
 import { isSuspectSeed, type SeedFailure, type SeedsSummary } from './summary.ts';
-import type { CiProblem, CiResults } from '../../../report/ci/results.ts';
 
 export interface SimulatedSeeds {
   readonly system: string;

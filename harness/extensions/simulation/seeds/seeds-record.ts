@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { withoutSecretOptions } from '../../../config/secret-options.ts';
-import type { SeedReport } from './one-run.ts';
-import type { SeedsSummary } from './summary.ts';
-import type { RunRequest } from '../../../run/plan.ts';
-import { compactTime } from '../../../store/names.ts';
+import type { Shard } from '../../../campaign/planning/shard.ts';
 import { campaignDirectory, campaignIds } from '../../../campaign/record/record.ts';
 import { readRecord, writeRecord } from '../../../campaign/record/record-file.ts';
-import type { Shard } from '../../../campaign/planning/shard.ts';
+import { withoutSecretOptions } from '../../../config/secret-options.ts';
+import type { RunRequest } from '../../../run/plan.ts';
+import { compactTime } from '../../../store/names.ts';
+import type { SeedReport } from './one-run.ts';
+import type { SeedsSummary } from './summary.ts';
 
 /**
  * The record of one shard of `simulate --seeds`, `store/campaigns/<id>/seeds.json`. The verdict depends on all seeds

@@ -1,5 +1,5 @@
-import type { RaceFinding, RaceVerdict } from '../../../store/race-record.ts';
 import type { CiAnnotation } from '../../../report/ci/results.ts';
+import type { RaceFinding, RaceVerdict } from '../../../store/race-record.ts';
 
 /** GitHub shows only the first few, so each finding gets one line before any gets a second. */
 export function raceAnnotations(results: readonly RaceVerdict[]): CiAnnotation[] {

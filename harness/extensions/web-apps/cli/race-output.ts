@@ -1,7 +1,7 @@
 /** The results of races, as `race`, `replay` and `merge` report them. */
-import { raceAnnotations } from './race-annotations.ts';
-import { type CiResults, tally } from '../../../report/ci/results.ts';
+
 import { formatList } from '../../../diagnosis/grammar.ts';
+import { type CiResults, tally } from '../../../report/ci/results.ts';
 import type { RaceRecord, RaceVerdict } from '../../../store/race-record.ts';
 import { counted, shellCommand } from '../../../support/format.ts';
 import { oneLine, painter, verdictStyle, wantsColour } from '../../../support/terminal.ts';
@@ -10,6 +10,7 @@ import { recordedSecretsOf, replayNeeds } from '../race/recorded-secrets.ts';
 import type { StoredRaces } from '../race/run-races.ts';
 import { plainNotesOf, warningsOf } from '../report/problems.ts';
 import { detailLines, effortOf, raceLines } from '../report/text.ts';
+import { raceAnnotations } from './race-annotations.ts';
 
 export const title = 'faultline race';
 const maxWidth = 160;

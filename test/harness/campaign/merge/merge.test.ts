@@ -2,8 +2,8 @@ import { chmod, cp, mkdir, mkdtemp, readdir, readFile, readlink, rm, stat, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { gapsOf } from '../../../../harness/campaign/record/gaps.ts';
 import { mergeStores } from '../../../../harness/campaign/merge/merge.ts';
+import { gapsOf } from '../../../../harness/campaign/record/gaps.ts';
 import { type CampaignRecord, readCampaigns, writeCampaignRecord } from '../../../../harness/campaign/record/record.ts';
 import { dotOf } from '../../../../harness/report/overview/run-dot.ts';
 import { createRunDirectory, writeRunRecord, writeVerdictRecord } from '../../../../harness/store/layout.ts';

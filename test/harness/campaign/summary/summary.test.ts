@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { coverageOf } from '../../../../harness/campaign/summary/coverage.ts';
 import { guaranteesIn } from '../../../../harness/campaign/record/guarantees.ts';
-import { notesInCampaign } from '../../../../harness/campaign/summary/notes.ts';
 import type { CampaignRecord, CampaignRun } from '../../../../harness/campaign/record/record.ts';
+import { coverageOf } from '../../../../harness/campaign/summary/coverage.ts';
+import { notesInCampaign } from '../../../../harness/campaign/summary/notes.ts';
 import { formatCampaign } from '../../../../harness/campaign/summary/summary.ts';
 import { overviewOf } from '../../../../harness/report/overview/overview.ts';
 import { faultKinds } from '../../../../nemesis/faults/catalogue.ts';

@@ -62,9 +62,7 @@ test('a malformed response is located in the history, and quoted if a node sent 
 
 test('only a lack of availability affects operations', () => {
   const figures = { availability: 0.5, messagesPerOp: { all: 9, servers: 7 } };
-  expect(explain(withinLimits({ availability: 0.9 }, figures, true)[0]!).affected).toMatchObject([
-    { operation: 2 },
-  ]);
+  expect(explain(withinLimits({ availability: 0.9 }, figures, true)[0]!).affected).toMatchObject([{ operation: 2 }]);
   expect(explain(withinLimits({ messagesPerOp: 3 }, figures, true)[0]!).affected).toEqual([]);
 });
 

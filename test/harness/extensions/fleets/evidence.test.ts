@@ -8,13 +8,13 @@ import { type PackedRun, packRun, unpackRun } from '../../../../harness/extensio
 import { packFiles, unpackFiles } from '../../../../harness/extensions/fleets/evidence-files.ts';
 import { onProcesses } from '../../../../harness/extensions/simulation/scorecard/on-processes.ts';
 import { unpackReport } from '../../../../harness/report/data/report.ts';
+import { replayCommand } from '../../../../harness/run/attempts/attempt.ts';
+import type { Executor, JobResult } from '../../../../harness/run/jobs/job.ts';
+import { type RunResult, summaryIn } from '../../../../harness/run/jobs/run-unit.ts';
 import { commandOf, defaults, plan } from '../../../../harness/run/plan.ts';
 import { runAndStore } from '../../../../harness/run/stored-run.ts';
 import { type RunSummary, summarise } from '../../../../harness/store/run-summary.ts';
 import { storedRuns } from '../../../../harness/store/stored-runs.ts';
-import { replayCommand } from '../../../../harness/run/attempts/attempt.ts';
-import { type RunResult, summaryIn } from '../../../../harness/run/jobs/run-unit.ts';
-import type { JobResult, Executor } from '../../../../harness/run/jobs/job.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-evidence-'));
 const newStore = (): string => mkdtempSync(join(scratch, 'store-'));

@@ -3,8 +3,8 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileS
 import { basename, join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { packFiles } from '../../../../harness/extensions/fleets/evidence-files.ts';
 import { openInStore } from '../../../../harness/cli/serve/store-file.ts';
+import { packFiles } from '../../../../harness/extensions/fleets/evidence-files.ts';
 import { unpackReport } from '../../../../harness/report/data/report.ts';
 import { issueMarkdown } from '../../../../harness/report/issue/issue.ts';
 import { writeReproduction } from '../../../../harness/store/reproduction.ts';

@@ -4,7 +4,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judgeCampaign } from '../../../../harness/campaign/judge.ts';
 import type { SeedsRecord } from '../../../../harness/extensions/simulation/seeds/seeds-record.ts';
-import { addReport, judgeSeeds, noTotals, totalsSchema } from '../../../../harness/extensions/simulation/seeds/totals.ts';
+import {
+  addReport,
+  judgeSeeds,
+  noTotals,
+  totalsSchema,
+} from '../../../../harness/extensions/simulation/seeds/totals.ts';
 import type { SoakRecord } from '../../../../harness/extensions/simulation/soak/record.ts';
 import { doubtsAfterAccepting, doubtsCausedBy } from '../../../../harness/findings/kept/accepted-doubts.ts';
 import { doubtsOfReplay, judgeReplays } from '../../../../harness/findings/replay/judge-replays.ts';

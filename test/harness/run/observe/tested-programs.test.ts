@@ -19,7 +19,7 @@ test('the record has what the environment says that its nodes run', async () => 
   const environment = simulatedEnvironment();
   const tested = [{ name: 'api', digest: 'sha256:12' }];
   const start = environment.start.bind(environment);
-  environment.start = async (...args) => Object.assign(await start(...args), { tested: () => tested });
+  environment.start = async (...args) => Object.assign(await start(...args), { programs: () => ({ tested }) });
   const { record } = await simulatedRun(request, { environment: () => environment });
   expect(parseRunRecord(serialise(record))).toMatchObject({ record: { tested } });
 });
