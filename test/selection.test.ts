@@ -14,6 +14,11 @@ describe('the parts', () => {
     expect(filesOf('core')).toEqual(expect.arrayContaining([...smokeTests]));
   });
 
+  test('the emulated machine runs only if a path names it', () => {
+    expect(filesOf('environments/tracer/').map(partOf)).not.toContain('arm64');
+    expect(filesOf('tracer/arm64/')).toEqual(filesOf('arm64'));
+  });
+
   test('a misspelled part or path is an error', () => {
     expect(() => filesOf('checker')).toThrow(/one of .*checkers, .*found 'checker'/);
     expect(() => filesOf('test/nowhere')).toThrow("found 'test/nowhere'");

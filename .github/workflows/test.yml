@@ -41,7 +41,7 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless etcd-server golang-go redis-server xfsprogs
       - run: npm ci
-      - run: npm run test:slow -- crash-points environments/file-damage/ environments/tracer/ --exclude '**/arm64/**'
+      - run: npm run test:slow -- crash-points environments/file-damage/ environments/tracer/
 
   all:
     uses: ./.github/workflows/suite.yml

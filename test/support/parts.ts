@@ -49,7 +49,10 @@ export function filesOf(word: string): readonly string[] {
   if (word === 'all') return slowFiles;
   if (word === 'smoke') return smokeTests;
   if (word === 'ci') return slowFiles.filter((file) => ciParts.includes(partOf(file)!));
-  const files = slowFiles.filter((file) => (word.includes('/') ? file.includes(word) : partOf(file) === word));
+  // The emulated machine can take an hour, so the path of a directory above it leaves it out.
+  const hasPath = (file: string): boolean =>
+    file.includes(word) && (word.includes('arm64') || partOf(file) !== 'arm64');
+  const files = slowFiles.filter((file) => (word.includes('/') ? hasPath(file) : partOf(file) === word));
   // A new extension may have only quick tests.
   if (files.length > 0 || partNames.includes(word)) return files;
   const known = [...partNames, 'smoke', 'ci', 'all', 'changed'].join(', ');
