@@ -76,9 +76,12 @@ export function overlongLease(
 ): StuckLock | undefined {
   const skews = (schedule?.actions ?? []).filter(({ kind }) => kind === 'step-clock' || kind === 'bend-clocks');
   const grants = grantsIn(history).filter(({ acquire }) => isContestedLock(history.operation(acquire).key));
-  const isSkewed = ({ acquire, renewals }: Grant): boolean => {
+  const endedNs = endTimesOf(history);
+  const isSkewed = ({ acquire, renewals, rivals }: Grant): boolean => {
+    // An indeterminate acquire may have taken the lock over.
+    const unknown = rivals.filter((op) => history.outcome[op] !== OK && history.outcome[op] !== FAILED);
     const fromMs = (history.operation(acquire).invokedNs - beganNs) / nsPerMs;
-    const toMs = (history.operation(renewals.at(-1) ?? acquire).completedNs - beganNs) / nsPerMs;
+    const toMs = (Math.max(...[acquire, ...renewals, ...unknown].map((op) => cellOf(endedNs, op))) - beganNs) / nsPerMs;
     return skews.some(({ atMs, untilMs }) => atMs < toMs && untilMs > fromMs);
   };
   // After a fault, leases may start again only once the system serves.
