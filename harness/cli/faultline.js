@@ -20,10 +20,10 @@ process.once('exit', () => {
 });
 
 if (!existsSync(sources)) {
-  if (major > 20 || (major === 20 && minor >= 19)) {
+  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) {
     enableCompileCache();
     await load(async () => at('../../dist/main.js'));
-  } else fail(`faultline needs Node 20.19 or later (this is ${process.version})`);
+  } else fail(`faultline needs Node 20.19, or 22.12 or later (this is ${process.version})`);
 } else if (major >= 24) {
   if (process.channel) {
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));

@@ -125,7 +125,7 @@ export interface RaceDefinition {
   readonly within?: string;
   /** Restarts the application before every execution. Default: only if serial executions differ. */
   readonly restart?: boolean;
-  /** Makes a newer view of the data in a response a note. */
+  /** Accepts a newer view of the data in a response, and a repeated outside call, with a note. */
   readonly lenient?: boolean;
   /** The rules that must not excuse a difference, such as `'log'` or `'removal'`. */
   readonly disable?: readonly string[];

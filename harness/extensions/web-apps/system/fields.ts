@@ -133,7 +133,7 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
     lenient: z
       .boolean()
       .default(false)
-      .describe('report a newer view of the data in a response as a note instead of a violation'),
+      .describe('accept a newer view of the data in a response, and a repeated outside call, with a note'),
     disable: z
       .array(z.string())
       .default([])
