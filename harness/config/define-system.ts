@@ -1,10 +1,7 @@
 import { definedSystem } from '../../system-under-test/define/define-system.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import type { ApplicationDefinition, SystemDefinition } from '../../system-under-test/define/definition.ts';
-import type { SystemFields } from '../../system-under-test/define/system-fields.ts';
-import * as ofExtensions from '../extensions/system-fields.ts';
-
-export const systemFields: readonly SystemFields[] = Object.values(ofExtensions);
+import { systemFields } from './system-fields.ts';
 
 /**
  * Defines a system to test: how its nodes start, how clients connect, and which operations they support.

@@ -14,10 +14,10 @@ import { defaultExportOf, isModulePath } from '../support/module-file.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { builtInSystems, pluggedIn } from './built-in-systems.ts';
 import { clientsByProgram } from './client-program.ts';
-import { systemFields } from './define-system.ts';
 import { configInUse, configPath, ownSystems } from './in-use.ts';
 import { hideDeclaredValues } from './secret-options.ts';
 import { stdioSystemsOf } from './stdio-systems.ts';
+import { systemFields } from './system-fields.ts';
 
 export const systemNames = (): readonly string[] => [...builtInSystems, ...ownNames()];
 

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { systemFields } from '../../harness/config/define-system.ts';
+import { systemFields } from '../../harness/config/system-fields.ts';
 import { durationPattern } from '../../system-under-test/contract/duration.ts';
 import { systemFileSchema } from '../../system-under-test/define/yaml/format.ts';
 import { code, generatedPage, splitDescription, table } from './markdown.ts';

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { readHistory } from '../../../checkers/history/format.ts';
 import { parseCampaign } from '../../../harness/campaign/planning/campaign-file.ts';
 import { commands } from '../../../harness/cli/commands.ts';
-import { systemFields } from '../../../harness/config/define-system.ts';
+import { systemFields } from '../../../harness/config/system-fields.ts';
 import { undecidedReasonsOf } from '../../../harness/report/data/undecided.ts';
 import { conclude } from '../../../harness/run/verdict/conclude.ts';
 import { finalCheckers } from '../../../harness/run/verdict/final-operations.ts';

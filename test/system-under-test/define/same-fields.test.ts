@@ -1,6 +1,7 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import type { z } from 'zod';
-import { defineSystem, systemFields } from '../../../harness/config/define-system.ts';
+import { defineSystem } from '../../../harness/config/define-system.ts';
+import { systemFields } from '../../../harness/config/system-fields.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { StartStep } from '../../../system-under-test/define/actions/definition.ts';
 import type { BootstrapStep } from '../../../system-under-test/define/actions/step-fields.ts';

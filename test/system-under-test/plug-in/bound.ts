@@ -1,5 +1,5 @@
 import { clientsByProgram } from '../../../harness/config/client-program.ts';
-import { systemFields } from '../../../harness/config/define-system.ts';
+import { systemFields } from '../../../harness/config/system-fields.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
 import { yamlSystem } from '../../../system-under-test/define/yaml/yaml-system.ts';

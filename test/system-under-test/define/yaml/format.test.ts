@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { systemFields } from '../../../../harness/config/define-system.ts';
+import { systemFields } from '../../../../harness/config/system-fields.ts';
 import { jsonSchema } from '../../../../system-under-test/define/yaml/format.ts';
 import { bound, head } from '../../plug-in/bound.ts';
 
