@@ -154,11 +154,18 @@ interface Declarations {
   /** A watcher keeps its subscription, so it need not try each node. */
   readonly hasWatchers: boolean;
   readonly allowDoubts: readonly string[] | undefined;
+  /** The run has `minCounts`, which say how many requests must succeed. */
+  readonly hasOwnConditions: boolean;
 }
 
-export function expectationOf({ isOneServer, needsLeader, hasWatchers, allowDoubts }: Declarations): Expectation {
-  const allowsErrors = allowDoubts?.includes('outage') === true;
-  return { isOneServer, allowsErrors, eachNodeServes: !(isOneServer || needsLeader || hasWatchers || allowsErrors) };
+export function expectationOf(declarations: Declarations): Expectation {
+  const { isOneServer, needsLeader, hasWatchers, allowDoubts, hasOwnConditions } = declarations;
+  const allowsOutage = allowDoubts?.includes('outage') === true;
+  return {
+    isOneServer,
+    allowsErrors: allowsOutage || hasOwnConditions,
+    eachNodeServes: !(isOneServer || needsLeader || hasWatchers || allowsOutage),
+  };
 }
 
 /** `add at n1, n2 and read`. */

@@ -23,6 +23,7 @@ import type { NodeAttempts } from '../phases/stayed-down.ts';
 import type { RunPlan } from '../plan.ts';
 import type { Recorder } from '../recording/recorder.ts';
 import type { Redactor } from '../recording/redactor.ts';
+import { minCountsOf } from '../verdict/min-counts.ts';
 import type { ExchangeLog } from '../violation/exchange-log.ts';
 import { asRecorded, committedAbort, withIntendedFailure } from './recorded-result.ts';
 import { idMemoryMs, RepeatedRequests } from './repeated-requests.ts';
@@ -139,6 +140,7 @@ export class Clients {
         needsLeader: plan.system.health.progress?.needs === 'leader',
         hasWatchers: plan.workload.object === 'feed',
         allowDoubts: plan.system.allowDoubts,
+        hasOwnConditions: minCountsOf(plan) !== undefined,
       }),
     );
     this.#outsiders = options.running.cluster.membership?.outsiders;

@@ -31,6 +31,7 @@ export function stillFailingIn(recorded: RecordedRun, attempts: Attempts): Still
       needsLeader: needs.quorum === 'leader',
       hasWatchers: workload.object === 'feed',
       allowDoubts,
+      hasOwnConditions: run.minCounts !== undefined,
     }),
   );
   log.explainUntil(span.fromNs);
