@@ -218,7 +218,7 @@ describe.runIf(canTrace)('the power loss of a crash point', () => {
           expect(versions.map(sectorOf)).toContain(sectorOf(left));
         }
       }),
-      runs,
+      { ...runs, numRuns: Math.max(25, runs.numRuns) },
     );
     expect(changed).toBeGreaterThan(3);
   });

@@ -30,7 +30,7 @@ const claimsOfEnum = (names: readonly string[]): string[] =>
 async function errorsOf(source: string, claims: readonly string[], compiler = 'cc'): Promise<string> {
   const assertions = claims.map((claim) => `_Static_assert(${claim}, "${claim}");`);
   const input = [`#include "${source}"`, ...assertions].join('\n');
-  const args = [...commonFlags, '-fsyntax-only', '-I', join(root, 'harness'), '-x', 'c', '-'];
+  const args = [...commonFlags, '-fsyntax-only', '-I', root, '-x', 'c', '-'];
   const { failed, message } = await execa(compiler, args, { input, reject: false });
   return failed ? `${message}` : '';
 }
@@ -48,7 +48,7 @@ describe.runIf(canTrace)('TypeScript and C agree on', () => {
       ...claimsOfLayout('struct rule', ruleLayout),
       ...[tracer.actions, tracer.eventTypes, tracer.commandTypes].flatMap(claimsOfEnum),
     ];
-    expect(await errorsOf('tracer/native/tracer.h', claims)).toBe('');
+    expect(await errorsOf('harness/environments/tracer/native/tracer.h', claims)).toBe('');
   });
 
   test.for([
@@ -64,7 +64,7 @@ describe.runIf(canTrace)('TypeScript and C agree on', () => {
           ? `SYS_${name} == ${numbers[column]}`
           : [],
     );
-    expect(await errorsOf('tracer/native/tracer.h', claims, compiler)).toBe('');
+    expect(await errorsOf('harness/environments/tracer/native/tracer.h', claims, compiler)).toBe('');
   });
 
   test.runIf(process.arch === 'x64')('the messages of the conductor', async () => {
@@ -74,18 +74,22 @@ describe.runIf(canTrace)('TypeScript and C agree on', () => {
       ...claimsOfEnum(lockstep.kinds),
       `MAX_CONNECTIONS == ${lockstep.maxConnections}`,
     ];
-    expect(await errorsOf('simulator/lockstep/native/conductor/conductor.h', claims)).toBe('');
+    expect(
+      await errorsOf('harness/extensions/simulation/simulator/lockstep/native/conductor/conductor.h', claims),
+    ).toBe('');
   });
 
   test.runIf(process.arch === 'x64')('the undo log of a simulated server', async () => {
     const claims = claimsOfLayout('UndoRecord', lockstep.undoRecordLayout);
-    expect(await errorsOf('simulator/lockstep/native/preload/disk.c', claims)).toBe('');
+    expect(await errorsOf('harness/extensions/simulation/simulator/lockstep/native/preload/disk.c', claims)).toBe('');
   });
 });
 
 test.runIf(canTrace)('the compiler reports a wrong offset', async () => {
   const claims = claimsOfLayout('struct command', { ...tracer.commandLayout, offsets: { target: 0 } });
-  expect(await errorsOf('tracer/native/tracer.h', claims)).toContain('offsetof(struct command, target) == 0');
+  expect(await errorsOf('harness/environments/tracer/native/tracer.h', claims)).toContain(
+    'offsetof(struct command, target) == 0',
+  );
 });
 
 test.runIf(canTrace && hasProgram(crossCompiler))(

@@ -26,6 +26,8 @@ const sealed = defineSystem({
   },
   afterStart: async ({ node, client, secrets }, { nodes }) =>
     nodes.some(({ name }) => name === node) && (await client())('POST', '/unseal', String(secrets?.key)),
+  // A tenth of the reads fail on purpose, so that the history has an error with the token.
+  allowDoubts: ['outage'],
   connect: clientOf,
   status: async (call) => (await call('GET', '/')) === null,
   operations: {

@@ -12,6 +12,8 @@ bootstrap:
   - { command: [openssl, verify, -x509_strict, -CAfile, '{{tls.ca}}', '{{tls.certificate}}'] }
 afterStart:
   - { method: POST, path: /unseal, text: '{{secrets.key}}' }
+# A tenth of the reads fail on purpose, so that the history has an error with the token.
+allowDoubts: [outage]
 headers: { authorization: '{{secrets.token}}' }
 operations:
   write:
