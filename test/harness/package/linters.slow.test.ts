@@ -30,10 +30,11 @@ test('ruff accepts the Python files, and the format of the hooks', async (contex
 });
 
 test('mypy accepts the Python hooks', async (context) => {
-  // These have the same module name as each other, and as a package.
-  const alone = await filesOf('harness/*/python.py');
-  const others = (await filesOf('harness/*.py')).filter((path) => !alone.includes(path));
-  for (const files of [others, ...alone.map((path) => [path])]) await expectClean(context, 'mypy', files);
+  // It has the same module name as the package that it loads.
+  const loader = 'harness/extensions/web-apps/race/hooks/python.py';
+  const others = (await filesOf('harness/*.py')).filter((path) => path !== loader);
+  await expectClean(context, 'mypy', others);
+  await expectClean(context, 'mypy', [loader]);
 });
 
 test('RuboCop accepts the Ruby files', async (context) => {

@@ -6,7 +6,7 @@ import sys
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     # sitecustomize.py passes it as a global variable.
-    from harness.processes.preload.python.sitecustomize import after_import
+    from harness.environments.processes.preload.python.sitecustomize import after_import
 
 
 def load():

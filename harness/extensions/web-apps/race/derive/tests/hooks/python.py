@@ -16,8 +16,8 @@ if TYPE_CHECKING:
     from typing import Any
 
     # sitecustomize.py passes it as a global variable.
-    from harness.processes.preload.python.sitecustomize import after_import
-    from harness.race.hooks.python.patching import Function
+    from harness.environments.processes.preload.python.sitecustomize import after_import
+    from race.hooks.python.patching import Function
 
 RECORDER = os.environ["FAULTLINE_RECORDER"]
 
