@@ -1,3 +1,5 @@
+/** The command line: parses the arguments, loads one of `commands.ts`, and turns its result into an exit code. */
+
 import { existsSync } from 'node:fs';
 import yargs, { type Argv } from 'yargs';
 import { configIn, defaultSystemFile } from '../config/find.ts';

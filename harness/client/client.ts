@@ -1,3 +1,8 @@
+/**
+ * A client sends the operations of a workload to a system, and says of each whether it succeeded, failed or may have
+ * happened.
+ */
+
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Misreading, ObjectKind, Operation } from '../../system-under-test/contract/operation.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';

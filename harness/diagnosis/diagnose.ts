@@ -1,3 +1,5 @@
+/** A diagnosis explains a violation: what went wrong, when, on which nodes, and under which faults. */
+
 import type { History } from '../../checkers/history/history.ts';
 import { invariantsChecker } from '../../checkers/properties/applications/invariants.ts';
 import { type Association, type Diagnosis, diagnosisRevision, type OtherFailure } from '../store/diagnosis.ts';

@@ -1,3 +1,7 @@
+/**
+ * An environment is a place where a cluster runs. Each implements `cluster/environment.ts`, and this file lists them.
+ */
+
 import type { System } from '../../system-under-test/contract/system.ts';
 import { extensions } from '../extensions/index.ts';
 import { UsageError, unknownName } from '../support/errors.ts';

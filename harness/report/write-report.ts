@@ -1,3 +1,8 @@
+/**
+ * A report shows a stored run as one HTML page. This file writes it; `data/` prepares its content, and `page/` draws
+ * it.
+ */
+
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';

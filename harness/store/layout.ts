@@ -1,3 +1,5 @@
+/** The store keeps runs and campaigns as files. This file names their directories; the others define their formats. */
+
 import { mkdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { z } from 'zod';

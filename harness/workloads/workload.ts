@@ -1,3 +1,7 @@
+/**
+ * A workload says which operations clients send, and which checkers judge them. `built-in.ts` lists faultline's own.
+ */
+
 import type { Checker } from '../../checkers/checker.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Anomaly } from '../../checkers/transactions/isolation.ts';

@@ -1,3 +1,5 @@
+/** All that the harness knows about a system under test: how to start it, how to call it, and what it guarantees. */
+
 import type { AdminCommand } from './admin.ts';
 import type { Application } from './application.ts';
 import type { DiskHooks, LogOnDisk, NodeClocks } from './clocks-and-disks.ts';

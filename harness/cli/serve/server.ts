@@ -1,3 +1,5 @@
+/** `faultline serve` shows the stored and running tests of a store in a web browser. */
+
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname } from 'node:path';

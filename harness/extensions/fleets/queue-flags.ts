@@ -3,6 +3,7 @@ import { type Args, logToStderr, text, warn } from '../../cli/command.ts';
 import type { ExecutorFlags, RemoteExecution, SubmittingCommand } from '../../cli/remote-execution.ts';
 import type { WorkUnit } from '../../run/jobs/job.ts';
 import { UsageError } from '../../support/errors.ts';
+import { durationMs } from '../../support/units.ts';
 
 export const queueVariable = 'FAULTLINE_QUEUE';
 
@@ -38,7 +39,6 @@ const onQueue = (url: string, args: Args): RemoteExecution => ({
   },
   async open<Unit extends WorkUnit, Result>({ digest, ...command }: SubmittingCommand) {
     if (args.jobs !== undefined) warn('--jobs does not apply to the work on --queue: pass it to faultline worker');
-    const { durationMs } = await import('../../support/units.ts');
     const timeout = text(args, 'job-timeout');
     const jobTimeoutMs = timeout === undefined ? undefined : durationMs(timeout, '--job-timeout');
     const { openQueue } = await import('./queue-executor.ts');

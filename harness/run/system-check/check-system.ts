@@ -1,3 +1,8 @@
+/**
+ * `faultline system check` starts a system once and tries each thing that its file declares, to find mistakes in that
+ * file.
+ */
+
 import { chosenSize } from '../../../system-under-test/contract/nodes.ts';
 import { offersOperation, type System } from '../../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
