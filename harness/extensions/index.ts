@@ -1,4 +1,4 @@
-/** The optional capabilities. The core imports only this file and `extension.ts` from this directory. */
+/** The optional capabilities. The core imports the files of this directory, but none of its subdirectories. */
 import type { Extension } from './extension.ts';
 import * as listed from './list.ts';
 

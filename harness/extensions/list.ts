@@ -1,4 +1,4 @@
-/** The fixed list of extensions. Without its line, and any in `api.ts`, an extension's directory can be deleted. */
+/** The fixed list of extensions. To remove one, delete its directory, and its lines here and in the other lists. */
 export { crashPoints } from './crash-points/index.ts';
 export { fleets } from './fleets/index.ts';
 export { maelstrom } from './maelstrom/index.ts';

@@ -23,7 +23,6 @@ import type { NodeAttempts } from '../phases/stayed-down.ts';
 import type { RunPlan } from '../plan.ts';
 import type { Recorder } from '../recording/recorder.ts';
 import type { Redactor } from '../recording/redactor.ts';
-import { minCountsOf } from '../verdict/min-counts.ts';
 import type { ExchangeLog } from '../violation/exchange-log.ts';
 import { asRecorded, committedAbort, withIntendedFailure } from './recorded-result.ts';
 import { idMemoryMs, RepeatedRequests } from './repeated-requests.ts';
@@ -74,6 +73,8 @@ export interface ClientsOptions {
   readonly exchangeLog?: ExchangeLog | undefined;
   readonly isReplay: boolean;
   readonly repeatsDuringLoad: boolean;
+  /** The run has `minCounts`. */
+  readonly hasOwnConditions: boolean;
   readonly wrapOperation: OperationWrapper | undefined;
   /** Interrupts the clients. */
   readonly signal: AbortSignal;
@@ -140,7 +141,7 @@ export class Clients {
         needsLeader: plan.system.health.progress?.needs === 'leader',
         hasWatchers: plan.workload.object === 'feed',
         allowDoubts: plan.system.allowDoubts,
-        hasOwnConditions: minCountsOf(plan) !== undefined,
+        hasOwnConditions: options.hasOwnConditions,
       }),
     );
     this.#outsiders = options.running.cluster.membership?.outsiders;

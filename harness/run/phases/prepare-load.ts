@@ -10,6 +10,7 @@ import { withoutLeader } from '../drivers/select-faults.ts';
 import { findOldData } from '../observe/old-data.ts';
 import { sparesOf } from '../planning/spare-nodes.ts';
 import type { RunState } from '../run-state.ts';
+import { minCountsOf } from '../verdict/min-counts.ts';
 import { loggingPowerLosses } from '../violation/power-log.ts';
 import { leaderIn, serverIn } from './readiness.ts';
 import { watchCpuWaits } from './recover.ts';
@@ -66,6 +67,7 @@ function clientsOf(state: RunState): Clients {
     exchangeLog: violationRecorder?.exchanges,
     isReplay: driver.replayed !== undefined,
     repeatsDuringLoad: !driver.isScripted,
+    hasOwnConditions: minCountsOf(plan) !== undefined,
   });
 }
 
