@@ -78,7 +78,8 @@ function compute<T>(work: () => T): T {
   try {
     return work();
   } catch (cause) {
-    throw new DOMException('The operation failed for an operation-specific reason', { name: 'OperationError', cause });
+    const error = new DOMException('The operation failed for an operation-specific reason', 'OperationError');
+    throw Object.defineProperty(error, 'cause', { value: cause, writable: true, configurable: true });
   }
 }
 

@@ -1,6 +1,8 @@
 /** A node's `worker_threads`. A worker is a simulated process that shares its parent's id and working directory. */
+
 import { EventEmitter } from 'node:events';
 import { isAbsolute, resolve } from 'node:path';
+import type { Performance } from 'node:perf_hooks';
 import type { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
@@ -27,7 +29,7 @@ class WorkerThread extends EventEmitter {
   readonly stdin: Writable | null;
   readonly stdout: Readable;
   readonly stderr: Readable;
-  readonly performance = { eventLoopUtilization: () => performance.eventLoopUtilization() };
+  readonly performance = { eventLoopUtilization: () => (performance as Performance).eventLoopUtilization() };
   readonly #thread: SimulatedProcess;
   readonly #end: ChannelEnd;
   readonly #reference: Reference;
