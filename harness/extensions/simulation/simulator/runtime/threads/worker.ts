@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { isAbsolute, resolve } from 'node:path';
-import type { Performance } from 'node:perf_hooks';
+import { performance } from 'node:perf_hooks';
 import type { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
@@ -29,7 +29,7 @@ class WorkerThread extends EventEmitter {
   readonly stdin: Writable | null;
   readonly stdout: Readable;
   readonly stderr: Readable;
-  readonly performance = { eventLoopUtilization: () => (performance as Performance).eventLoopUtilization() };
+  readonly performance = { eventLoopUtilization: () => performance.eventLoopUtilization() };
   readonly #thread: SimulatedProcess;
   readonly #end: ChannelEnd;
   readonly #reference: Reference;
