@@ -39,6 +39,7 @@ import { stdioWorkloads, workloadNamed, workloads } from '../workloads/catalogue
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
 import { checkExcludedFaults } from '../workloads/known-limits.ts';
+import { workloadsIn } from '../workloads/sharing.ts';
 import { atReads, whyUnsuitable } from '../workloads/weak-reads.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { requirementOf, withProgressBound } from './availability/needs.ts';
@@ -74,8 +75,9 @@ export function defaultsFor(system: string, workload = 'requests'): Partial<RunR
   // An application's requests cost more than the operations of a database, and need more clients to overlap.
   if (workload === 'requests' && systemNamed(system).application !== undefined)
     return { workload, rate: 100, concurrency: '10' };
+  const [main] = workloadsIn(workload);
   // A race for an abandoned lock takes its holder and two rivals.
-  const hasLeases = workloads.some(({ name, leaseMs }) => name === workload && leaseMs !== undefined);
+  const hasLeases = workloads.some(({ name, leaseMs }) => name === main && leaseMs !== undefined);
   return hasLeases && systemNamed(system, simulatedSecret).processes?.maxNodes === 1 ? { concurrency: '3' } : {};
 }
 
@@ -83,7 +85,8 @@ export function defaultsFor(system: string, workload = 'requests'): Partial<RunR
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, hasVirtualTime(request.environment) ? simulatedSecret : undefined);
   requireSecrets(request, system, [request.workload, request.nemesis, ...request.bugs]);
-  const named = system.stdio === undefined ? workloadNamed(request.workload) : undefined;
+  const [main = ''] = workloadsIn(request.workload);
+  const named = system.stdio === undefined ? workloadNamed(main) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
   requireSpeed(request, system);
   const fitted = named && fitToSystem(atSpeed(system, request.speed), named, workloadOptions);
