@@ -8,7 +8,7 @@ import { messageDefects } from '../../nemesis/faults/link-target.ts';
 import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/parse-nemesis.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
+import { serviceRoles, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 
 /** The names that `--nemesis` can target in this system. */
 export function faultSettingsFor(
@@ -25,6 +25,13 @@ export function faultSettingsFor(
     groups: Object.fromEntries([...roles, ...single]),
     pluggedIn: simulation === undefined,
   };
+}
+
+/** Whether clients use servers without a leader, which keep their state in a database. */
+export function isStatelessOnDatabase({ topology, health }: System): boolean {
+  const servers = topology?.roles.find(({ name }) => name === topology.clientsUse);
+  if (servers === undefined || servers.service !== undefined || servers.hasPeers || health.hasLeader) return false;
+  return serviceRoles(topology).length > 0;
 }
 
 /** Where nodes may lose their data, the harness keeps a majority of all of them in the cluster. */
