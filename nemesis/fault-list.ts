@@ -35,11 +35,15 @@ export function compilePattern(pattern: string): RegExp | string {
 
 export const walkName = 'random-walk';
 
-/** The entry of a list that asks for a random walk, with its variant. */
+export const preferVariant = 'prefer';
+
+/** The entry of a list that asks for a random walk, with the kind of its variant. Preferred steps make no other kind. */
 export const walkIn = (nemesis: string): string | undefined =>
   splitFaults(nemesis)
-    .map((fault) => fault.trim().split(':', 2).join(':'))
-    .find((fault) => fault.split(':')[0] === walkName);
+    .map((fault) => fault.trim().split(':', 2))
+    .find(([name]) => name === walkName)
+    ?.filter((part) => part !== preferVariant)
+    .join(':');
 
 /** An entry of a list that faultline builds itself. */
 export interface FaultSpec {

@@ -18,8 +18,9 @@ import { shapeNames, shapes } from './faults/partition-shapes.ts';
 import { aimOfTrigger } from './faults/trigger-aim.ts';
 import { scenarios } from './scenarios/catalogue.ts';
 import { faultOf, type Scenario } from './scenarios/scenario.ts';
-import { randomWalk, walkFactory, walkSummary, walkVariantIn } from './walk/random-walk.ts';
-import { problemOfRecipe } from './walk/recipe-rounds.ts';
+import { randomWalk, walkFactory, walkSummary } from './walk/random-walk.ts';
+import { problemOfVariant } from './walk/recipe-rounds.ts';
+import { walkVariantIn } from './walk/variant.ts';
 
 export type Nemesis =
   | { readonly kind: 'faults'; readonly faults: readonly Fault[] }
@@ -168,7 +169,7 @@ function withWalk(faults: readonly Fault[], specs: readonly string[], settings: 
   const plain = faults.filter((fault, index) => index !== at && isPlain(fault) && !isOwnFault(fault.name));
   const variant = walkVariantIn(spec.split(':').slice(1));
   const walk = randomWalk(variant, plain, settings);
-  const problem = typeof variant === 'object' ? problemOfRecipe(variant, walk.drives ?? []) : undefined;
+  const problem = variant && problemOfVariant(variant, walk.drives ?? []);
   if (problem !== undefined) return { kind: 'unknown', why: `${walkName}: ${problem}` };
   if (walk.drives?.length) return { kind: 'faults', faults: faults.with(at, walk) };
   return {

@@ -2,6 +2,13 @@ import { z } from 'zod';
 
 const counts = z.record(z.string(), z.number());
 
+const walk = z.object({
+  /** The steps and scenarios that were possible, each with the situations that it reached. */
+  steps: z.record(z.string(), z.object({ tried: z.number(), completed: z.number(), situations: z.array(z.string()) })),
+  /** Those that its variant names. */
+  preferred: z.array(z.string()).exactOptional(),
+});
+
 /** What a run made its system go through. */
 export const reachedSchema = z.object({
   /** Absent if no node was seen to lead. */
@@ -13,6 +20,8 @@ export const reachedSchema = z.object({
   overlapMs: z.number(),
   situations: counts,
   logEvents: counts,
+  /** Only for a random walk. */
+  walk: walk.exactOptional(),
 });
 
 export type Reached = z.infer<typeof reachedSchema>;

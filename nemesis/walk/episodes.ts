@@ -1,7 +1,7 @@
 /** The episodes of a random walk. Each starts from a healthy cluster, and heals nothing between its steps. */
 import type { CapabilityName } from '../actions/definition.ts';
 import { repair } from '../heal-all.ts';
-import { intBetween, pick, type RandomSource, shuffled, stream } from '../random.ts';
+import { intBetween, type RandomSource, stream } from '../random.ts';
 import { ScenarioMissed } from '../scenarios/context.ts';
 import type { RecordedStep } from '../step.ts';
 import { faultInside } from './aimed-fault.ts';
@@ -9,12 +9,17 @@ import { burst, delayAllLinks, drawConditions, drawLoad } from './conditions.ts'
 import { drawGroup } from './focus.ts';
 import { restartAll } from './node-steps.ts';
 import { type Operation, Operator } from './operator.ts';
+import type { StepCount, StepTally } from './step-tally.ts';
 import { type Step, steps } from './steps.ts';
 import type { Walker } from './walker.ts';
 
 export interface WalkLog {
   /** How often each step was completed. */
   readonly steps: Record<string, number>;
+  /** See `StepTally.counts`. */
+  readonly tally: Readonly<Record<string, StepCount>>;
+  /** See `WalkVariant`. */
+  readonly preferred?: readonly string[];
   /** How often each admin action and change of members succeeded. */
   operations?: Record<string, number>;
   /** How often a step of a recipe waited for a new leader, and saw one. */
@@ -35,13 +40,16 @@ type Take = (walker: Walker) => Promise<void>;
 const drawSeed = ({ random }: Walker): number => intBetween(random, 0, 2 ** 31);
 
 const stepsPerEpisode = 6;
+const kindsPerEpisode = 4;
+/** Within an episode, a step may thus be repeated before all others have been taken. */
+const episodeSpread = 2;
 const operationsPerEpisode = 4;
 const maxErrors = 10;
 /** In units. */
 const serviceWait = 12;
 
-const possibleSteps = (walker: Walker, all = steps): readonly Step[] =>
-  all.filter(({ needs, applies }) => walker.has(needs) && (applies?.(walker) ?? true));
+const possibleSteps = (walker: Walker): readonly Step[] =>
+  steps.filter(({ needs, applies }) => walker.has(needs) && (applies?.(walker) ?? true));
 
 const hasOperations = (walker: Walker): boolean => walker.has('admin') || walker.has('membership');
 
@@ -54,20 +62,23 @@ export const canStep = (walker: Walker): boolean => possibleSteps(walker).length
 export class Episodes {
   readonly #walker: Walker;
   readonly #log: WalkLog;
+  readonly #tally: StepTally;
   readonly #maxOutageMs: number;
   readonly #operator: Operator;
   #hasServed = false;
   #count = 0;
   #operationEpisodes = 0;
+  #stepEpisodes = 0;
   #stepCount = 0;
   #recoveries = 0;
   /** The step that is under way. */
   step: RecordedStep | undefined;
 
   /** An episode ends early after `maxOutageMs` without service. */
-  constructor(walker: Walker, log: WalkLog, maxOutageMs: number) {
+  constructor(walker: Walker, log: WalkLog, tally: StepTally, maxOutageMs: number) {
     this.#walker = walker;
     this.#log = log;
+    this.#tally = tally;
     this.#maxOutageMs = maxOutageMs;
     this.#operator = new Operator((name) => {
       log.operations = { ...log.operations, [name]: (log.operations?.[name] ?? 0) + 1 };
@@ -79,6 +90,7 @@ export class Episodes {
     const walker = this.#walker;
     this.step = undefined;
     this.#recoveries++;
+    this.#tally.beginEpisode();
     const watch = (needs?: 'successes'): (() => boolean) => walker.stage.watchLoad?.(needs) ?? (() => true);
     await repair(walker.whole, used);
     await this.#operator.restoreMembers(walker);
@@ -112,24 +124,33 @@ export class Episodes {
     const whole = this.#walker;
     const count = this.#count++;
     const walker = whole.forEpisode(drawGroup(whole.whole, random), 0.4, random);
-    const hasSteps = possibleSteps(walker).length > 0;
+    const possible = possibleSteps(walker);
+    const hasSteps = possible.length > 0;
+    if (isFreeWalk) this.#tally.offer(possible.map(({ name }) => name));
     if (isFreeWalk && count === 0 && walker.has('kill')) await this.attempt(walker, openingStep, restartAll);
-    else if (hasOperations(walker) && (!hasSteps || (isFreeWalk && walker.chance(walker.has('admin') ? 0.5 : 0.25))))
+    else if (hasOperations(walker) && (!hasSteps || (isFreeWalk && this.#areOperationsDue(walker))))
       await this.#disturbOperations(whole.forEpisode(undefined, 0, random));
-    else if (hasSteps) await this.#takeSteps(walker, isFreeWalk && walker.chance(0.6));
+    else if (hasSteps) await this.#takeSteps(walker, possible, isFreeWalk && walker.chance(0.6));
     else {
       await this.#tryTo(walker, slowDown, drawConditions);
       await walker.sleep(2, 5);
     }
   }
 
-  /** Each episode has its own subset of the steps, because one kind of step can undo what another prepares. */
-  async #takeSteps(walker: Walker, withOperations: boolean): Promise<void> {
+  /** They come first, and then in every second episode, or every third without admin actions. */
+  #areOperationsDue(walker: Walker): boolean {
+    return this.#stepEpisodes >= this.#operationEpisodes * (walker.has('admin') ? 1 : 2);
+  }
+
+  /** Each episode has only a few kinds of step, the least tried, because one kind can undo what another prepares. */
+  async #takeSteps(walker: Walker, possible: readonly Step[], withOperations: boolean): Promise<void> {
     const { time, signal, watchLoad } = walker.stage;
-    const possible = possibleSteps(walker, shuffled(walker.random, steps));
-    const chosen = possible.filter(
-      ({ isFrequent }, at) => at === 0 || walker.chance(isFrequent?.(walker) ? 0.8 : 0.45),
-    );
+    const tally = this.#tally;
+    this.#stepEpisodes++;
+    const candidates = possible.map((step) => ({ ...step, isFrequent: step.isFrequent?.(walker), step }));
+    const chosen = tally
+      .ranked(candidates, walker.random)
+      .filter((one, at) => at < kindsPerEpisode || tally.isDue(one));
     await this.#tryTo(walker, slowDown, drawConditions);
     const over = new AbortController();
     if (withOperations && hasOperations(walker)) this.keepOperating(walker, over.signal);
@@ -137,8 +158,8 @@ export class Episodes {
     let servedMs = time.nowMs();
     try {
       for (let count = 0; count < stepsPerEpisode && time.nowMs() - servedMs < this.#maxOutageMs; count++) {
-        const step = pick(walker.random, chosen);
-        if (signal.aborted || !(await this.takeStep(walker, step))) return;
+        const [next] = tally.ranked(chosen, walker.random, episodeSpread);
+        if (next === undefined || signal.aborted || !(await this.takeStep(walker, next.step))) return;
         if (isServed?.() === false) continue;
         isServed = watchLoad?.('successes');
         servedMs = time.nowMs();
@@ -163,13 +184,20 @@ export class Episodes {
 
   /** An operation gets far only in a healthy cluster, so each starts in one, and meets a single fault. */
   async #disturbOperations(walker: Walker): Promise<void> {
-    if (walker.has('admin') && (this.#operationEpisodes++ === 0 || walker.chance(0.4)))
+    const episode = this.#operationEpisodes++;
+    if (walker.has('admin') && episode % 2 === 0)
       await this.#tryTo(walker, backToBack, () => this.runBackToBack(walker));
     if (walker.has('link') && walker.chance(0.8)) await this.#tryTo(walker, slowDown, delayAllLinks);
-    for (let count = 0; count < operationsPerEpisode; count++) {
+    // The first episode is short, so that even a slow system meets each of its faults: one operation of each kind.
+    const turns = episode === 0 ? Number(walker.has('admin')) + Number(walker.has('membership')) : operationsPerEpisode;
+    for (let turn = 0; turn < turns; turn++) {
       await this.#operator.untilIdle(walker);
-      const operation = this.#operator.draw(walker, walker.random);
-      if (operation === undefined || !(await this.#disturb(walker, operation))) return;
+      const kinds = this.#operator
+        .possible(walker, walker.random)
+        .map((kind) => kind.map((operation) => ({ name: withFault(operation.name), operation })));
+      this.#tally.offer(kinds.flat().map(({ name }) => name));
+      const [next] = this.#tally.ranked(episode === 0 ? (kinds[turn] ?? []) : kinds.flat(), walker.random);
+      if (next === undefined || !(await this.#disturb(walker, next.operation))) return;
     }
   }
 
@@ -230,15 +258,16 @@ export class Episodes {
       seed,
       ...(group !== undefined && { group }),
     };
+    let hasCompleted = false;
     try {
       await walker.beginStep(stream(seed, name));
       await take(walker);
-      return true;
+      hasCompleted = true;
     } catch (error) {
       if (!(error instanceof ScenarioMissed)) this.reportError(`${name}: ${(error as Error).message}`);
-      return false;
-    } finally {
-      walker.random = ofEpisode;
     }
+    walker.random = ofEpisode;
+    if (name !== slowDown && (hasCompleted || !walker.stage.signal.aborted)) this.#tally.count(name, hasCompleted);
+    return hasCompleted;
   }
 }

@@ -16,8 +16,10 @@ import { canStep, Episodes, openingStep, type WalkLog } from './episodes.ts';
 import { canDepose, measureFailover } from './failover.ts';
 import { electingGroups } from './focus.ts';
 import { scenariosIn, takeRound } from './recipe-rounds.ts';
-import { parseSteps, type RecipeStep } from './recipe-steps.ts';
+import type { RecipeStep } from './recipe-steps.ts';
 import { applies, type FaultsByCapability, ofScenarios, ofSteps, playScenario, usualUnitMs } from './scenario-steps.ts';
+import { StepTally } from './step-tally.ts';
+import { scenariosVariant, type WalkVariant, walkVariantIn } from './variant.ts';
 import { Walker } from './walker.ts';
 
 export const walkSummary =
@@ -32,9 +34,6 @@ const maxOutage = 6;
 
 type WalkTarget = { readonly seed: number };
 
-/** Instead of drawing its steps, a walk may run the scenarios from this one on, or repeat the steps of a recipe. */
-export type WalkVariant = number | readonly RecipeStep[];
-
 /** `others` are the faults that it may drive. For one run. */
 export function randomWalk(
   variant: WalkVariant | undefined,
@@ -42,14 +41,14 @@ export function randomWalk(
   settings: Partial<FaultSettings> = {},
 ): Fault<WalkTarget> {
   const { progressMs = Infinity, isExcluded, promisesFailover = false, failoverMs: expectedMs } = settings;
-  const recipe = typeof variant === 'object' ? variant : undefined;
-  const firstScenario = typeof variant === 'number' ? variant : undefined;
+  const { recipe, firstScenario, preferred = [] } = variant ?? {};
   const usesScenarios = firstScenario !== undefined || scenariosIn(recipe ?? []).length > 0;
   const table = usesScenarios ? ofScenarios : ofSteps;
   // A reference system has its own faults under the names of those that damage files.
   const damaging = usesScenarios || !settings.pluggedIn ? [] : others.filter(({ damage }) => damage !== undefined);
   const driven = others.filter((fault) => Object.values(table).flat().includes(fault.name) || damaging.includes(fault));
-  const log: WalkLog = { steps: {}, errors: [] };
+  const tally = new StepTally(preferred);
+  const log: WalkLog = { steps: {}, tally: tally.counts, ...(preferred.length > 0 && { preferred }), errors: [] };
   let episodes: Episodes | undefined;
   const hasStepped = (): boolean => Object.keys(log.steps).some((name) => recipe !== undefined || name !== openingStep);
   let unitMs = expectedMs ?? usualUnitMs;
@@ -90,7 +89,7 @@ export function randomWalk(
       const cluster = stage.steps?.inStep(() => episodes?.step) ?? stage.cluster;
       const steps = recipe && stage.steps ? countingElections(stage.steps, log) : stage.steps;
       const walker = walkerOn({ ...stage, cluster, steps }, seed);
-      episodes = new Episodes(walker, log, Math.min(maxOutage * unitMs, progressMs / 4));
+      episodes = new Episodes(walker, log, tally, Math.min(maxOutage * unitMs, progressMs / 4));
       // A repair of the members would add each node again.
       const usual = capabilitiesOf(walker, table).filter((name) => name !== 'membership' && name !== 'dataLoss');
       if (recipe !== undefined) return repeat(recipe, { episodes, walker, seed, usual });
@@ -104,8 +103,10 @@ export function randomWalk(
         const groups = electingGroups(stage.cluster);
         const cast = usesScenarios ? walker.forEpisode(groups[episode % groups.length], 1, random) : undefined;
         const applicable = scenarios.filter((one) => cast && applies(one, cast) && !isExcluded?.(one.name));
-        const scenario =
-          (await cast?.findLeader()) && !isFruitless ? applicable[episode % applicable.length] : undefined;
+        tally.offer(applicable.map(({ name }) => name));
+        // Otherwise each walk of a search would go on with the same scenarios after its preferred ones.
+        const inTurn = rotated(applicable, preferred.length > 0 ? seed : (firstScenario ?? 0));
+        const scenario = (await cast?.findLeader()) && !isFruitless ? tally.nextScenario(inTurn) : undefined;
         used = scenario?.needs ?? usual;
         if (cast === undefined || scenario === undefined) await episodes.next(!usesScenarios, random);
         else await episodes.attempt(cast, scenario.name, () => playScenario(scenario, cast));
@@ -124,6 +125,11 @@ export function randomWalk(
     },
   };
 }
+
+const rotated = <Item>(items: readonly Item[], by: number): Item[] => [
+  ...items.slice(by % items.length),
+  ...items.slice(0, by % items.length),
+];
 
 const countingElections = (steps: StepRecorder, log: WalkLog): StepRecorder => ({
   inStep: (stepNow) => steps.inStep(stepNow),
@@ -157,18 +163,13 @@ async function repeat(recipe: readonly RecipeStep[], { episodes, walker, seed, u
 /** `parseNemesis` gives it the other faults. */
 export const walkFactory: FaultFactory = {
   name: walkName,
-  variants: ['scenarios'],
+  variants: [scenariosVariant],
   make: () => randomWalk(undefined, []),
   syntax: {
-    examples: `${walkName}:scenarios:7 skips seven scenarios at first, and ${walkName}:steps:depose-leaders:restart repeats two steps`,
+    examples: `${walkName}:prefer:hold-messages favors a step, ${walkName}:scenarios:figure-8 begins with a scenario, and ${walkName}:steps:depose-leaders:restart repeats two steps`,
     parse: (args) => (walkVariantIn(args) === undefined ? undefined : randomWalk(undefined, [])),
   },
 };
-
-export function walkVariantIn(args: readonly string[]): WalkVariant | undefined {
-  const match = /^scenarios(?::(\d{1,9}))?$/.exec(args.join(':'));
-  return match === null ? parseSteps(args) : Number(match[1] ?? 0);
-}
 
 const capabilitiesOf = (walker: Walker, table: FaultsByCapability): readonly CapabilityName[] =>
   (Object.keys(table) as CapabilityName[]).filter((name) => table[name]?.some((fault) => walker.has(fault)));

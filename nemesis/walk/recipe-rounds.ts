@@ -11,6 +11,7 @@ import { restartAll } from './node-steps.ts';
 import { healStep, operateStep, type RecipeStep, tokenOf } from './recipe-steps.ts';
 import { neededFaultsOf, playScenario } from './scenario-steps.ts';
 import { steps } from './steps.ts';
+import type { WalkVariant } from './variant.ts';
 import type { Variation, Walker } from './walker.ts';
 
 interface Episode {
@@ -95,12 +96,27 @@ function kindOf(name: string): StepKind | undefined {
 export const scenariosIn = (recipe: readonly RecipeStep[]): Scenario[] =>
   recipe.flatMap(({ name }) => kinds.get(name)?.scenario ?? []);
 
+const unknownStep = (name: string, known: readonly string[]): string =>
+  `unknown step "${name}"; expected ${known.join(', ')}`;
+
+/** Undefined if a walk with these faults can follow the variant. */
+export function problemOfVariant(variant: WalkVariant, faults: readonly string[]): string | undefined {
+  const { recipe, firstScenario, preferred = [] } = variant;
+  if (recipe !== undefined) return problemOfRecipe(recipe, faults);
+  const fits = (name: string): boolean => {
+    const kind = kindOf(name);
+    return kind !== undefined && (kind.scenario === undefined) === (firstScenario === undefined);
+  };
+  const unknown = preferred.find((name) => !fits(name));
+  return unknown === undefined ? undefined : unknownStep(unknown, [...kinds.keys()].filter(fits));
+}
+
 /** Undefined if a walk with these faults can take all the steps. */
 export function problemOfRecipe(recipe: readonly RecipeStep[], faults: readonly string[]): string | undefined {
   const active = recipe.filter(({ name }) => name !== healStep);
   for (const { name } of active) {
     const kind = kindOf(name);
-    if (kind === undefined) return `unknown step "${name}"; expected ${[...kinds.keys(), healStep].join(', ')}`;
+    if (kind === undefined) return unknownStep(name, [...kinds.keys(), healStep]);
     const missing = kind.needs.find((some) => !some.some((fault) => faults.includes(fault)));
     if (missing !== undefined) return `the step ${name} needs the fault ${missing.join(' or ')}; add it to the list`;
   }

@@ -29,8 +29,12 @@ export const usualUnitMs = 500;
 /** A capability that no walk uses stands for itself, so that no list of faults has it. */
 export const neededFaultsOf = ({ needs }: Scenario): string[] => needs.flatMap((need) => ofScenarios[need] ?? need);
 
+/** Whether a walk with enough faults can run it. */
+export const canBeWalked = ({ leaderless, needs }: Scenario): boolean =>
+  !leaderless && needs.every((need) => need in ofScenarios);
+
 export const applies = (scenario: Scenario, walker: Walker): boolean =>
-  !scenario.leaderless &&
+  canBeWalked(scenario) &&
   neededFaultsOf(scenario).every((fault) => walker.has(fault)) &&
   faultOf(scenario).possible(walker.stage.cluster) === true;
 

@@ -14,7 +14,9 @@ export interface Step {
   /** The fault that it cannot do without. */
   readonly needs: string;
   applies?(walker: Walker): boolean;
-  /** It is part of most episodes. */
+  /** Its fault matters little without it, so each walk takes it early. */
+  readonly isKey?: true;
+  /** It leaves a state that other steps build on, or tests what they left, so a walk takes it twice as often. */
   isFrequent?(walker: Walker): boolean;
   take(walker: Walker, operator: Operator): Promise<void>;
 }
@@ -200,7 +202,7 @@ export const steps: readonly Step[] = [
   { name: 'disturb an election', needs: 'partition', applies: withLeader, take: disturbElection },
   { name: 'disturb a catch-up', needs: 'partition', take: disturbCatchUp },
   { name: 'vary the quorums', needs: 'partition', applies: withoutLeader, isFrequent: always, take: varyQuorums },
-  { name: 'vary the delays', needs: 'link', applies: withoutLeader, take: varyDelays },
+  { name: 'vary the delays', needs: 'link', applies: withoutLeader, isKey: true, take: varyDelays },
   {
     name: 'separate two groups',
     needs: 'partition',
@@ -209,8 +211,8 @@ export const steps: readonly Step[] = [
     take: separateGroups,
   },
   { name: 'restart', needs: 'kill', isFrequent: always, take: restartSome },
-  { name: 'rolling restart', needs: 'graceful-restart', take: rollingRestart },
+  { name: 'rolling restart', needs: 'graceful-restart', isKey: true, take: rollingRestart },
   { name: 'disturb a shutdown', needs: 'graceful-restart', take: disturbShutdown },
-  { name: 'need a damaged node', needs: 'damage', isFrequent: always, take: needDamagedNode },
-  { name: 'pause the leader', needs: 'pause', take: pauseLeader },
+  { name: 'need a damaged node', needs: 'damage', isKey: true, isFrequent: always, take: needDamagedNode },
+  { name: 'pause the leader', needs: 'pause', isKey: true, take: pauseLeader },
 ];
