@@ -108,6 +108,8 @@ const logMatch = z.object({
 const logs = z.object({
   /** The number of lines for each of the system's `logEvents`. */
   events: z.record(z.string(), z.number()).optional(),
+  /** When each of them was logged. Lines in quick succession have one time. */
+  eventsNs: z.record(z.string(), list(z.number())).optional(),
   /** Lines that match an error pattern. `count` includes the node's further matches until `lastNs`, or else all. */
   matches: list(logMatch),
   nodes: z.record(
@@ -291,7 +293,7 @@ const schema = z.object({
   /** Statuses were also sampled during the load. */
   hasLoadSamples: flag,
   statuses: list(statusSample),
-  /** The statuses of a simulated reference system, read from its memory. They are only displayed. */
+  /** The statuses of a simulated reference system, read from its memory. No verdict depends on them. */
   inspected: list(statusSample).optional(),
   processes: list(processEvent),
   logs: logs.optional(),

@@ -24,4 +24,5 @@ export const reachedSchema = z.object({
   walk: walk.exactOptional(),
 });
 
+export type WalkReached = z.infer<typeof walk>;
 export type Reached = z.infer<typeof reachedSchema>;

@@ -110,6 +110,44 @@ test('a walk with power first cuts that of all nodes at once', async () => {
   }
 });
 
+const stepNamesIn = (actions: readonly { readonly step?: RecordedStep }[]) =>
+  [...new Map(actions.flatMap(({ step }) => (step ? [[step.number, step.name] as const] : []))).values()].filter(
+    (name) => name !== 'slow down',
+  );
+
+test.each(seeds(5))('each fault meets its step among the first eight (seed %i)', async (seed) => {
+  const { actions } = await walk('partition,kill,pause,graceful-restart,admin,membership', seed, (time) => ({
+    administration: { orders: () => ['move'], carryOut: () => time.sleep(150).then(() => 'done') },
+  }));
+  expect(stepNamesIn(actions).slice(0, 8)).toEqual(
+    expect.arrayContaining([
+      'restart all nodes',
+      'admin action move, with a fault',
+      expect.stringMatching(/(member|leadership), with a fault/),
+      'rolling restart',
+      'pause the leader',
+    ]),
+  );
+});
+
+test.each(seeds(5))('a walk begins with its preferred steps, and soon takes all others (seed %i)', async (seed) => {
+  const nemesis = 'random-walk:prefer:hold-messages:favor-a-follower:rolling-restart,partition';
+  const { actions, log } = await walk(nemesis, seed, () => ({}), 120_000);
+  const names = stepNamesIn(actions);
+  const possible = Object.keys(log.tally!);
+  expect(names.slice(0, 2).sort()).toEqual(['favor a follower', 'hold messages']);
+  expect(new Set(names.slice(0, 3 * possible.length))).toEqual(new Set(possible));
+});
+
+test.each([
+  ['random-walk:prefer:restrat,kill', 'unknown step "restrat"'],
+  ['random-walk:prefer:figure-8,kill', 'unknown step "figure-8"'],
+  ['random-walk:scenarios:restart,kill', 'unknown step "restart"'],
+  ['random-walk:prefer,kill', 'no variant'],
+])('%s is refused', (nemesis, why) => {
+  expect(parseNemesis(nemesis, { leaseMs: 1000 })).toMatchObject({ why: expect.stringContaining(why) });
+});
+
 test('faults begin while admin actions run, and those never overlap', async () => {
   const runs: { fromMs: number; toMs: number }[] = [];
   const { actions, log, harm } = await walk(

@@ -2,7 +2,7 @@
 import { preferVariant, walkBaseFaults } from '../../../nemesis/fault-list.ts';
 import { type RandomSource, shuffled, stream } from '../../../nemesis/random.ts';
 import { scenarios } from '../../../nemesis/scenarios/catalogue.ts';
-import { backToBack, openingStep } from '../../../nemesis/walk/episodes.ts';
+import { withFault } from '../../../nemesis/walk/episodes.ts';
 import { tokenOf } from '../../../nemesis/walk/recipe-steps.ts';
 import { canBeWalked } from '../../../nemesis/walk/scenario-steps.ts';
 import { effortOf } from '../../../nemesis/walk/step-tally.ts';
@@ -54,9 +54,20 @@ export class Exploration {
   /** The variant of `random-walk` for a run that is about to start. Undefined if it needs none. */
   variantFor(kind: 'steps' | 'scenarios', nodes: number): string | undefined {
     if (kind === 'scenarios')
-      return [scenariosVariant, ...this.#handOut(this.#scenariosFor(nodes), scenariosPerWalk)].join(':');
+      return this.#handOut(scenariosVariant, this.#best(this.#scenariosFor(nodes), scenariosPerWalk));
     // A single node has so few steps that each walk takes them all.
-    return nodes === 1 ? undefined : [preferVariant, ...this.#handOut(this.#steps(), stepsPerWalk)].join(':');
+    if (nodes === 1) return undefined;
+    // Only some runs have operations, so these would always be tried less than the other steps.
+    const operations = [...this.#possible].filter((name) => name.endsWith(tokenOf(withFault(''))));
+    return this.#handOut(preferVariant, [
+      ...this.#best(this.#steps(), stepsPerWalk),
+      ...this.#best(shuffled(this.#random, operations), 1),
+    ]);
+  }
+
+  #handOut(variant: string, names: readonly string[]): string {
+    this.#pending.push(names);
+    return [variant, ...names].join(':');
   }
 
   /** Those that fit the fewest sizes come first, because other runs can take the rest. */
@@ -69,14 +80,14 @@ export class Exploration {
 
   /** Each walk takes its key steps anyway. Until a walk has reported, only the usual faults are assumed. */
   #steps(): string[] {
-    const usual = steps.filter(({ needs }) => walkBaseFaults.includes(needs)).map(({ name }) => tokenOf(name));
-    const keys = [openingStep, backToBack, ...steps.filter(({ isKey }) => isKey).map(({ name }) => name)].map(tokenOf);
-    const isChoice = (name: string): boolean => !isScenario(name) && !keys.includes(name);
-    const known = [...this.#possible].filter(isChoice);
-    return shuffled(this.#random, known.length >= stepsPerWalk ? known : usual.filter(isChoice));
+    const choices = steps.filter(({ isKey }) => !isKey);
+    const known = choices.filter(({ name }) => this.#possible.has(tokenOf(name)));
+    const usual = choices.filter(({ needs }) => walkBaseFaults.includes(needs));
+    return shuffled(this.#random, known.length >= stepsPerWalk ? known : usual).map(({ name }) => tokenOf(name));
   }
 
-  #handOut(candidates: readonly string[], count: number): string[] {
+  /** Equal candidates keep their order. */
+  #best(candidates: readonly string[], count: number): string[] {
     const pending = this.#pending.flat();
     const discoverers = [...this.#reachedBy.values()].filter(({ length }) => length === 1).flat();
     const scoreOf = (name: string): number => {
@@ -86,13 +97,11 @@ export class Exploration {
       const novelty = Math.min(1, timesIn(discoverers) / Math.max(1, effort));
       return effort / (1 + (maxWeight - 1) * novelty) + timesIn(pending);
     };
-    const chosen = candidates
+    return candidates
       .map((name) => ({ name, score: scoreOf(name) }))
       .sort((a, b) => a.score - b.score)
       .slice(0, count)
       .map(({ name }) => name);
-    this.#pending.push(chosen);
-    return chosen;
   }
 
   #spend(name: string, effort: number): void {

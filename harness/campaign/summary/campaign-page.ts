@@ -14,6 +14,7 @@ import { gapsOf } from '../record/gaps.ts';
 import { type CampaignRecord, campaignDirectory } from '../record/record.ts';
 import type { Conclusion } from './conclusion.ts';
 import { coverageOf } from './coverage.ts';
+import { saturationOf } from './explored.ts';
 import { notesInCampaign } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import { checkedIn, faultsIn } from './totals.ts';
@@ -51,7 +52,7 @@ const dataOf = (store: string, campaign: CampaignRecord, conclusion: Conclusion 
 export function headOf(campaign: CampaignRecord, conclusion: Conclusion | undefined): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
   const notes = notesInCampaign(campaign);
-  const reached = reachedInCampaign(campaign);
+  const reached = [...saturationOf(campaign).map((line) => `the search ${line}`), ...reachedInCampaign(campaign)];
   const untested = untestedIn(campaign).map(describeUntested);
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
   const triagedRuns = campaign.runs.filter(({ accepted, whyNew }) => accepted !== undefined || whyNew !== undefined);

@@ -2,6 +2,7 @@
 import type { Reached } from '../../store/reached.ts';
 import { count } from '../../support/format.ts';
 import type { CampaignRecord } from '../record/record.ts';
+import { stepLinesOf } from './explored.ts';
 
 interface Total {
   readonly name: string;
@@ -11,11 +12,13 @@ interface Total {
 }
 
 /** One line for each group of counts. */
-export const reachedInCampaign = (record: CampaignRecord): string[] =>
-  totalsOf(record)
+export const reachedInCampaign = (record: CampaignRecord): string[] => [
+  ...totalsOf(record)
     .map((group) => group.filter(({ total }) => total > 0).map(({ name, total }) => `${name}: ${count(total)}`))
     .filter((group) => group.length > 0)
-    .map((group) => group.join('; '));
+    .map((group) => group.join('; ')),
+  ...stepLinesOf(record),
+];
 
 export const unreachedIn = (record: CampaignRecord): { what: string; how: string }[] =>
   totalsOf(record)

@@ -16,6 +16,7 @@ import { endedAs, judgeCampaign } from '../judge.ts';
 import { gapsOf } from '../record/gaps.ts';
 import type { CampaignRecord } from '../record/record.ts';
 import { labelled, listLines, noteLines, untestedLines } from './brief-lines.ts';
+import { saturationOf } from './explored.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { failureLines, matrixLines, repeatedLines, suspectLines, undecidedLines } from './format.ts';
 import { notesInCampaign } from './notes.ts';
@@ -127,9 +128,12 @@ function notesOf(record: CampaignRecord): string[] {
   ];
 }
 
+const searchLines = (record: CampaignRecord): string[] =>
+  saturationOf(record).flatMap((line) => labelled('search', line));
+
 function factsOfPass(record: CampaignRecord, maxLines: number): string[] {
   const notes = [...judgeCampaign(record).lines, ...notesOf(record)];
-  const totals = totalLines(record, record.kept === undefined ? 3 : 2);
+  const totals = [...totalLines(record, record.kept === undefined ? 3 : 2), ...searchLines(record)];
   const noteRoom = Math.min(notes.length, 2);
   const untested = untestedLines(untestedIn(record), maxLines - totals.length - noteRoom);
   return [...totals, ...untested, ...noteLines(notes, maxLines - totals.length - untested.length)];
@@ -148,6 +152,7 @@ function factsBesideProblems(record: CampaignRecord): string[] {
 
 const allFacts = (record: CampaignRecord): string[] => [
   ...totalLines(record, Infinity),
+  ...searchLines(record),
   ...reachedInCampaign(record).flatMap((line) => labelled('reached', line)),
   ...untestedIn(record).flatMap((one) => labelled('untested', describeUntested(one))),
   ...notesInCampaign(record).flatMap((note) => labelled('note', note)),

@@ -58,6 +58,17 @@ export const withoutSecrets = (line: string, system: Pick<System, 'redact'>): st
 const matchGroupNs = 1e9;
 const maxMatchGroups = 1000;
 
+/** The times of an event only have to tell the steps of a walk apart. */
+const eventGroupNs = 1e8;
+const maxEventTimes = 1000;
+
+interface LogEvent {
+  readonly name: string;
+  readonly pattern: RegExp;
+  count: number;
+  readonly timesNs: number[];
+}
+
 export const maxArrivals = 10_000;
 
 /** The times at which a log reached each size. In a long run, the older ones become sparser. */
@@ -76,7 +87,7 @@ export class LogScanner {
   readonly #node: string;
   readonly #system: System;
   readonly #patterns: readonly RegExp[];
-  readonly #events: readonly { readonly name: string; readonly pattern: RegExp; count: number }[];
+  readonly #events: readonly LogEvent[];
   readonly #arrivals = new Growth();
   #partialLine = '';
   #lineNumber = 0;
@@ -94,6 +105,7 @@ export class LogScanner {
       name,
       pattern: new RegExp(text),
       count: 0,
+      timesNs: [],
     }));
     const isPluggedIn = (system.simulation ?? system.stdio) === undefined;
     this.#patterns =
@@ -119,10 +131,17 @@ export class LogScanner {
     this.#endHeading(line);
     this.#lineNumber++;
     this.#hasGap ||= line === gapLine && this.#patterns.length > 0;
-    for (const event of this.#events) if (isFound(event.pattern)) event.count++;
+    for (const event of this.#events) if (isFound(event.pattern)) this.#recordEvent(event);
     if (line === gapLine || !this.#patterns.some(isFound)) return;
     if (panicHeading.test(line)) this.#heading = this.#matchOf(line);
     else this.#record(this.#matchOf(line), raw);
+  }
+
+  #recordEvent(event: LogEvent): void {
+    const { timesNs } = event;
+    event.count++;
+    if (timesNs.length < maxEventTimes && this.#lastNs - (timesNs.at(-1) ?? -Infinity) >= eventGroupNs)
+      timesNs.push(Math.round(this.#lastNs));
   }
 
   #endHeading(message: string): void {
@@ -157,10 +176,13 @@ export class LogScanner {
     for (const scanner of scanners) if (scanner.#partialLine !== '') scanner.write('\n', scanner.#lastNs);
     for (const scanner of scanners) scanner.#endHeading('');
     const events = new Map<string, number>();
-    for (const { name, count } of scanners.flatMap((one) => one.#events))
+    const eventsNs = new Map<string, number[]>();
+    for (const { name, count, timesNs } of scanners.flatMap((one) => one.#events)) {
       events.set(name, (events.get(name) ?? 0) + count);
+      eventsNs.set(name, [...(eventsNs.get(name) ?? []), ...timesNs]);
+    }
     return {
-      ...(events.size > 0 && { events: Object.fromEntries(events) }),
+      ...(events.size > 0 && { events: Object.fromEntries(events), eventsNs: Object.fromEntries(eventsNs) }),
       matches: scanners.flatMap((scanner) => scanner.#matches).sort((a, b) => a.atNs - b.atNs),
       nodes: Object.fromEntries(scanners.map((one) => [one.#node, one.#summary])),
     };

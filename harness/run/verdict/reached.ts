@@ -1,20 +1,26 @@
 import type { Action } from '../../../nemesis/actions/action.ts';
 import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
+import { walkName } from '../../../nemesis/fault-list.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
+import { fieldsIn, isList } from '../../../system-under-test/contract/json.ts';
 import { simultaneousMs } from '../../diagnosis/fault-intervals.ts';
 import type { Availability } from '../../store/availability.ts';
 import type { CoverageCheck } from '../../store/conditions.ts';
-import type { Reached } from '../../store/reached.ts';
+import type { Reached, WalkReached } from '../../store/reached.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import { nsPerMs } from '../../support/time.ts';
-import type { RecordedRun } from './recorded-run.ts';
+import { phaseOf, type RecordedRun, timedActions } from './recorded-run.ts';
 import { restartsIn } from './situations.ts';
+import { situationsByStep } from './step-situations.ts';
+import { finalLogOf } from './walk-coverage.ts';
 
 export function reachedIn(
-  { run, observations, schedule }: RecordedRun,
+  recorded: RecordedRun,
   { leaderChanges }: Availability,
   checks: readonly CoverageCheck[],
 ): Reached {
+  const { run, observations, schedule } = recorded;
+  const walk = walkOf(recorded);
   const situations = checks.filter(({ kind }) => kind === 'situation').map(({ subject, count }) => [subject, count]);
   return {
     ...(leaderChanges !== undefined && { leaderChanges }),
@@ -23,7 +29,24 @@ export function reachedIn(
     overlapMs: Math.round(overlapMsOf(schedule?.actions ?? [])),
     situations: Object.fromEntries(situations),
     logEvents: observations.logs?.events ?? {},
+    ...(walk && { walk }),
   };
+}
+
+function walkOf(recorded: RecordedRun): WalkReached | undefined {
+  const { history, run, observations } = recorded;
+  const { tally, preferred } = finalLogOf(walkName, history.named);
+  if (tally === undefined) return undefined;
+  const loadEndNs = phaseOf(run, 'load')?.toNs ?? 0;
+  const situations = situationsByStep({ history, observations, actions: timedActions(recorded), loadEndNs });
+  const steps = Object.entries(fieldsIn(tally)).map(([name, counts]) => {
+    const { tried, completed } = fieldsIn(counts);
+    return [
+      name,
+      { tried: Number(tried), completed: Number(completed), situations: [...(situations.get(name) ?? [])] },
+    ];
+  });
+  return { steps: Object.fromEntries(steps), ...(isList(preferred) && { preferred: preferred.map(String) }) };
 }
 
 /** A fault that was skipped had no effect, and one from a config file leaves no actions. */

@@ -61,6 +61,31 @@ verdict   pass (2 runs: 2 pass), seed 7, 3 min 20 s
 `);
 });
 
+const walked = (situations: string[]) => {
+  const steps = {
+    restart: { tried: 2, completed: 2, situations },
+    'figure-8': { tried: 1, completed: 0, situations: [] },
+    'hold messages': { tried: 0, completed: 0, situations: [] },
+  };
+  return run({ reached: { ...reached, walk: { steps } } });
+};
+
+test.each([
+  ['c', 'search    still reached new situations at its end (1 of 3); try --for 20m\n'],
+  ['a', 'search    reached 2 situations; none came up first near its end\n'],
+])('a search says whether its last walks reached anything new (%s)', (last, line) => {
+  const runs = [['a'], ['a', 'b'], ['b'], [last]].map(walked);
+  expect(summaryOf(campaign(runs, { scope }))).toContain(line);
+});
+
+test('the details count the steps, and name those that never ran', () => {
+  expect(summaryOf(campaign([walked([]), walked([])]), { details: true })).toContain(`
+reached   steps: restart (4)
+reached   steps that the cluster never followed: figure-8
+reached   steps that never ran: hold messages
+`);
+});
+
 test('an undecided run adds nothing to the totals, and a fault that nobody requested is named', () => {
   const summary = summaryOf(campaign([run(), run({ verdict: 'undecided', headline: 'too slow' })]), { details: true });
   expect(summary).toContain('on 1,200 operations\nfaults    5 partitions');
