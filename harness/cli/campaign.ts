@@ -4,9 +4,12 @@ import { type Report, runCampaign } from '../campaign/campaign.ts';
 import { needsTrial } from '../campaign/pace/measure-pace.ts';
 import { entryPlannersFor, planCampaign } from '../campaign/plan.ts';
 import { commandOfJob } from '../campaign/planning/job-plan.ts';
+import type { CampaignRecord } from '../campaign/record/record.ts';
 import type { CampaignSettings, Machines, Shrinking } from '../campaign/settings.ts';
 import { formatCampaign } from '../campaign/summary/summary.ts';
 import { configInUse } from '../config/in-use.ts';
+import { environments } from '../environments/catalogue.ts';
+import { defaults } from '../run/plan.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { freshSeed } from '../support/host.ts';
@@ -120,12 +123,26 @@ async function printPlan({ request, terminal }: CampaignSettings): Promise<void>
 /** Shows new users how to produce a violation. */
 const sampleOfViolation = 'npx faultline run --system raft-kv --bug stale-follower-read';
 
+/** For a search of one system: the commands of the other environments that would go on with it faster. */
+async function fasterSearches(args: Args, { scope, runs }: CampaignRecord): Promise<string[]> {
+  if (scope === undefined) return [];
+  const { bugs = [], options = {} } = runSettings(args) ?? {};
+  const searched = { system: text(args, 'system') ?? defaults.system, bugs, options };
+  const others = environments.filter(({ name }) => !runs.some(({ environment }) => environment === name));
+  const commands = await Promise.all(others.map(({ searchCommand }) => searchCommand?.(searched)));
+  return commands.flatMap((command) => (command === undefined ? [] : shellCommand(command)));
+}
+
 function reportFor(args: Args): Report {
   const ci = new CiReporter(args);
   return async (finished, results, judged) => {
     const verdict = mostSevere([judged, await ci.report(results, 'run')]);
     const isDefault = (text(args, 'file') ?? text(args, 'system') ?? configInUse().campaign) === undefined;
-    const next = isDefault && verdict === 'pass' ? sampleOfViolation : undefined;
+    const isOpen = (verdict === 'pass' || verdict === 'undecided') && !flag(args, 'json');
+    const next = [
+      ...(isOpen ? await fasterSearches(args, finished.record) : []),
+      ...(isDefault && verdict === 'pass' ? [sampleOfViolation] : []),
+    ];
     const format = { colour: wantsColour(process.stdout), verdict, next, details: flag(args, 'details') };
     if (!flag(args, 'json')) process.stdout.write(formatCampaign(finished, format));
     return verdict;

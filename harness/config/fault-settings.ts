@@ -8,13 +8,11 @@ import { messageDefects } from '../../nemesis/faults/link-target.ts';
 import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/parse-nemesis.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import { serviceRoles, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
+import { clientNodes, serviceRoles, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 
 /** The names that `--nemesis` can target in this system. */
-export function faultSettingsFor(
-  { health, simulation, topology, processes }: System,
-  nodes: readonly string[],
-): FaultSettings {
+export function faultSettingsFor(system: System, nodes: readonly string[]): FaultSettings {
+  const { health, simulation, topology, processes } = system;
   const single = [...nodes, ...unmanagedNodes(topology)].map((node) => [node, [node]]);
   const roles = topology?.roles.map((role) => [role.name, role.nodes]) ?? [];
   return {
@@ -24,6 +22,7 @@ export function faultSettingsFor(
     sizes: clusterSizes(processes) ?? (health.hasRecovered && majoritiesOf(nodes)),
     groups: Object.fromEntries([...roles, ...single]),
     pluggedIn: simulation === undefined,
+    ...(isStatelessOnDatabase(system) && { statelessNodes: clientNodes(topology, nodes) }),
   };
 }
 
@@ -66,6 +65,10 @@ export const needsDatagrams = (nemesis: string, system: System): boolean =>
 
 /** Whether the run may inject faults into the connections of its clients. */
 export const disruptsClients = (nemesis: string): boolean => mayUse('connections', nemesis);
+
+/** Whether the run may pause its clients. */
+export const pausesClients = (nemesis: string): boolean =>
+  capabilitiesUsedBy(nemesis)?.includes('clientProcesses') ?? true;
 
 /** Whether the nodes run a user's program, whose file format the harness does not know. */
 export const hasOpaqueFiles = ({ processes }: System): boolean => processes?.fixedPorts !== undefined;

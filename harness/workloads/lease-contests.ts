@@ -1,10 +1,10 @@
-/** Contests at the start and at the end of a lease, and of leases that outlast faults. Each uses a new lock. */
+/** Contests at the start of a lease and after its end, and of leases that outlast faults. Each uses a new lock. */
 import type { Value } from '../../checkers/history/operation.ts';
 import { leaseMargin } from '../../checkers/models/lease.ts';
-import { pick } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import { type Move, type Round, withContests } from './generator/contests.ts';
-import type { Completed, Context, Generator } from './generator/generator.ts';
+import type { Completed, Generator } from './generator/generator.ts';
+import { leaseEnds } from './lease-ends.ts';
 import { steadyHolders } from './lease-holders.ts';
 import {
   acquire,
@@ -42,7 +42,7 @@ export function withLeaseContests(background: Generator, options: LeaseContestOp
     shortLease(options, number),
   ]).flat();
   const overdue = options.mayExpireLate ? [overdueRelease(options)] : [];
-  const scripts = [...contests, ...steadyHolders(options), ...regrants(options), ...overdue];
+  const scripts = [...contests, leaseEnds(options), ...steadyHolders(options), ...regrants(options), ...overdue];
   return withContests(background, {
     scripts: options.mayIgnoreTtl ? [afterExpiryProbe(scripts, options.leaseMs, options.series)] : scripts,
     backgroundRatio: 2,
@@ -76,19 +76,10 @@ function longLease(options: LeaseContestOptions, number: number, afterMs: number
   };
 }
 
-const variants = ['abandon', 'release at expiry', 'renew in time', 'renew at expiry'] as const;
-
-/** How long before the end of its lease a holder acts, and how long after it a rival. */
-const offsetsMs = [1, 2, 2, 4, 10];
-/** The time to find both clients for that. */
-const preparationMs = 60;
-
 /** Clients race for a new lock. The winner lets its lease run out, and acts again when another client has the lock. */
 function shortLease(options: LeaseContestOptions, number: number, afterMs = 0): Round {
   const { series, leaseMs, renews } = options;
-  const key = `${shortPrefix}${series}${number}`;
-  const move = acquire(key, leaseMs);
-  const variant = variants[number % (renews ? variants.length : 2)];
+  const move = acquire(`${shortPrefix}${series}${number}`, leaseMs);
   const nextLock = (delayMs = 0): Round => shortLease(options, number + concurrentLocks, delayMs);
   const inTurn = ([first, ...later]: readonly Move[]): Round =>
     first === undefined ? nextLock() : { moves: [first], next: () => inTurn(later) };
@@ -96,17 +87,17 @@ function shortLease(options: LeaseContestOptions, number: number, afterMs = 0): 
   /** The acquire shows whether the late release has freed the successor's lock. */
   function lateActions(former: Completed, successor: Completed): Round {
     return inTurn([
-      ...(renews && variant !== 'release at expiry' ? [renewalOf(former, options)] : []),
+      ...(renews ? [renewalOf(former, options)] : []),
       asHolder(former, 'release'),
       { ...move, notBy: successor.process },
       asHolder(successor, 'release'),
     ]);
   }
 
-  function takeover(holder: Completed, delayMs: number, moves?: readonly Move[]): Round {
+  function takeover(holder: Completed, delayMs: number): Round {
     const rival = { ...move, notBy: holder.process };
     return {
-      moves: moves ?? [rival, rival],
+      moves: [rival, rival],
       afterMs: delayMs,
       next(completed) {
         const successor = grantIn(completed);
@@ -116,30 +107,18 @@ function shortLease(options: LeaseContestOptions, number: number, afterMs = 0): 
     };
   }
 
-  /** The service may check the holder's request before the lease ends, and apply it after the next grant. */
-  function atExpiry(holder: Completed, last: Move, { random, nowNs }: Context, endNs: number): Round {
-    const offsetNs = pick(random, offsetsMs) * nsPerMs;
-    return takeover(holder, (endNs - nowNs) / nsPerMs - preparationMs, [
-      { ...last, atNs: endNs - offsetNs },
-      { ...move, notBy: holder.process, atNs: endNs + offsetNs },
-    ]);
-  }
-
-  function holding(holder: Completed, context: Context, endNs: number): Round {
-    const renew = renewalOf(holder, options);
-    if (variant === 'release at expiry') return atExpiry(holder, asHolder(holder, 'release'), context, endNs);
-    if (variant === 'renew in time')
-      return { moves: [renew], afterMs: leaseMs / 2, next: () => takeover(holder, 0.7 * leaseMs) };
-    if (variant === 'renew at expiry') return atExpiry(holder, renew, context, endNs);
-    return takeover(holder, 0.7 * leaseMs);
+  function holding(holder: Completed): Round {
+    const abandoned = takeover(holder, 0.7 * leaseMs);
+    if (!renews || number % 2 === 0) return abandoned;
+    return { moves: [renewalOf(holder, options)], afterMs: leaseMs / 2, next: () => abandoned };
   }
 
   return {
     moves: [move, move, move],
     afterMs,
-    next(completed, context, startNs) {
+    next(completed) {
       const grant = grantIn(completed);
-      return grant === undefined ? nextLock(retryMs) : holding(grant, context, startNs + leaseMs * nsPerMs);
+      return grant === undefined ? nextLock(retryMs) : holding(grant);
     },
   };
 }

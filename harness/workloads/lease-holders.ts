@@ -4,6 +4,7 @@ import type { Completed } from './generator/generator.ts';
 import {
   acquire,
   asHolder,
+  byAnyClient,
   delayAfter,
   grantIn,
   type LeaseContestOptions,
@@ -13,6 +14,7 @@ import {
   roamingPrefix,
   roamingProbePrefix,
 } from './lease-moves.ts';
+import { overtakenRenewals } from './lease-overtaking.ts';
 
 const maxProbes = 4;
 /** Some clients report a lost lease as a failure. */
@@ -21,8 +23,6 @@ const maxFailures = 40;
 const mediumLease = 3;
 
 export const steadyHolders = (options: LeaseContestOptions): Round[] => (options.renews ? [probe(options, 0)] : []);
-
-const byAnyClient = ({ operation }: Move): Move => ({ operation });
 
 /**
  * A client is replaced after an indeterminate operation, and a client library may keep a grant to itself. So holders
@@ -48,7 +48,11 @@ function probe(options: LeaseContestOptions, attempt: number): Round {
       return {
         moves: [{ ...byAnyClient(renewalOf(grant, options)), notBy: grant.process }],
         isPunctual: true,
-        next: ([renewal]) => release(grant, renewal?.result === true ? holders(roamingPrefix) : again()),
+        next: ([renewal], { workers }) =>
+          release(
+            grant,
+            renewal?.result === true ? [...holders(roamingPrefix), ...overtakenRenewals(options, workers)] : again(),
+          ),
       };
     },
   };

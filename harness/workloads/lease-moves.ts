@@ -13,6 +13,8 @@ export const renewedPrefix = `${longPrefix}-renewed`;
 export const regrantPrefix = `${shortPrefix}-twice`;
 /** Short leases that are released long after their end. */
 export const overduePrefix = `${shortPrefix}-overdue`;
+/** Short leases that are released or renewed around their end. */
+export const endingPrefix = `${shortPrefix}-ending`;
 export const probePrefix = 'probe';
 export const roamingProbePrefix = `${probePrefix}-roaming`;
 export const retryMs = 400;
@@ -47,6 +49,8 @@ export const asHolder = (
   by: process,
   operation: () => ({ f, key, value: { owner: `p${process}`, token: result, ...more } }),
 });
+
+export const byAnyClient = ({ operation }: Move): Move => ({ operation });
 
 export const renewalOf = (grant: Completed, { renewsWithTtl }: LeaseContestOptions): Move => {
   const { owner: _, ...lengths } = grant.operation.value as { readonly [name: string]: Value };

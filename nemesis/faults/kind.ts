@@ -17,6 +17,10 @@ import { type TargetSet, targetSets } from './targets.ts';
 export interface FaultSettings {
   /** The lease that clients hold in this workload; `client-pause` outlasts it. */
   readonly leaseMs: number;
+  /** Whether the workload has leases at all. */
+  readonly hasLeases?: boolean;
+  /** The nodes that clients use, if they keep all their state in a database. */
+  readonly statelessNodes?: readonly string[];
   /** The system's progress bound. A random walk ends its outages well before that. */
   readonly progressMs?: number | undefined;
   /** If the system has a leader, it must replace a lost one. */

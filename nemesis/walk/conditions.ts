@@ -2,19 +2,49 @@
 import { capabilityOf } from '../capability.ts';
 import { clientsEnd } from '../cluster.ts';
 import { linksIn } from '../faults/link-scope.ts';
-import { between } from '../random.ts';
+import { between, pick } from '../random.ts';
 import type { Walker } from './walker.ts';
 
 const burstFactor = 4;
 const maxBurstMs = 2000;
+/** A request with five queries still ends within the usual timeout. */
+const maxSteadyDelayMs = 100;
+const maxSteadyMs = 8000;
 
 export async function drawConditions(walker: Walker): Promise<void> {
-  if (walker.has('link') && walker.chance(0.7))
+  if (walker.servers.length > 0) return slowDownServers(walker);
+  if (walker.has('link') && walker.leaseMs !== undefined && walker.chance(0.35)) await delaySteadily(walker);
+  else if (walker.has('link') && walker.chance(0.7))
     await (walker.chance(walker.hasLeader ? 0.75 : 0.2) ? delayAllLinks : delayEachLink)(walker);
   if (walker.has('slow-disk') && walker.chance(0.7))
     for (const node of walker.whole.nodes)
       if (walker.chance(0.6)) await walker.context().slowSync(walker.spanMs(0.03, 0.4), node);
   if (walker.has('lost-reply') && walker.chance(0.4)) await loseSomeReplies(walker);
+}
+
+/** Most steps take the database away. So the servers first get some time in which it is only slow. */
+async function slowDownServers(walker: Walker): Promise<void> {
+  const { leaseMs, random, servers, whole } = walker;
+  if (walker.has('link')) {
+    await delaySteadily(walker);
+    await walker.context().sleep(Math.min(maxSteadyMs, between(random, 3.5, 4.5) * (leaseMs ?? walker.unitMs)));
+    // The other servers then finish whole requests between two queries of this one.
+    const slow = pick(random, servers);
+    const links = linksIn(whole).filter(({ from, to }) => from === slow || to === slow);
+    if (walker.chance(0.5)) await walker.context().shape(links, { delayMs: Math.ceil(walker.spanMs(0.2, 0.6)) });
+  }
+  if (walker.has('slow-disk') && walker.chance(0.2))
+    for (const node of whole.nodes)
+      if (!servers.includes(node)) await walker.context().slowSync(walker.spanMs(0.03, 0.4), node);
+  if (walker.has('lost-reply') && walker.chance(0.4)) await loseSomeReplies(walker);
+}
+
+/** Without jitter, so that clients can aim at the end of a lease. It is too short to cause elections or timeouts. */
+export async function delaySteadily(walker: Walker): Promise<void> {
+  const { hasLeader, leaseMs = Infinity, random, unitMs, whole } = walker;
+  const longestMs = Math.min(maxSteadyDelayMs, leaseMs / 15, hasLeader ? unitMs / 8 : Infinity);
+  const delayMs = Math.ceil(longestMs * between(random, 0.7, 1) * walker.stretch());
+  await walker.context().shape(linksIn(whole), { delayMs });
 }
 
 /** Fills logs and buffers, and so brings about snapshots. */

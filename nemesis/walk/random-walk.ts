@@ -42,6 +42,8 @@ export function randomWalk(
 ): Fault<WalkTarget> {
   const { progressMs = Infinity, isExcluded, promisesFailover = false, failoverMs: expectedMs } = settings;
   const { recipe, firstScenario, preferred = [] } = variant ?? {};
+  const leaseMs = settings.hasLeases ? settings.leaseMs : undefined;
+  const servers = settings.statelessNodes;
   const usesScenarios = firstScenario !== undefined || scenariosIn(recipe ?? []).length > 0;
   const table = usesScenarios ? ofScenarios : ofSteps;
   // A reference system has its own faults under the names of those that damage files.
@@ -56,7 +58,7 @@ export function randomWalk(
     const possible = driven.filter((fault) => fault.possible(stage.cluster) === true && !isExcluded?.(fault.name));
     const faults = possible.map(({ name }) => name);
     const damages = possible.flatMap((fault) => (damaging.includes(fault) ? (fault.damage ?? []) : []));
-    return new Walker(stage, { random: stream(seed, walkName), faults, damages, unitMs });
+    return new Walker(stage, { random: stream(seed, walkName), faults, damages, unitMs, leaseMs, servers });
   };
   return {
     name: walkName,

@@ -5,6 +5,7 @@ import { severalGroups } from '../faults/targets.ts';
 import { intBetween, pick, shuffled } from '../random.ts';
 import { faultInside } from './aimed-fault.ts';
 import { burst, delayEachLink } from './conditions.ts';
+import { leaseSteps } from './lease-steps.ts';
 import { disturbShutdown, needDamagedNode, restartSome, rollingRestart } from './node-steps.ts';
 import type { Operator } from './operator.ts';
 import type { Walker } from './walker.ts';
@@ -215,4 +216,5 @@ export const steps: readonly Step[] = [
   { name: 'disturb a shutdown', needs: 'graceful-restart', take: disturbShutdown },
   { name: 'need a damaged node', needs: 'damage', isKey: true, isFrequent: always, take: needDamagedNode },
   { name: 'pause the leader', needs: 'pause', isKey: true, take: pauseLeader },
+  ...leaseSteps,
 ];

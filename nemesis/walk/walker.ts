@@ -27,6 +27,10 @@ export interface Walk {
   readonly faults: readonly string[];
   readonly damages?: readonly DamageKind[];
   readonly unitMs: number;
+  /** Of the short leases, if the workload has any. */
+  readonly leaseMs?: number | undefined;
+  /** The stateless servers of a system on a database. */
+  readonly servers?: readonly NodeName[] | undefined;
   /** By the name of the operation. */
   readonly lengths?: Map<string, OperationLength>;
 }
@@ -55,6 +59,8 @@ export class Walker {
   group: string | undefined;
   variation: Variation | undefined;
   readonly unitMs: number;
+  readonly leaseMs: number | undefined;
+  readonly servers: readonly NodeName[];
   readonly links: readonly Link[];
   readonly damages: readonly DamageKind[];
   readonly lengths: Map<string, OperationLength>;
@@ -66,7 +72,7 @@ export class Walker {
 
   constructor(
     stage: Stage,
-    { random, faults, damages = [], unitMs, lengths = new Map() }: Walk,
+    { random, faults, damages = [], unitMs, leaseMs, servers = [], lengths = new Map() }: Walk,
     whole = stage.cluster,
   ) {
     this.stage = stage;
@@ -76,6 +82,8 @@ export class Walker {
     this.random = random;
     this.#faults = faults;
     this.unitMs = unitMs;
+    this.leaseMs = leaseMs;
+    this.servers = servers;
     this.links = linksIn(stage.cluster);
     this.leader = pick(random, stage.cluster.nodes);
   }
@@ -85,8 +93,8 @@ export class Walker {
    * its links to both sides of a partition.
    */
   forEpisode(group: Group | undefined, sparedShare = 0, random = this.random): Walker {
-    const { damages, unitMs, lengths, whole } = this;
-    const walk = { random, faults: this.#faults, damages, unitMs, lengths };
+    const { damages, unitMs, leaseMs, servers, lengths, whole } = this;
+    const walk = { random, faults: this.#faults, damages, unitMs, leaseMs, servers, lengths };
     const spared = (group === undefined ? [] : severalGroups(whole))
       .flatMap(({ nodes }) => (random() < sparedShare ? nodes : []))
       .filter((node) => !group?.nodes.includes(node));

@@ -27,8 +27,8 @@ import { describeUntested, untestedIn } from './untested.ts';
 interface SummaryOptions extends TextOptions {
   /** What the exit code says, if more than the runs decides it. */
   readonly verdict?: ExitOutcome;
-  /** A command to try next. */
-  readonly next?: string | undefined;
+  /** Commands to try next. */
+  readonly next?: readonly string[];
   /** Leaves nothing to the page. */
   readonly details?: boolean;
 }
@@ -43,7 +43,7 @@ export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptio
   if (conclusion !== undefined) return joined([...conclusion.sections(paint, (id) => reportOf(store, id)), pageLines]);
   const verdict = options.verdict ?? judgeCampaign(record).verdict;
   const end = [
-    ...(options.next === undefined ? [] : [`try       ${options.next}`]),
+    ...(options.next ?? []).map((command, at) => (at === 0 ? 'try' : '').padEnd(10) + oneLine(command)),
     ...pageLines,
     ...verdictLines(record, verdict, paint),
   ];

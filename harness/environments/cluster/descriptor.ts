@@ -7,6 +7,8 @@ export type Notify = (line: string) => void;
 
 type Options = Readonly<Record<string, string>>;
 
+export type SearchedSystem = Pick<RunPlan['request'], 'system' | 'bugs' | 'options'>;
+
 /**
  * Everything that commands need to know about an environment. Planning loads all descriptors, so each one imports its
  * implementation only when it is used.
@@ -34,6 +36,8 @@ export interface EnvironmentDescriptor {
   readonly remedies?: Readonly<Record<string, string>>;
   /** Whether `faultline list systems` lists the environment for a system. Default: if it has `field`. */
   offers?(system: System): boolean;
+  /** A command that searches the system faster here than a campaign does. Undefined if it would not work. */
+  searchCommand?(searched: SearchedSystem): Promise<string[] | undefined>;
   /** Why no fault can wait for a log line of this system, and what to do. Undefined if one can. */
   whyNoLogs?(system: System): string | undefined;
   /** The number of nodes, if the system fixes it. */

@@ -26,7 +26,7 @@ export interface ClientsContext {
   readonly addressBook: () => AddressBook;
 }
 
-/** The clients of a run. They run inside the harness, or in separate processes so that they can be paused. */
+/** The clients of a run. The first ones may run in separate processes so that they can be paused, and the others run inside the harness. */
 export class LocalClients {
   readonly #context: ClientsContext;
   readonly #nodes: readonly string[];
@@ -59,7 +59,7 @@ export class LocalClients {
     const { system } = plan;
     const nodes = this.#nodes;
     const { addressOf } = this.proxies;
-    const process = this.processes[worker % Math.max(1, this.processes.length)];
+    const process = this.processes[worker];
     if (process !== undefined)
       return new ProcessPerformer(process, nodes, addressOf, addressBook, system.savedSecrets?.saved);
     const transport = new HttpTransport(addressOf, headers, this.#connections, addressBook);

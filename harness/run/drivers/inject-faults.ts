@@ -97,8 +97,10 @@ export function injectFaults(
       if (attempts !== undefined) return () => clients.eventsSinceWatch > 2 * attempts;
       if (needs === 'successes' || servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
       // While a dependency is down, nothing can succeed, so the verdict accepts failures instead. Slow successes are
-      // not such an outage. Each attempt has an invocation and a completion.
-      const isEveryKindTried = () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
+      // not such an outage. Each attempt has an invocation and a completion. Without a grant, no client renews or releases.
+      const isEveryKindTried = () =>
+        plan.workload.leaseMs !== undefined ||
+        [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
       return () => unserved().size === 0 || (clients.failuresSinceWatch >= minOkDuringFault && isEveryKindTried());
     },
     faults,

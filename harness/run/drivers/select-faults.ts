@@ -43,6 +43,7 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
     promisesFailover: promisesFailover(system, nodes.length),
     failoverMs: plan.failoverMs,
     leaseMs: workload.leaseMs ?? settings.leaseMs,
+    hasLeases: workload.leaseMs !== undefined,
     isExcluded: (name) => excludedFrom(plan, name) !== undefined,
   });
   if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);

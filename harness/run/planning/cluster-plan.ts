@@ -8,6 +8,7 @@ import {
 import { environmentNamed } from '../../environments/catalogue.ts';
 import type { ClusterPlan } from '../../environments/cluster/environment.ts';
 import type { RunState } from '../run-state.ts';
+import { clientProcessesOf } from './client-processes.ts';
 import { networkRequestOf } from './network.ts';
 import { sparesOf } from './spare-nodes.ts';
 import { tracedCallsOf } from './tracing.ts';
@@ -31,7 +32,7 @@ export function clusterPlanOf(state: RunState): ClusterPlan {
     journal,
     ...(basePort !== undefined && { basePort }),
     ...(upgraded && { upgraded }),
-    clientProcesses: workload.clients === 'processes' ? plan.concurrency : 0,
+    clientProcesses: clientProcessesOf(plan, schedule),
     protocol: workload.protocol,
     spares: sparesOf(plan, schedule),
     network: networkRequestOf({ ...state.options, schedule }),

@@ -46,7 +46,7 @@ test.each([
   await run({ input: '{}' })`tee package.json`;
   await run`cp ../config.ts faultline.config.ts`;
   await run`${manager} add -D faultline@file:${tarball}`;
-  // The config is loaded by the runs and their client processes too.
+  // The config is loaded by the runs too.
   const load =
     '--system raft-kv --workload register,fenced-lock --nemesis partition --nodes 3 --rate 100 --time-limit 4s';
   const args = `faultline campaign ${load} --bug stale-follower-read --seed 1`.split(' ');

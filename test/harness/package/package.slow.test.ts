@@ -236,7 +236,7 @@ test('every embedded package has its license', () => {
 
 /**
  * Each example's directory, extra arguments, required programs and expected output. A lower rate leaves a busy machine
- * the time to decide. RedLock's clients are processes, and give up on a server that is slow.
+ * the time to decide. RedLock's clients give up on a server that is slow.
  */
 const examples = [
   ['redis', '--option reads=replica --stop-on-violation --time-limit 60s', ['redis-server'], /^violation: .*stale/im],

@@ -8,6 +8,7 @@ export const simulated: EnvironmentDescriptor = {
   nodes: 'virtual',
   hostsStdioNodes: true,
   offers: ({ simulation }) => simulation !== undefined,
+  searchCommand: async (searched) => (await import('./search-command.ts')).searchCommand(searched),
   whyNoLogs: ({ simulation }) =>
     simulation && `a simulated reference system writes no log; use ${setting('environment', 'local')}`,
   async prepare(plan, notify, signal) {

@@ -122,7 +122,9 @@ test('any pass fits 15 lines of 80 columns, and --details leaves nothing out', (
   fc.assert(
     fc.property(fc.array(anyRun, { minLength: 1 }), fc.option(kept), (runs, kept) => {
       const record = campaign(runs, { scope, ...(kept && { kept }) });
-      const lines = summaryOf(record, { next: 'npx faultline run' }).trimEnd().split('\n');
+      const lines = summaryOf(record, { next: ['npx faultline simulate', 'npx faultline run'] })
+        .trimEnd()
+        .split('\n');
       expect(lines.length).toBeLessThanOrEqual(15);
       expect(lines.filter(({ length }) => length > 80)).toEqual([]);
       const details = summaryOf(record, { details: true }).replaceAll(/\s+/g, ' ');

@@ -28,7 +28,10 @@ interface ProgramLaunch {
 export type ProgramLaunches = ReadonlyMap<NodeName, ProgramLaunch>;
 
 /** @throws Refusal if a node is neither a Node.js program nor a database server that runs in lockstep */
-export async function programLaunches(plan: ClusterPlan, signal: AbortSignal): Promise<ProgramLaunches> {
+export async function programLaunches(
+  plan: Pick<ClusterPlan, 'system' | 'nodes' | 'seed' | 'options' | 'bugs'>,
+  signal: AbortSignal,
+): Promise<ProgramLaunches> {
   const { system, nodes, seed, options, bugs } = plan;
   const { topology } = system;
   const processes = system.processes!;
